@@ -1,9 +1,8 @@
 /** What access control costs those whom it doesn't stop: a user among 10,000 bindings, and writes that no webhook looks at. */
-import { ClusterClient } from '../../cli/k/cluster-client.js';
-import { issueCertificate } from '../../cli/users/issued-certificate.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { post } from '../load/request.js';
 import { ownRoot } from '../../test/harness/checkout.js';
+import { certificateOf } from './certificate-of.js';
 import { creatingOne, getting, type Opened } from './loads.js';
 import type { Session } from './parts.js';
 import { ReleasedServer } from './released-server.js';
@@ -58,10 +57,9 @@ const founded = new Map<string, Promise<Founded>>();
 async function found(root: string): Promise<Founded> {
   const server = await ReleasedServer.start(root);
   await asAdministrator(server, bindAll);
-  const client = await ClusterClient.connect({ kubeconfig: server.kubeconfig });
-  const { certificatePem: cert, keyPem: key } = await issueCertificate(client, { name: JANE, groups: [], days: 1 });
-  client.close();
-  return { folder: await server.keep(), cert, key };
+  const folder = await server.keep();
+  const { certificatePem: cert, keyPem: key } = await certificateOf(JANE, folder);
+  return { folder, cert, key };
 }
 
 async function amongBindings(root: string): Promise<Opened> {
@@ -100,26 +98,23 @@ async function asAdministrator(
   connection.close();
 }
 
-export async function asUser(root: string): Promise<Session> {
-  const creates = await creatingOne(root, 'configmap', {
-    ...short,
-    name: 'create by a user',
-    open: amongBindings,
-  });
+async function warmCreates(root: string, name: string, open: (root: string) => Promise<Opened>): Promise<Session> {
+  const creates = await creatingOne(root, 'configmap', { ...short, name, open });
   await creates.warmUp();
-  const gets = await getting(root, { ...short, name: 'get by a user', open: amongBindings });
+  return creates;
+}
+
+export async function asUser(root: string): Promise<Session> {
+  // Most of a round is warming up, so the two servers of a build do that at the same time.
+  const [creates, gets] = await Promise.all([
+    warmCreates(root, 'create by a user', amongBindings),
+    getting(root, { ...short, name: 'get by a user', open: amongBindings }),
+  ]);
   return {
     measure: async () => ({ ...(await creates.measure()), ...(await gets.measure()) }),
     end: async () => void (await Promise.all([creates.end(), gets.end()])),
   };
 }
 
-export async function withWebhook(root: string): Promise<Session> {
-  const creates = await creatingOne(root, 'configmap', {
-    ...short,
-    name: 'create beside a webhook',
-    open: besideWebhook,
-  });
-  await creates.warmUp();
-  return creates;
-}
+export const withWebhook = (root: string): Promise<Session> =>
+  warmCreates(root, 'create beside a webhook', besideWebhook);

@@ -1,0 +1,26 @@
+/** A user's certificate for a server of any build. Older ones sign no CertificateSigningRequest, so it is signed here, with the key that the server keeps. */
+import { cpSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import type { CertificateAndKey } from '../../gateway/access/certificate.js';
+import { Certificates } from '../../gateway/access/certificates.js';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { SystemRandom } from '../../runtime/process/random.js';
+import { SystemTurn } from '../../runtime/process/turn.js';
+import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import { newDataFolder } from '../harness/troupe-server.js';
+
+/** No server may run in `dataFolder`. A copy of its store is opened, since today's code must not write into another build's data. */
+export async function certificateOf(user: string, dataFolder: string): Promise<CertificateAndKey> {
+  const directory = newDataFolder();
+  cpSync(path.join(dataFolder, 'store'), directory, { recursive: true });
+  const clock = new SystemClock();
+  const store = await LmdbStore.open({ directory, incarnation: 'signer', clock, turn: new SystemTurn() });
+  try {
+    const certificates = new Certificates(store, clock, new SystemRandom());
+    await certificates.ensure({ dnsNames: [], addresses: [] });
+    return certificates.issueClient(user, []);
+  } finally {
+    await store.close();
+    rmSync(directory, { recursive: true });
+  }
+}
