@@ -42,7 +42,9 @@ export class Replicas {
       // WAIT speaks for its own connection alone; one that is lost meanwhile isn't made anew so soon.
       this.#turn.afterThisTurn(() => {
         this.#copies = undefined;
-        this.link.call('WAIT', this.#count, this.#waitMs).then(resolve, reject);
+        // The write has gone out, so it may be done even where nothing of the WAIT was.
+        const unknown = (error: Error) => reject(new UnknownOutcomeError(`no replica confirmed: ${error.message}`));
+        this.link.call('WAIT', this.#count, this.#waitMs).then(resolve, unknown);
       });
     });
     return this.#copies;
