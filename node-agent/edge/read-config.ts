@@ -1,4 +1,5 @@
 /** Secrets and ConfigMaps that the edge needs on this node: read when an Ingress or Gateway names them, and again when they change. */
+import { dns1123Subdomain } from '../../schemas/meta/names.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 
 export interface ConfigSource<Stored> {
@@ -58,10 +59,11 @@ export class ReadConfig<Stored extends KubeObject, Item> {
   }
 
   async #read(key: ObjectKey, nowMs: number): Promise<boolean> {
-    const [namespace = '', name = ''] = key.split('/');
+    const [namespace, name] = [key.slice(0, key.indexOf('/')), key.slice(key.indexOf('/') + 1)];
     this.#readMs.set(key, nowMs); // A change while it is on its way takes this back.
     try {
-      const stored = await this.source.read(namespace, name);
+      // References are free text, and a question that is refused would keep all others from being served.
+      const stored = dns1123Subdomain(name).length === 0 ? await this.source.read(namespace, name) : undefined;
       if (!stored) return this.#forget(key);
       const version = stored.metadata.resourceVersion;
       if (this.known.has(key) && version !== undefined && version === this.#versions.get(key)) return false;
@@ -69,7 +71,7 @@ export class ReadConfig<Stored extends KubeObject, Item> {
       this.#versions.set(key, version);
       return true;
     } catch (error) {
-      this.#readMs.delete(key);
+      if (this.#readMs.has(key)) this.#readMs.set(key, Number.NEGATIVE_INFINITY); // It is still needed, and due at once.
       throw error;
     }
   }

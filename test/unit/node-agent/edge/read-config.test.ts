@@ -61,3 +61,25 @@ test('what is read again and is the same is no change, and many are read less of
   there.set('shop/s1', tlsData('b.example'));
   t.true(await secrets.again(300_000));
 });
+
+test('what could not be read again stays due, and its changes are still heard', async (t) => {
+  const { secrets, there, state } = started();
+  there.set('shop/own', tlsData('a.example'));
+  await secrets.follow(new Set(['shop/own']), 0);
+  state.isAway = true;
+  await t.throwsAsync(secrets.again(100_000));
+  t.true(secrets.isStale(100_001));
+  state.isAway = false;
+  there.set('shop/own', tlsData('b.example'));
+  t.true(await secrets.again(100_002));
+  state.isAway = true;
+  await t.throwsAsync(secrets.again(200_000));
+  t.true(secrets.changed('shop/own'));
+});
+
+test('a reference that is no name finds nothing, and nobody is asked for it', async (t) => {
+  const { secrets, there, asked } = started();
+  there.set('shop/default', tlsData('a.example'));
+  await secrets.follow(new Set(['shop/default/ca', 'shop/two words', 'shop/']), 0);
+  t.deepEqual([asked, secrets.known.size], [[], 0]);
+});
