@@ -532,6 +532,25 @@ function run(program: string): void {
     t.is((await ask(scope, undefined, 'other.test')).status, 421);
   });
 
+  test.serial(
+    'a name far below a wildcard, for which HAProxy asks for no certificate, opens none of its hosts',
+    async (t) => {
+      const [known, scope] = [certificateFor('known'), '*.closed.example'];
+      const name = 'shop.closed.example';
+      const table = tableOf({
+        hosts: [{ ...host(name, rule(name, '/', 'a')), scope }],
+        ends: { a: [a!] },
+        names: [{ name: scope, labels: 'any', mode: 'http', certificates: ['c1'], scope, clients: known.chain }],
+        certificates: { c1: certificateFor(scope) },
+      });
+      t.deepEqual((await stand.serve(table)).refused, []);
+      const ask = (agent: https.AgentOptions) => stand.ask({ host: name, isTls: true, agent: new https.Agent(agent) });
+      t.is((await ask({ servername: name, cert: known.chain, key: known.key })).status, 200);
+      await t.throwsAsync(ask({ servername: name }));
+      t.is((await ask({ servername: `far.${name}` })).status, 421);
+    },
+  );
+
   test.serial('pods are believed by their certificates, and see that of the edge', async (t) => {
     const [pod, own] = [certificateFor('pod.example'), certificateFor('edge')];
     const server = https.createServer({ cert: pod.chain, key: pod.key, requestCert: true, rejectUnauthorized: false });

@@ -18,23 +18,30 @@ export function scopeRules(listener: string, { names, hosts }: EdgeTls): ScopeRu
   const isGuarded = names.some(({ clients }) => clients !== undefined); // Nobody gets there by another name.
   if (!isGuarded && new Set(hosts.flatMap(({ scope }) => scope ?? [])).size < 2) return { lines: [], maps: new Map() };
   const file = (name: string) => `${listener}.scope-${name}.map`;
-  const [exact, any, ofHosts] = Array.from({ length: 3 }, () => new Map<string, string>());
-  for (const { name, scope } of names.toSorted((a, b) => b.name.length - a.name.length))
-    if (name) (name.startsWith('*') ? any! : exact!).set(name.replace('*', ''), scope ?? UNSCOPED);
-  for (const host of hosts) if (host.scope) ofHosts!.set(hostKey(host), host.scope);
+  const [exact, below, any] = [new Map<string, string>(), new Map<string, string>(), new Map<string, string>()];
+  for (const { name, scope = UNSCOPED, clients } of names.toSorted((a, b) => b.name.length - a.name.length)) {
+    if (name === '') continue;
+    if (!name.startsWith('*.')) exact.set(name, scope);
+    // HAProxy asks for a certificate only where the wildcard stands for one label, so a deeper name must not get its scope.
+    else if (clients !== undefined) below.set(name.slice('*.'.length), scope);
+    else any.set(name.slice('*'.length), scope);
+  }
+  const ofHosts = new Map(hosts.flatMap((host) => (host.scope ? [[hostKey(host), host.scope] as const] : [])));
   const isOpen = '!{ var(txn.scope) -m found }';
   return {
     lines: [
       `http-request set-var(txn.scope) ssl_fc_sni,lower,map_str(${file('exact')})`,
+      `http-request set-var(txn.scope) ssl_fc_sni,lower,field(2,.,0),map_str(${file('below')}) if ${isOpen}`,
       `http-request set-var(txn.scope) ssl_fc_sni,lower,map_end(${file('any')}) if ${isOpen}`,
       `http-request set-var(txn.scope) str(*) if ${isOpen}`,
       `http-request set-var(txn.meant) var(txn.host),map_str(${file('host')})`,
       'http-request return status 421 content-type text/plain string "This connection is for another host.\\n" hdr x-troupe-edge misdirected if { var(txn.meant) -m found } !{ var(txn.meant),strcmp(txn.scope) eq 0 }',
     ],
     maps: new Map([
-      [file('exact'), exact!],
-      [file('any'), any!],
-      [file('host'), ofHosts!],
+      [file('exact'), exact],
+      [file('below'), below],
+      [file('any'), any],
+      [file('host'), ofHosts],
     ]),
   };
 }

@@ -11,7 +11,7 @@ export function trialTexts(
   const isKnown = (list: string, certificate: string, names: readonly string[]) =>
     running.lists.get(list)?.get(certificate)?.join(' ') === names.join(' ') &&
     running.certificates.get(certificate) === files.certificates.get(certificate);
-  const needed = new Set<string>();
+  const needed = new Set(shownToPods(files));
   const spared = new Set<string>();
   const lists = Array.from(files.lists, ([list, lines]) => {
     // An empty list would be an error of its own.
@@ -22,4 +22,10 @@ export function trialTexts(
   });
   const isTried = ([file]: readonly [string, string]) => needed.has(file) || !spared.has(file);
   return new Map([...[...texts].filter(isTried), ...lists]);
+}
+
+/** The lines of servers name these files, so HAProxy reads them whatever the lists say. */
+function shownToPods({ backends }: ProxyFiles): string[] {
+  const options = [...backends.values()].flatMap(({ servers }) => [...servers.values()].map((one) => one.options));
+  return options.flatMap((text) => / crt (\S+)/.exec(text)?.[1] ?? []);
 }

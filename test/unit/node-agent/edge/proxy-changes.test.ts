@@ -143,3 +143,12 @@ test('HAProxy tries new certificates, and not once more those that it shows', (t
   t.is(trialTexts(whole, after, after).get('tls-443.list'), 'own.pem none.invalid\n');
   t.deepEqual(trialTexts(whole, after, undefined), whole);
 });
+
+test('a certificate that pods see is there for the trial, although clients see it already', (t) => {
+  const table = tableFor({ secret: tlsData('tls.example') });
+  const [certificate] = Object.keys(table.certificates);
+  const trust = { name: 'pod.example', certificate: certificate! };
+  const pools = Object.entries(table.pools).map(([id, pool]) => [id, { ...pool, protocol: 'https', trust }]);
+  const files = compileTable({ ...table, pools: Object.fromEntries(pools) }, place);
+  t.true(trialTexts(textsOf(files), files, files).has(`${certificate}.pem`));
+});
