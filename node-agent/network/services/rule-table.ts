@@ -59,8 +59,10 @@ export function tableText(place: TablePlace): string {
   }${isIpvs ? IPVS_CHAINS : ''}${six && interfaces ? ownNameChain(interfaces) : ''}
   chain guard {
     ${each((family) => {
-      const [front, { ip, digit }] = [frontOf(family), family];
-      return [`ct state new ${front} @ranged${digit} ${front} . ${ip} saddr != @allowed${digit} drop`];
+      const { ip, digit } = family;
+      // For `meta l4proto` beside ranges, nft 1.0.6 has the bytes of a single byte swapped, which new kernels refuse.
+      const source = `${ip} daddr . ct protocol . th dport . ${ip} saddr`;
+      return [`ct state new ${frontOf(family)} @ranged${digit} ${source} != @allowed${digit} drop`];
     })}
   }
   chain guard_pre {
