@@ -64,3 +64,37 @@ export function modelUsage(objects: readonly KubeObject[], name: string, nowMs: 
   };
   return objects.reduce((sum, object) => sum + takes(object), 0);
 }
+
+/** A write of one object, with `before` where it is an update. */
+export interface ModelWrite {
+  readonly object: KubeObject;
+  readonly before: KubeObject | undefined;
+}
+
+/** What a write asks for, in thousandths: nothing where it needs less than before. */
+export function modelDemand({ object, before }: ModelWrite, name: string, nowMs: number): number {
+  return Math.max(0, modelUsage([object], name, nowMs) - modelUsage(before ? [before] : [], name, nowMs));
+}
+
+/** A quota, in thousandths. */
+export class ModelQuota {
+  constructor(
+    readonly hard: Readonly<Record<string, number>>,
+    readonly used: Record<string, number>,
+    private readonly nowMs: number,
+  ) {}
+
+  /** Answers the resources that the write would bring above their limit, sorted. It is charged only where there is none. */
+  charge(write: ModelWrite): string[] {
+    const names = Object.keys(this.hard).sort();
+    const demand = (name: string) => modelDemand(write, name, this.nowMs);
+    const exceeded = names.filter((name) => demand(name) > 0 && this.used[name]! + demand(name) > this.hard[name]!);
+    if (exceeded.length === 0) for (const name of names) this.used[name]! += demand(name);
+    return exceeded;
+  }
+
+  /** A write that was charged did not happen. */
+  giveBack(write: ModelWrite): void {
+    for (const name of Object.keys(this.hard)) this.used[name]! -= modelDemand(write, name, this.nowMs);
+  }
+}

@@ -1,9 +1,10 @@
 import test from 'ava';
+import { accounted, chargesOf, whyRefused } from '../../../../../schemas/kinds/quota/charges.js';
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
-import { usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
+import { type ResourceQuota, takenFrom, usedOf } from '../../../../../schemas/kinds/quota/quota-usage.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { picksOf } from '../../../../harness/any-fields.js';
-import { modelUsage, thousandthsOf } from '../../../../harness/quota-model.js';
+import { modelDemand, ModelQuota, modelUsage, thousandthsOf } from '../../../../harness/quota-model.js';
 
 type Pick = (below: number) => number;
 
@@ -71,4 +72,67 @@ test('10,000 generated namespaces take of a quota what a slow model says', (t) =
     }
   }
   t.pass();
+});
+
+const inThousandths = (amounts: object = {}) =>
+  Object.fromEntries(Object.entries(amounts).map(([name, text]) => [name, thousandthsOf(text)]));
+
+/** Some resources are limited. It may be above its limits already, as after they were lowered. */
+function aQuota(pick: Pick): ResourceQuota {
+  const names = HARD.filter(() => pick(4) === 0);
+  const choices = (name: string) =>
+    /memory|storage/.test(name) ? ['0', '64Mi', '1Gi', '1088Mi', '4Gi'] : ['0', '1', '2', '3', '8'];
+  const hard = Object.fromEntries(names.map((name) => [name, oneOf(pick, choices(name))]));
+  const used = Object.fromEntries(names.map((name) => [name, oneOf(pick, choices(name).slice(0, 3))]));
+  const metadata = { name: 'q', uid: 'q', namespace: 'a', resourceVersion: '1', creationTimestamp: '' };
+  return { apiVersion: 'v1', kind: 'ResourceQuota', metadata, spec: { hard }, status: { hard, used } };
+}
+
+/** Creates and updates. What is being deleted is not written by users. */
+function aWrite(pick: Pick) {
+  const [type, make] = pick(3) > 0 ? (['pods', aPod] as const) : (['services', aService] as const);
+  const anObject = () => ({ ...make(pick), metadata: {}, status: { phase: 'Pending' } }) as unknown as KubeObject;
+  return { type, object: anObject(), before: pick(3) === 0 ? anObject() : undefined };
+}
+
+/** The three lists of a refusal, in thousandths. */
+function listsIn(why: string) {
+  const [, ...lists] = /^exceeded quota: q, requested: (\S+), used: (\S+), limited: (\S+)$/.exec(why)!;
+  const pairs = (list: string) => list.split(',').map((pair) => pair.split('='));
+  return lists.map((list) => pairs(list).map(([name, amount]) => [name, thousandthsOf(amount!)]));
+}
+
+test('10,000 generated quotas take, refuse and give back writes as a slow model does', (t) => {
+  const seen = { taken: 0, refused: 0, givenBack: 0, filled: 0 };
+  for (let seed = 1; seed <= 10_000; seed++) {
+    const pick = picksOf(seed);
+    let quota = aQuota(pick);
+    const model = new ModelQuota(inThousandths(quota.status!['hard']), inThousandths(quota.status!['used']), NOW_MS);
+    for (const id of ['a', 'b', 'c']) {
+      const write = aWrite(pick);
+      const { type, object, before } = write;
+      const amounts = takenFrom(quota, type, usageOf(type, object), before && usageOf(type, before));
+      const why = whyRefused(quota, { type, amounts });
+      quota = accounted(quota, { charges: [{ id, type, amounts }] }, NOW_MS);
+      const isTaken = chargesOf(quota).has(id);
+
+      const exceeded = model.charge(write);
+      const demand = (name: string) => modelDemand(write, name, NOW_MS);
+      const lists = [demand, (name: string) => model.used[name], (name: string) => model.hard[name]];
+      const refusal = exceeded.length > 0 ? lists.map((of) => exceeded.map((name) => [name, of(name)])) : undefined;
+      seen[refusal ? 'refused' : 'taken']++;
+      const isFilled = (name: string) => demand(name) > 0 && model.used[name] === model.hard[name];
+      if (!refusal && Object.keys(model.hard).some(isFilled)) seen.filled++;
+      if (pick(4) === 0) {
+        quota = accounted(quota, { settled: [{ id, isUsed: false }] }, NOW_MS);
+        if (!refusal) model.giveBack(write);
+        seen.givenBack++;
+      }
+
+      const got = JSON.stringify([isTaken, why && listsIn(why), inThousandths(quota.status!['used'])]);
+      const expected = JSON.stringify([!refusal, refusal, model.used]);
+      if (got !== expected) return t.fail(JSON.stringify({ seed, got, expected, write, hard: model.hard }));
+    }
+  }
+  for (const [what, count] of Object.entries(seen)) t.true(count > 500, `${what}: ${count}`);
 });
