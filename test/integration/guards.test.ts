@@ -1,9 +1,22 @@
-/** People who claim to be somebody, or give themselves more than they have, on a running cluster. Webhooks and policies that misbehave are tried in admission-webhooks.test.ts and beside the policies' code. */
+/** People who claim to be somebody, or give themselves more than they have, and policies that cost too much, on a running cluster. Webhooks that misbehave are tried in admission-webhooks.test.ts. */
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import test from 'ava';
+import { until } from '../harness/kubectl-session.js';
 import { onCluster, type Place } from '../harness/on-cluster.js';
 import { rawApi } from '../harness/raw-api.js';
 
+/** No token can be asked for that ends within ten minutes, so a second cluster takes those of a key that the test has. */
+const ownKey = generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey;
+const folder = mkdtempSync(join(tmpdir(), 'troupe-guards-'));
+const keyFile = join(folder, 'tokens.key');
+writeFileSync(keyFile, ownKey.export({ type: 'pkcs8', format: 'pem' }));
+test.after.always(() => rmSync(folder, { recursive: true }));
+
 const check = await onCluster();
+const withOwnKey = await onCluster({ flags: ['--service-account-signing-key-file', keyFile] });
 
 const WHO = '/apis/authentication.k8s.io/v1/selfsubjectreviews';
 const encoded = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url');
@@ -48,6 +61,26 @@ check('a token that the cluster did not sign as it is, or not for itself, is nob
   t.deepEqual(await ask('POST', WHO, {}), { status: 201, said: `system:serviceaccount:${place.namespace}:ci` });
   await place.k.ok('delete serviceaccount ci');
   t.deepEqual(await ask('POST', WHO, {}), { status: 401, said: 'Unauthorized' }, 'of an account that is gone');
+});
+
+withOwnKey('a token that has ended, or has not begun, is nobody’s', async (t, place) => {
+  const { own, ask } = await asBearer(place);
+  const [header = '', body = ''] = own.split('.');
+  const claims = decoded(body);
+  const movedBy = (seconds: number) => {
+    const times = Object.fromEntries(['iat', 'nbf', 'exp'].map((name) => [name, claims[name] + seconds]));
+    const text = `${header}.${encoded({ ...claims, ...times })}`;
+    return `${text}.${sign('sha256', Buffer.from(text), { key: ownKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`;
+  };
+  const lifeSeconds = claims.exp - claims.iat;
+  const known = { status: 201, said: `system:serviceaccount:${place.namespace}:ci` };
+  t.deepEqual(await ask('POST', WHO, {}, movedBy(-lifeSeconds / 2)), known, 'only its times matter');
+  const options = { anonymous: true, headers: { authorization: `Bearer ${movedBy(-lifeSeconds - 61)}` } };
+  const ended = await rawApi(place.troupe.kubeconfig)('POST', WHO, '{}', options);
+  const refusal = { status: 'Failure', message: 'Unauthorized', reason: 'Unauthorized', code: 401 };
+  t.deepEqual([ended.status, ended.body], [401, { kind: 'Status', apiVersion: 'v1', metadata: {}, ...refusal }]);
+  t.deepEqual(await ask('POST', WHO, {}, movedBy(lifeSeconds)), { status: 401, said: 'Unauthorized' });
+  t.deepEqual(await ask('POST', WHO, {}), known);
 });
 
 check('headers of a front proxy say nothing without its certificate', async (t, { troupe }) => {
@@ -95,4 +128,59 @@ check('an account that may write roles and bindings gives itself nothing that it
   t.is((await ask('GET', `/api/v1/namespaces/${namespace}/secrets`)).status, 403);
   const held = binding('same', { kind: 'Role', name: 'keeper' });
   t.is((await ask('POST', `${where}/rolebindings`, held)).status, 201, 'what it has it may give');
+});
+
+check('a policy that costs too much refuses its write, and other writes pass it meanwhile', async (t, place) => {
+  const { k, namespace, troupe } = place;
+  const list = 'object.data.list.split(",")';
+  const endless = `${list}.all(a, ${list}.all(b, ${list}.all(c, a + b + c != "!")))`;
+  const long = 'variables.few.all(a, variables.few.all(b, a != "!"))';
+  const apiVersion = 'admissionregistration.k8s.io/v1';
+  const resourceRules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['CREATE'], resources: ['configmaps'] }];
+  const variables = [{ name: 'few', expression: 'object.data.few.split(",")' }];
+  const policy = (name: string, expressions: readonly string[], suffixes = ['']) => {
+    const matchConstraints = { resourceRules, objectSelector: { matchLabels: { policy: name } } };
+    const spec = { matchConstraints, variables, validations: expressions.map((expression) => ({ expression })) };
+    const binding = (suffix: string) => ({
+      apiVersion,
+      kind: 'ValidatingAdmissionPolicyBinding',
+      metadata: { name: name + suffix },
+      spec: { policyName: name, validationActions: ['Deny'] },
+    });
+    return [...suffixes.map(binding), { apiVersion, kind: 'ValidatingAdmissionPolicy', metadata: { name }, spec }];
+  };
+  // Each binding has a budget of its own, so the server takes many more turns for the write than others need.
+  await k.apply(...policy('endless', [endless]), ...policy('long', Array(40).fill(long), ['', '-2', '-3', '-4']));
+
+  const api = rawApi(troupe.kubeconfig);
+  const numbers = (length: number) => Array.from({ length }, (_, i) => i).join();
+  const create = (metadata: object, query = '') => {
+    const map = { metadata, data: { list: numbers(1_000), few: numbers(300) } };
+    return api('POST', `/api/v1/namespaces/${namespace}/configmaps${query}`, JSON.stringify(map));
+  };
+  const under = (name: string, query?: string) => create({ name, labels: { policy: name } }, query);
+  const denied = (name: string) =>
+    `configmaps "${name}" is forbidden: ValidatingAdmissionPolicy '${name}' with binding '${name}' denied request: `;
+  const inForce = (name: string) =>
+    until(
+      () => under(name, '?dryRun=All'),
+      ({ status }) => status !== 201,
+    );
+  await Promise.all(['endless', 'long'].map(inForce));
+
+  t.like((await under('endless')).body, {
+    code: 422,
+    message: `${denied('endless')}expression '${endless}' resulted in error: operation cancelled: actual cost limit exceeded`,
+  });
+  const others: number[] = [];
+  let isJudged = false;
+  const judged = under('long').finally(() => (isJudged = true));
+  do others.push((await create({ generateName: 'other-' })).status);
+  while (!isJudged);
+  t.like((await judged).body, {
+    code: 422,
+    message: `${denied('long')}validation failed due to running out of cost budget, no further validation rules will be run`,
+  });
+  t.deepEqual([...new Set(others)], [201]);
+  t.true(others.length > 2, `${others.length} others were answered meanwhile`);
 });
