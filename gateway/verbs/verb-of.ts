@@ -6,6 +6,7 @@ import type { ResourcePath } from '../resource-path.js';
 import type { Query } from '../query.js';
 import type { UpgradeVerb, Verb } from '../resource-call.js';
 import { watch } from '../watch/watch.js';
+import { changesAccess, inEffect } from './access-change.js';
 import { bind, bindNamed } from './binding.js';
 import { getComponentStatus, listComponentStatuses } from './component-status.js';
 import { create } from './create.js';
@@ -93,7 +94,10 @@ const UNSTORED: Readonly<Record<string, Partial<Record<VerbName, Verb>>>> = {
   'pods.metrics.k8s.io': podMetricsVerbs,
 };
 
-const PLACEMENT: Action = { name: 'get', run: explainPlacement };
+/** Subresources that Kubernetes doesn't have, so that discovery doesn't show them. */
+export const UNSHOWN: readonly { readonly type: string; readonly subresource: string; readonly action: Action }[] = [
+  { type: 'pods', subresource: 'placement', action: { name: 'get', run: explainPlacement } },
+];
 
 /** Undefined for a method that no verb has. */
 export function verbName(method: string, path: ResourcePath, query: Query): VerbName | undefined {
@@ -120,8 +124,8 @@ export function verbName(method: string, path: ResourcePath, query: Query): Verb
 }
 
 function subresourceAction(definition: KindDefinition, name: VerbName, path: ResourcePath): Action {
-  // Kubernetes doesn't have it, so discovery doesn't show it.
-  if (definition.type === 'pods' && path.subresource === 'placement' && name === 'get') return PLACEMENT;
+  const unshown = UNSHOWN.find(({ type, subresource }) => subresource === path.subresource && type === definition.type);
+  if (unshown?.action.name === name) return unshown.action;
   const subresource = definition.subresources.find((candidate) => candidate.name === path.subresource);
   if (!subresource && definition.custom)
     throw new NotFoundError({ group: definition.group, resource: definition.plural, name: path.name ?? '' });
@@ -147,6 +151,7 @@ export function actionOf(definition: KindDefinition, method: string, path: Resou
   }
   if (path.subresource !== undefined) return subresourceAction(definition, name, path);
   if (!definition.verbs.includes(name)) throw new MethodNotAllowedError();
+  if (definition.stored && changesAccess(definition, name, path)) return { name, run: inEffect(MAIN[name].run) };
   if (definition.stored) return MAIN[name];
   const run = UNSTORED[definition.type]?.[name] ?? reviewVerb(definition.kind);
   if (!run) throw new MethodNotAllowedError();
