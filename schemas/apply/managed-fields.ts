@@ -130,6 +130,16 @@ export function managedOfSent(list: readonly unknown[]): ManagedEntry[] | undefi
   }
 }
 
+/** Why a list can't be read; undefined where it can. */
+export function flawOfSent(list: readonly Sent[]): string | undefined {
+  try {
+    for (const entry of list) entryOfSent(entry);
+    return undefined;
+  } catch (error) {
+    return error instanceof Error ? error.message : String(error);
+  }
+}
+
 function entryOfSent({ manager = '', operation, apiVersion, time, subresource = '', ...sent }: Sent): ManagedEntry {
   if (operation !== 'Apply' && operation !== 'Update') throw new SyntaxError('operation must be `Apply` or `Update`');
   if (!apiVersion) throw new SyntaxError('apiVersion must not be empty');

@@ -85,3 +85,18 @@ test('a webhook for another version of a kind sees and patches that version', as
   const [{ kind, requestKind, object }] = hook.asked;
   t.deepEqual([kind.version, requestKind.version, object.apiVersion], ['v1', 'v2', 'autoscaling/v1']);
 });
+
+test('a webhook that breaks the list of managers changes all else, and the client is told', async (t) => {
+  const broken = { op: 'add', path: '/metadata/managedFields', value: [{ manager: 'old' }] };
+  const hook = await webhookServer(t, { '/': patching(broken, { op: 'add', path: '/data/more', value: 'set' }) });
+  const stage = await WebhookStage.start(t);
+  await stage.register('Mutating', hook, {});
+  const created = await stage.create('a', { key: 'value' }, '?fieldManager=anna');
+  const next = { metadata: { name: 'a' }, data: { key: 'other' } };
+  for (const { body, headers } of [created, await stage.api.request('PUT', `${MAPS}/a?fieldManager=anna`, next)]) {
+    t.is(body.data.more, 'set');
+    const [{ manager, fieldsV1 }, ...others] = body.metadata.managedFields;
+    t.deepEqual([manager, fieldsV1['f:data']['f:more'], others], ['anna', undefined, []]);
+    t.regex(String(headers['warning']), /^299 - "\.metadata\.managedFields was in an invalid state after admission; /);
+  }
+});

@@ -1,4 +1,5 @@
 /** What one mutating webhook makes of an object. */
+import { flawOfSent } from '../../../schemas/apply/managed-fields.js';
 import { InternalError } from '../../../schemas/errors.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -24,8 +25,26 @@ export async function changedBy(
     throw new InternalError(`admission webhook ${name} ${why}`);
   }
   tellOfPatch(invocation, request, turn, patch);
-  const patched = patchedObject(shown.object, patch, version, request.subresource);
+  const patched = withSoundManagers(
+    patchedObject(shown.object, patch, version, request.subresource),
+    shown.object,
+    request,
+  );
   return deepEqual(patched, shown.object) ? undefined : caller.versions.taken(version, patched, request);
+}
+
+const BROKEN_MANAGERS =
+  '.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests';
+
+/** Where a webhook has broken the list of managers, the former one stays, and the client is told. */
+function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
+  const { managedFields, ...metadata } = patched.metadata;
+  const former = before.metadata['managedFields'];
+  const flaw =
+    Array.isArray(managedFields) && !deepEqual(managedFields, former) ? flawOfSent(managedFields) : undefined;
+  if (flaw === undefined) return patched;
+  warnings.push(`${BROKEN_MANAGERS}: ${flaw}`);
+  return { ...patched, metadata: former === undefined ? metadata : { ...metadata, managedFields: former } };
 }
 
 /** For a log that has bodies, too: a patch may hold what is in them. */
