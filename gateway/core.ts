@@ -11,7 +11,7 @@ import type { User } from './access/user.js';
 import type { Aggregator } from './aggregation/aggregator.js';
 import type { ApiRequest, ApiResponse, RequestHandler } from './api-request.js';
 import { encodedError } from './encode.js';
-import type { Discovery } from './discovery/discovery.js';
+import { type Discovery, isPublic } from './discovery/discovery.js';
 import type { RequestMetrics } from './discovery/request-metrics.js';
 import type { Visit } from './fairness/visit.js';
 import { MethodNotAllowedError, NoPageError, UnknownPathError } from './http-errors.js';
@@ -126,15 +126,12 @@ export class ApiServer implements RequestHandler {
   }
 
   async #handleOther(request: ApiRequest, path: string, query: string, visit?: Visit): Promise<ApiResponse> {
-    const openPath = () => this.discovery.openPath(request, path, new Query(query));
-    const open = this.parts.anonymous ? undefined : await openPath();
-    if (open) return asRead(open, request, query);
-    const user = await this.#access.userOf(request);
-    const asked = pathAccess(user, request.method, path);
-    await visit?.enter(asked);
-    await this.#access.authorize(asked, request.audit);
-    const judged = this.parts.anonymous && (await openPath());
-    const response = judged ?? (await this.discovery.path(request, path, new Query(query)));
+    if (this.parts.anonymous || !isPublic(request.method, path)) {
+      const asked = pathAccess(await this.#access.userOf(request), request.method, path);
+      await visit?.enter(asked);
+      await this.#access.authorize(asked, request.audit);
+    }
+    const response = await this.discovery.path(request, path, new Query(query));
     if (!response) throw new NoPageError();
     return path.startsWith('/openapi') ? response : asRead(response, request, query);
   }

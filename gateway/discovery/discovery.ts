@@ -36,11 +36,19 @@ function aggregatedVersion(request: ApiRequest): AggregatedVersion | undefined {
 const metricsResponse = (text: string): ApiResponse =>
   bytesResponse(200, Buffer.from(text), 'text/plain; version=0.0.4; charset=utf-8');
 
+type Page = (request: ApiRequest) => ApiResponse | Promise<ApiResponse>;
+
+/** What Kubernetes' role `system:public-info-viewer` gives even to those who say nothing about themselves. Single checks of health are not among it. */
+const PUBLIC = new Set(['/healthz', '/livez', '/readyz', '/version', '/version/']);
+
+export const isPublic = (method: string, path: string): boolean => method === 'GET' && PUBLIC.has(path);
+
 export class Discovery {
   /** Bodies by path and form, as long as the kinds stay the same. */
   readonly #bodies = new Map<string, Etagged>();
   readonly #documents: CustomDocuments;
   readonly #apis: ServedApis;
+  readonly #fixed: ReadonlyMap<string, Page>;
 
   constructor(
     private readonly catalog: KindCatalog,
@@ -49,52 +57,46 @@ export class Discovery {
     private readonly metrics: RequestMetrics,
     /** `host:port`, as clients reach the server. */
     private readonly address: () => string,
-    private readonly signer: TokenSigner | undefined,
+    signer: TokenSigner | undefined,
     private readonly others: {
       readonly aggregator?: Aggregator | undefined;
       readonly offered?: OfferedTypes | undefined;
     } = {},
   ) {
+    this.#fixed = this.#fixedPaths(signer);
     this.#documents = new CustomDocuments(catalog);
     const isNew = () => this.#bodies.clear();
     catalog.onChange(isNew);
     this.#apis = new ServedApis(catalog, others.aggregator, isNew);
   }
 
-  /** Health and version: for everybody. Undefined for other paths. */
-  async openPath(request: ApiRequest, path: string, query: Query): Promise<ApiResponse | undefined> {
-    if (path === '/version' || path === '/version/') return this.#read(request) && jsonResponse(200, this.version);
-    const match = /^\/(healthz|livez|readyz)(?:\/(.*?))?\/?$/.exec(path);
-    if (!match) return undefined;
-    this.#read(request);
-    return this.health.answer(match[1] as HealthEndpoint, match[2] || undefined, query);
-  }
-
   /** Undefined for a path that nothing answers to. */
   async path(request: ApiRequest, path: string, query: Query): Promise<ApiResponse | undefined> {
+    const [, endpoint, check] = /^\/(healthz|livez|readyz)(?:\/(.*?))?\/?$/.exec(path) ?? [];
+    if (endpoint)
+      return this.#read(request) && this.health.answer(endpoint as HealthEndpoint, check || undefined, query);
     const clean = path.length > 1 && path.endsWith('/') ? path.slice(0, -1) : path;
-    switch (clean) {
-      case '/':
-        return this.#read(request) && jsonResponse(200, { paths: this.#paths() });
-      case '/metrics':
-        return this.#read(request) && metricsResponse(this.metrics.text());
-      case '/metrics/slis':
-        return this.#read(request) && metricsResponse(this.health.results.text());
-      case '/api':
-      case '/apis':
-        return this.#read(request) && this.#root(request, clean);
-      case '/openapi/v2':
-        return this.#read(request) && openApiV2(request, this.#documents, await this.#apis.openApiParts());
-      case '/openapi/v3':
-        return this.#read(request) && openApiV3Index(request, this.#documents, await this.#apis.openApiUrls());
-      case CONFIGURATION_PATH:
-        return this.#read(request) && this.signer && configurationAnswer(this.signer, this.address());
-      case KEYS_PATH:
-        return this.#read(request) && this.signer && keysAnswer(this.signer);
-      default:
-        if (clean.startsWith('/openapi/v3/')) return this.#read(request) && this.#openApi(request, clean, query);
-        return this.#group(request, clean);
-    }
+    const fixed = this.#fixed.get(clean);
+    if (fixed) return this.#read(request) && fixed(request);
+    if (clean.startsWith('/openapi/v3/')) return this.#read(request) && this.#openApi(request, clean, query);
+    return this.#group(request, clean);
+  }
+
+  /** `/` lists them, which is how tests learn of a new one. */
+  #fixedPaths(signer: TokenSigner | undefined): ReadonlyMap<string, Page> {
+    const pages = new Map<string, Page>([
+      ['/', () => jsonResponse(200, { paths: this.#paths() })],
+      ['/metrics', () => metricsResponse(this.metrics.text())],
+      ['/metrics/slis', () => metricsResponse(this.health.results.text())],
+      ['/api', (request) => this.#root(request, '/api')],
+      ['/apis', (request) => this.#root(request, '/apis')],
+      ['/openapi/v2', async (request) => openApiV2(request, this.#documents, await this.#apis.openApiParts())],
+      ['/openapi/v3', async (request) => openApiV3Index(request, this.#documents, await this.#apis.openApiUrls())],
+      ['/version', () => jsonResponse(200, this.version)],
+    ]);
+    if (!signer) return pages;
+    pages.set(CONFIGURATION_PATH, () => configurationAnswer(signer, this.address()));
+    return pages.set(KEYS_PATH, () => keysAnswer(signer));
   }
 
   async #openApi(request: ApiRequest, path: string, query: Query): Promise<ApiResponse> {
@@ -146,17 +148,7 @@ export class Discovery {
     const groups = this.#apis.versions.flatMap(({ group, version }) =>
       group ? [`/apis/${group}`, `/apis/${group}/${version}`] : [`/api/${version}`],
     );
-    const fixed = [
-      ...(this.signer ? [CONFIGURATION_PATH, KEYS_PATH] : []),
-      '/api',
-      '/apis',
-      '/metrics',
-      '/metrics/slis',
-      '/openapi/v2',
-      '/openapi/v3',
-      '/version',
-      ...this.health.paths,
-    ];
+    const fixed = [...this.#fixed.keys(), ...this.health.paths].filter((path) => path !== '/');
     return [...new Set([...fixed, ...groups])].sort();
   }
 }

@@ -1,44 +1,21 @@
-/** Every route of the API is refused to a user without rights. Routes are found by what the gateway serves, so a new one is tried, too. */
+/** Every route of the API is refused to a user without rights. test/integration/every-route.test.ts tries the same routes on real processes. */
 import { PassThrough } from 'node:stream';
 import test from 'ava';
 import { RbacAuthorizer } from '../../../gateway/access/rbac/rbac-authorizer.js';
 import { authenticated } from '../../../gateway/access/user.js';
+import type { ApiRequest, RequestHandler } from '../../../gateway/api-request.js';
+import { NodeServer } from '../../../gateway/nodes/node-server.js';
+import { errorResponse } from '../../../gateway/respond.js';
 import { RefusalBook } from '../../../runtime/admission/refusal-book.js';
 import { EnforcedRights } from '../../../gateway/access/enforced-rights.js';
 import { LiveViews } from '../../../runtime/views/live-views.js';
 import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';
 import { bootstrapObjects } from '../../../schemas/kinds/core/bootstrap-objects.js';
-import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { ApiStage } from '../../harness/api-stage.js';
 import { enforce } from '../../harness/enforced.js';
+import { everyRoute, METHODS, spelledPaths, type Try, wronglyAnswered } from '../../harness/every-route.js';
 
 const jane = authenticated({ name: 'jane', groups: [] });
-const METHODS = ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'];
-
-/** What Kubernetes' default roles give to everybody who is authenticated. */
-const FOR_EVERYBODY = [
-  'POST /apis/authentication.k8s.io/v1/selfsubjectreviews',
-  'POST /apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
-  'POST /apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
-];
-/** Discovery, version and health. */
-const OPEN_PATHS = /^\/(api|apis|openapi|version|healthz|livez|readyz)(\/|$)/;
-
-/** Subresources that discovery doesn't show. */
-const UNSHOWN: Readonly<Record<string, readonly string[]>> = { pods: ['placement'] };
-
-function pathsOf({ group, version, plural, namespaced, subresources, type }: KindDefinition): string[] {
-  const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-  const collection = `${root}/${namespaced ? 'namespaces/shop/' : ''}${plural}`;
-  const below = [...subresources.map(({ name }) => name), ...(UNSHOWN[type] ?? [])];
-  return [
-    collection,
-    ...(namespaced ? [`${root}/${plural}`] : []),
-    `${root}/watch/${plural}`,
-    `${collection}/one`,
-    ...below.flatMap((name) => [`${collection}/one/${name}`, `${collection}/one/${name}/more`]),
-  ];
-}
 
 async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   const roles = new RbacAuthorizer();
@@ -51,49 +28,54 @@ async function startClosed(t: Parameters<typeof ApiStage.start>[0]) {
   const views = controlPlane.wiring.get(LiveViews);
   await roles.follow(views);
   await authorizer.follow(views, new RefusalBook(clock, async () => {}));
-  const requestOf = (method: string, target: string) => ({
-    method,
-    target,
-    headers: { 'content-type': 'application/json' },
-    body: method === 'GET' ? undefined : Buffer.from('{}'),
-    identity: jane,
-  });
-  const statusOf = async (method: string, target: string) =>
-    (await api.core.server.handle(requestOf(method, target))).status;
-  return { api, requestOf, statusOf };
+  return api;
 }
 
-test('no resource and no subresource takes anything from a user without rights', async (t) => {
-  const { api, statusOf } = await startClosed(t);
-  const served = api.stage.controlPlane.kinds.groupVersions.flatMap(({ kinds }) => kinds);
-  t.true(served.length > 50);
-  const open: string[] = [];
-  for (const path of served.flatMap(pathsOf)) {
-    for (const method of METHODS) if ((await statusOf(method, path)) !== 403) open.push(`${method} ${path}`);
-  }
-  // Other forms of a path mean the same resource.
-  const resources = open.map((route) => route.replace('/watch/', '/').replace(/\/one$/, ''));
-  t.deepEqual([...new Set(resources)].sort(), FOR_EVERYBODY);
+function asking(server: RequestHandler, identity: ApiRequest['identity']): Try {
+  return async ({ method, path: target, isUpgrade }) => {
+    const body = method === 'GET' ? undefined : Buffer.from('{}');
+    const request = { method, target, headers: { 'content-type': 'application/json' }, body, identity };
+    const opened = () => ({ status: 101, body: Buffer.alloc(0) });
+    const answer = await (isUpgrade
+      ? server.upgrade(request, new PassThrough(), Buffer.alloc(0)).then(opened, errorResponse)
+      : server.handle(request));
+    return {
+      status: answer.status,
+      text: Buffer.concat(['body' in answer ? answer.body : []].flat() as Uint8Array[]).toString(),
+    };
+  };
+}
+
+test('a user without rights, and nobody, get only what the default roles give to everybody', async (t) => {
+  const api = await startClosed(t);
+  const routes = await everyRoute((path) => api.ok('GET', path));
+  t.true(routes.length > 2_000);
+  t.deepEqual(await wronglyAnswered(routes, 'jane', asking(api.core.server, jane)), []);
+  t.deepEqual(await wronglyAnswered(routes, undefined, asking(api.core.server, undefined)), []);
 });
 
-test('no stream to an object is opened for a user without rights', async (t) => {
-  const { api, requestOf } = await startClosed(t);
-  const served = api.stage.controlPlane.kinds.groupVersions.flatMap(({ kinds }) => kinds);
-  for (const path of served.flatMap(pathsOf)) {
-    const opening = api.core.server.upgrade(requestOf('GET', path), new PassThrough(), Buffer.alloc(0));
-    await t.throwsAsync(opening, { message: /User "jane" cannot/ }, path);
-  }
+test('a route that the gateway answers without asking for rights is noticed', async (t) => {
+  const api = await startClosed(t);
+  const routes = await everyRoute((path) => api.ok('GET', path));
+  const closed = asking(api.core.server, jane);
+  const forgotten = ['/metrics/slis', '/api/v1/namespaces/default/pods/one/placement'];
+  const ask: Try = async (route) =>
+    route.method === 'GET' && !route.isUpgrade && forgotten.includes(route.path)
+      ? { status: 200, text: 'ok' }
+      : closed(route);
+  t.deepEqual(await wronglyAnswered(routes, 'jane', ask), forgotten.map((path) => `GET ${path}: 200 ok`).sort());
 });
 
-test('of other paths only discovery, version and health are for everybody', async (t) => {
-  const { api, statusOf } = await startClosed(t);
-  const { paths } = await api.ok('GET', '/');
-  const open: string[] = [];
-  for (const path of ['/', ...paths, '/logs', '/debug/pprof'])
-    if ((await statusOf('GET', path)) !== 403) open.push(path);
-  t.deepEqual(
-    open.filter((path) => !OPEN_PATHS.test(path)),
-    [],
-  );
-  t.is(await statusOf('GET', '/metrics'), 403);
+test('the port of a node has nothing for a user without rights, or for nobody', async (t) => {
+  const { server, authenticator } = (await startClosed(t)).core;
+  const proxy = { pass: () => t.fail('passed on'), upgrade: () => t.fail('passed on') };
+  const node = new NodeServer('one', { ...server.parts, proxy }, authenticator);
+  const below = ['exec', 'attach', 'portForward', 'containerLogs'].map((name) => `/${name}/default/web/main`);
+  const paths = [...spelledPaths('node-agent/endpoints', 'gateway/nodes'), ...below];
+  t.true(paths.includes('/stats/summary'));
+  const isFor = 'those with rights';
+  const routes = paths.flatMap((path) => METHODS.map((method) => ({ method, path, isFor }) as const));
+  const all = [...routes, ...routes.map((route) => ({ ...route, isUpgrade: true as const }))];
+  t.deepEqual(await wronglyAnswered(all, 'jane', asking(node, jane)), []);
+  t.deepEqual(await wronglyAnswered(all, undefined, asking(node, undefined)), []);
 });

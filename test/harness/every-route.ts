@@ -1,0 +1,129 @@
+/**
+ * Every route of the API, and those among them that Kubernetes' default roles give to everybody. Nobody keeps the list by hand: it comes from the tables by which the gateway
+ * routes, from what a server says that it serves, and from every path that the gateway's sources spell out.
+ */
+import { globSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { UNSHOWN } from '../../gateway/verbs/verb-of.js';
+import { hiddenKinds, kinds } from '../../schemas/kinds/registry.js';
+import { ownRoot } from './checkout.js';
+
+export const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'];
+
+/** What may be read without saying who one is: the role `system:public-info-viewer`. */
+const PUBLIC = ['/healthz', '/livez', '/readyz', '/version', '/version/'];
+/** What whoever is authenticated may read beside it, with all below that is no resource: `system:discovery`. */
+const DISCOVERY = ['/api', '/apis', '/openapi'];
+/** What he may create: `system:basic-user`. */
+const REVIEWS = [
+  '/apis/authentication.k8s.io/v1/selfsubjectreviews',
+  '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews',
+  '/apis/authorization.k8s.io/v1/selfsubjectrulesreviews',
+];
+
+export interface Route {
+  readonly method: string;
+  readonly path: string;
+  /** Asks for another protocol, as exec and watches over WebSockets do. */
+  readonly isUpgrade?: true;
+  readonly isFor: 'anybody' | 'the authenticated' | 'those with rights';
+}
+
+interface Resource {
+  /** `/apis/apps/v1` */
+  readonly root: string;
+  /** `deployments`, or `deployments/scale`. */
+  readonly name: string;
+  readonly namespaced: boolean;
+}
+
+/** The body that an administrator gets. */
+type Read = (path: string) => Promise<any>;
+
+/** Texts in the sources below these folders that look like paths. A route that was added beside the tables is among them. */
+export function spelledPaths(...folders: readonly string[]): string[] {
+  const files = folders.flatMap((folder) => globSync(path.join(ownRoot, folder, '**', '*.ts')));
+  const found = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/['`](\/[\w./-]*)['`]/g)]);
+  return [...new Set(found.map(([, spelled]) => spelled!))];
+}
+
+function builtIn(): Resource[] {
+  return [...kinds, ...hiddenKinds].flatMap(({ group, version, plural, namespaced, subresources, type }) => {
+    const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
+    const unshown = UNSHOWN.flatMap((one) => (one.type === type ? one.subresource : []));
+    const below = [...subresources.map(({ name }) => name), ...unshown].map((name) => `${plural}/${name}`);
+    return [plural, ...below].map((name) => ({ root, name, namespaced }));
+  });
+}
+
+/** Custom resources and those of other API servers are among them. */
+async function discovered(read: Read, paths: readonly string[]): Promise<Resource[]> {
+  const roots = paths.filter((one) => /^\/(api|apis\/[^/]+)\/[^/]+$/.test(one));
+  const lists = await Promise.all(roots.map(read));
+  return roots.flatMap((root, i) => lists[i].resources.map((resource: object) => ({ ...resource, root })));
+}
+
+function routesOf({ root, name, namespaced }: Resource): Route[] {
+  const [plural, subresource] = name.split('/');
+  const place = `${namespaced ? 'namespaces/default/' : ''}${plural}`;
+  const isReview = REVIEWS.includes(`${root}/${name}`);
+  const route = (method: string, below: string): Route => ({
+    method,
+    path: `${root}/${below}`,
+    isFor: isReview && method === 'POST' ? 'the authenticated' : 'those with rights',
+  });
+  const paths = subresource
+    ? [`${place}/one/${subresource}`, `${place}/one/${subresource}/more`]
+    : [place, `${plural}`, `watch/${place}`, `${place}/one`];
+  const upgrades = subresource
+    ? [route('GET', paths[0]!), route('POST', paths[0]!)]
+    : [route('GET', `${place}?watch=true`)];
+  return [
+    ...paths.flatMap((below) => METHODS.map((method) => route(method, below))),
+    ...upgrades.map((one) => ({ ...one, isUpgrade: true as const })),
+  ];
+}
+
+function pathRoute(method: string, target: string): Route {
+  const isResource = /^\/(api|apis\/[^/]+)\/[^/]+\/[^/]/.test(target);
+  const isDiscovery = !isResource && DISCOVERY.some((root) => target === root || target.startsWith(`${root}/`));
+  const readers = PUBLIC.includes(target) ? 'anybody' : isDiscovery ? 'the authenticated' : 'those with rights';
+  return { method, path: target, isFor: method === 'GET' ? readers : 'those with rights' };
+}
+
+export const titleOf = ({ method, path: target, isUpgrade }: Route): string =>
+  `${method} ${target}${isUpgrade ? ' (upgrade)' : ''}`;
+
+export async function everyRoute(read: Read): Promise<Route[]> {
+  const { paths } = await read('/');
+  const documents = Object.keys((await read('/openapi/v3')).paths).map((name) => `/openapi/v3/${name}`);
+  const others = [...paths, ...documents, ...spelledPaths('gateway'), '/logs', '/debug/pprof', '/no/such/path'];
+  const all = [
+    ...others.flatMap((target) => METHODS.map((method) => pathRoute(method, target))),
+    ...[...builtIn(), ...(await discovered(read, paths))].flatMap(routesOf),
+  ];
+  return [...new Map(all.map((route) => [titleOf(route), route])).values()];
+}
+
+/** `text`: the body. */
+export type Try = (route: Route) => Promise<{ readonly status: number; readonly text: string }>;
+
+const atOnce = 8;
+
+/** The routes that answer otherwise than they must, to a user without bindings or, without a name, to nobody. Other refusals than those of access control don't count. */
+export async function wronglyAnswered(routes: readonly Route[], user: string | undefined, ask: Try): Promise<string[]> {
+  const [code, words] = user === undefined ? [401, /Unauthorized/] : [403, new RegExp(`User \\W+${user}\\W+ cannot `)];
+  const wrong: string[] = [];
+  const left = routes.values();
+  const some = async () => {
+    for (const route of left) {
+      const { status, text } = await ask(route);
+      const isOpen = route.isFor === 'anybody' || (route.isFor === 'the authenticated' && user !== undefined);
+      const isRefused = status === code && (route.method === 'HEAD' || words.test(text));
+      if (isOpen ? status === 401 || status === 403 : !isRefused)
+        wrong.push(`${titleOf(route)}: ${status} ${text.slice(0, 200)}`);
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, some));
+  return wrong.sort();
+}
