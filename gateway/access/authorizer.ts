@@ -64,11 +64,15 @@ const EVERYTHING: AccessRules = {
 const NOTHING: AccessRules = { resourceRules: [], nonResourceRules: [], incomplete: false };
 const isAnonymous = ({ name }: User) => name === ANONYMOUS.name;
 
-/** Every authenticated user may do everything, except that only administrators may act in the name of others. */
+/** Whether a request only reads the health or the version, as load balancers do without credentials. */
+export const isProbe = (method: string, path = ''): boolean =>
+  /^(get|head)$/i.test(method) && /^\/(healthz|livez|readyz|version)(\/|$)/.test(path);
+
+/** Every authenticated user may do everything, except that only administrators may act in the name of others. Anybody may probe. */
 export class AllowAuthenticated implements Authorizer {
-  authorize({ user, verb }: AccessAttributes): AccessDecision {
+  authorize({ user, verb, path }: AccessAttributes): AccessDecision {
     const isForOther = verb.startsWith('impersonate') && !user.groups.includes('system:masters');
-    return isAnonymous(user) || isForOther ? DENIED : ALLOWED;
+    return (isAnonymous(user) && !isProbe(verb, path)) || isForOther ? DENIED : ALLOWED;
   }
 
   rulesFor(user: User): AccessRules {

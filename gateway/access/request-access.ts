@@ -4,7 +4,7 @@ import type { AnonymousRules } from '../../schemas/access/read-authentication.js
 import type { ApiRequest } from '../api-request.js';
 import type { RequestAudit } from '../audit/request-audit.js';
 import type { Authenticator } from './authenticator.js';
-import type { AccessAttributes, AccessDecision, Authorizer } from './authorizer.js';
+import { type AccessAttributes, type AccessDecision, type Authorizer, isProbe } from './authorizer.js';
 import { targetAccess } from './asked-access.js';
 import { isImpersonating, wantedUser } from './impersonation/wanted-user.js';
 import { refusal } from './refusal.js';
@@ -38,9 +38,10 @@ export class RequestAccess {
     return other.user;
   }
 
-  #anonymousOf({ target }: ApiRequest): User | undefined {
-    const { isEnabled = false, paths } = this.anonymous ?? {};
-    return isEnabled && (!paths || paths.includes(splitTarget(target).path)) ? ANONYMOUS : undefined;
+  #anonymousOf({ method, target }: ApiRequest): User | undefined {
+    const { path } = splitTarget(target);
+    const { isEnabled = false, paths } = this.anonymous ?? { isEnabled: isProbe(method, path) };
+    return isEnabled && (!paths || paths.includes(path)) ? ANONYMOUS : undefined;
   }
 
   /** Throws ForbiddenError, at once where the authorizer decides at once. */

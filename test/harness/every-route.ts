@@ -112,14 +112,15 @@ const atOnce = 8;
 
 /** The routes that answer otherwise than they must, to a user without bindings or, without a name, to nobody. Other refusals than those of access control don't count. */
 export async function wronglyAnswered(routes: readonly Route[], user: string | undefined, ask: Try): Promise<string[]> {
-  const [code, words] = user === undefined ? [401, /Unauthorized/] : [403, new RegExp(`User \\W+${user}\\W+ cannot `)];
+  const refusals = new Map([[403, new RegExp(`User \\W+${user ?? 'system:anonymous'}\\W+ cannot `)]]);
+  if (user === undefined) refusals.set(401, /Unauthorized/);
   const wrong: string[] = [];
   const left = routes.values();
   const some = async () => {
     for (const route of left) {
       const { status, text } = await ask(route);
       const isOpen = route.isFor === 'anybody' || (route.isFor === 'the authenticated' && user !== undefined);
-      const isRefused = status === code && (route.method === 'HEAD' || words.test(text));
+      const isRefused = refusals.has(status) && (route.method === 'HEAD' || refusals.get(status)!.test(text));
       if (isOpen ? status === 401 || status === 403 : !isRefused)
         wrong.push(`${titleOf(route)}: ${status} ${text.slice(0, 200)}`);
     }

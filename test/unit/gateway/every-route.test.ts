@@ -54,6 +54,19 @@ test('a user without rights, and nobody, get only what the default roles give to
   t.deepEqual(await wronglyAnswered(routes, undefined, asking(api.core.server, undefined)), []);
 });
 
+test("load balancers' probes without credentials are answered until a cluster enforces", async (t) => {
+  const api = await startClosed(t);
+  const ask = asking(api.core.server, undefined);
+  const tried = ['HEAD /readyz', 'GET /livez/ping', 'POST /readyz', 'GET /metrics'].map((title) => title.split(' '));
+  const statuses = () =>
+    Promise.all(
+      tried.map(async ([method, path]) => (await ask({ method: method!, path: path!, isFor: 'anybody' })).status),
+    );
+  t.deepEqual(await statuses(), [403, 403, 401, 401]);
+  await enforce(api, false);
+  t.deepEqual(await statuses(), [200, 200, 401, 401]);
+});
+
 test('a route that the gateway answers without asking for rights is noticed', async (t) => {
   const api = await startClosed(t);
   const routes = await everyRoute((path) => api.ok('GET', path));
