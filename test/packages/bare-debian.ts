@@ -20,11 +20,20 @@ export async function makeDebian(root: string): Promise<void> {
   writeFileSync(isWhole, '');
 }
 
-export class BareDebian {
-  #pid = '';
+/** Undefined where the machine ends before it names one. */
+async function firstProcess(supply: ChildProcess): Promise<string | undefined> {
+  for await (const line of createInterface(supply.stdout!)) {
+    const [, pid] = /^on ([1-9]\d*)$/.exec(line) ?? [];
+    if (pid !== undefined) return pid;
+  }
+  return undefined;
+}
 
+export class BareDebian {
   private constructor(
-    private readonly supply: ChildProcess,
+    /** Its first process. */
+    private readonly pid: string,
+    private readonly ended: Promise<unknown>,
     private readonly disk: string,
   ) {}
 
@@ -33,13 +42,14 @@ export class BareDebian {
     const disk = mkdtempSync(`${root}-`);
     const script = path.resolve(import.meta.dirname, '../../../test/packages/bare-debian.sh');
     const supply = spawn('sh', [script, root, disk], { stdio: ['ignore', 'pipe', 'inherit'] });
-    const machine = new BareDebian(supply, disk);
-    for await (const line of createInterface(supply.stdout!)) {
-      const [, pid] = /^on (\d+)$/.exec(line) ?? [];
-      if (pid === undefined) continue;
-      machine.#pid = pid;
-      break;
+    const ended = once(supply, 'exit');
+    const pid = await firstProcess(supply);
+    if (pid === undefined) {
+      await ended;
+      rmSync(disk, { recursive: true, force: true });
+      throw new Error('the bare Debian did not start; its message stands above');
     }
+    const machine = new BareDebian(pid, ended, disk);
     const isUp = 'until [ -S /run/systemd/private ]; do sleep 0.1; done; systemctl is-system-running --wait';
     try {
       await machine.types(`${isUp} || systemctl --failed --no-pager`);
@@ -52,7 +62,7 @@ export class BareDebian {
 
   /** A place in it, as this machine sees it. */
   fileIn(name: string): string {
-    return path.join('/proc', this.#pid, 'root', name);
+    return path.join('/proc', this.pid, 'root', name);
   }
 
   copies(file: string, name: string): void {
@@ -71,7 +81,7 @@ export class BareDebian {
       `exec 2>&1\n${script}`,
     ];
     try {
-      return (await run('nsenter', ['-a', '-t', this.#pid, ...shell], { maxBuffer: outputMax })).stdout;
+      return (await run('nsenter', ['-a', '-t', this.pid, ...shell], { maxBuffer: outputMax })).stdout;
     } catch (error) {
       const { stdout, message } = error as { stdout?: string; message: string };
       throw new Error(`${script.trim()}\n\n${stdout ?? message}`);
@@ -86,8 +96,8 @@ export class BareDebian {
 
   /** Nothing is left of it. */
   async end(): Promise<void> {
-    process.kill(Number(this.#pid), 'SIGKILL');
-    if (this.supply.exitCode === null) await once(this.supply, 'exit');
+    process.kill(Number(this.pid), 'SIGKILL');
+    await this.ended;
     rmSync(this.disk, { recursive: true, force: true });
   }
 }
