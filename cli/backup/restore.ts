@@ -112,15 +112,21 @@ function farewell({ fleet: before, made }: BackupFacts, folder: FleetFolder, fle
           `${others.join(' and ')} ${others.length > 1 ? 'are' : 'is'} forgotten: \`${commandLine('reset')}\` there, then join by the line that this prints:`,
           `  ${commandLine('machines', ['token', '--control', '--uses', '2'])}`,
         ];
+  const old = before.controlMachines.map(({ address }) => address).join(' and ');
+  const warning = isKnown
+    ? []
+    : [
+        `What ran at ${old} can't learn of this machine, and must never run again as it is: \`${commandLine('reset')}\` there first.`,
+      ];
   const agents = isKnown
     ? 'Machines that run pods alone come back by themselves.'
-    : `Machines that run pods alone looked for ${before.controlMachines.map(({ address }) => address).join(' and ')}: on each, within an hour,\n  ${commandLine('join', [token])}`;
+    : `Machines that run pods alone looked for ${old}: on each, within an hour,\n  ${commandLine('join', [token])}`;
   return `
 The cluster ${fleet.cluster} runs, as it was at ${made}.
 
   export KUBECONFIG=${folder.kubeconfig}
   kubectl get nodes
 
-${[...again, agents].join('\n')}
+${[...warning, ...again, agents].join('\n')}
 `;
 }

@@ -5,7 +5,7 @@ import { MARK_KEY } from '../../runtime/keeper/redis-sight.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { eachDay } from '../../runtime/process/each-day.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, hasKeepers, ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasKeepers, isSameMachine, ownControl, servesApi } from '../../schemas/fleet/machines.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import type { Life } from '../process-ports.js';
 import { replaceFile } from '../rights/secret-files.js';
@@ -145,15 +145,16 @@ export class FleetMachine {
       if (!isNew) throw new Error("the machines' records are there, but can't be read");
       return this.#learn(records);
     }
-    if (found.value.some(({ name }) => name === this.#fleet.machine)) await this.#take(found.value);
+    const own = ownControl(this.#fleet);
+    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found.value);
     else this.life.logger.warn({}, 'this machine was removed from its cluster: `troupe reset` removes the rest');
     return found;
   }
 
   async #take(machines: readonly MachineRecord[]): Promise<void> {
     if (JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#turn;
-    const controlMachines = machines.flatMap(({ name, address, isLeaving }) =>
-      address === undefined ? [] : { name, address, ...(isLeaving && { isLeaving }) },
+    const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
+      address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
     );
     // Without keepers this machine could take old data for the truth.
     if (hasKeepers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)

@@ -1,5 +1,5 @@
 /** A machine that runs pods alone asks who the control machines are: after a restart it finds the cluster, whichever of them are left by then. */
-import type { ControlMachine, Fleet } from '../../schemas/fleet/machines.js';
+import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
 import { askForFacts } from './ask-to-join.js';
 import type { FleetFolder } from './fleet-folder.js';
 import type { FleetFacts } from './join-messages.js';
@@ -53,11 +53,17 @@ export async function askOthers(
   return answers;
 }
 
-/** A machine that has gone on without this one; undefined where none has. A single one of the same era may only not have heard of this one yet. */
+/** A machine that has gone on without this one; undefined where none has. A single one of the same era may only not have heard of this one yet, unless it knows a successor of its name. */
 export function leftBehindBy(fleet: Fleet, others: ReadonlyMap<string, Fleet>): string | undefined {
+  const own = ownControl(fleet);
+  if (!own) return undefined;
+  const later = [...others].find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
   const without = [...others].filter(
-    ([, theirs]) => eraOf(theirs) >= eraOf(fleet) && !theirs.controlMachines.some(({ name }) => name === fleet.machine),
+    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((one) => isSameMachine(own, one)),
   );
-  const later = without.find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
-  return (later ?? without[1])?.[0];
+  const withSuccessor = without.find(([, theirs]) => theirs.controlMachines.some((one) => succeeds(one, own)));
+  return (later ?? withSuccessor ?? without[1])?.[0];
 }
+
+const succeeds = (one: ControlMachine, other: ControlMachine): boolean =>
+  one.name === other.name && one.since !== undefined && other.since !== undefined && one.since > other.since;

@@ -8,6 +8,8 @@ export interface ControlMachine {
   readonly name: string;
   /** An IP address, by which the others reach it. */
   readonly address: string;
+  /** When it joined, as its record says: another machine may get its name, and its address, too. */
+  readonly since?: string | undefined;
   /** It is about to be switched off: others take over what it leads. */
   readonly isLeaving?: boolean | undefined;
 }
@@ -111,6 +113,12 @@ export const storeHost = (fleet: Fleet): string =>
 /** This machine as a control machine; undefined where it runs pods alone. */
 export const ownControl = ({ machine, controlMachines }: Fleet): ControlMachine | undefined =>
   controlMachines.find(({ name }) => name === machine);
+
+/** A name alone says too little, since `troupe machines replace` lets it be given again. */
+export const isSameMachine = (one: ControlMachine, other: Partial<ControlMachine>): boolean =>
+  one.name === other.name &&
+  one.address === other.address &&
+  (one.since === undefined || other.since === undefined || one.since === other.since);
 
 function parsed(text: string): Fleet {
   try {

@@ -30,3 +30,32 @@ test('one that has just joined is not left behind by a machine that has not hear
     undefined,
   );
 });
+
+/** As that machine knows the fleet, where m2 is this one. */
+const withM2 = (machine: string, m2: { address: string; since?: string }): Fleet => {
+  const fleet = aFleet(machine, all);
+  return {
+    ...fleet,
+    controlMachines: fleet.controlMachines.map((one) => (one.name === 'm2' ? { ...one, ...m2 } : one)),
+  };
+};
+const first = { address: '10.0.0.2', since: '2027-01-01T00:00:00.000Z' };
+const second = { address: '10.0.0.4', since: '2027-02-01T00:00:00.000Z' };
+
+test('a machine whose name was given to another one is left behind, also where that one has its address', (t) => {
+  const me = withM2('m2', first);
+  t.is(leftBehindBy(me, saidBy(withM2('m1', second))), 'm1', 'one that knows the successor is enough');
+  t.is(leftBehindBy(me, saidBy(withM2('m3', { ...second, address: first.address }))), 'm3');
+  const undated = { address: second.address };
+  t.is(leftBehindBy(me, saidBy(withM2('m1', undated), withM2('m3', undated))), 'm3');
+});
+
+test('the successor is not left behind by one that has not heard of it, nor is a machine by those that tell no dates', (t) => {
+  t.is(leftBehindBy(withM2('m2', second), saidBy(withM2('m1', second), withM2('m3', first))), undefined);
+  const undated = { address: first.address };
+  t.is(leftBehindBy(withM2('m2', first), saidBy(withM2('m1', undated), withM2('m3', undated))), undefined);
+});
+
+test('a later era leaves a machine behind, whatever its machines are called', (t) => {
+  t.is(leftBehindBy(aFleet('m2', all), saidBy(aFleet('m3', all, 1))), 'm3');
+});
