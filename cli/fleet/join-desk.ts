@@ -14,7 +14,7 @@ import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers } from '../../schemas/flee
 import type { FleetFolder } from './fleet-folder.js';
 import type { FleetRecords } from './fleet-records.js';
 import type { FleetFacts, JoinAnswer, JoinRequest, TokenRecord } from './join-messages.js';
-import { whyRefused } from './token-rules.js';
+import { afterUse, whyRefused } from './token-rules.js';
 import { letVoterIn } from './voters.js';
 
 const bodyBytesMax = 16 * 1024;
@@ -116,7 +116,7 @@ export class JoinDesk {
     const token = await records.read<TokenRecord>(name);
     const why = whyRefused(token?.value, request, this.parts.clock.now());
     if (why !== undefined || token === undefined) throw new RefusedError(why);
-    const { isControl, usesLeft, usedBy, replaces } = token.value;
+    const { isControl, replaces } = token.value;
     const machine = recordOf(request, isControl, new Date(this.parts.clock.now()).toISOString());
     const there = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (there) {
@@ -135,11 +135,9 @@ export class JoinDesk {
       throw new RefusedError(
         `${machine.name} is called like another machine's simulated nodes: --name gives it another name`,
       );
-    if (!usedBy.includes(machine.name)) {
-      const used = { ...token.value, usesLeft: usesLeft - 1, usedBy: [...usedBy, machine.name] };
-      // Somebody else may have used it at the same moment.
-      if (!(await records.replace(name, 'token', used, token.version))) return this.#admit(records, request);
-    }
+    const used = afterUse(token.value, request.machine);
+    // Somebody else may have used it at the same moment.
+    if (used && !(await records.replace(name, 'token', used, token.version))) return this.#admit(records, request);
     if (replaces !== undefined) await records.forgetMachine(replaces);
     if (!(await records.addMachine(machine))) return this.#admit(records, request); // Another one of that name was faster.
     return { isControl, replaces, machine };

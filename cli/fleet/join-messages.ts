@@ -40,6 +40,8 @@ export interface TokenRecord {
   readonly usesLeft: number;
   /** Names of machines. */
   readonly usedBy: readonly string[];
+  /** A hash of the name and the public keys of each of them: another machine may take the same name. */
+  readonly usedWith?: readonly string[];
   /** The machine whose place is taken: it is forgotten then. */
   readonly replaces?: string | undefined;
 }

@@ -12,11 +12,27 @@ export function whyRefused(
   const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
   if (!isKnown) return "this cluster doesn't know the token: it was revoked, or belongs to another cluster";
   if (token.untilMs <= nowMs) return endedSentence(token.untilMs, nowMs);
-  // Its answer may have been lost on the way.
-  if (token.usesLeft === 0 && !token.usedBy.includes(machine.name))
+  if (token.usesLeft <= 0 && !hasUsed(token, machine))
     return `the token was used already, by ${token.usedBy.join(', ')}`;
   return undefined;
 }
+
+/** The token once that machine has used it; undefined where it had before, and its answer was lost on the way. */
+export function afterUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
+  if (hasUsed(token, machine)) return undefined;
+  const { usesLeft, usedBy, usedWith = [] } = token;
+  return {
+    ...token,
+    usesLeft: usesLeft - 1,
+    usedBy: [...usedBy, machine.name],
+    usedWith: [...usedWith, markOf(machine)],
+  };
+}
+
+const markOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
+
+const hasUsed = ({ usedWith = [] }: TokenRecord, machine: JoinRequest['machine']): boolean =>
+  usedWith.includes(markOf(machine));
 
 export function endedSentence(untilMs: number, nowMs: number): string {
   const minutes = Math.max(1, Math.round((nowMs - untilMs) / 60_000));

@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { JoinRequest, TokenRecord } from '../../../../cli/fleet/join-messages.js';
-import { hashOf, whyRefused } from '../../../../cli/fleet/token-rules.js';
+import { afterUse, hashOf, whyRefused } from '../../../../cli/fleet/token-rules.js';
 
 const nowMs = Date.UTC(2027, 0, 1);
 const record: TokenRecord = {
@@ -21,5 +21,15 @@ test('a token lets in until it ends or is used up, and each refusal has its own 
 });
 
 test('a machine that got no answer may ask again by the same token', (t) => {
-  t.is(whyRefused({ ...record, usesLeft: 0, usedBy: ['m4'] }, request, nowMs), undefined);
+  const used = afterUse(record, request.machine)!;
+  t.like(used, { usesLeft: 0, usedBy: ['m4'] });
+  t.is(whyRefused(used, request, nowMs), undefined);
+  t.is(afterUse(used, request.machine), undefined, 'which is no further use');
+});
+
+test('another machine of the same name is another use, so that it can not take the place of the first by the same line', (t) => {
+  const namesake = { ...request, machine: { name: 'm4', keys: { agent: { bus: 'UOTHER' } } } };
+  const once = afterUse({ ...record, replaces: 'm4' }, request.machine)!;
+  t.is(whyRefused(once, namesake, nowMs), 'the token was used already, by m4');
+  t.is(afterUse({ ...once, usesLeft: 5 }, namesake.machine)?.usesLeft, 4);
 });
