@@ -44,17 +44,21 @@ export async function findDoor(token: JoinToken, nowMs: number): Promise<Door> {
         `the clock of this machine is ${Math.round(Math.abs(offMs) / 60_000)} min ${offMs > 0 ? 'ahead of' : 'behind'} that of the cluster: set it right first (timedatectl set-ntp true)`,
       );
     if (token.untilMs <= heard.timeMs) throw new Error(`${endedSentence(token.untilMs, heard.timeMs)}: ${another}`);
-    const facts: FleetFacts = JSON.parse(heard.body);
-    if (authorityHash(facts.authorityPem) !== token.authority)
-      throw new Error(
-        `${place} belongs to another cluster than the token, or somebody stands in between; nothing was told to it`,
-      );
-    // The text could have further certificates, of whoever stands in between: only the one that was compared is trusted.
-    const authorityPem = new X509Certificate(facts.authorityPem).toString();
-    return { place, facts: { ...facts, authorityPem }, localAddress: heard.localAddress };
+    return { place, facts: await provenFacts(place, JSON.parse(heard.body), token), localAddress: heard.localAddress };
   }
   throw new Error(`no control machine answers (${troubles.join('; ')}): is the port open in its firewall?`);
 }
+
+/** Anybody can repeat the authority's certificate, so of what was `claimed` only its key is used: to ask again, and to know who answers. */
+async function provenFacts(place: string, claimed: FleetFacts, { authority }: JoinToken): Promise<FleetFacts> {
+  if (authorityHash(claimed.authorityPem) !== authority) throw strangerAt(place);
+  const facts = await askForFacts(place, claimed.authorityPem);
+  // The text could have further certificates: only the one that was compared is trusted.
+  return { ...facts, authorityPem: new X509Certificate(facts.authorityPem).toString() };
+}
+
+const strangerAt = (place: string): Error =>
+  new Error(`${place} belongs to another cluster, or somebody stands in between; nothing was told to it`);
 
 const another = '`troupe machines token` on a control machine makes another one';
 
@@ -72,7 +76,7 @@ export async function askForFacts(place: string, ca: string): Promise<FleetFacts
   const facts: FleetFacts = JSON.parse(body);
   const isTheirs = shown?.verify(new X509Certificate(ca).publicKey) === true;
   if (isTheirs && authorityHash(facts.authorityPem) === authorityHash(ca)) return facts;
-  throw new Error(`${place} belongs to another cluster`);
+  throw strangerAt(place);
 }
 
 function ask(

@@ -31,5 +31,5 @@ export async function newToken(wanted: WantedToken, place: Place, nowMs: number)
   const record: TokenRecord = { hash: hashOf(secret), isControl, untilMs, usesLeft: uses, usedBy: [], replaces };
   await records.add(tokenSecretName(id), 'token', record);
   const places = fleet.controlMachines.map(({ address }) => `${hostIn(address)}:${fleet.ports.join}`);
-  return joinTokenText({ isControl, id, secret, authority, untilMs, places });
+  return joinTokenText({ isControl, isReplacing: replaces !== undefined, id, secret, authority, untilMs, places });
 }

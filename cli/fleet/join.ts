@@ -2,16 +2,19 @@
 import { hostname } from 'node:os';
 import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
 import { type Fleet, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../command-line.js';
 import { Progress } from '../progress.js';
 import { askToJoin, type Door, findDoor } from './ask-to-join.js';
 import { prepareMachine, restartMachine, startMachine } from './begin-machine.js';
 import { authorityHash } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
-import { takeNews } from './fleet-news.js';
+import { eraOf, takeNews } from './fleet-news.js';
 import { type BeginOptions, refuse } from './init.js';
 import { planMachine, summaryOf } from './machine-plan.js';
 import { interfaceOf, ownAddress } from './own-address.js';
 import { ownProcesses } from './own-keys.js';
+
+const untouched = 'Nothing was touched (--dry-run).';
 
 export async function join(text: string, options: BeginOptions): Promise<void> {
   const progress = new Progress();
@@ -19,7 +22,13 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
   const folder = new FleetFolder(options.fleet);
   const door = await findDoor(token, Date.now());
-  if (belongsTo(token, folder)) return findAgain(door, folder, progress);
+  if (belongsTo(token, folder)) {
+    refuse(inTheWayOfFinding(token, folder.read(), door.facts.fleet));
+    if (!options.dryRun) return findAgain(door, folder, progress);
+    return progress.say(
+      `${folder.read().machine} would look for its cluster at ${door.place} from now on, and start its programs again.\n${untouched}`,
+    );
+  }
   const { ports, cluster, storeAddress } = door.facts.fleet;
   const { isControl, id, secret } = token;
   const own = ownAddress(options.address ?? door.localAddress);
@@ -33,7 +42,7 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
   });
   refuse(plan.problems);
   progress.say(`${machine} joins the cluster ${cluster}:\n${summaryOf(plan)}`);
-  if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
+  if (options.dryRun) return progress.say(untouched);
   await prepareMachine(plan, folder.folder, progress);
   const address = isControl ? { address: own } : {};
   const processes = ownProcesses(folder.folder, isControl, options.runtime);
@@ -62,6 +71,20 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
 /** A machine that runs pods alone, and whose cluster was restored at other addresses. */
 function belongsTo({ authority }: JoinToken, folder: FleetFolder): boolean {
   return folder.exists && !ownControl(folder.read()) && authorityHash(folder.secret('ca')) === authority;
+}
+
+/** Why a machine that runs pods alone can't take a line of its own cluster, which can do no more than tell it where that is. Pure. */
+export function inTheWayOfFinding(
+  token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
+  own: Fleet,
+  theirs: Fleet,
+): readonly string[] {
+  if (eraOf(theirs) < eraOf(own)) return [`the token is of ${theirs.machine}, without which the cluster has gone on`];
+  if (!token.isControl && !token.isReplacing) return [];
+  const purpose = token.isReplacing ? "takes another one's place" : 'becomes a control machine';
+  return [
+    `the token is for a machine that ${purpose}, and ${own.machine} belongs to the cluster already: \`${commandLine('reset')}\` here and \`${commandLine('machines', ['remove', own.machine])}\` on a control machine take it out`,
+  ];
 }
 
 async function findAgain({ facts }: Door, folder: FleetFolder, progress: Progress): Promise<void> {

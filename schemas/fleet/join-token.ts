@@ -3,6 +3,8 @@ import { crc32 } from 'node:zlib';
 
 export interface JoinToken {
   readonly isControl: boolean;
+  /** Whoever joins by it takes the place of another machine. */
+  readonly isReplacing: boolean;
   /** Six bytes in hex: names the token, and is no secret. */
   readonly id: string;
   /** Sixteen bytes in hex. */
@@ -18,15 +20,19 @@ export interface JoinToken {
 const PREFIX = 'troupe1.';
 const FIXED_BYTES = 1 + 4 + 6 + 16 + 32;
 const SUM_BYTES = 4;
+/** Bits of the first byte. */
+const CONTROL = 1;
+const REPLACING = 2;
 
 /** Its message is one line. */
 export class JoinTokenError extends Error {
   override readonly name = 'JoinTokenError';
 }
 
-export function joinTokenText({ isControl, id, secret, authority, untilMs, places }: JoinToken): string {
+export function joinTokenText(token: JoinToken): string {
+  const { isControl, isReplacing, id, secret, authority, untilMs, places } = token;
   const head = Buffer.alloc(5);
-  head.writeUInt8(isControl ? 1 : 0);
+  head.writeUInt8((isControl ? CONTROL : 0) | (isReplacing ? REPLACING : 0));
   head.writeUInt32BE(Math.floor(untilMs / 1000), 1);
   const secrets = [id, secret, authority].map((text) => Buffer.from(text, 'hex'));
   const body = Buffer.concat([head, ...secrets, Buffer.from(places.join(','))]);
@@ -42,7 +48,8 @@ export function joinTokenIn(text: string): JoinToken {
     throw new JoinTokenError('the token is not whole: copy all of it, from `troupe1.` to its end');
   const hex = (start: number, end: number) => body.subarray(start, end).toString('hex');
   return {
-    isControl: body[0] === 1,
+    isControl: (body.readUInt8(0) & CONTROL) !== 0,
+    isReplacing: (body.readUInt8(0) & REPLACING) !== 0,
     untilMs: body.readUInt32BE(1) * 1000,
     id: hex(5, 11),
     secret: hex(11, 27),

@@ -3,6 +3,7 @@ import { type JoinToken, JoinTokenError, joinTokenIn, joinTokenText } from '../.
 
 const token: JoinToken = {
   isControl: false,
+  isReplacing: false,
   id: 'a1b2c3d4e5f6',
   secret: '00112233445566778899aabbccddeeff',
   authority: 'ab'.repeat(32),
@@ -15,6 +16,10 @@ test('a token says all that it was made of, in one word', (t) => {
   t.regex(text, /^troupe1\.[\w-]{1,160}$/);
   t.deepEqual(joinTokenIn(text), token);
   t.true(joinTokenIn(joinTokenText({ ...token, isControl: true })).isControl);
+  for (const isControl of [false, true]) {
+    const replacing = { ...token, isControl, isReplacing: true };
+    t.deepEqual(joinTokenIn(joinTokenText(replacing)), replacing);
+  }
 });
 
 test('what was not copied whole, or is something else, is no token', (t) => {
