@@ -35,6 +35,7 @@ export interface Beginning {
 
 /** Before the machine's own files are written. */
 export async function prepareMachine({ made }: MachinePlan, folder: string, progress: Progress): Promise<void> {
+  process.umask(0o022); // Programs' users must get to their folders. Secrets are written with modes of their own.
   noteMade(folder, made);
   if (made.packages.length > 0) await installDebianPackages(made.packages, progress);
   // Debian's own services would start at the next boot, beside ours.

@@ -3,7 +3,18 @@
  * bring another version, and there is a way back.
  */
 import { hash } from 'node:crypto';
-import { copyFileSync, cpSync, existsSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import {
+  chmodSync,
+  copyFileSync,
+  cpSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+} from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../rights/secret-files.js';
 import { troupeVersion } from '../version.js';
@@ -38,18 +49,25 @@ export class KeptPrograms {
     replaceFile(this.#file, JSON.stringify({ current: name, before }), 0o644);
   }
 
+  /** As if nothing had been chosen since: a version that did not begin is no way back. */
+  chooseAgain(chosen: Chosen): void {
+    replaceFile(this.#file, JSON.stringify(chosen), 0o644);
+  }
+
   /** Keeps the version that runs this code, and answers its name. */
-  keepOwn(): string {
-    const main = process.argv[1]!;
+  keepOwn(main = process.argv[1]!): string {
     const name = `${troupeVersion}-${hash('sha256', readFileSync(main)).slice(0, 12)}`;
     const own = path.join(this.#folder, name);
-    if (existsSync(own)) return name;
-    const unfinished = `${own}.new`;
-    rmSync(unfinished, { recursive: true, force: true });
-    mkdirSync(path.join(unfinished, bundle), { recursive: true, mode: 0o755 });
-    copyProgram(path.dirname(main), unfinished);
-    replaceFile(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
-    renameSync(unfinished, own);
+    if (!existsSync(own)) {
+      const unfinished = `${own}.new`;
+      rmSync(unfinished, { recursive: true, force: true });
+      mkdirSync(path.join(unfinished, bundle), { recursive: true });
+      copyProgram(path.dirname(main), unfinished);
+      replaceFile(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
+      renameSync(unfinished, own);
+    }
+    chmodSync(this.#folder, 0o755);
+    openToAll(own);
     return name;
   }
 
@@ -63,6 +81,16 @@ export class KeptPrograms {
 
   get #file(): string {
     return path.join(this.#folder, 'chosen.json');
+  }
+}
+
+/** Hosts and gateways run it as users of their own, whatever the umask was of whoever typed the command. Node stays as it is, since it may be the installed file itself. */
+function openToAll(folder: string): void {
+  chmodSync(folder, 0o755);
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const name = path.join(folder, entry.name);
+    if (entry.isDirectory()) openToAll(name);
+    else if (entry.name !== 'node') chmodSync(name, 0o644);
   }
 }
 

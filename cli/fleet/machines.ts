@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { CONTROL_MACHINES_MAX } from '../../schemas/fleet/machines.js';
+import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import type { ApiObject } from '../k/session.js';
@@ -11,6 +11,7 @@ import { authorityHash } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
 import { newToken, type WantedToken } from './join-tokens.js';
+import { type Control, whyNotRemoved, whyNotReplaced } from './sparing-rules.js';
 
 export interface MachinesOptions {
   readonly fleet: string;
@@ -62,11 +63,8 @@ function joinLine(records: FleetRecords, options: MachinesOptions, wanted: Wante
 export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
   const line = await withCluster(options, async (records) => {
     const { address } = await machineCalled(name, records);
-    const control = (await records.machines()).value.filter((one) => one.address !== undefined);
-    if (address !== undefined && control.length < CONTROL_MACHINES_MAX && control[0]?.name === name)
-      throw new Error(
-        `${name} has the cluster's only store: \`${commandLine('backup', ['FILE'])}\` there and \`${commandLine('restore', ['FILE'])}\` on another machine move it`,
-      );
+    const why = address === undefined ? undefined : whyNotReplaced(name, await controlIn(records, options));
+    if (why !== undefined) throw new Error(why);
     return joinLine(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
   });
   process.stdout.write(`Switch ${name} off, if it still runs. On the machine that takes its place, within an hour:
@@ -88,17 +86,26 @@ export async function machineCalled(name: string, records: FleetRecords): Promis
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
     const { address } = await machineCalled(name, records);
-    const control = (await records.machines()).value.filter(({ address }) => address !== undefined);
-    if (control[0]?.name === name) throw new Error(`${name} has the cluster's store, and nothing goes on without it`);
-    if (control.length === CONTROL_MACHINES_MAX && address !== undefined)
-      throw new Error(
-        `${name} is one of ${CONTROL_MACHINES_MAX} control machines, and with two no other one could die: \`${commandLine('machines', ['replace', name])}\` gives its place to another one`,
-      );
+    const why = address === undefined ? undefined : whyNotRemoved(name, await controlIn(records, options));
+    if (why !== undefined) throw new Error(why);
     await records.forgetMachine(name);
   });
   process.stdout.write(
     `The cluster has forgotten ${name}. \`${commandLine('reset')}\` there removes the rest, also a control machine's keys.\n`,
   );
+}
+
+/** As the cluster's records have them now. Throws one line where there are three and this machine is none of them: it can neither know of keepers nor ask them. */
+export async function controlIn(records: FleetRecords, options: MachinesOptions): Promise<Control> {
+  const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
+  const names = machines.map(({ name }) => name);
+  if (names.length < CONTROL_MACHINES_MAX) return { names, hasKeepers: false };
+  const folder = new FleetFolder(options.fleet);
+  const fleet = folder.exists ? folder.read() : undefined;
+  const own = fleet && ownControl(fleet);
+  if (!own || !machines.some((one) => isSameMachine(own, one)))
+    throw new Error(`only a control machine sees what the others lead: type this on one of ${names.join(', ')}`);
+  return { names, hasKeepers: hasKeepers(fleet) };
 }
 
 export async function withCluster<T>(

@@ -14,6 +14,7 @@ import { restartMachine } from './begin-machine.js';
 import { whatIsMissing } from './believed-store.js';
 import { FleetFolder } from './fleet-folder.js';
 import { askOthers, eraOf } from './fleet-news.js';
+import { controlOf, whyNotRecovered } from './sparing-rules.js';
 import { knownFleet } from './voters.js';
 
 export interface RecoverOptions {
@@ -25,9 +26,13 @@ export async function recoverStore({ fleet: file, yes }: RecoverOptions): Promis
   const progress = new Progress();
   const folder = new FleetFolder(file);
   const fleet = folder.read();
-  const others = await lostMachines(fleet, folder);
+  const answers = ownControl(fleet) ? await askOthers(fleet, folder.secret('ca')) : new Map<string, Fleet>();
+  const why = whyNotRecovered(fleet, answers);
+  if (why !== undefined) throw new Error(why);
+  const others = controlOf(fleet).names.filter((name) => name !== fleet.machine);
+  const lost = others.filter((name) => !answers.has(name));
   const missing = whatIsMissing(await ownCopy(fleet, folder));
-  progress.say(`${others.join(' and ')} ${others.length > 1 ? "don't answer" : "doesn't answer"}.
+  progress.say(`${lost.join(' and ')} ${lost.length > 1 ? "don't answer" : "doesn't answer"}.
 ${missing}.
 ${fleet.machine} would go on alone, with that. ${others.join(' and ')} must never run again as they are: \`${commandLine('reset')}\` there first, whatever is still on their disks.`);
   if (!yes) {
@@ -44,21 +49,6 @@ For three control machines again, on the next two:
 
   ${commandLine('machines', ['token', '--control', '--uses', '2'])}
 `);
-}
-
-/** Throws one line where nobody is lost. */
-async function lostMachines(fleet: Fleet, folder: FleetFolder): Promise<readonly string[]> {
-  const { machine, controlMachines } = fleet;
-  if (!ownControl(fleet)) throw new Error(`${machine} runs pods alone: type this on a control machine that is left`);
-  const names = controlMachines.map(({ name }) => name).filter((name) => name !== machine);
-  if (names.length === 0) throw new Error(`${machine} is the only control machine: there is nobody to go on without`);
-  const [living] = await askOthers(fleet, folder.secret('ca')).then((all) => [...all.keys()]);
-  if (living === undefined) return names;
-  throw new Error(
-    hasKeepers(fleet)
-      ? `${living} answers: two of three control machines go on by themselves. \`${commandLine('machines', ['replace', 'NAME'])}\` gives the lost one's place to another one`
-      : `${living} answers: nothing is lost`,
-  );
 }
 
 async function ownCopy(fleet: Fleet, folder: FleetFolder) {

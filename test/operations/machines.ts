@@ -1,5 +1,6 @@
-/** A control machine is drained and switched off, and another one is lost and replaced, while somebody writes. */
+/** A control machine is drained and switched off, and another one is lost and replaced by one of the same name, while somebody writes. */
 import assert from 'node:assert/strict';
+import { copyFileSync } from 'node:fs';
 import type { LabMachine } from '../../cli/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { Writer } from '../life/writer.js';
@@ -16,6 +17,12 @@ export const machines: Story = async (lab, progress) => {
     assert.deepEqual(lost, []);
   };
 
+  copyFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), m4.fileIn('var/lib/admin.kubeconfig'));
+  const fromOutside = await typedIn(m4, 'machines', 'drain', 'm1', '--kubeconfig', '/var/lib/admin.kubeconfig');
+  assert.match(fromOutside.stderr, /type this on one of m1, m2, m3/);
+  // One of them has the master, which is no copy.
+  for (const name of ['m1', 'm2', 'm3']) await okIn(m2, 'machines', 'uncordon', name);
+
   await okIn(m2, 'machine', 'drain', 'm1');
   assert.match((await typedIn(m2, 'machines', 'drain', 'm3')).stderr, /m1 is drained, and one control machine/);
   await look('m1 drained');
@@ -27,12 +34,15 @@ export const machines: Story = async (lab, progress) => {
 
   cutPower(m2);
   await look('m2 lost');
+  assert.match((await typedIn(m3, 'machines', 'drain', 'm1')).stderr, /m2 doesn't answer, and without it m1 can't/);
   const token = tokenIn(await okIn(m3, 'machines', 'replace', 'm2'));
-  await progress.step('join in the place of m2', () => okIn(m4, 'join', token, ...simulated));
-  await sees(m3, ['m1 control', 'm3 control', 'm4 control']);
+  await progress.step('join in the place of m2', () => okIn(m4, 'join', token, '--name', 'm2', ...simulated));
+  await sees(m3, ['m1 control', 'm3 control', 'm2 control']);
   await look('m2 replaced');
   lab.switchOn();
   await saysIn(m2, /has gone on without this machine/);
+  await okIn(m2, 'reset', '--yes');
+  assert.match((await typedIn(m2, 'join', token, ...simulated)).stderr, /the token was used already, by m2/);
   cutPower(m3);
   await look('m3 off, so that m4 has to vote');
   await writer.end();

@@ -30,6 +30,8 @@ export const upgrades: Story = async (lab, progress) => {
     progress.say(`  ${title}: ${written} writes acknowledged, the longest pause was ${pauseMs} ms`);
     assert.deepEqual(lost, []);
   };
+  // Root's umask is that on hardened machines, and the commands inherit it.
+  const umask = process.umask(0o077);
   for (const machine of lab.machines.slice(0, 3)) {
     const { name } = machine.plan;
     const { code, stderr } = await progress.step(`upgrade on ${name}`, () => typedOf(next, machine, 'upgrade'));
@@ -37,6 +39,7 @@ export const upgrades: Story = async (lab, progress) => {
     assert.match((await typedOf(next, machine, 'upgrade')).stderr, /runs .* already/);
     await look(`${name} upgraded`);
   }
+  process.umask(umask);
   await progress.step('m2 goes back', () => okIn(lab.machines[1]!, 'upgrade', 'back'));
   await look('m2 went back');
   await writer.end();
