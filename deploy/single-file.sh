@@ -1,6 +1,8 @@
 #!/bin/sh
 # Troupe in one file: unpacks itself where it first runs, and becomes the program. What it has unpacked may be deleted while nothing of it runs.
-if [ "$(id -u)" = 0 ]; then folder=/usr/local/lib/troupe; else folder=${XDG_CACHE_HOME:-${HOME:?}/.cache}/troupe; fi
+folder=/usr/local/lib/troupe
+# Others take what root has unpacked, since the users of systemd's units have no home.
+if [ "$(id -u)" != 0 ] && [ ! -x $folder/@CONTENT@/cli/troupe.sh ]; then folder=${XDG_CACHE_HOME:-${HOME:?}/.cache}/troupe; fi
 program=$folder/@CONTENT@
 if [ ! -e "$program" ]; then
   new=$program.$$

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, existsSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
@@ -91,6 +91,30 @@ test('whoever asks the kernel for its own addresses may do so', (t) => {
   const deaf = confined.filter((name) => !/^RestrictAddressFamilies=.*\bAF_NETLINK\b/m.test(read(systemd, name)));
   t.true(confined.length > 3);
   t.deepEqual(deaf, ['troupe-redis.service']); // Hosts and gateways end without an answer; NATS complains.
+});
+
+test('the units start the troupe that is on the PATH, and that of a checkout in /opt/troupe where there is none', (t) => {
+  const machine = mkdtempSync(path.join(tmpdir(), 'troupe-units-'));
+  t.teardown(() => rmSync(machine, { recursive: true }));
+  for (const [file, name] of [
+    ['bin/troupe', 'installed'],
+    ['opt/troupe/cli/troupe.sh', 'checkout'],
+  ] as const) {
+    mkdirSync(path.dirname(path.join(machine, file)), { recursive: true });
+    writeFileSync(path.join(machine, file), `#!/bin/sh\necho ${name} "$1"\n`, { mode: 0o755 });
+  }
+  const commands = { troupe: 'up', 'troupe-host@': 'host', 'troupe-gateway@': 'gateway', 'troupe-node@': 'node' };
+  for (const [unit, command] of Object.entries(commands)) {
+    const [, line = ''] = /^ExecStart=(.*)$/m.exec(read(systemd, `${unit}.service`)) ?? [];
+    // As systemd reads it: quotes hold a word together, and two dollars are one.
+    const [program, ...words] = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted = word]) =>
+      quoted.replaceAll('$$', '$').replace('/opt/', `${machine}/opt/`),
+    );
+    if (!t.is(program, '/bin/sh', unit)) continue;
+    const said = (PATH: string) => spawnSync(program!, words, { env: { PATH }, encoding: 'utf8' }).stdout;
+    t.is(said(path.join(machine, 'bin')), `installed ${command}\n`);
+    t.is(said(machine), `checkout ${command}\n`);
+  }
 });
 
 const hasSystemd = spawnSync('systemd-analyze', ['--version'], { stdio: 'ignore' }).status === 0;
