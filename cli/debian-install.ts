@@ -5,6 +5,7 @@ import type { Progress } from './progress.js';
 
 /** Debian's packages ask this program before they start a service; 101 means no. */
 const policyFile = '/usr/sbin/policy-rc.d';
+const endingSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
 /** Rejects when apt-get fails; its message stands on stderr then. May be repeated. */
 export async function installDebianPackages(names: readonly string[], progress: Progress): Promise<void> {
@@ -19,14 +20,24 @@ export async function installDebianPackages(names: readonly string[], progress: 
   );
 }
 
-/** A policy that the machine already has stays in force. */
-async function withoutServices(work: () => Promise<void>): Promise<void> {
-  if (existsSync(policyFile)) return work();
-  writeFileSync(policyFile, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+/** A policy that the machine already has stays in force. Ours goes also where a signal ends this process, since it would keep all later packages from starting their services. */
+export async function withoutServices(work: () => Promise<void>, file = policyFile): Promise<void> {
+  if (existsSync(file)) return work();
+  const end = () => {
+    for (const signal of endingSignals) process.off(signal, interrupted);
+    rmSync(file, { force: true });
+  };
+  const interrupted = (signal: NodeJS.Signals) => {
+    end();
+    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+  };
+  // Before the others, which may end the process, or listen only once.
+  for (const signal of endingSignals) process.prependListener(signal, interrupted);
   try {
+    writeFileSync(file, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
     await work();
   } finally {
-    rmSync(policyFile, { force: true });
+    end();
   }
 }
 

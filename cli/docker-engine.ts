@@ -21,8 +21,15 @@ interface Installing {
   readonly has?: (program: string) => boolean;
 }
 
-/** With what the engine and the service network call. */
-export const enginePackages = ['docker.io', 'iptables', 'busybox-static', 'iproute2', 'nftables'] as const;
+/** The engine, and what it, the service network and the demo call. By Debian's package: a program that shows it to be there, wherever that came from. */
+export const enginePrograms: Readonly<Record<string, string>> = {
+  'docker.io': 'dockerd',
+  iptables: 'iptables',
+  'busybox-static': 'busybox',
+  iproute2: 'ip',
+  nftables: 'nft',
+};
+export const enginePackages = Object.keys(enginePrograms);
 
 const startTriesMax = 100;
 const startPauseMs = 300;

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import type { FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
-import { onPath } from '../docker-engine.js';
+import { enginePrograms, onPath } from '../docker-engine.js';
 import { userExists } from './launcher.js';
 import { type Made, readMade } from './made-list.js';
 import { programUsers } from './programs.js';
@@ -31,7 +31,7 @@ export interface PlanOptions {
 const packagesOf = {
   control: { 'redis-server': 'redis-server', 'nats-server': 'nats-server' },
   voter: { 'etcd-server': 'etcd' },
-  docker: { 'docker.io': 'dockerd' },
+  docker: enginePrograms,
 };
 const memoryMinBytes = 500_000_000;
 
@@ -43,14 +43,24 @@ export interface MachinePlan {
   readonly ports: Readonly<Record<string, number>>;
 }
 
-export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
-  const { folder, data, isControl, hasVoter, runtime } = options;
+/** Debian's packages that the machine lacks. `has` says whether a program is there. */
+export function missingPackages(
+  { isControl, hasVoter, runtime }: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>,
+  has: (program: string) => boolean,
+): readonly string[] {
   const wanted = {
     ...(isControl ? packagesOf.control : {}),
     ...(isControl && hasVoter ? packagesOf.voter : {}),
     ...(runtime === 'docker' ? packagesOf.docker : {}),
   };
-  const packages = Object.entries(wanted).flatMap(([name, program]) => (onPath(program) ? [] : [name]));
+  // Pods run without busybox, so a machine that is no Debian isn't refused for the lack of it.
+  const isSpared = (program: string) => program === 'busybox' && !has('apt-get');
+  return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isSpared(program) ? [] : [name]));
+}
+
+export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
+  const { folder, data, isControl } = options;
+  const packages = missingPackages(options, onPath);
   const users = isControl ? Object.values(programUsers).filter((name) => !userExists(name)) : [];
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : {};

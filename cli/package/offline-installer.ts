@@ -4,14 +4,14 @@ import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
+import { enginePackages } from '../docker-engine.js';
 import { makeDebianArchive } from './debian-archive.js';
 import type { Source } from './program-tree.js';
 import { makeScriptArchive } from './script-archive.js';
 import { hashOf } from './seal.js';
 
 const run = promisify(execFile);
-const packages =
-  'docker.io iptables busybox-static redis-server nats-server etcd-server haproxy iproute2 nftables libstdc++6';
+const packages = [...enginePackages, 'redis-server', 'nats-server', 'etcd-server', 'haproxy', 'libstdc++6'];
 
 /** Resolves when the file is there. `folder` is empty, and is filled. */
 export async function makeOfflineInstaller(source: Source, folder: string, file: string): Promise<void> {
@@ -23,7 +23,7 @@ export async function makeOfflineInstaller(source: Source, folder: string, file:
   const own = path.join(repository, 'troupe.deb');
   await makeDebianArchive(source, tree, own);
   const entries = [await entryOf(own)];
-  await withPackages(folder, { names: packages.split(' '), suite, has: '' }, async (archives) => {
+  await withPackages(folder, { names: packages, suite, has: '' }, async (archives) => {
     for (const one of archives.toSorted()) {
       const entry = await entryOf(one);
       if (/^Priority: required$/m.test(entry)) continue; // Each Debian has it.

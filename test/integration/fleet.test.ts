@@ -1,4 +1,5 @@
 /** A cluster from nothing, by the line that `troupe init` prints. */
+import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -8,6 +9,7 @@ import { whyNoCluster } from '../harness/cluster-processes.js';
 import { findServer } from '../harness/debian-binary.js';
 import { until } from '../harness/kubectl-session.js';
 import { whyNotReadable } from '../harness/other-users.js';
+import { root } from '../harness/source-rules.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 
 const why = process.getuid?.() === 0 ? (whyNoCluster() ?? whyNotReadable()) : 'needs root';
@@ -53,9 +55,70 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   const ends: readonly { what: string }[] = JSON.parse(await okIn(m1, 'certs', '-o', 'json'));
   t.true(ends.some(({ what }) => what === 'NATS on m1'));
 
+  const starts = () =>
+    readFileSync(m2.fileIn('var/lib/troupe-machine/run.log'), 'utf8').match(/programs of m2 .* are started/g);
+  t.regex(
+    (await typedIn(m2, 'join', token, '--dry-run')).stderr,
+    /m2 would look for its cluster.*Nothing was touched/s,
+  );
+  for (const words of [
+    ['token', '--control'],
+    ['replace', 'm2'],
+  ]) {
+    const { code, stderr } = await typedIn(m2, 'join', tokenIn(await okIn(m1, 'machines', ...words)));
+    t.is(code, 1);
+    t.regex(stderr, /nothing was touched.*m2 belongs to the cluster already/s);
+  }
+  t.is(starts()?.length, 1);
+  t.regex((await typedIn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it has the only master/);
+
   for (const machine of [m2, m1]) {
     await okIn(machine, 'reset', '--yes');
     for (const left of ['etc/troupe', 'var/lib/troupe-machine']) t.false(existsSync(machine.fileIn(left)), left);
   }
   t.is(usersOf(m1), users);
 });
+
+/** The machine has an engine and a Redis from elsewhere. Its apt-get only says what it is asked, and somebody types Ctrl-C meanwhile. */
+const interruptedInstaller = String.raw`
+mount -t tmpfs tmpfs /usr/sbin
+mount -t tmpfs tmpfs /var/tmp
+mkdir /run/programs /run/empty
+cd /run/programs
+for name in chmod id mkdir mktemp rm tail tar; do ln -s "$(command -v $name)" .; done
+for name in dockerd iptables ip redis-server; do ln -s /bin/true $name; done
+printf '#!/bin/sh\ncase "$*" in *" install "*) echo "$*"; /bin/ls /usr/sbin; kill -INT $PPID;; esac\n' > apt-get
+chmod 755 apt-get
+{ sed "s/@LINE@/$(($(wc -l < "$1") + 1))/" "$1"; tar -c -C /run/empty .; } > /run/installer
+PATH=/run/programs /bin/sh /run/installer || echo interrupted
+echo left: $(find /usr/sbin /var/tmp -mindepth 1)
+`;
+
+inLab(
+  `the installer for machines without a network installs only what is missing, and leaves nothing at Ctrl-C${skipped}`,
+  async (t) => {
+    const lab = await BareLab.start({ machines: 1, hasEngine: false, onTurn: () => {} });
+    t.teardown(() => lab.end());
+    await lab.ready();
+    const machine = lab.machines[0]!;
+    const pid = await until(
+      async () => machine.pid,
+      (one) => one !== undefined,
+    );
+    const shell = [
+      'unshare',
+      '--mount',
+      'sh',
+      '-euc',
+      interruptedInstaller,
+      'sh',
+      path.join(root, 'deploy', 'offline.sh'),
+    ];
+    const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', pid!, ...shell], { encoding: 'utf8' });
+    t.is(
+      stdout.replace(/^.* --no-remove /, ''),
+      'troupe busybox-static nftables nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',
+      stderr,
+    );
+  },
+);
