@@ -3,13 +3,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PIPE_NUMBER } from '../../node-agent/edge/haproxy/request-pipe.js';
-import { LOGGED_HEADERS, REQUEST_LINE } from '../../node-agent/edge/requests/request-line.js';
+import { LOGGED_HEADERS } from '../../node-agent/edge/requests/request-line.js';
 
 const TIMEOUTS = ['timeout connect 5s', 'timeout client 60s', 'timeout server 60s'];
 const PAGE_BYTES = 1_024;
 
-/** An administrator writes the name of the rule where the edge has looked it up. */
-const LOG_LINE = REQUEST_LINE.replace(/%\[[^\]]*\]/, 'cart');
+/** The edge's line. An administrator writes the name of the rule where the edge has looked it up. */
+const LOG_LINE = '%ci - - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta cart %s %ts';
 
 const filed = (...lines: readonly string[]) => ['defaults', 'mode http', ...TIMEOUTS, ...lines, ''].join('\n');
 

@@ -10,6 +10,7 @@ import { findServer } from '../../test/harness/debian-binary.js';
 import { anIngress, aService, edgeTable } from '../../test/harness/edge-parts.js';
 import { EdgeStand } from '../../test/harness/edge-stand.js';
 import { freePort } from '../../test/harness/nats-server.js';
+import { intervalOf } from '../../test/harness/ratio-interval.js';
 import { pageAt, proxyAt, startBare } from '../edge/bare-haproxy.js';
 import { askForPages } from '../edge/kept-connections.js';
 import { type ManyHosts, manyHosts } from '../edge/many-hosts.js';
@@ -77,8 +78,11 @@ export async function edge(say: (text: string) => void): Promise<readonly Figure
     for (let round = 1; round <= ROUNDS; round++) {
       say(`round ${round} of ${ROUNDS}`);
       for (let burst = 0; burst < BURSTS; burst++) {
-        others.push(await measured(bare, bareOnes[1]!.pid!, BURST_MS));
-        own.push(await measured(stand.ports.http, worker, BURST_MS));
+        const turns = [
+          async () => others.push(await measured(bare, bareOnes[1]!.pid!, BURST_MS)),
+          async () => own.push(await measured(stand.ports.http, worker, BURST_MS)),
+        ];
+        for (const turn of burst % 2 === 0 ? turns : turns.toReversed()) await turn();
       }
     }
     say(`${HOSTS} hosts with certificates`);
@@ -123,18 +127,25 @@ async function measured(port: number, pid: number, forMs: number): Promise<Round
 
 function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
   const medianOf = (rounds: readonly Round[], of: keyof Round) => median(rounds.map((round) => round[of]));
-  const ratio = (of: keyof Round) => median(own.map((round, i) => round[of] / others[i]![of]));
+  const interval = (of: keyof Round) => intervalOf(own.map((round, i) => round[of] / others[i]![of]));
+  const span = (of: keyof Round) => `95 %: ${interval(of).low.toFixed(3)} to ${interval(of).high.toFixed(3)}`;
   const micros = (rounds: readonly Round[]) => `${medianOf(rounds, 'cpuMicros').toFixed(1)} µs`;
   return [
     {
       name: `requests by an Ingress, ${CLIENTS} kept connections`,
       value: perSecond(medianOf(own, 'perSecond')),
       limit: `${perSecond(medianOf(others, 'perSecond'))} HAProxy by hand`,
-      ratio: ratio('perSecond'),
+      ratio: interval('perSecond').ratio,
       p99: ms(medianOf(own, 'p99Ms')),
-      note: `by hand: p99 ${ms(medianOf(others, 'p99Ms'))}`,
+      note: `${span('perSecond')}; by hand: p99 ${ms(medianOf(others, 'p99Ms'))}`,
     },
-    { name: 'CPU time of one in HAProxy', value: micros(own), limit: micros(others), ratio: ratio('cpuMicros') },
+    {
+      name: 'CPU time of one in HAProxy',
+      value: micros(own),
+      limit: micros(others),
+      ratio: interval('cpuMicros').ratio,
+      note: span('cpuMicros'),
+    },
   ];
 }
 

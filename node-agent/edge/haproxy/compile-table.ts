@@ -7,7 +7,7 @@ import type {
   EdgeTable,
   EdgeTls,
 } from '../../../schemas/edge/edge-table.js';
-import { LOGGED_HEADERS } from '../requests/request-line.js';
+import { CLIENT, LOGGED_HEADERS } from '../requests/request-line.js';
 import { BackendBook } from './backend-book.js';
 import { BackendNames } from './backend-names.js';
 import { certificateList, certificateTexts } from './certificate-files.js';
@@ -172,10 +172,11 @@ function openingLines(
   const scheme = isTls ? 'https' : 'http';
   return [
     ...places.map((one) => `bind ${one}${tls}`),
+    `tcp-request session set-var-fmt(${CLIENT}) %[src]`,
     ...LOGGED_HEADERS.map((name) => `capture request header ${name} len 256`),
     ...(port === (isTls ? 443 : 80) || !hasRedirects(serves) ? [] : [`http-request set-var(txn.port) str(:${port})`]),
-    'http-request set-header X-Forwarded-For %[src]',
-    'http-request set-header X-Real-IP %[src]',
+    `http-request set-header X-Forwarded-For %[var(${CLIENT})]`,
+    `http-request set-header X-Real-IP %[var(${CLIENT})]`,
     `http-request set-header X-Forwarded-Proto ${scheme}`,
     'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
     `http-request set-header X-Forwarded-Port ${port}`,

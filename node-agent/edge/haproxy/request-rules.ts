@@ -116,10 +116,10 @@ const drawLines = (file: string): string[] => [
   `http-request set-var(txn.drawn) var(txn.hit),field(1,|),concat(:,txn.dice),map_beg(${file}) if { var(txn.dice) -m found }`,
 ];
 
-/** The last lines of a frontend. */
+/** The last lines of a frontend. Without a hit they name no backend, and the default one answers. */
 export const wayLines = (maps: RequestRules['maps']): string[] => [
   ...([...maps].some(([file, { size }]) => file.endsWith('.drawn.map') && size > 0)
     ? ['use_backend %[var(txn.drawn)] if { var(txn.drawn) -m found }']
     : []),
-  'use_backend %[var(txn.hit),field(2,|)] if { var(txn.hit) -m found }',
+  'use_backend %[var(txn.hit),field(2,|)]',
 ];
