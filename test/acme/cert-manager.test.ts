@@ -1,4 +1,5 @@
 /** cert-manager gets a certificate for an Ingress by HTTP-01 and renews it, while clients go on asking. */
+import { X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -35,6 +36,9 @@ const runs = (name: string, args: readonly string[], volumes: readonly object[] 
     container: { volumeMounts: [{ name: 'programs', mountPath: '/programs', readOnly: true }, ...mounts] },
     pod: { serviceAccountName: 'default', volumes: [{ name: 'programs', hostPath: { path: programs } }, ...volumes] },
   });
+
+/** Of the first certificate in a Secret's `tls.crt`. */
+const fingerprintOf = (base64: string): string => new X509Certificate(Buffer.from(base64, 'base64')).fingerprint256;
 
 const pebbleSettings = {
   pebble: {
@@ -169,14 +173,19 @@ check(
       t.log(...(await told()));
       throw error;
     });
-    await until(seen, ({ status, certificate }) => status === 200 && certificate !== '*.localhost');
+    await until(seen, ({ status, fingerprint }) => status === 200 && fingerprint === fingerprintOf(first));
 
     const answers: Record<string, number> = {};
+    const shown = new Set<string | undefined>();
     let isOver = false;
+    t.teardown(() => void (isOver = true));
     const client = (async () => {
       while (!isOver) {
         const answer = await seen().then(
-          ({ status }) => String(status),
+          ({ status, fingerprint }) => {
+            shown.add(fingerprint);
+            return String(status);
+          },
           ({ message }: Error) => message,
         );
         answers[answer] = (answers[answer] ?? 0) + 1;
@@ -187,9 +196,13 @@ check(
     const patch = JSON.stringify({ status: { conditions: [...status.conditions, renewal] } });
     await k.ok(['patch', 'certificate', 'shop-tls', '--subresource=status', '--type=merge', '-p', patch]);
     const second = await until(secretOf, (text) => text !== first && text !== '', 120_000);
+    await until(
+      async () => [...shown],
+      (all) => all.includes(fingerprintOf(second)),
+    );
     isOver = true;
     await client;
-    t.not(second, first);
+    t.deepEqual([...shown], [first, second].map(fingerprintOf), 'clients saw the old one, the new one and no other');
     t.deepEqual(Object.keys(answers), ['200']);
     t.log(answers);
   },

@@ -2,11 +2,7 @@
 import http from 'node:http';
 import http2 from 'node:http2';
 import { setTimeout as pause } from 'node:timers/promises';
-
-export interface EdgePorts {
-  readonly http: number;
-  readonly https: number;
-}
+import type { EdgePorts } from '../harness/edge-stand.js';
 
 export const HOSTS = { web: 'web.example', calls: 'calls.example' } as const;
 
@@ -24,7 +20,7 @@ export class EdgeClients {
   #isOver = false;
   readonly #running: Promise<void>[] = [];
 
-  constructor(private readonly ports: EdgePorts) {}
+  constructor(private readonly ports: Required<EdgePorts>) {}
 
   start(): void {
     const agent = new http.Agent({ keepAlive: true, maxSockets: 4 });
@@ -56,7 +52,7 @@ export class EdgeClients {
 
   #page(agent: http.Agent): Promise<string> {
     const { promise, resolve, reject } = Promise.withResolvers<string>();
-    const options = { host: '127.0.0.1', port: this.ports.http, agent, headers: { host: HOSTS.web } };
+    const options = { host: this.ports.address, port: this.ports.http, agent, headers: { host: HOSTS.web } };
     const request = http.get({ ...options, timeout: DEADLINE_MS }, (response) => {
       response.resume().on('error', reject);
       response.on('end', () => resolve(String(response.statusCode)));
@@ -71,7 +67,7 @@ export class EdgeClients {
     let session: http2.ClientHttp2Session | undefined;
     return () => {
       if (!session || session.closed || session.destroyed) {
-        const opened = http2.connect(`https://127.0.0.1:${this.ports.https}`, {
+        const opened = http2.connect(`https://${this.ports.address}:${this.ports.https}`, {
           servername: host,
           rejectUnauthorized: false,
         });
@@ -107,7 +103,7 @@ export class EdgeClients {
       'sec-websocket-key': 'dGhlIHNhbXBsZSBub25jZQ==',
       'sec-websocket-version': '13',
     };
-    const request = http.get({ host: '127.0.0.1', port: this.ports.http, agent: false, headers });
+    const request = http.get({ host: this.ports.address, port: this.ports.http, agent: false, headers });
     let heard = '';
     const socket = await new Promise<import('node:stream').Duplex>((resolve, reject) => {
       request.on('error', reject).on('upgrade', (_, upgraded, first) => {

@@ -1,131 +1,84 @@
 /**
- * `npm run check:edge`: clients of four protocols, while each second a pod is deleted, a route comes or goes, a certificate changes or Troupe is killed. TROUPE_EDGE_SECONDS says for how
- * long.
+ * `npm run check:edge`: clients of four protocols, while each second a pod is deleted and their routes and certificate change, and the agent is killed whenever it is back. The
+ * control plane has processes of its own, so the changes go on meanwhile. TROUPE_EDGE_SECONDS says for how long.
  */
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import test from 'ava';
-import type { Pod } from '../../schemas/meta/object.js';
-import { aDeployment } from '../harness/a-workload.js';
+import { machineAddress } from '../../cli/machine-address.js';
+import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { findServer } from '../harness/debian-binary.js';
-import { tlsData } from '../harness/edge-parts.js';
 import { askEdge } from '../harness/edge-stand.js';
-import { TEST_IMAGE } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { whyNot } from '../harness/on-cluster.js';
-import { startTroupe } from '../harness/troupe-process.js';
+import { rawApi } from '../harness/raw-api.js';
+import { Changes, firstObjects } from './changes.js';
 import { EdgeClients, HOSTS } from './clients.js';
 
 const seconds = Number(process.env['TROUPE_EDGE_SECONDS'] ?? 0);
 const found = findServer('haproxy');
-const missing = (await whyNot({ runtime: 'docker' })) ?? (found.binary === undefined ? found.why : undefined);
+const missing =
+  (await whyNot({ runtime: 'docker' })) ?? whyNoCluster() ?? (found.binary === undefined ? found.why : undefined);
 const why = seconds > 0 ? missing : 'npm run check:edge runs it';
 const check = why ? test.skip : test.serial;
 
-const program = fileURLToPath(new URL('pod-server.js', import.meta.url));
-
-const web = aDeployment('web', {
-  replicas: 4,
-  image: TEST_IMAGE,
-  command: ['chroot', '/machine', process.execPath, program],
-  container: {
-    volumeMounts: [{ name: 'machine', mountPath: '/machine', readOnly: true }],
-    readinessProbe: { tcpSocket: { port: 8_081 }, periodSeconds: 1 },
-  },
-  pod: { terminationGracePeriodSeconds: 20, volumes: [{ name: 'machine', hostPath: { path: '/' } }] },
-});
-
-const service = {
-  apiVersion: 'v1',
-  kind: 'Service',
-  metadata: { name: 'web' },
-  spec: {
-    selector: { app: 'web' },
-    ports: [
-      { name: 'web', port: 80, targetPort: 8_080 },
-      { name: 'calls', port: 81, targetPort: 8_081 },
-    ],
-  },
-};
-
-const ingress = (name: string, host: string, port = 'web', more: object = {}, annotations = {}) => ({
-  apiVersion: 'networking.k8s.io/v1',
-  kind: 'Ingress',
-  metadata: { name, annotations: { 'nginx.ingress.kubernetes.io/ssl-redirect': 'false', ...annotations } },
-  spec: {
-    rules: [
-      {
-        host,
-        http: {
-          paths: [{ path: '/', pathType: 'Prefix', backend: { service: { name: 'web', port: { name: port } } } }],
-        },
-      },
-    ],
-    ...more,
-  },
-});
-
-const isReady = ({ metadata, status }: Pod): boolean =>
-  !metadata.deletionTimestamp && status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-
-const certificate = () => ({
-  apiVersion: 'v1',
-  kind: 'Secret',
-  metadata: { name: 'tls' },
-  type: 'kubernetes.io/tls',
-  data: tlsData(HOSTS.web),
-});
+const BACK_DEADLINE_MS = 90_000;
 
 check(
   `no request fails and no WebSocket is cut while everything around them changes${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
     t.timeout((seconds + 300) * 1_000);
-    const ports = { http: await freePort(), https: await freePort() };
-    const env = { PATH: `${path.dirname(found.binary!)}:${process.env['PATH']}` };
-    const troupe = await startTroupe(t, {
-      runtime: 'docker',
-      flags: ['--edge-ports', `${ports.http},${ports.https}`],
-      as: { env },
-    });
-    const k = troupe.kubectl;
-    const grpc = { 'nginx.ingress.kubernetes.io/backend-protocol': 'GRPC' };
-    const tls = { tls: [{ hosts: [HOSTS.web], secretName: 'tls' }] };
-    await k.apply(web, service, certificate());
-    await k.apply(ingress('web', HOSTS.web, 'web', tls), ingress('calls', HOSTS.calls, 'calls', {}, grpc));
-    await k.ok('rollout status deployment/web --timeout=120s');
-    await until(
-      async () => (await askEdge(ports, { host: HOSTS.web })).status,
-      (status) => status === 200,
-    );
+    const ports = { address: machineAddress() ?? '127.0.0.1', http: await freePort(), https: await freePort() };
+    process.env['PATH'] = `${path.dirname(found.binary!)}:${process.env['PATH']}`;
+    const nodeFlags = ['--edge-ports', `${ports.http},${ports.https}`];
+    const cluster = await ClusterProcesses.start({ runtime: 'docker', hosts: 1, nodeFlags });
+    t.teardown(() => cluster.stop());
+    await cluster.kubectl.apply(...firstObjects());
+    await cluster.kubectl.ok('rollout status deployment/web --timeout=120s');
+    const ask = () => askEdge(ports, { host: HOSTS.web, isTls: true }).catch(() => undefined);
+    await until(ask, (answer) => answer?.status === 200);
 
-    let round = 0;
-    const changes: readonly (() => Promise<unknown>)[] = [
-      async () => {
-        const { items } = await k.get('pods -l app=web');
-        const ready = items.filter(isReady);
-        // On a busy machine new ones take their time, and nobody can serve without any.
-        if (ready.length > 2) await k.ok(`delete pod ${ready[round % ready.length].metadata.name} --wait=false`);
-      },
-      () => k.apply(ingress(`more-${round}`, `more-${round}.example`)),
-      () => k.apply(certificate()),
-      () => k.ok(`delete ingress more-${round - 2}`),
-      async () => {
-        if (round % 2 === 0) await troupe.crash();
-      },
-    ];
+    const changes = new Changes(rawApi(cluster.kubeconfig));
+    /** Resolves once the edge shows that certificate or a later one. */
+    const shows = (index: number) =>
+      until(ask, (answer) => changes.fingerprints.slice(index).includes(answer?.fingerprint ?? ''), BACK_DEADLINE_MS);
+    let [kills, isOver] = [0, false];
+    const change = async () => {
+      for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver; )
+        await Promise.all([changes.make(), pause(1_000)]);
+      isOver = true;
+      await changes.make(); // An agent that has just been killed needs something new to show.
+    };
+    // An agent is back once it has brought HAProxy a certificate that its predecessor can't have known, and has made a pod ready: else no pod would ever be replaced.
+    const kill = async () => {
+      const [agent] = cluster.nodes;
+      while (!isOver) {
+        const known = changes.fingerprints.length;
+        await agent!.stop('SIGKILL');
+        kills++;
+        const before = await changes.readyPods();
+        agent!.start();
+        await shows(known);
+        const hasNewPod = async () => isOver || (await changes.readyPods()).some((name) => !before.includes(name));
+        for (const endMs = Date.now() + BACK_DEADLINE_MS; !(await hasNewPod()); await pause(500))
+          if (Date.now() > endMs) throw new Error('the agent makes no pod ready');
+      }
+    };
     const clients = new EdgeClients(ports);
     clients.start();
-    for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs; round++) {
-      const next = pause(1_000);
-      await changes[round % changes.length]!();
-      await next;
+    try {
+      await Promise.all([change(), kill()]);
+      await shows(-1);
+    } finally {
+      isOver = true;
+      await clients.stop();
+      t.log({ ...changes.counts, kills }, clients.answers);
     }
-    await clients.stop();
-    t.log(clients.answers);
     t.deepEqual(clients.failures, []);
     for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
       t.true((clients.answers[kind] ?? 0) > 0, kind);
+    const { replicas } = (await cluster.kubectl.get('deployment web')).spec;
+    t.true(changes.counts.pods > replicas, 'agents have lived long enough to replace pods');
   },
 );

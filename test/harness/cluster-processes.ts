@@ -102,6 +102,8 @@ export interface ClusterOptions extends TroupeOptions {
   readonly hosts?: number;
   /** More of the gateway's command line. */
   readonly gatewayFlags?: readonly string[];
+  /** More of the agent's. */
+  readonly nodeFlags?: readonly string[];
   /** Of whoever reaches the store: hosts and gateways. */
   readonly storeFlags?: readonly string[];
 }
@@ -141,10 +143,13 @@ export class ClusterProcesses {
     return cluster;
   }
 
-  async #begin({ runtime = 'simulated', nodes = 1, hosts = 2, gatewayFlags = [] }: ClusterOptions): Promise<void> {
+  async #begin(options: ClusterOptions): Promise<void> {
+    const { runtime = 'simulated', nodes = 1, hosts = 2, gatewayFlags = [], nodeFlags = [] } = options;
     for (let i = 1; i <= hosts; i++) this.hosts.push(this.role('host', `host-${i}`));
     this.gateway = this.role('gateway', 'gateway', ['--api', `127.0.0.1:${await freePort()}`, ...gatewayFlags]);
-    this.nodes.push(this.role('node', 'node', ['--runtime', runtime, '--nodes', String(nodes), ...noUpstream]));
+    this.nodes.push(
+      this.role('node', 'node', ['--runtime', runtime, '--nodes', String(nodes), ...noUpstream, ...nodeFlags]),
+    );
     await this.ready();
   }
 

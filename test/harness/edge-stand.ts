@@ -31,6 +31,8 @@ export interface Answer {
   readonly body: string;
   /** The common name of the certificate. */
   readonly certificate?: string;
+  /** The SHA-256 of the certificate, as `X509Certificate` writes it. */
+  readonly fingerprint?: string;
 }
 
 /** An end that tells what it was asked. */
@@ -57,15 +59,22 @@ export function certificateFor(name: string): EdgeCertificate {
   return { chain, key };
 }
 
+export interface EdgePorts {
+  readonly http: number;
+  readonly https: number;
+  /** 127.0.0.1 unless it is said. */
+  readonly address?: string;
+}
+
 /** Rejects where nobody answers. */
 export function askEdge(
-  ports: { readonly http: number; readonly https: number },
+  ports: EdgePorts,
   { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent }: Asked,
 ): Promise<Answer> {
   const port = isTls ? ports.https : ports.http;
   const name = host.replace(/:\d+$/, '');
   const options = {
-    host: '127.0.0.1',
+    host: ports.address ?? '127.0.0.1',
     port,
     path: url,
     method,
@@ -76,10 +85,11 @@ export function askEdge(
   return new Promise((resolve, reject) => {
     const request = (isTls ? https : http).request(options, (response) => {
       const socket = response.socket as TLSSocket;
-      const certificate = isTls ? String(socket.getPeerCertificate().subject?.CN) : undefined;
+      const peer = isTls ? socket.getPeerCertificate() : undefined;
+      const shown = peer && { certificate: String(peer.subject?.CN), fingerprint: peer.fingerprint256 };
       let body = '';
       response.setEncoding('utf8').on('data', (part: string) => (body += part));
-      response.on('end', () => resolve({ status: response.statusCode!, headers: response.headers, body, certificate }));
+      response.on('end', () => resolve({ status: response.statusCode!, headers: response.headers, body, ...shown }));
       response.on('error', reject);
     });
     request.on('error', reject).end(sent);
