@@ -125,7 +125,7 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new ServiceCidrController()]),
     new ControllerShard(() => [balancerPool ? new BalancerPoolController(balancerPool) : new LoadBalancerController()]),
     new ControllerShard(() => [new IngressController(records)]),
-    new ControllerShard(() => [new GatewayController(kinds, records)]),
+    new ControllerShard(() => [new GatewayController(kinds, records, balancerPool)]),
     new ControllerShard(() => [new VolumeBindingController()]),
     new ControllerShard(() => [new AttachDetachController()]),
     new ControllerShard(() => [new EphemeralClaimsController()]),

@@ -7,7 +7,7 @@ import type { EdgeTold, TakenPlace } from '../../schemas/edge/edge-told.js';
 import { ingressPlan } from '../../schemas/edge/ingress/ingress-plan.js';
 import { mentionedSecrets } from '../../schemas/edge/ingress/mentioned-secrets.js';
 import { servedClasses } from '../../schemas/edge/ingress/served-classes.js';
-import type { NodeEdge } from '../../schemas/edge/node-edge-condition.js';
+import type { NodeEdge, TakenListener } from '../../schemas/edge/node-edge-condition.js';
 import { type EdgeSecret, edgeSecret } from '../../schemas/edge/ingress/ingress-sources.js';
 import { type ReadAuthorities, readAuthorities } from '../../schemas/edge/read-authorities.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
@@ -18,7 +18,7 @@ import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../schemas/messages/zone-feed.js';
 import { servedNames } from '../../schemas/edge/served-names.js';
 import { SlicesByService } from '../../schemas/network/slices-by-service.js';
-import { takenPlaces } from './free-places.js';
+import { NO_SUCH_ADDRESS, takenPlaces } from './free-places.js';
 import { type EdgePlace, placesOf, podPlacesOf } from './haproxy/compile-table.js';
 import { EdgeDriver } from './haproxy/edge-driver.js';
 import type { EdgeAgent, EdgeParts } from './late-edge.js';
@@ -244,8 +244,8 @@ export class EdgeFollower {
     );
     const forPods = table.listeners.flatMap((listener) => podPlacesOf(listener, { addresses, ports, podsAddress }));
     const takenFromPods = await takenPlaces(forPods.filter(isFree)); // Nobody outside misses these.
-    const before = new Set(this.#taken.map(({ place }) => place));
-    for (const { place, why } of taken)
+    const before = new Set(this.#withheld(table, this.#taken).map(({ place }) => place));
+    for (const { place, why } of this.#withheld(table, taken))
       if (!before.has(place)) this.agent.tellEvent('Warning', 'EdgePortTaken', `The edge isn't at ${place}: ${why}`);
     this.#taken = taken;
     return {
@@ -258,12 +258,23 @@ export class EdgeFollower {
     };
   }
 
+  /** An address of the pool is at one node at a time, so nothing is wrong where it is absent. */
+  #withheld({ listeners }: EdgeTable, taken: readonly TakenPlace[]): TakenListener[] {
+    return listeners.flatMap((listener) => {
+      const places = placesOf(listener, this.parts);
+      const isElsewhere = (why: string) => listener.address !== undefined && why === NO_SUCH_ADDRESS;
+      const own = taken.filter(({ place, why }) => places.includes(place) && !isElsewhere(why));
+      return own.map((one) => ({ ...one, listener: listener.id }));
+    });
+  }
+
   #state(): NodeEdge | undefined {
-    const taken = this.#taken.filter(({ place }) => this.#isForWeb(place));
-    const isServing = this.#table.listeners.length > 0 && taken.length === 0;
-    if (isServing) return { addresses: this.parts.reachedAt };
-    const problem = this.#problem ?? taken.map(({ place, why }) => `${place}: ${why}`).join('; ');
-    return problem === '' ? undefined : { problem };
+    const ofWeb = this.#taken.filter(({ place }) => this.#isForWeb(place));
+    const taken = this.#withheld(this.#table, this.#taken).filter(({ place }) => !this.#isForWeb(place));
+    const isServing = this.#table.listeners.length > 0 && ofWeb.length === 0;
+    if (isServing) return { addresses: this.parts.reachedAt, taken };
+    const problem = this.#problem ?? ofWeb.map(({ place, why }) => `${place}: ${why}`).join('; ');
+    return problem === '' ? undefined : { problem, taken };
   }
 
   /** Other ports are those of single Gateways. */

@@ -20,9 +20,11 @@ function failureAt(place: string): Promise<string | undefined> {
   });
 }
 
+export const NO_SUCH_ADDRESS = 'this machine has no such address';
+
 function whyOf(place: string, code: string): string {
   if (code === 'EACCES') return 'only root may listen there: --edge-ports 8080,8443 takes other ports';
-  if (code === 'EADDRNOTAVAIL') return 'this machine has no such address';
+  if (code === 'EADDRNOTAVAIL') return NO_SUCH_ADDRESS;
   if (code !== 'EADDRINUSE') return `nobody can listen there (${code})`;
   const holder = holderOf(portOf(place));
   return `${holder ?? 'another program'} listens there, and keeps it`;

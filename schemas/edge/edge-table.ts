@@ -61,6 +61,8 @@ export interface EdgeServerName extends EdgeName {
   readonly scope?: string;
   /** PEM of authorities: only clients with a certificate of theirs get in. */
   readonly clients?: string;
+  /** PEM of authorities: clients may be asked for a certificate of theirs, and get in whatever they show. Never beside `clients`. */
+  readonly invited?: string;
 }
 
 export interface EdgeCertificate {

@@ -5,7 +5,7 @@
 import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
 import type { KubeObject, Service } from '../meta/object.js';
-import { announcerIn } from '../network/balancer-pool.js';
+import { announcerIn, GATEWAY_BALANCER } from '../network/balancer-pool.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -20,6 +20,8 @@ export interface ServiceItem {
   readonly externalIPs?: readonly string[];
   /** Those of its load balancer that lead to the nodes with the address still on them. */
   readonly balancerIPs?: readonly string[];
+  /** In their place, the one that it holds for a Gateway: the edge listens there. */
+  readonly gatewayIP?: string;
   /** Those that are one node's own, where that node serves them: whoever is elsewhere goes there. */
   readonly nodeIPs?: readonly string[];
   readonly sourceRanges?: readonly string[];
@@ -101,7 +103,8 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
     })),
     ...(type === 'ExternalName' && { externalName: spec.externalName ?? '' }),
     ...(externalIPs.length > 0 && { externalIPs }),
-    ...(balancerIPs.length > 0 && { balancerIPs }),
+    ...(balancerIPs.length > 0 &&
+      (spec.loadBalancerClass === GATEWAY_BALANCER ? { gatewayIP: balancerIPs[0] } : { balancerIPs })),
     ...(nodeIPs.length > 0 && { nodeIPs }),
     ...(type === 'LoadBalancer' && loadBalancerSourceRanges.length > 0 && { sourceRanges: loadBalancerSourceRanges }),
     ...(affinity && { affinitySeconds: affinity }),

@@ -15,6 +15,9 @@ export const ANNOUNCED = 'troupe.dev/Announced';
  */
 export const ANNOUNCED_MS = 15_000;
 
+/** The `loadBalancerClass` of a Service that holds an address for a Gateway. An edge node answers for it, and no rule leads its packets anywhere. */
+export const GATEWAY_BALANCER = 'troupe.dev/edge';
+
 /** From the first address to the last, as numbers. */
 export interface PoolSpan {
   readonly first: bigint;
@@ -49,6 +52,7 @@ export interface PooledService {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly isLocal: boolean;
+  readonly isOfGateway?: boolean;
   /** Asked for by `spec.loadBalancerIP`. */
   readonly wanted?: string | undefined;
   readonly address?: string | undefined;

@@ -25,11 +25,21 @@ const IDLE_IMAGE = 'registry.k8s.io/coredns/coredns:v1.12.2';
 const PROFILES = 'GATEWAY-HTTP,GATEWAY-GRPC,GATEWAY-TLS,GATEWAY-TCP';
 const implementation = { organization: 'troupe', project: 'troupe', url: 'https://troupe.dev', contact: 'none' };
 
+/** The extended features of HTTP that aren't demanded: HAProxy can't mirror, and repeats are of the experimental channel. */
+const LEFT_OUT = [
+  'HTTPRouteRequestMirror',
+  'HTTPRouteRequestMultipleMirrors',
+  'HTTPRouteRequestPercentageMirror',
+  'HTTPRouteRetry',
+  'HTTPRouteRetryBackendTimeout',
+  'HTTPRouteRetryConnectionError',
+];
+
 interface Part {
   readonly result: string;
   readonly statistics: { readonly Passed: number; readonly Failed: number; readonly Skipped: number };
   readonly failedTests?: readonly string[];
-  readonly skippedTests?: readonly string[];
+  readonly unsupportedFeatures?: readonly string[];
 }
 
 interface Report {
@@ -54,7 +64,8 @@ interface Report {
     );
     // The suite asks it once which features there are.
     await troupe.kubectl.ok('wait gatewayclass/troupe --for=condition=Accepted --timeout=60s');
-    const [reportFile, logFile] = [path.join(folder, 'report.yaml'), path.join(programs!, 'log.txt')];
+    const [reportFile, logFile] = [path.join(programs!, 'report.yaml'), path.join(programs!, 'log.txt')];
+    rmSync(reportFile, { force: true });
     const options = {
       'gateway-class': 'troupe',
       'conformance-profiles': PROFILES,
@@ -76,12 +87,27 @@ interface Report {
     const [code] = await once(suite, 'close');
     log.end();
     const { profiles }: Report = parse(readFileSync(reportFile, 'utf8'));
-    for (const { name: profile, core, extended } of profiles)
-      for (const [kind, part] of Object.entries({ core, extended }))
-        if (part)
-          t.log(
-            `${profile} ${kind}: ${part.statistics.Passed} passed, failed: ${part.failedTests?.join(', ') ?? 'none'}`,
-          );
+    const parts = profiles.flatMap(({ name, core, extended }) => [
+      { ...core, title: `${name} core` },
+      ...(extended ? [{ ...extended, title: `${name} extended` }] : []),
+    ]);
+    for (const { title, statistics, failedTests = [] } of parts) {
+      const { Passed, Skipped, Failed } = statistics;
+      t.log(`${title}: ${Passed} passed, ${Skipped} skipped, ${Failed} failed ${failedTests.join(', ')}`.trim());
+    }
+    t.log(`the suite's report is ${reportFile}`);
     t.is(code, 0, `the suite's log is ${logFile}`);
+    if (asked.length > 0) return;
+    // The suite passes over what the class doesn't declare, and ends well all the same.
+    t.deepEqual(profiles.map(({ name }) => name).toSorted(), PROFILES.split(',').toSorted());
+    const lacking = parts.filter(({ result, statistics }) => result !== 'success' || statistics.Passed === 0);
+    t.deepEqual(
+      lacking.map(({ title }) => title),
+      [],
+    );
+    t.deepEqual(
+      profiles.find(({ name }) => name === 'GATEWAY-HTTP')?.extended?.unsupportedFeatures?.toSorted(),
+      LEFT_OUT,
+    );
   },
 );

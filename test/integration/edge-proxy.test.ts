@@ -551,6 +551,40 @@ function run(program: string): void {
     },
   );
 
+  test.serial(
+    'who is invited to show a certificate gets in with any, but opens no name that demands one',
+    async (t) => {
+      const [known, stranger] = [certificateFor('known'), certificateFor('stranger')];
+      const certificates = { c1: certificateFor('*.example') };
+      const [open, closed] = ['open.example', 'closed.example'] as const;
+      const serve = async (...names: EdgeServerName[]) => {
+        const hosts = names.map(({ name }) => ({ ...host(name, rule(name, '/', 'a')), scope: name }));
+        t.deepEqual((await stand.serve(tableOf({ hosts, ends: { a: [a!] }, names, certificates }))).refused, []);
+      };
+      /** The status, and whether the client was asked for its certificate. */
+      const ask = async (name: string, own?: EdgeCertificate) => {
+        const agent = new https.Agent({ servername: name, ...(own && { cert: own.chain, key: own.key }) });
+        let isAsked = false;
+        const create = agent.createConnection.bind(agent);
+        agent.createConnection = (...args) =>
+          create(...args)!.on('secureConnect', function (this: TLSSocket) {
+            // A client hears which signatures a server takes only in the request for its certificate.
+            isAsked = this.getSharedSigalgs().length > 0;
+          });
+        const { status } = await stand.ask({ host: name, isTls: true, agent });
+        return [status, isAsked];
+      };
+      const named = (name: string) => ({ name, mode: 'http', certificates: ['c1'], scope: name }) as const;
+      await serve({ ...named(open), invited: known.chain });
+      for (const own of [known, stranger, undefined]) t.deepEqual(await ask(open, own), [200, true]);
+      await serve({ ...named(open), invited: known.chain }, { ...named(closed), clients: known.chain });
+      for (const own of [known, stranger, undefined]) t.deepEqual(await ask(open, own), [200, false]);
+      t.deepEqual(await ask(closed, known), [200, true]);
+      await t.throwsAsync(ask(closed, stranger));
+      await t.throwsAsync(ask(closed));
+    },
+  );
+
   test.serial('pods are believed by their certificates, and see that of the edge', async (t) => {
     const [pod, own] = [certificateFor('pod.example'), certificateFor('edge')];
     const server = https.createServer({ cert: pod.chain, key: pod.key, requestCert: true, rejectUnauthorized: false });

@@ -2,6 +2,8 @@
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
+import { edgeOf } from '../../../schemas/edge/node-edge-condition.js';
+import { edgeNodeFeed } from '../../../schemas/messages/edge-node-feed.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
@@ -12,6 +14,7 @@ import {
   announcerIn,
   announcerOf,
   conditionsBesides,
+  GATEWAY_BALANCER,
   isInPool,
   type PooledService,
   type PoolNode,
@@ -20,13 +23,19 @@ import {
 import { unlessGone } from '../write-errors.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
 
-const nodesView: ViewSpec<PoolNode> = {
+interface SeenNode extends PoolNode {
+  readonly hasEdgeLabel: boolean;
+  readonly hasEdgeProblem: boolean;
+}
+
+const nodesView: ViewSpec<SeenNode> = {
   type: 'nodes',
   project(object) {
     const node = object as Node;
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
     const state = balancerNode(node) ? 'ready' : ready === 'Unknown' ? 'silent' : 'passed over';
-    return { name: node.metadata.name, state };
+    const hasEdgeProblem = 'problem' in (edgeOf(node) ?? {});
+    return { name: node.metadata.name, state, hasEdgeLabel: edgeNodeFeed.project(object) === true, hasEdgeProblem };
   },
 };
 
@@ -34,7 +43,7 @@ export class BalancerPoolController implements Controller {
   readonly name = 'service-controller';
   readonly concurrency = 1;
   #context!: ControllerContext;
-  #nodes!: View<PoolNode>;
+  #nodes!: View<SeenNode>;
   #services!: View<PooledService>;
   #slices!: View<ServedNodes>;
 
@@ -67,10 +76,8 @@ export class BalancerPoolController implements Controller {
     if (!service) return done;
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
     const address = addressFor(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
-    const served = service.isLocal
-      ? new Set([...this.#slices.by('service', key)].flatMap(({ nodes }) => nodes))
-      : undefined;
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
+    const served = service.isOfGateway ? edgesAmong(nodes) : this.#withEnds(service);
     const announcer = address === undefined ? undefined : announcerOf(service, nodes, served);
     if (address === undefined) this.#say(service, 'Warning', 'SyncLoadBalancerFailed', whyNone(service));
     if (address === service.address && announcer === service.announcer) return done;
@@ -86,6 +93,11 @@ export class BalancerPoolController implements Controller {
     return done;
   }
 
+  /** Undefined where any node may answer. */
+  #withEnds({ key, isLocal }: PooledService): ReadonlySet<string> | undefined {
+    return isLocal ? new Set([...this.#slices.by('service', key)].flatMap(({ nodes }) => nodes)) : undefined;
+  }
+
   #say({ key, uid }: PooledService, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const [namespace = '', name = ''] = key.split('/');
     const metadata = { namespace, name, uid };
@@ -93,13 +105,23 @@ export class BalancerPoolController implements Controller {
   }
 }
 
+/** An edge that has a problem at its node's own address may still serve at another, so it is the last choice. */
+function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
+  const labelled = nodes.filter(({ hasEdgeLabel }) => hasEdgeLabel);
+  const edges = labelled.length > 0 ? labelled : nodes;
+  const well = edges.filter(({ state, hasEdgeProblem }) => state === 'ready' && !hasEdgeProblem);
+  return new Set((well.length > 0 ? well : edges).map(({ name }) => name));
+}
+
 const whyNone = ({ wanted }: PooledService): string =>
   `Error syncing load balancer: ${wanted ? `${wanted} is not free, or not among` : 'all are in use of'} the addresses of --load-balancer-pool`;
 
-/** Undefined for one that somebody else serves: one of a class, or with another's address. */
+/** Undefined for one that somebody else serves: one of another's class, or with another's address. */
 function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Service): PooledService | undefined {
   const { metadata, spec, status } = service;
-  if (spec?.type !== 'LoadBalancer' || spec.loadBalancerClass || metadata.deletionTimestamp) return undefined;
+  if (spec?.type !== 'LoadBalancer' || metadata.deletionTimestamp) return undefined;
+  const isOfGateway = spec.loadBalancerClass === GATEWAY_BALANCER;
+  if (spec.loadBalancerClass && !isOfGateway) return undefined;
   const [first] = status?.loadBalancer?.ingress ?? [];
   const isOthers = first !== undefined && first.ipMode !== 'Proxy' && !isInPool(pool, first.ip ?? '');
   if (isOthers && announcerIn(service) === undefined) return undefined;
@@ -107,6 +129,7 @@ function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Servi
     key,
     uid: metadata.uid,
     isLocal: spec.externalTrafficPolicy === 'Local',
+    isOfGateway,
     wanted: spec.loadBalancerIP || undefined,
     address: first?.ip && isInPool(pool, first.ip) ? first.ip : undefined,
     announcer: announcerIn(service),

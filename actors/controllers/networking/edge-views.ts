@@ -8,7 +8,9 @@ export const servicesView: ViewSpec<EdgeService> = {
   type: 'services',
   project(service) {
     const item = serviceFeed.project(service);
-    return item && { type: item.type, ports: item.ports };
+    if (!item) return undefined;
+    const { type, ports, gatewayIP, announcer } = item;
+    return { type, ports, ...(gatewayIP && { gatewayIP, announcer }) };
   },
 };
 

@@ -4,6 +4,7 @@ import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import { gatewayTypes, newerGatewayTypes } from '../../../schemas/messages/gateway-feeds.js';
+import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
 import type { GatewayStatuses } from './gateway-statuses.js';
 
 /** All of them together: what one says may concern any other. */
@@ -22,6 +23,7 @@ export class GatewayController implements Controller {
   constructor(
     private readonly kinds: KindCatalog,
     private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
+    private readonly pool: readonly PoolSpan[] = [],
   ) {}
 
   async start(context: ControllerContext): Promise<void> {
@@ -64,7 +66,7 @@ export class GatewayController implements Controller {
       return done;
     }
     this.#statuses = statuses;
-    await statuses.write(client);
+    await statuses.write(client, this.pool);
     return done;
   }
 }

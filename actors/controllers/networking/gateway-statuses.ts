@@ -14,6 +14,12 @@ import type {
 import { homeOf } from '../../../schemas/edge/gateway/gateway-places.js';
 import { gatewayPlan } from '../../../schemas/edge/gateway/gateway-plan.js';
 import {
+  type GatewayService,
+  gatewayService,
+  gatewayServiceKey,
+  needsPool,
+} from '../../../schemas/edge/gateway/gateway-service.js';
+import {
   classStatus,
   type GatewayStatus,
   gatewayStatus,
@@ -44,9 +50,12 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
+import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
 import { makeOnce } from '../class-made-once.js';
-import { unlessGone } from '../write-errors.js';
+import { isAlreadyExists, unlessGone } from '../write-errors.js';
 import { secretsView, servicesView } from './edge-views.js';
+import { keepService, type OwnedService, ownedServicesView } from './gateway-services.js';
+import { GatewayWarnings } from './gateway-warnings.js';
 import { edgeNodesView } from './seen-ingresses.js';
 
 const CLASS_RECORD = 'cluster/gateway-class';
@@ -93,19 +102,23 @@ interface GatewayViews {
   readonly grants: View<GrantItem>;
   readonly labels: View<Labels>;
   readonly services: View<EdgeService>;
+  readonly owned: View<OwnedService>;
   readonly secrets: View<EdgeSecret>;
   readonly nodes: View<EdgeNode>;
 }
 
 export class GatewayStatuses {
   readonly #refusals: StatusError[] = [];
+  readonly #warnings: GatewayWarnings;
 
   private constructor(
     private readonly views: GatewayViews,
     private readonly context: ControllerContext,
     private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
     private readonly ends: readonly (() => void)[],
-  ) {}
+  ) {
+    this.#warnings = new GatewayWarnings(context.events);
+  }
 
   /** Rejects while one of the types is not served yet. */
   static async open(
@@ -125,6 +138,7 @@ export class GatewayStatuses {
       grants: await views.of<GrantItem>(grantFeed),
       labels: await views.of<Labels>(namespaceLabelFeed),
       services: await views.of(servicesView),
+      owned: await views.of(ownedServicesView),
       secrets: await views.of(secretsView),
       nodes: await views.of(edgeNodesView),
     };
@@ -143,8 +157,9 @@ export class GatewayStatuses {
   }
 
   /** Rejects where one was refused, once all others have been told. */
-  async write(client: ResourceClient): Promise<void> {
+  async write(client: ResourceClient, pool: readonly PoolSpan[]): Promise<void> {
     this.#refusals.length = 0;
+    this.#warnings.beginRound();
     await this.#makeClass(client);
     const { classes: own, gateways: all, routes: kinds, grants, labels, services, secrets, nodes } = this.views;
     const setsOf = this.views.sets.flatMap((view) =>
@@ -160,11 +175,12 @@ export class GatewayStatuses {
     const ours = [...all.all()].filter(([, { item }]) => own.get(item.className) !== undefined);
     // An agent that has just begun says nothing yet of its edge, which goes on: until it does, Gateways stay where they are.
     const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(homeOf);
+    const ofNodes = servedAt(
+      serving,
+      ours.flatMap(([, { item }]) => homesOf(item)),
+    );
     const plan = gatewayPlan({
-      addresses: servedAt(
-        serving,
-        ours.flatMap(([, { item }]) => homesOf(item)),
-      ),
+      addresses: ofNodes,
       classes: { has: (name) => own.get(name) !== undefined },
       gateways: ours.map(([key, { item }]) => [key, item] as const),
       sets: setsOf.map(({ key, item }) => [key, item] as const),
@@ -179,7 +195,8 @@ export class GatewayStatuses {
     for (const [key, { object }] of own.all()) await this.#say(client, own.type, key, object, classStatus);
     for (const [key, { object, item }] of ours) {
       const listeners = plan.listenersSeen.filter(({ gateway }) => gateway === key);
-      const addresses = servedAt(serving, homesOf(item));
+      const { gatewayIP, announcer } = services.get(gatewayServiceKey(key)) ?? {};
+      const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : servedAt(serving, homesOf(item));
       const isOpen = addresses.length > 0 && listeners.every(({ holder, misplaced }) => !holder && !misplaced);
       let accepted = 0;
       for (const { type, key: name, object: one } of setsOf) {
@@ -194,7 +211,13 @@ export class GatewayStatuses {
       await this.#say(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
         gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, saying),
       );
+      this.#warnings.ofNodes(object, listeners, serving);
+      const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
+      const isNeedy = needsPool(item, { pool, addresses: ofNodes, places: listeners, isPooled });
+      await this.#keepService(client, key, object, gatewayService(object, item, isNeedy));
     }
+    for (const [key, { object, item }] of [...all.all()])
+      if (own.get(item.className) === undefined) await this.#keepService(client, key, object, undefined);
     for (const { type, key, object, name } of routesOf) {
       const parents = plan.parents.get(name) ?? [];
       await this.#say(client, type, key, object, (status: RouteStatus | undefined, saying) =>
@@ -227,6 +250,19 @@ export class GatewayStatuses {
     );
     await unlessGone(told).catch((error: unknown) => {
       if (!(error instanceof StatusError && REFUSED.includes(error.code))) throw error;
+      this.#refusals.push(error);
+    });
+  }
+
+  async #keepService(
+    client: ResourceClient,
+    key: ObjectKey,
+    gateway: KubeObject,
+    wanted: GatewayService | undefined,
+  ): Promise<void> {
+    await keepService(client, this.views.owned, { key, uid: gateway.metadata.uid }, wanted).catch((error: unknown) => {
+      if (!(error instanceof StatusError && (REFUSED.includes(error.code) || isAlreadyExists(error)))) throw error;
+      this.#warnings.warn(gateway, 'ServiceRefused', error.message);
       this.#refusals.push(error);
     });
   }

@@ -14,12 +14,22 @@ export function certificateTexts({ certificates, listeners }: EdgeTable, own: st
     ),
   ]);
   for (const name of listeners.flatMap(({ serves }) => (serves.protocol === 'TLS' ? serves.names : []))) {
-    if (name.clients === undefined) continue;
-    texts.set(clientsFile(name.clients), name.clients);
-    for (const file of plainFilesOf(name)) texts.set(askingFile(file, name.clients), texts.get(file) ?? own);
+    const authorities = authoritiesOf(name);
+    if (authorities === undefined) continue;
+    texts.set(clientsFile(authorities), authorities);
+    for (const file of plainFilesOf(name)) texts.set(askingFile(file, authorities), texts.get(file) ?? own);
   }
   return texts;
 }
+
+const authoritiesOf = ({ clients, invited }: EdgeServerName): string | undefined => clients ?? invited;
+
+/**
+ * Whether bad certificates of clients are overlooked. HAProxy does that for a whole port, so never where one of its names demands a good one: there, the names that only invite
+ * ask for none.
+ */
+export const overlooksFlaws = ({ names }: EdgeTls): boolean =>
+  names.some(({ invited }) => invited !== undefined) && names.every(({ clients }) => clients === undefined);
 
 const clientsFile = (authorities: string): string => `${hash('sha256', authorities).slice(0, 16)}.ca.pem`;
 
@@ -36,7 +46,9 @@ const NO_NAME = 'none.invalid';
  * The first is for clients that ask for none of the names. HAProxy prefers a wildcard's certificate with an elliptic key to a host's own with an RSA key, so wildcards say which hosts
  * aren't theirs.
  */
-export function certificateList({ names, otherNames }: EdgeTls): Map<string, readonly string[]> {
+export function certificateList(serves: EdgeTls): Map<string, readonly string[]> {
+  const { otherNames } = serves;
+  const names = overlooksFlaws(serves) ? serves.names : serves.names.map(uninvited);
   const list = new Map<string, string[]>();
   const any = names.find(({ name }) => name === '');
   for (const file of any?.certificates?.length ? filesOf(any) : []) list.set(file, [...askingOf(any!), NO_NAME]);
@@ -52,14 +64,22 @@ export function certificateList({ names, otherNames }: EdgeTls): Map<string, rea
   return list;
 }
 
-/** What clients must have, before the names. */
-const askingOf = ({ clients }: EdgeServerName): readonly string[] =>
-  clients === undefined ? [] : [`[verify required ca-file ${clientsFile(clients)}]`];
+const uninvited = (name: EdgeServerName): EdgeServerName =>
+  name.invited === undefined ? name : { ...name, invited: undefined };
+
+/** What clients are asked for, before the names. */
+function askingOf(name: EdgeServerName): readonly string[] {
+  const authorities = authoritiesOf(name);
+  const verify = name.clients === undefined ? 'optional' : 'required';
+  return authorities === undefined ? [] : [`[verify ${verify} ca-file ${clientsFile(authorities)}]`];
+}
 
 const plainFilesOf = ({ certificates = [] }: EdgeServerName): readonly string[] =>
   certificates.length > 0 ? certificates.map(fileOf) : [OWN_CERTIFICATE];
 
-const filesOf = (name: EdgeServerName): readonly string[] =>
-  plainFilesOf(name).map((file) => (name.clients === undefined ? file : askingFile(file, name.clients)));
+function filesOf(name: EdgeServerName): readonly string[] {
+  const authorities = authoritiesOf(name);
+  return plainFilesOf(name).map((file) => (authorities === undefined ? file : askingFile(file, authorities)));
+}
 
 const isBelow = (name: string, wildcard: string): boolean => name !== wildcard && name.endsWith(wildcard.slice(1));

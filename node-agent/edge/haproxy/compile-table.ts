@@ -10,7 +10,7 @@ import type {
 import { CLIENT, LOGGED_HEADERS } from '../requests/request-line.js';
 import { BackendBook } from './backend-book.js';
 import { BackendNames } from './backend-names.js';
-import { certificateList, certificateTexts } from './certificate-files.js';
+import { certificateList, certificateTexts, overlooksFlaws } from './certificate-files.js';
 import { placeText } from './config-text.js';
 import { globalLines } from './global-lines.js';
 import {
@@ -167,6 +167,7 @@ function openingLines(
         ` ssl crt-list ${id}.list alpn h2,http/1.1`,
         ...(serves.otherNames === 'refuse' ? ['strict-sni'] : []),
         ...(asksClients({ serves }) ? ['no-tls-tickets'] : []),
+        ...(overlooksFlaws(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
       ].join(' ')
     : '';
   const scheme = isTls ? 'https' : 'http';

@@ -61,9 +61,10 @@ export class AnnouncedAddresses {
   #wanted(): ReadonlySet<string> {
     const now = this.parts.clock.monotonic();
     const asked = new Map<string, boolean>();
-    for (const { announcer = '', balancerIPs = [] } of this.#services.items.values()) {
+    for (const { announcer = '', balancerIPs = [], gatewayIP } of this.#services.items.values()) {
       const [node, isAfter] = announcer.split(' ');
-      if (node === this.parts.place.node) for (const ip of balancerIPs) asked.set(ip, isAfter !== undefined);
+      if (node === this.parts.place.node)
+        for (const ip of gatewayIP ? [gatewayIP] : balancerIPs) asked.set(ip, isAfter !== undefined);
     }
     for (const address of this.#askedMs.keys()) if (!asked.has(address)) this.#askedMs.delete(address);
     for (const address of asked.keys()) if (!this.#askedMs.has(address)) this.#askedMs.set(address, now);

@@ -19,6 +19,8 @@ interface Flaw {
 export interface AskedClients {
   /** PEM of authorities. Absent: everybody may come. */
   readonly clients?: string;
+  /** The same, where clients are asked for a certificate and get in without a good one, too. */
+  readonly invited?: string;
   readonly unresolved?: Flaw;
   /** Nobody could come, so it serves nothing. */
   readonly refused?: Flaw;
@@ -47,8 +49,7 @@ export function askedClients(
   const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(gateway) };
   const { pem, flaw } = trustedAuthorities(sources, from, validation.caCertificateRefs);
   return {
-    // With the fallback all may come, and pods hear nothing of certificates: so none is asked for.
-    ...(pem && validation.mode !== FALLBACK && { clients: pem }),
+    ...(pem && (validation.mode === FALLBACK ? { invited: pem } : { clients: pem })),
     ...(flaw && { unresolved: { reason: reasons[flaw.kind], message: flaw.message } }),
     ...(!pem && { refused: { reason: 'NoValidCACertificate', message: flaw?.message ?? 'it names no authority' } }),
   };

@@ -1,7 +1,7 @@
 /**
  * At which address each Gateway is. The nodes' own are for the first; another that would answer the same clients gets one to itself, while there are any. Only then do Gateways
  * share one whose listeners differ in port or hostname. At the nodes' own, ports 80 and 443 are for what Ingresses have there, too. Nodes and the controller work this out apart,
- * and come to the same. Pure.
+ * and come to the same. One whose Service has an address of the load balancers' pool is there (gateway-service.ts). Pure.
  */
 import type { ObjectKey } from '../../meta/object.js';
 import type { GatewayItem, GatewayListener } from './gateway-objects.js';
@@ -54,9 +54,12 @@ const SPARES_MAX = 253;
 
 const LOOPBACK = '127.0.0.1';
 
-/** Addresses that are nobody else's: a cluster that only its own machine reaches has all of 127.0.0.0/8 for itself. */
+/** A cluster that only its own machine reaches has all of 127.0.0.0/8 for itself. */
+export const hasSpares = (own: readonly string[]): boolean => own.includes(LOOPBACK);
+
+/** Addresses that are nobody else's. */
 const sparesBeside = (own: readonly string[]): readonly string[] =>
-  own.includes(LOOPBACK) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
+  hasSpares(own) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
 
 /** The node's own address that goes with one that a Gateway has. */
 export const homeOf = (address: string): string => (address.startsWith('127.') ? LOOPBACK : address);
@@ -70,10 +73,11 @@ export class GatewayPlaces {
   /** Nobody's yet. */
   readonly #free: readonly string[];
 
-  /** `own`: where clients reach the nodes. */
+  /** `own`: where clients reach the nodes. `leaseOf`: the address that a Gateway has of the pool. */
   constructor(
     gateways: Iterable<readonly [ObjectKey, GatewayItem]>,
     private readonly own: readonly string[],
+    private readonly leaseOf: (gateway: ObjectKey) => string | undefined,
   ) {
     this.#spares = new Set(sparesBeside(own));
     const free = new Set(this.#spares);
@@ -87,7 +91,7 @@ export class GatewayPlaces {
   take(gateway: ObjectKey, { wanted, parameters }: GatewayItem, claims: readonly Claim[]): GatewayPlace {
     if (parameters !== undefined)
       return { misplaced: { reason: 'InvalidParameters', message: `${parameters} sets nothing here` } };
-    const flaw = this.#flawOf(wanted);
+    const flaw = this.#flawOf(gateway, wanted);
     if (flaw) return { misplaced: flaw };
     const [asked] = valuesOf(wanted);
     const all = asked === undefined ? this.#candidatesOf(gateway) : [this.own.includes(asked) ? OF_NODES : asked];
@@ -102,15 +106,18 @@ export class GatewayPlaces {
   }
 
   #candidatesOf(gateway: ObjectKey): readonly string[] {
+    const leased = this.leaseOf(gateway);
+    if (leased !== undefined) return [leased];
     const kept = this.#kept.get(gateway);
     return [...(kept ? [kept] : []), OF_NODES, ...this.#free];
   }
 
-  #flawOf(wanted: GatewayItem['wanted'] = []): GatewayPlace['misplaced'] {
+  #flawOf(gateway: ObjectKey, wanted: GatewayItem['wanted'] = []): GatewayPlace['misplaced'] {
     const strange = wanted.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
     if (strange) return { reason: 'UnsupportedAddress', message: `it has an address of type ${strange.type}` };
     const values = valuesOf(wanted);
-    const away = values.find((value) => !this.own.includes(value) && !this.#spares.has(value));
+    const leased = this.leaseOf(gateway);
+    const away = values.find((value) => value !== leased && !this.own.includes(value) && !this.#spares.has(value));
     if (away) return { reason: 'AddressNotUsable', message: `${away} is not an address of this cluster` };
     return values.length > 1 ? { reason: 'AddressNotUsable', message: 'a Gateway has one address here' } : undefined;
   }
@@ -149,4 +156,5 @@ const strangeFlaw = ({ port, protocol }: Claim['listener']): GatewayPlace['mispl
 });
 
 /** An address without a value may be any. */
-const valuesOf = (wanted: GatewayItem['wanted'] = []): readonly string[] => wanted.flatMap(({ value }) => value || []);
+export const valuesOf = (wanted: GatewayItem['wanted'] = []): readonly string[] =>
+  wanted.flatMap(({ value }) => value || []);

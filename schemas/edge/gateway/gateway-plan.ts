@@ -171,6 +171,10 @@ function routeConditions(refusal: Refusal | undefined, { unresolved }: ReadRoute
 
 const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
 
+/** Of the table's listener that serves it. */
+export const listenerIdOf = ({ address, listener: { protocol, port } }: SeenListener): string =>
+  [wireOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
+
 /** Makes one listener of those that share an address and a port. */
 function tableListener(
   listeners: readonly SeenListener[],
@@ -180,11 +184,7 @@ function tableListener(
   const { address, listener } = first!;
   const { port } = listener;
   const protocol = wireOf(listener.protocol);
-  const at = {
-    id: [protocol.toLowerCase(), port, ...(address ? [address] : [])].join('-'),
-    port,
-    ...(address && { address }),
-  };
+  const at = { id: listenerIdOf(first!), port, ...(address && { address }) };
   if (protocol === 'TCP')
     return { ...at, serves: { protocol: 'TCP', targets: targetsOf(attached.get(first!)!.get('')) } };
   const ofRequests = listeners.filter((one) => one.listener.protocol !== 'TLS');
@@ -192,12 +192,13 @@ function tableListener(
   const hosts = Array.from(names, (name) => hostOf(name, ofRequests, attached));
   if (protocol === 'HTTP') return { ...at, serves: { protocol: 'HTTP', hosts } };
   const ended = ofRequests.map(
-    ({ hostname, certificates, clients }): EdgeServerName => ({
+    ({ hostname, certificates, clients, invited }): EdgeServerName => ({
       ...nameOf(hostname),
       mode: 'http',
       certificates: certificates.map(({ id }) => id),
       scope: hostname || '*',
       ...(clients && { clients }),
+      ...(invited && { invited }),
     }),
   );
   const passed = listeners

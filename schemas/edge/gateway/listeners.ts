@@ -11,6 +11,7 @@ import {
   type RouteKind,
 } from './gateway-objects.js';
 import { type GatewayPlace, GatewayPlaces, wireOf } from './gateway-places.js';
+import { gatewayServiceKey } from './gateway-service.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
 import { type OwnSet, ownGateways } from './listener-sets.js';
 
@@ -29,6 +30,7 @@ export interface SeenListener extends GatewayPlace {
   readonly certificates: readonly (EdgeCertificate & { readonly id: string })[];
   /** See EdgeServerName. */
   readonly clients?: string;
+  readonly invited?: string;
   /** It serves nothing. */
   readonly refused?: Flaw;
   readonly conflict?: Flaw;
@@ -49,7 +51,11 @@ const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
 /** Those of our classes, the oldest Gateway first, each with the listeners of its ListenerSets. */
 export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectKey, OwnSet>): SeenListener[] {
   const own = ownGateways(sources);
-  const places = new GatewayPlaces(own, sources.addresses);
+  const places = new GatewayPlaces(
+    own,
+    sources.addresses,
+    (key) => sources.services.get(gatewayServiceKey(key))?.gatewayIP,
+  );
   return own.flatMap(([key, gateway]) => {
     const seen = gateway.listeners.map((listener) =>
       seenListener(
@@ -100,6 +106,7 @@ function seenListener(
     kinds,
     certificates,
     ...(asked.clients && { clients: asked.clients }),
+    ...(asked.invited && { invited: asked.invited }),
     ...(refused && { refused }),
     ...(conflict && { conflict }),
     ...(unresolved && { unresolved }),

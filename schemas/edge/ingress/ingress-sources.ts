@@ -12,7 +12,7 @@ import { type IngressSettings, ingressSettings } from './annotations/ingress-set
 type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
 
 /** What is asked of a Service. */
-export type EdgeService = Pick<ServiceItem, 'type' | 'ports'>;
+export type EdgeService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'announcer'>;
 
 /** What a Secret may be for. */
 export interface EdgeSecret {

@@ -1,7 +1,7 @@
 /** Where clients reach an Ingress, as its status has it. Pure. */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { Node } from '../../meta/object.js';
-import { edgeOf } from '../node-edge-condition.js';
+import { edgeOf, type TakenListener } from '../node-edge-condition.js';
 
 /** A status that names more is of no use to anybody. */
 const ADDRESSES_MAX = 100;
@@ -15,6 +15,7 @@ export interface EdgeNode {
   /** Its own, while its agent has said nothing yet: what is said of them stays. */
   readonly undecided: readonly string[];
   readonly problem?: string;
+  readonly taken?: readonly TakenListener[];
 }
 
 /** Undefined for one that is away: what it serves, nobody reaches. */
@@ -29,6 +30,7 @@ export function edgeNode(node: Node): EdgeNode | undefined {
     serves: edge && 'addresses' in edge ? edge.addresses : [],
     undecided: edge ? [] : [...own, '127.0.0.1'],
     ...(edge && 'problem' in edge && { problem: edge.problem }),
+    ...(edge?.taken && { taken: edge.taken }),
   };
 }
 

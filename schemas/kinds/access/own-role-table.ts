@@ -12,6 +12,7 @@ folder-provisioner
   record events
 gateway-controller
   read :configmaps,namespaces,nodes,secrets,services
+  create,delete,patch,update :services
   create gateway.networking.k8s.io:gatewayclasses
   read gateway.networking.k8s.io:backendtlspolicies,gatewayclasses,gateways,grpcroutes,httproutes,listenersets,referencegrants,tcproutes,tlsroutes
   patch,update gateway.networking.k8s.io:backendtlspolicies/status,gatewayclasses/status,gateways/status,grpcroutes/status,httproutes/status,listenersets/status,tcproutes/status,tlsroutes/status

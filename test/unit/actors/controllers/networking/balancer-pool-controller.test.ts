@@ -1,6 +1,7 @@
 import test from 'ava';
 import { BalancerPoolController } from '../../../../../actors/controllers/networking/balancer-pool-controller.js';
-import { balancerPoolOf } from '../../../../../schemas/network/balancer-pool.js';
+import { EDGE_CONDITION, edgeSaid } from '../../../../../schemas/edge/node-edge-condition.js';
+import { balancerPoolOf, GATEWAY_BALANCER } from '../../../../../schemas/network/balancer-pool.js';
 import { NETWORK_CONDITION, networkSaid } from '../../../../../schemas/network/node-network-condition.js';
 import { Stage } from '../fakes.js';
 import { aService } from './reachable-pods.js';
@@ -46,4 +47,26 @@ test('each load balancer has an address of its own, for which one node answers a
   stage.store.remove('services', 'default/two');
   await stage.run(controller);
   t.deepEqual(seen('three'), ['192.0.2.201', 'b']);
+});
+
+test('for the address of a Gateway answers an edge node, and one that serves where there is a choice', async (t) => {
+  const pool = balancerPoolOf('192.0.2.200');
+  if (typeof pool === 'string') return t.fail(pool);
+  const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
+  await stage.start(controller);
+  const announcerWith = async (...nodes: object[]) => {
+    for (const node of nodes) stage.store.put('nodes', node);
+    await stage.run(controller);
+    return stage.get('services', 'default', 'gw').status.conditions[0]?.message;
+  };
+  const anEdge = (name: string, problem?: string) => {
+    const { status, ...node } = aNode(name);
+    const said = problem ? [{ type: EDGE_CONDITION, ...edgeSaid({ problem }) }] : [];
+    const metadata = { name, labels: { 'troupe.dev/edge': '' } };
+    return { ...node, metadata, status: { ...status, conditions: [...status.conditions, ...said] } };
+  };
+  stage.store.put('services', aService('gw', { type: 'LoadBalancer', loadBalancerClass: GATEWAY_BALANCER }));
+  t.is(await announcerWith(aNode('a')), 'a');
+  t.is(await announcerWith(anEdge('b', 'HAProxy is missing')), 'b after a');
+  t.is(await announcerWith(anEdge('c')), 'c after b');
 });

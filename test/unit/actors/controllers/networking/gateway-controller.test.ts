@@ -3,6 +3,7 @@ import { GatewayController } from '../../../../../actors/controllers/networking/
 import type { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { InvalidError } from '../../../../../schemas/errors.js';
 import { EDGE_CONDITION, edgeSaid } from '../../../../../schemas/edge/node-edge-condition.js';
+import { balancerPoolOf, type PoolSpan } from '../../../../../schemas/network/balancer-pool.js';
 import { Stage } from '../fakes.js';
 
 const GROUP = 'gateway.networking.k8s.io';
@@ -26,7 +27,7 @@ const aGateway = (name: string, more: object = {}) => ({
   spec: { gatewayClassName: 'troupe', listeners: [{ name: 'http', port: 80, protocol: 'HTTP' }] },
 });
 
-async function start() {
+async function start(pool: readonly PoolSpan[] = []) {
   const stage = new Stage();
   const records = new Map([['cluster/edge', Buffer.from('on')]]);
   const defined: { isThere: boolean; without?: string; tell: (type: string) => void } = {
@@ -40,10 +41,14 @@ async function start() {
       return () => {};
     },
   } as unknown as KindCatalog;
-  const controller = new GatewayController(kinds, {
-    getRecord: async (name) => records.get(name),
-    keepRecord: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
-  });
+  const controller = new GatewayController(
+    kinds,
+    {
+      getRecord: async (name) => records.get(name),
+      keepRecord: async (name, bytes) => records.set(name, Buffer.from(bytes)) && bytes,
+    },
+    pool,
+  );
   await stage.start(controller);
   const run = async () => {
     for (const key of stage.later) stage.queue.add(key);
@@ -159,4 +164,95 @@ test('routes of a type that is defined while the others are being opened hear of
   await run();
   await run();
   t.deepEqual(saidOf('tcproutes', 'db'), ['Accepted=True Accepted 3', 'ResolvedRefs=False BackendNotFound 3']);
+});
+
+const POOL = balancerPoolOf('192.0.2.200-192.0.2.201') as readonly PoolSpan[];
+
+/** Two Gateways that want the same clients, on a node that serves at this address. */
+async function rivalsAt(address: string, pool: readonly PoolSpan[]) {
+  const started = await start(pool);
+  const { stage, run, defined } = started;
+  defined.isThere = true;
+  stage.store.put('nodes', aNode('a', [address], [address]));
+  for (const name of ['a', 'b']) stage.store.put(typeOf('gateways'), aGateway(name));
+  defined.tell(typeOf('gateways'));
+  await run();
+  return started;
+}
+
+test('a Gateway without room at the nodes gets a load balancer, and keeps its address when room is made', async (t) => {
+  const { stage, run, saidOf } = await rivalsAt('192.0.2.1', POOL);
+  const [service, ...others] = stage.list('services');
+  t.like(service, { metadata: { name: 'b-troupe' }, spec: { loadBalancerClass: 'troupe.dev/edge' } });
+  t.deepEqual(others, []);
+  const loadBalancer = { ingress: [{ ip: '192.0.2.200', ipMode: 'VIP' }] };
+  stage.store.put('services', { ...service, status: { loadBalancer } });
+  await run();
+  t.is(saidOf('gateways', 'b')[1], 'Programmed=False AddressNotAssigned 3', 'no node answers there yet');
+  const conditions = [{ type: 'troupe.dev/Announced', message: 'a' }];
+  stage.store.put('services', { ...service, status: { loadBalancer, conditions } });
+  stage.store.remove(typeOf('gateways'), 'shop/a');
+  await run();
+  const gateway = stage.get(typeOf('gateways'), 'shop', 'b');
+  t.deepEqual(gateway.status.addresses, [{ type: 'IPAddress', value: '192.0.2.200' }]);
+  t.is(stage.list('services').length, 1);
+  stage.store.put(typeOf('gateways'), { ...gateway, spec: { ...gateway.spec, gatewayClassName: 'other' } });
+  await run();
+  t.deepEqual(stage.list('services'), [], 'one of another class gives it back');
+});
+
+test('no Gateway gets a load balancer where there is no pool, or where the machine serves itself alone', async (t) => {
+  t.deepEqual((await rivalsAt('192.0.2.1', [])).stage.list('services'), []);
+  t.deepEqual((await rivalsAt('127.0.0.1', POOL)).stage.list('services'), []);
+});
+
+test("a Gateway's Service bears what its infrastructure says, and that of somebody else stays as it is", async (t) => {
+  const { stage, run, defined } = await start();
+  defined.isThere = true;
+  defined.tell(typeOf('gateways'));
+  const put = async (name: string, generation: number, infrastructure?: object) => {
+    const gateway = aGateway(name, { generation, uid: name });
+    stage.store.put(typeOf('gateways'), { ...gateway, spec: { ...gateway.spec, infrastructure } });
+    await run();
+  };
+  const own = { [`${GROUP}/gateway-name`]: 'gw' };
+  await put('gw', 1, { labels: { a: '1', b: '2' }, annotations: { c: '3' } });
+  t.like(stage.get('services', 'shop', 'gw-troupe').metadata, {
+    labels: { a: '1', b: '2', ...own },
+    annotations: { c: '3' },
+  });
+  await put('gw', 2, { labels: { a: '1' } });
+  t.deepEqual(stage.get('services', 'shop', 'gw-troupe').metadata.labels, { a: '1', ...own });
+  await put('gw', 3);
+  t.deepEqual(stage.list('services'), []);
+  await put('1.dotted', 1, { labels: { a: '1' } });
+  t.regex(stage.list('services')[0].metadata.name, /^gateway-[0-9a-f]{16}-troupe$/);
+  const others = stage.store.put('services', { metadata: metadata('gw-troupe'), spec: {} });
+  await put('gw', 4, { labels: { a: '1' } });
+  await put('gw', 5);
+  t.is(stage.get('services', 'shop', 'gw-troupe'), others);
+  t.deepEqual(
+    stage.events.map(({ reason }) => reason),
+    ['ServiceRefused'],
+  );
+});
+
+test('a Gateway hears once which program has its port, and other Gateways hear nothing of it', async (t) => {
+  const { stage, run, defined } = await start();
+  defined.isThere = true;
+  const taken = [{ listener: 'tcp-22', place: '192.0.2.1:22', why: 'sshd (process 7) listens there, and keeps it' }];
+  const node = aNode('a', []);
+  node.status.conditions.push({ type: EDGE_CONDITION, ...edgeSaid({ addresses: ['192.0.2.1'], taken }) });
+  stage.store.put('nodes', node);
+  const listeners = [{ name: 'ssh', port: 22, protocol: 'TCP' }];
+  stage.store.put(typeOf('gateways'), { ...aGateway('git'), spec: { gatewayClassName: 'troupe', listeners } });
+  defined.tell(typeOf('gateways'));
+  await run();
+  stage.store.put(typeOf('gateways'), aGateway('web'));
+  await run();
+  t.deepEqual(
+    stage.events.map(({ involved, reason, message }) => [involved.name, reason, message]),
+    [['git', 'PortUnavailable', 'node a: 192.0.2.1:22: sshd (process 7) listens there, and keeps it']],
+  );
+  t.is(stage.get(typeOf('gateways'), 'shop', 'web').status.addresses[0].value, '192.0.2.1');
 });

@@ -463,6 +463,16 @@ test('a Gateway asks clients for certificates port by port, and serves nothing w
     seen: [[false, 'NoValidCACertificate', 'InvalidCACertificateRef'], open, open],
     isInsecure: true,
   });
+  const { listeners: served } = planOf({
+    gateways: { 'shop/gw': aGateway(listeners, { tls: { frontend: { perPort } } }) },
+  });
+  const inviting = served.filter(
+    ({ serves }) => serves.protocol === 'TLS' && serves.names.some(({ invited }) => invited),
+  );
+  t.deepEqual(
+    inviting.map(({ port }) => port),
+    [8_443],
+  );
 });
 
 test('a Gateway shows its own certificate to pods that speak TLS, and no other Gateway does', (t) => {

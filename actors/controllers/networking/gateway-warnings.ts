@@ -1,0 +1,41 @@
+/** Events about what keeps a Gateway from being served although nothing is wrong with it. Each is recorded once while it lasts. */
+import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
+import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
+import { listenerIdOf } from '../../../schemas/edge/gateway/gateway-plan.js';
+import { isServed, type SeenListener } from '../../../schemas/edge/gateway/listeners.js';
+import type { EdgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+
+/** Where all nodes have the same in the way, a few of them tell enough. */
+const NODES_MAX = 5;
+
+export class GatewayWarnings {
+  #before = new Set<string>();
+  #now = new Set<string>();
+
+  constructor(private readonly events: ControllerEvents) {}
+
+  /** What isn't said again until the next call is over. */
+  beginRound(): void {
+    [this.#before, this.#now] = [this.#now, new Set()];
+  }
+
+  warn({ metadata }: KubeObject, reason: string, message: string): void {
+    const id = `${metadata.uid} ${message}`;
+    if (!this.#before.has(id) && !this.#now.has(id))
+      this.events.record({ apiVersion: `${GATEWAY_GROUP}/v1`, kind: 'Gateway', metadata }, 'Warning', reason, message);
+    this.#now.add(id);
+  }
+
+  /** Names the programs that have its ports, and the nodes that serve nothing. */
+  ofNodes(gateway: KubeObject, listeners: readonly SeenListener[], nodes: readonly EdgeNode[]): void {
+    const ids = new Set(listeners.filter(isServed).map(listenerIdOf));
+    const ports = nodes.flatMap(({ name, taken = [] }) =>
+      taken.flatMap(({ listener, place, why }) => (ids.has(listener) ? [`node ${name}: ${place}: ${why}`] : [])),
+    );
+    const problems = nodes.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));
+    const isAtNodes = listeners.some((one) => isServed(one) && one.address === undefined);
+    for (const text of ports.slice(0, NODES_MAX)) this.warn(gateway, 'PortUnavailable', text);
+    for (const text of isAtNodes ? problems.slice(0, NODES_MAX) : []) this.warn(gateway, 'Unserved', text);
+  }
+}
