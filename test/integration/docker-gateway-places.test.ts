@@ -91,6 +91,6 @@ check(
     t.regex(told, new RegExp(`^node \\S+: ${MACHINE}:${wanted}: .+ \\(process ${process.pid}\\) listens there`));
     other.close();
     await answersAs('e', MACHINE, wanted);
-    t.notRegex(await k.ok('get events -A'), /no such address/);
+    t.notRegex(await k.ok('get events -A'), /no such address|ServiceRefused/);
   },
 );

@@ -52,7 +52,7 @@ import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/obj
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
 import { makeOnce } from '../class-made-once.js';
-import { isAlreadyExists, unlessGone } from '../write-errors.js';
+import { unlessGone } from '../write-errors.js';
 import { secretsView, servicesView } from './edge-views.js';
 import { keepService, type OwnedService, ownedServicesView } from './gateway-services.js';
 import { GatewayWarnings } from './gateway-warnings.js';
@@ -90,6 +90,12 @@ const authoritiesView: ViewSpec<ReadAuthorities> = {
     return data?.['ca.crt'] === undefined ? undefined : readAuthorities(data);
   },
 };
+
+/** A Gateway, and the Service that it needs, if any. */
+interface WantedService {
+  readonly object: KubeObject;
+  readonly service?: GatewayService | undefined;
+}
 
 interface GatewayViews {
   readonly classes: View<Seen<true>>;
@@ -192,6 +198,8 @@ export class GatewayStatuses {
       policies: policiesOf.map(({ key, item }) => [key, item] as const),
       authorities: this.views.authorities,
     });
+    // A Gateway that has gone to another class gives its Service up.
+    const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
     for (const [key, { object }] of own.all()) await this.#say(client, own.type, key, object, classStatus);
     for (const [key, { object, item }] of ours) {
       const listeners = plan.listenersSeen.filter(({ gateway }) => gateway === key);
@@ -214,10 +222,8 @@ export class GatewayStatuses {
       this.#warnings.ofNodes(object, listeners, serving);
       const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
       const isNeedy = needsPool(item, { pool, addresses: ofNodes, places: listeners, isPooled });
-      await this.#keepService(client, key, object, gatewayService(object, item, isNeedy));
+      wanted.set(key, { object, service: gatewayService(object, item, isNeedy) });
     }
-    for (const [key, { object, item }] of [...all.all()])
-      if (own.get(item.className) === undefined) await this.#keepService(client, key, object, undefined);
     for (const { type, key, object, name } of routesOf) {
       const parents = plan.parents.get(name) ?? [];
       await this.#say(client, type, key, object, (status: RouteStatus | undefined, saying) =>
@@ -228,6 +234,8 @@ export class GatewayStatuses {
       await this.#say(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
         policyStatus(plan.policies.get(key)!, status, saying),
       );
+    // They come last, as webhooks and quotas have a say in them.
+    for (const [key, one] of wanted) await this.#keepService(client, key, one);
     const [refusal] = this.#refusals;
     if (refusal) throw refusal;
   }
@@ -254,15 +262,10 @@ export class GatewayStatuses {
     });
   }
 
-  async #keepService(
-    client: ResourceClient,
-    key: ObjectKey,
-    gateway: KubeObject,
-    wanted: GatewayService | undefined,
-  ): Promise<void> {
-    await keepService(client, this.views.owned, { key, uid: gateway.metadata.uid }, wanted).catch((error: unknown) => {
-      if (!(error instanceof StatusError && (REFUSED.includes(error.code) || isAlreadyExists(error)))) throw error;
-      this.#warnings.warn(gateway, 'ServiceRefused', error.message);
+  async #keepService(client: ResourceClient, key: ObjectKey, { object, service }: WantedService): Promise<void> {
+    await keepService(client, this.views.owned, { key, uid: object.metadata.uid }, service).catch((error: unknown) => {
+      if (!(error instanceof StatusError)) throw error;
+      this.#warnings.warn(object, 'ServiceRefused', error.message);
       this.#refusals.push(error);
     });
   }
