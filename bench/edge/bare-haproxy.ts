@@ -48,11 +48,14 @@ export const proxyAt = (port: number, host: string, to: number): string =>
     `server one 127.0.0.1:${to}`,
   );
 
-/** `log`: where its access log goes. */
+/** `log`: where its access log goes. It has a session of its own, as the edge's has: Linux shares busy processors among sessions, so one beside its clients would get less. */
 export function startBare(program: string, file: string, text: string, log: number): ChildProcess {
   writeFileSync(file, text);
-  return spawn(program, ['-db', '-f', path.basename(file)], {
+  const child = spawn(program, ['-db', '-f', path.basename(file)], {
     cwd: path.dirname(file),
     stdio: ['ignore', 'ignore', 'inherit', log],
+    detached: true,
   });
+  process.once('exit', () => child.kill());
+  return child;
 }

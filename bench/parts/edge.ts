@@ -54,6 +54,8 @@ rules: [{ host: ${HOST}, http: { paths: [{ path: /cart, pathType: Prefix, backen
 export async function edge(say: (text: string) => void): Promise<readonly Figure[]> {
   const { binary: program } = findServer('haproxy');
   if (program === undefined) return [{ name: 'HTTP from outside', value: 'skipped', note: 'no haproxy' }];
+  // A terminal's signals reach no HAProxy; these are ended at the exit.
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-bench-edge-'));
   const [page, bare] = [await freePort(), await freePort()];
   const log = await openForWriter(folder);
