@@ -3,13 +3,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { PIPE_NUMBER } from '../../node-agent/edge/haproxy/request-pipe.js';
-import { LOGGED_HEADERS, REQUEST_LINE } from '../../node-agent/edge/requests/request-line.js';
+import { LOGGED_HEADERS } from '../../node-agent/edge/requests/request-line.js';
 
 const TIMEOUTS = ['timeout connect 5s', 'timeout client 60s', 'timeout server 60s'];
 const PAGE_BYTES = 1_024;
 
-/** An administrator writes the name of the rule where the edge has looked it up. */
-const LOG_LINE = REQUEST_LINE.replace(/%\[[^\]]*\]/, 'cart');
+/** The edge's line. An administrator writes the name of the rule where the edge has looked it up. */
+const LOG_LINE = '%ci - - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta cart %s %ts';
 
 const filed = (...lines: readonly string[]) => ['defaults', 'mode http', ...TIMEOUTS, ...lines, ''].join('\n');
 
@@ -48,11 +48,14 @@ export const proxyAt = (port: number, host: string, to: number): string =>
     `server one 127.0.0.1:${to}`,
   );
 
-/** `log`: where its access log goes. */
+/** `log`: where its access log goes. It has a session of its own, as the edge's has: Linux shares busy processors among sessions, so one beside its clients would get less. */
 export function startBare(program: string, file: string, text: string, log: number): ChildProcess {
   writeFileSync(file, text);
-  return spawn(program, ['-db', '-f', path.basename(file)], {
+  const child = spawn(program, ['-db', '-f', path.basename(file)], {
     cwd: path.dirname(file),
     stdio: ['ignore', 'ignore', 'inherit', log],
+    detached: true,
   });
+  process.once('exit', () => child.kill());
+  return child;
 }

@@ -14,6 +14,12 @@ import type {
 import { homeOf } from '../../../schemas/edge/gateway/gateway-places.js';
 import { gatewayPlan } from '../../../schemas/edge/gateway/gateway-plan.js';
 import {
+  type GatewayService,
+  gatewayService,
+  gatewayServiceKey,
+  needsPool,
+} from '../../../schemas/edge/gateway/gateway-service.js';
+import {
   classStatus,
   type GatewayStatus,
   gatewayStatus,
@@ -44,9 +50,12 @@ import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
+import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
 import { makeOnce } from '../class-made-once.js';
 import { unlessGone } from '../write-errors.js';
 import { secretsView, servicesView } from './edge-views.js';
+import { keepService, type OwnedService, ownedServicesView } from './gateway-services.js';
+import { GatewayWarnings } from './gateway-warnings.js';
 import { edgeNodesView } from './seen-ingresses.js';
 
 const CLASS_RECORD = 'cluster/gateway-class';
@@ -82,6 +91,12 @@ const authoritiesView: ViewSpec<ReadAuthorities> = {
   },
 };
 
+/** A Gateway, and the Service that it needs, if any. */
+interface WantedService {
+  readonly object: KubeObject;
+  readonly service?: GatewayService | undefined;
+}
+
 interface GatewayViews {
   readonly classes: View<Seen<true>>;
   readonly gateways: View<Seen<GatewayItem>>;
@@ -93,19 +108,23 @@ interface GatewayViews {
   readonly grants: View<GrantItem>;
   readonly labels: View<Labels>;
   readonly services: View<EdgeService>;
+  readonly owned: View<OwnedService>;
   readonly secrets: View<EdgeSecret>;
   readonly nodes: View<EdgeNode>;
 }
 
 export class GatewayStatuses {
   readonly #refusals: StatusError[] = [];
+  readonly #warnings: GatewayWarnings;
 
   private constructor(
     private readonly views: GatewayViews,
     private readonly context: ControllerContext,
     private readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>,
     private readonly ends: readonly (() => void)[],
-  ) {}
+  ) {
+    this.#warnings = new GatewayWarnings(context.events);
+  }
 
   /** Rejects while one of the types is not served yet. */
   static async open(
@@ -125,6 +144,7 @@ export class GatewayStatuses {
       grants: await views.of<GrantItem>(grantFeed),
       labels: await views.of<Labels>(namespaceLabelFeed),
       services: await views.of(servicesView),
+      owned: await views.of(ownedServicesView),
       secrets: await views.of(secretsView),
       nodes: await views.of(edgeNodesView),
     };
@@ -143,8 +163,9 @@ export class GatewayStatuses {
   }
 
   /** Rejects where one was refused, once all others have been told. */
-  async write(client: ResourceClient): Promise<void> {
+  async write(client: ResourceClient, pool: readonly PoolSpan[]): Promise<void> {
     this.#refusals.length = 0;
+    this.#warnings.beginRound();
     await this.#makeClass(client);
     const { classes: own, gateways: all, routes: kinds, grants, labels, services, secrets, nodes } = this.views;
     const setsOf = this.views.sets.flatMap((view) =>
@@ -160,11 +181,12 @@ export class GatewayStatuses {
     const ours = [...all.all()].filter(([, { item }]) => own.get(item.className) !== undefined);
     // An agent that has just begun says nothing yet of its edge, which goes on: until it does, Gateways stay where they are.
     const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(homeOf);
+    const ofNodes = servedAt(
+      serving,
+      ours.flatMap(([, { item }]) => homesOf(item)),
+    );
     const plan = gatewayPlan({
-      addresses: servedAt(
-        serving,
-        ours.flatMap(([, { item }]) => homesOf(item)),
-      ),
+      addresses: ofNodes,
       classes: { has: (name) => own.get(name) !== undefined },
       gateways: ours.map(([key, { item }]) => [key, item] as const),
       sets: setsOf.map(({ key, item }) => [key, item] as const),
@@ -176,10 +198,13 @@ export class GatewayStatuses {
       policies: policiesOf.map(({ key, item }) => [key, item] as const),
       authorities: this.views.authorities,
     });
+    // A Gateway that has gone to another class gives its Service up.
+    const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
     for (const [key, { object }] of own.all()) await this.#say(client, own.type, key, object, classStatus);
     for (const [key, { object, item }] of ours) {
       const listeners = plan.listenersSeen.filter(({ gateway }) => gateway === key);
-      const addresses = servedAt(serving, homesOf(item));
+      const { gatewayIP, announcer } = services.get(gatewayServiceKey(key)) ?? {};
+      const addresses = gatewayIP && announcer ? [gatewayIP] : gatewayIP ? [] : servedAt(serving, homesOf(item));
       const isOpen = addresses.length > 0 && listeners.every(({ holder, misplaced }) => !holder && !misplaced);
       let accepted = 0;
       for (const { type, key: name, object: one } of setsOf) {
@@ -194,6 +219,10 @@ export class GatewayStatuses {
       await this.#say(client, all.type, key, object, (status: GatewayStatus | undefined, saying) =>
         gatewayStatus(plan.gateways.get(key)!, listeners, addresses, accepted, status, saying),
       );
+      this.#warnings.ofNodes(object, listeners, serving);
+      const isPooled = this.views.owned.get(gatewayServiceKey(key))?.isPooled ?? false;
+      const isNeedy = needsPool(item, { pool, addresses: ofNodes, places: listeners, isPooled });
+      wanted.set(key, { object, service: gatewayService(object, item, isNeedy) });
     }
     for (const { type, key, object, name } of routesOf) {
       const parents = plan.parents.get(name) ?? [];
@@ -205,6 +234,8 @@ export class GatewayStatuses {
       await this.#say(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
         policyStatus(plan.policies.get(key)!, status, saying),
       );
+    // They come last, as webhooks and quotas have a say in them.
+    for (const [key, one] of wanted) await this.#keepService(client, key, one);
     const [refusal] = this.#refusals;
     if (refusal) throw refusal;
   }
@@ -227,6 +258,14 @@ export class GatewayStatuses {
     );
     await unlessGone(told).catch((error: unknown) => {
       if (!(error instanceof StatusError && REFUSED.includes(error.code))) throw error;
+      this.#refusals.push(error);
+    });
+  }
+
+  async #keepService(client: ResourceClient, key: ObjectKey, { object, service }: WantedService): Promise<void> {
+    await keepService(client, this.views.owned, { key, uid: object.metadata.uid }, service).catch((error: unknown) => {
+      if (!(error instanceof StatusError)) throw error;
+      this.#warnings.warn(object, 'ServiceRefused', error.message);
       this.#refusals.push(error);
     });
   }
