@@ -19,19 +19,26 @@ const stopDeadlineMs = 30_000;
 
 const engineFunctions = fileURLToPath(new URL('../../cli/engine.sh', import.meta.url));
 
-/** The engine ends, and its folder goes, when this shell's standard input closes: that happens at every end of the tests' process, also by SIGKILL. */
+/** The engine ends, and its folder goes, when this shell's standard input closes: that happens at every end of the tests' process, also by SIGKILL. A line restarts it. */
 const script = `
 trap 'cd /; rm -rf "$1"' EXIT
 cd "$1"
 . "$2"
-start_engine "$1" || exit 1
+start_engine "$1" > /dev/null || exit 1
 # As most machines do, it has an address at which others would reach it.
 busybox ip link add outside type bridge
 busybox ip address add 192.168.77.2/24 dev outside
 busybox ip link set outside up
-read -r _
-kill $dockerd; wait $dockerd
-kill $containerd; wait $containerd
+end_engine() {
+  kill $dockerd; wait $dockerd
+  kill $containerd; wait $containerd
+}
+while read -r _; do
+  end_engine
+  start_engine "$1" > /dev/null || exit 1
+  echo restarted
+done
+end_engine
 `;
 
 export interface TestEngine {
@@ -40,6 +47,13 @@ export interface TestEngine {
   readonly entering: readonly string[];
   /** Resolves when the engine and its folder are gone. Repeatable. */
   readonly end: () => Promise<void>;
+}
+
+export interface OwnEngine extends TestEngine {
+  /** Of the process that has started all others of the engine. */
+  readonly pid: number;
+  /** As `systemctl restart docker` does, which ends all containers. Rejects where it doesn't answer again. */
+  readonly restart: () => Promise<void>;
 }
 
 /** The engine that DOCKER_HOST names, if it answers; else one of the tests' own, which only root can start; else the machine's, if there is one. */
@@ -55,28 +69,27 @@ export async function testEngine(dataFolder: string, progress: Progress): Promis
 }
 
 /** Needs root, dockerd, containerd and busybox. Its files are on the disk of `parent`. */
-export async function startTestEngine(parent = parentFolder): Promise<TestEngine> {
+export async function startTestEngine(parent = parentFolder): Promise<OwnEngine> {
   const folder = mkdtempSync(path.join(parent, 'troupe-engine-'));
   const shell = spawn('unshare', ['--net', 'sh', '-c', script, 'troupe-test-engine', folder, engineFunctions], {
     detached: true, // The terminal's Ctrl-C is for the tests; the engine ends after them.
-    stdio: ['pipe', 'ignore', 'pipe'],
+    stdio: 'pipe',
   });
   let log = '';
   shell.stderr.on('data', (bytes: Buffer) => (log = (log + bytes.toString()).slice(-2_000)));
-  const end = () => endOf(shell);
+  shell.stdout.resume();
   const docker = { socketPath: path.join(folder, 'docker.sock') };
-  if (await comesUp(shell, docker))
-    return {
-      engine: { kind: 'answers', docker },
-      entering: ['nsenter', `--net=/proc/${shell.pid}/ns/net`],
-      end,
-    };
-  await end();
-  return {
-    engine: { kind: 'absent', why: `no Docker Engine could be started in a network of its own: ${log.trim()}` },
-    entering: [],
-    end,
+  const restart = async () => {
+    shell.stdin.write('\n');
+    await Promise.race([once(shell.stdout, 'data'), once(shell, 'exit')]);
+    if (!(await comesUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
   };
+  const own = { pid: shell.pid!, restart, end: () => endOf(shell) };
+  if (await comesUp(shell, docker))
+    return { ...own, engine: { kind: 'answers', docker }, entering: ['nsenter', `--net=/proc/${shell.pid}/ns/net`] };
+  await own.end();
+  const why = `no Docker Engine could be started in a network of its own: ${log.trim()}`;
+  return { ...own, engine: { kind: 'absent', why }, entering: [] };
 }
 
 async function comesUp(shell: ChildProcess, docker: DockerAddress): Promise<boolean> {

@@ -28,5 +28,6 @@ export async function runHelm({ binary }: Helm, k: KubectlSession, args: readonl
   const { KUBECONFIG, KUBECACHEDIR } = k.environment;
   const env = { ...process.env, KUBECONFIG, HELM_CACHE_HOME: KUBECACHEDIR };
   const place = k.namespace ? ['-n', k.namespace] : [];
-  return (await run(binary, [...place, ...args], { env })).stdout;
+  const [program, ...line] = [...k.entering, binary, ...place, ...args];
+  return (await run(program!, line, { env })).stdout;
 }

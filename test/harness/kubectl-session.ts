@@ -27,10 +27,12 @@ export class KubectlSession {
   constructor(
     readonly kubeconfig: string,
     readonly namespace?: string,
+    /** Stands before each command, where the cluster is in another network. */
+    readonly entering: readonly string[] = [],
   ) {}
 
   in(namespace: string): KubectlSession {
-    return new KubectlSession(this.kubeconfig, namespace);
+    return new KubectlSession(this.kubeconfig, namespace, this.entering);
   }
 
   /** Runs to the end, whatever comes out. A command that doesn't end is killed: code null. */
@@ -70,10 +72,8 @@ export class KubectlSession {
   start(line: CommandLine, { env, cwd, input }: CallOptions = {}): RunningCommand {
     const place = this.namespace ? ['-n', this.namespace] : [];
     const all = { ...process.env, ...this.environment, ...env };
-    return new RunningCommand(
-      spawn(kubectlBinary(), [...place, ...words(line).map(patient)], { env: all, cwd }),
-      input,
-    );
+    const [program, ...args] = [...this.entering, kubectlBinary(), ...place, ...words(line).map(patient)];
+    return new RunningCommand(spawn(program!, args, { env: all, cwd }), input);
   }
 
   /** What makes kubectl (below another program, too) talk to this cluster. */

@@ -35,9 +35,19 @@ export interface ProcessOwner {
   readonly uid?: number;
   readonly gid?: number;
   readonly env?: Readonly<Record<string, string>>;
+  /** Stands before its command and becomes it, so that it runs in another network. */
+  readonly entering?: readonly string[];
 }
 
-const spawnOptions = ({ env, ...user }: ProcessOwner = {}) => ({ ...user, env: { ...process.env, ...env } });
+const spawnOptions = ({ env, entering: _, ...user }: ProcessOwner = {}) => ({
+  ...user,
+  env: { ...process.env, ...env },
+});
+
+function commandOf(args: readonly string[], { entering = [] }: ProcessOwner = {}): [string, string[]] {
+  const [program, ...line] = [...entering, process.execPath, troupeProgram, ...args];
+  return [program!, line];
+}
 
 export interface Ended {
   readonly code: number | null;
@@ -65,9 +75,9 @@ export class TroupeProcess {
   }
 
   #start(api: string): void {
-    const line = [troupeProgram, 'up', ...this.#flags, ...(api ? ['--api', api] : [])];
+    const command = commandOf(['up', ...this.#flags, ...(api ? ['--api', api] : [])], this.owner);
     this.#output = '';
-    this.#child = spawn(process.execPath, line, { ...spawnOptions(this.owner), stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#child = spawn(...command, { ...spawnOptions(this.owner), stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.#child.stdout!, this.#child.stderr!])
       stream.on('data', (chunk) => (this.#output += chunk));
     this.#ended = new Promise((resolve) => this.#child.once('close', resolve));
@@ -91,7 +101,7 @@ export class TroupeProcess {
   }
 
   get kubectl(): KubectlSession {
-    return new KubectlSession(this.kubeconfig);
+    return new KubectlSession(this.kubeconfig, undefined, this.owner?.entering);
   }
 
   log(): string {
@@ -114,13 +124,14 @@ export class TroupeProcess {
   }
 
   /** kill -9, and a new start on the same data and at the same address. */
-  async crash(): Promise<void> {
-    await this.#restart('SIGKILL');
+  async crash(meanwhile?: () => Promise<void>): Promise<void> {
+    await this.#restart('SIGKILL', meanwhile);
   }
 
-  async #restart(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  async #restart(signal: 'SIGTERM' | 'SIGKILL', meanwhile?: () => Promise<void>): Promise<void> {
     const api = new URL(this.url).host;
     await this.stop(signal);
+    await meanwhile?.();
     this.#start(api);
     await this.ready();
   }
@@ -162,7 +173,7 @@ export async function runTroupe(
   args: readonly string[],
   owner?: ProcessOwner,
 ): Promise<{ stdout: string; stderr: string }> {
-  return promisify(execFile)(process.execPath, [troupeProgram, ...args], spawnOptions(owner));
+  return promisify(execFile)(...commandOf(args, owner), spawnOptions(owner));
 }
 
 export function newDataFolder(): string {

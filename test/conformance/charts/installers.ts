@@ -32,6 +32,8 @@ export interface Installer {
   beginUpgrade(k: KubectlSession, chart: Chart, change: Setting): Promise<void>;
   /** Back to what was installed first. Resolves when everything is ready. */
   rollBack(k: KubectlSession, chart: Chart): Promise<void>;
+  /** The claims of StatefulSets stay. */
+  uninstall(k: KubectlSession, chart: Chart): Promise<void>;
 }
 
 export const chartFolder = ({ name }: Chart): string => path.join(folder, name);
@@ -56,6 +58,9 @@ const withKubectl: Installer = {
     await k.ok('apply -f -', { input: manifestsOf(chart, chart.settings) });
     await rolledOut(k, chart);
   },
+  async uninstall(k, chart) {
+    await k.ok('delete -f -', { input: manifestsOf(chart, chart.settings) });
+  },
 };
 
 /** What the chart would render to with these settings. */
@@ -78,6 +83,9 @@ const withHelm = (helm: Helm): Installer => ({
   },
   async rollBack(k) {
     await runHelm(helm, k, ['rollback', 'shop', '1', '--wait', deadline]);
+  },
+  async uninstall(k) {
+    await runHelm(helm, k, ['uninstall', 'shop', '--wait', deadline]);
   },
 });
 

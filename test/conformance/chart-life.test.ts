@@ -1,0 +1,81 @@
+/** A database from its installation until its disk is free again, on a Docker Engine of its own, which is restarted under it. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import Docker from 'dockerode';
+import { startTestEngine } from '../../cli/test-engine.js';
+import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { until } from '../harness/kubectl-session.js';
+import { whyNot } from '../harness/on-cluster.js';
+import { startTroupe } from '../harness/troupe-process.js';
+import { installers } from './charts/installers.js';
+import { makeServerImages, whyNoServers } from './charts/server-images.js';
+import { inPod, postgresql } from './charts/shop.js';
+
+const deadlineMs = 180_000;
+const why = process.getuid?.() === 0 ? ((await whyNot({ runtime: 'docker' })) ?? whyNoServers()) : 'needs root';
+const check = why ? test.skip : test;
+/** A Helm where there is one. */
+const installer = installers.at(-1)!;
+
+check(
+  `PostgreSQL's chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its claims frees the disk${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    t.timeout(10 * deadlineMs);
+    const { engine, entering, restart, end } = await startTestEngine();
+    t.teardown(end);
+    if (engine.kind === 'absent') return t.fail(engine.why);
+    await makeServerImages(new Docker(dockerOptions(engine.docker)));
+    const as = { entering, env: { DOCKER_HOST: dockerHostOf(engine.docker) } };
+    const troupe = await startTroupe(t, { runtime: 'docker', as });
+    const k = troupe.kubectl.in(postgresql.name);
+    const status = async () => (await k.get('pod shop-postgresql-0')).status.containerStatuses[0];
+
+    await installer.install(k, postgresql);
+    const first = await status();
+    t.true(first.ready, 'the installation has waited for it');
+
+    let orders = '';
+    /** Answers the container that has all orders afterwards. */
+    const through = async (order: string, fault: () => Promise<void>): Promise<string> => {
+      await postgresql.order(k, order);
+      orders += `${order}\n`;
+      await fault();
+      const listed = () => inPod(k, postgresql, postgresql.listsOrders);
+      t.is(await until(listed, Boolean, deadlineMs), orders);
+      return (await until(status, ({ ready }) => ready, deadlineMs)).containerID;
+    };
+    /** Right after a restart of Docker the API still shows the container that was there. */
+    const isReplaced = (id: string) => until(status, (now) => now.ready && now.containerID !== id, deadlineMs);
+
+    t.is(await through('bread', () => troupe.crash()), first.containerID);
+    t.is(await through('cake', () => troupe.restartGateway()), first.containerID);
+    const second = await through('milk', async () => {
+      await restart();
+      await isReplaced(first.containerID);
+    });
+    await through('tea', async () => {
+      await troupe.crash(restart);
+      await isReplaced(second);
+    });
+
+    const folders: string[] = (await k.get('pv')).items.map(({ spec }: any) => spec.local.path);
+    const hasDatabase = () => folders.some((folder) => existsSync(path.join(folder, 'data', 'pgdata', 'PG_VERSION')));
+    await installer.uninstall(k, postgresql);
+    await k.ok('wait --for=delete pod/shop-postgresql-0 --timeout=180s', { timeoutMs: deadlineMs });
+    t.true(hasDatabase(), 'claims of StatefulSets outlive their release');
+    await k.ok('delete pvc --all', { timeoutMs: deadlineMs });
+    await until(
+      () => k.ok('get pv -o name'),
+      (names) => names === '',
+      deadlineMs,
+    );
+    t.deepEqual(readdirSync(path.dirname(folders[0]!)), [], 'nothing is left under another name');
+    // What is deleted takes its room for as long as it is mounted somewhere.
+    const mounts = readFileSync('/proc/self/mountinfo', 'utf8').split('\n');
+    t.deepEqual(
+      mounts.filter((line) => folders.some((folder) => line.includes(path.basename(folder)))),
+      [],
+    );
+  },
+);
