@@ -1,5 +1,5 @@
 /** APIs of other servers, as a user of kubectl sees them. */
-import type { KubectlSession } from '../harness/kubectl-session.js';
+import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 import { type Answers, OtherApiServer } from '../harness/other-api-server.js';
 
@@ -97,5 +97,29 @@ check(
     await k.ok('wait namespace doomed --for=condition=NamespaceDeletionDiscoveryFailure --timeout=30s');
     await k.ok(`delete apiservice ${NAME}`);
     await k.ok('wait namespace doomed --for=delete --timeout=30s');
+  },
+);
+
+check(
+  'the APIService of metrics-server is taken before its server is there, and kubectl top goes on',
+  async (t, { k }) => {
+    const name = 'v1beta1.metrics.k8s.io';
+    const service = { name: 'metrics-server', namespace: 'kube-system', port: 443 };
+    const priorities = { groupPriorityMinimum: 100, versionPriority: 100 };
+    const spec = { group: 'metrics.k8s.io', version: 'v1beta1', ...priorities, insecureSkipTLSVerify: true, service };
+    await k.apply({ apiVersion: 'apiregistration.k8s.io/v1', kind: 'APIService', metadata: { name }, spec });
+    const listed = () => k.ok(`get apiservice ${name}`);
+    t.regex(
+      await until(listed, (text) => text.includes('False')),
+      /kube-system\/metrics-server +False \(ServiceNotFound\)/,
+    );
+    t.deepEqual((await k.get(`apiservice ${name}`)).spec, spec);
+    t.like(await k.run('api-resources'), { code: 0, stderr: '' });
+    const top = await until(
+      () => k.run('top nodes --no-headers'),
+      ({ code }) => code === 0,
+    );
+    t.regex(top.stdout, /^\S+ +\d+m /);
+    await k.ok(`delete apiservice ${name}`);
   },
 );

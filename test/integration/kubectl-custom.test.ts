@@ -116,3 +116,20 @@ onTroupe(
     await troupe.kubectl.ok('delete crd seals.papers.example.com --timeout=30s');
   },
 );
+
+onTroupe('patterns that escape an underscore, as Go allows, are taken and hold', async (t, { k }) => {
+  const properties = { key: { type: 'string', pattern: '^[a-z\\_]+$' }, other: { type: 'string', pattern: '^a\\_b$' } };
+  const versions = [
+    { name: 'v1', served: true, storage: true, schema: { openAPIV3Schema: { type: 'object', properties } } },
+  ];
+  const tags = definition('Tag', 'Namespaced');
+  await k.apply({ ...tags, spec: { ...tags.spec, versions } });
+  await k.ok('wait --for condition=established --timeout=30s crd/tags.papers.example.com');
+  const tag = { apiVersion: 'papers.example.com/v1', kind: 'Tag', metadata: { name: 't' }, key: 'a_b', other: 'a_b' };
+  await k.apply(tag);
+  t.like(await k.get('tag t'), { key: 'a_b', other: 'a_b' });
+  const refusal = await k.fails('apply -f -', { input: JSON.stringify({ ...tag, key: 'a\\b', other: 'a\\_b' }) });
+  for (const [field, { pattern }] of Object.entries(properties))
+    t.true(refusal.includes(`${field} in body should match '${pattern}'`), refusal);
+  await k.ok('delete crd tags.papers.example.com --timeout=30s');
+});
