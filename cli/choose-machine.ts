@@ -1,5 +1,6 @@
 /** What runs containers here: Docker where it answers or can be installed, else nothing real. */
 import { thresholdsIn } from '../node-agent/care/thresholds.js';
+import type { CredentialProvider } from '../node-agent/containers/credential-providers.js';
 import { type DockerAddress, dockerHostOf } from '../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../node-agent/network/services/service-driver.js';
@@ -21,6 +22,8 @@ export interface MachineChoice extends EdgePortsFlag {
   readonly allowedUnsafeSysctls?: string;
   readonly seccompDefault?: boolean;
   readonly systemReserved?: string;
+  readonly imageCredentialProviderConfig?: string;
+  readonly imageCredentialProviderBinDir?: string;
   /** As a kubelet's, by commas. */
   readonly evictionHard?: string;
   /** `30s`. */
@@ -44,6 +47,7 @@ export async function chooseMachine(
   const reserved = options.systemReserved === undefined ? undefined : reservedIn(options.systemReserved);
   const thresholds = options.evictionHard === undefined ? undefined : thresholdsIn(options.evictionHard);
   const shutdownSeconds = await secondsOf(options);
+  const providers = await providersOf(options);
   const { nodes = 1, nodeShapes } = options;
   if (nodeShapes !== undefined) return shaped(options, nodeShapes);
   if (nodes > 1 && choice.runtime === undefined && choice.nodes !== undefined) sayOnlySimulated(nodes, kept, progress);
@@ -57,7 +61,7 @@ export async function chooseMachine(
     const { seccompDefault, serviceDriver, edgePorts, yes } = options;
     const edge = { edgePorts, yes };
     const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
-    return { runtime: 'docker', docker: engine.docker, ...own };
+    return { runtime: 'docker', docker: engine.docker, providers, ...own };
   }
   if (options.runtime === 'docker')
     throw new Error(
@@ -71,6 +75,12 @@ export async function chooseMachine(
 async function upstreamOf({ dnsUpstream }: MachineChoice): Promise<UpstreamChoice | undefined> {
   if (dnsUpstream === undefined) return undefined;
   return (await import('../node-agent/dns/upstream-servers.js')).upstreamChoice(dnsUpstream);
+}
+
+async function providersOf(choice: MachineChoice): Promise<readonly CredentialProvider[] | undefined> {
+  const { imageCredentialProviderConfig: file, imageCredentialProviderBinDir: folder } = choice;
+  if (file === undefined && folder === undefined) return undefined;
+  return (await import('./credential-provider-config.js')).readCredentialProviders(file, folder);
 }
 
 async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promise<number | undefined> {

@@ -42,6 +42,12 @@ export async function loadDocker() {
   return { DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
 }
 
+async function credentialsOf({ providers }: DockerOptions, { clock, logger }: MachineParts) {
+  if (!providers) return undefined;
+  const { CredentialProviders } = await import('../node-agent/containers/credential-providers.js');
+  return new CredentialProviders(providers, clock, logger);
+}
+
 export async function startDocker(
   machine: DockerOptions,
   nodeName: string,
@@ -74,6 +80,7 @@ export async function startDocker(
     logger,
     interfaces: guarded ?? network?.links,
     loginFiles: loginFiles(),
+    credentials: await credentialsOf(machine, parts),
     ...(root && { ...asRoot, startAsRoot: root.start }),
   });
   const plugins = root ? undefined : await nodePlugins(parts, (drivers) => agent.tellDrivers(drivers));

@@ -4,6 +4,7 @@ import { type Bus, NoResponderError } from '../bus/bus.js';
 import type { NodeAgentOptions } from '../node-agent/agent/agent-parts.js';
 import type { SimulatedShape } from '../node-agent/agent/simulated-fleet.js';
 import type { Threshold } from '../node-agent/care/thresholds.js';
+import type { CredentialProvider } from '../node-agent/containers/credential-providers.js';
 import type { DockerAddress } from '../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../node-agent/network/services/service-driver.js';
@@ -26,6 +27,7 @@ export type MachineOptions =
       readonly unsafeSysctls?: readonly string[];
       readonly seccompDefault?: boolean | undefined;
       readonly reserved?: Readonly<Record<string, string>> | undefined;
+      readonly providers?: readonly CredentialProvider[] | undefined;
       /** Where they are absent, by the command that runs the agent. */
       readonly thresholds?: readonly Threshold[] | undefined;
       readonly shutdownSeconds?: number | undefined;

@@ -38,6 +38,8 @@ const seccompHelp = 'runs containers that name no seccomp profile without any, a
 const sysctlsHelp = 'what pods may set on this machine besides the safe ones, e.g. net.core.somaxconn,kernel.msg*';
 const reservedHelp =
   'what of this machine its pods leave to others, besides what a kubelet keeps free, e.g. cpu=500m,memory=1Gi';
+const providersHelp =
+  "programs that give logins for registries, as clouds have them: a kubelet's CredentialProviderConfig";
 const evictionHelp = (byDefault: string) =>
   `how little may be left before pods are evicted, as a kubelet's: other signals aren't watched then (default: ${byDefault})`;
 const shutdownHelp =
@@ -142,6 +144,8 @@ function addUp(program: Command): void {
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
+    .option('--image-credential-provider-config <file>', providersHelp)
+    .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .option('--dns-upstream <list>', dnsUpstreamHelp)
@@ -259,6 +263,8 @@ function addRoles(program: Command): void {
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
+    .option('--image-credential-provider-config <file>', providersHelp)
+    .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .option('--dns-upstream <list>', dnsUpstreamHelp)

@@ -19,6 +19,8 @@ function flagsOf(options: UpOptions): Flags {
     '--allowed-unsafe-sysctls': options.allowedUnsafeSysctls,
     '--no-seccomp-default': options.seccompDefault === false,
     '--system-reserved': options.systemReserved,
+    '--image-credential-provider-config': options.imageCredentialProviderConfig,
+    '--image-credential-provider-bin-dir': options.imageCredentialProviderBinDir,
     '--eviction-hard': options.evictionHard,
     '--shutdown-grace-period': options.shutdownGracePeriod,
     '--dns-upstream': options.dnsUpstream,

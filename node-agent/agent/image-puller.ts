@@ -137,7 +137,7 @@ async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: strin
     services.event(pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
   });
   const own = authsFor(reference, secrets);
-  const ofMachine = authsFor(reference, [], await runtime.logins?.());
+  const ofMachine = authsFor(reference, [], await runtime.logins?.(reference));
   // Without any of the pod's also none at all: an old login must not keep public images away.
   const tried = [...own, ...ofMachine, ...(own.length > 0 ? [] : [undefined])];
   let first: unknown;

@@ -1,6 +1,7 @@
 /** Which of a pod's image pull secrets fit an image. Pure. */
 import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
+import { fitOf } from '../containers/registry-pattern.js';
 
 interface Entry {
   auth?: string;
@@ -9,33 +10,16 @@ interface Entry {
   identitytoken?: string;
 }
 
-/** The registry of a reference, as Docker reads it: `docker.io` where none is named. */
-function registryOf(image: string): { host: string; path: string } {
-  const slash = image.indexOf('/');
-  const first = slash < 0 ? '' : image.slice(0, slash);
-  if (first !== 'localhost' && !/[.:]/.test(first)) return { host: 'docker.io', path: image };
-  return { host: first, path: image.slice(slash + 1) };
-}
-
 /** All that match, the longest path first; empty where none does. `own`: Docker configurations of the machine itself, which come last. */
 export function authsFor(image: string, secrets: readonly Secret[], own: readonly string[] = []): RegistryAuth[] {
   return [...matching(image, secrets.map(entriesOf)), ...matching(image, own.map(loginsOf))];
 }
 
 function matching(image: string, all: readonly Record<string, Entry>[]): RegistryAuth[] {
-  const { host, path } = registryOf(image);
-  const found: { length: number; auth: RegistryAuth }[] = [];
-  for (const entries of all) {
-    for (const [server, entry] of Object.entries(entries)) {
-      const [serverHost = '', ...rest] = server
-        .replace(/^https?:\/\//, '')
-        .replace(/\/v[12]\/?$/, '')
-        .split('/');
-      const prefix = rest.filter(Boolean).join('/');
-      if (!sameHost(serverHost, host) || !path.startsWith(prefix)) continue;
-      found.push({ length: prefix.length, auth: authOf(server, entry) });
-    }
-  }
+  const found = all.flatMap(Object.entries<Entry>).flatMap(([server, entry]) => {
+    const length = fitOf(server, image);
+    return length === undefined ? [] : [{ length, auth: authOf(server, entry) }];
+  });
   return found.sort((a, b) => b.length - a.length).map(({ auth }) => auth);
 }
 
@@ -61,13 +45,6 @@ function parsed<T extends object>(text: string): T | undefined {
   } catch {
     return undefined;
   }
-}
-
-function sameHost(server: string, host: string): boolean {
-  if (server === host) return true;
-  if (host === 'docker.io' && /^(index\.|registry-1\.)?docker\.io$/.test(server)) return true;
-  if (!server.startsWith('*.')) return false;
-  return host.endsWith(server.slice(1)) && !host.slice(0, -server.length + 1).includes('.');
 }
 
 function authOf(serverAddress: string, entry: Entry): RegistryAuth {

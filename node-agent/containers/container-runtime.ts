@@ -235,8 +235,8 @@ export interface ContainerRuntime {
 
   image(reference: string): Promise<ImageInfo | undefined>;
   pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void): Promise<ImageInfo>;
-  /** Docker configurations of the machine, as pull secrets hold them: what somebody has logged in to there. */
-  logins?(): Promise<readonly string[]>;
+  /** Docker configurations of the machine, as pull secrets hold them: what somebody has logged in to there, and what its providers say for the image. */
+  logins?(reference: string): Promise<readonly string[]>;
   /** Hands over the files of an image that is present, as a tar archive. */
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;

@@ -21,6 +21,7 @@ import {
   type SandboxSpec,
   RuntimeError,
 } from './container-runtime.js';
+import type { CredentialProviders } from './credential-providers.js';
 import type { PodCgroup } from './cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
@@ -57,6 +58,7 @@ export interface DockerRuntimeOptions {
   readonly interfaces?: PodInterfaces | undefined;
   /** Files with Docker configurations, there or not. */
   readonly loginFiles?: readonly string[];
+  readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
 }
 
 export class DockerRuntime implements ContainerRuntime {
@@ -173,9 +175,10 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   /** Read anew each time, since people log in when a pull has failed. */
-  async logins(): Promise<readonly string[]> {
-    const { loginFiles = [] } = this.options;
-    return Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
+  async logins(reference: string): Promise<readonly string[]> {
+    const { loginFiles = [], credentials } = this.options;
+    const kept = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
+    return [...kept, ...((await credentials?.loginsFor(reference)) ?? [])];
   }
 
   pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void) {

@@ -1,4 +1,4 @@
-/** A registry of images, as a program: `image-registry.js PORT`. An image has the machine's busybox, and as many MB besides as its name ends with: `shop-70`. */
+/** A registry of images, as a program: `image-registry.js PORT [USER:PASSWORD]`. An image has the machine's busybox, and as many MB besides as its name ends with: `shop-70`. */
 import { createHash, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -40,11 +40,15 @@ function digestOf(name: string): string {
   return digest;
 }
 
-createServer(({ url = '', method }, response) => {
+const [port, login] = process.argv.slice(2);
+
+createServer(({ url = '', method, headers: { authorization } }, response) => {
+  if (login && authorization !== `Basic ${btoa(login)}`)
+    return void response.writeHead(401, { 'www-authenticate': 'Basic realm="images"' }).end();
   const [, name = '', reference = ''] = /^\/v2\/([^/]+)\/(?:manifests|blobs)\/(.+)$/.exec(url) ?? [];
   const digest = reference.startsWith('sha256:') ? reference : name && digestOf(name);
   const found = contents.get(digest) ?? { type: 'application/json', content: Buffer.from('{}') };
   const headers = { 'content-type': found.type, 'content-length': found.content.length };
   response.writeHead(200, { ...headers, ...(digest && { 'docker-content-digest': digest }) });
   response.end(method === 'HEAD' ? undefined : found.content);
-}).listen(Number(process.argv[2]), '127.0.0.1');
+}).listen(Number(port), '127.0.0.1', () => console.log('listening'));

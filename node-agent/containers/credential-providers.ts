@@ -1,0 +1,123 @@
+/** Programs of the machine that give logins for registries, by the kubelet's protocol: a request on their input, an answer on their output. */
+import { execFile } from 'node:child_process';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { parseDuration } from '../../schemas/cel/values/time.js';
+import { fitOf, registryOf } from './registry-pattern.js';
+
+export interface CredentialProvider {
+  /** Its whole path. */
+  readonly program: string;
+  readonly args: readonly string[];
+  /** All of it. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly matchImages: readonly string[];
+  readonly apiVersion: string;
+  /** For answers that don't say how long they hold. */
+  readonly cacheMs: number;
+}
+
+interface Answer {
+  readonly apiVersion?: string;
+  readonly kind?: string;
+  readonly cacheKeyType?: string;
+  readonly cacheDuration?: string;
+  readonly auth?: Record<string, { readonly username?: string; readonly password?: string } | null>;
+}
+
+/** As long as a kubelet waits. */
+const DEADLINE_MS = 60_000;
+
+export class CredentialProviders {
+  readonly #kept = new Map<string, { readonly logins: string; readonly untilMs: number }>();
+  /** Pods that start together have the same image. */
+  readonly #asked = new Map<string, Promise<string>>();
+
+  constructor(
+    private readonly providers: readonly CredentialProvider[],
+    private readonly clock: Clock,
+    private readonly logger: Logger,
+  ) {}
+
+  /** As Docker configurations. Never rejects: the pull is tried without a provider that fails. */
+  loginsFor(reference: string): Promise<readonly string[]> {
+    const nowMs = this.clock.monotonic();
+    for (const [key, { untilMs }] of this.#kept) if (untilMs <= nowMs) this.#kept.delete(key);
+    const image = repositoryOf(reference);
+    const fitting = this.providers.filter(({ matchImages }) =>
+      matchImages.some((one) => fitOf(one, image) !== undefined),
+    );
+    return Promise.all(fitting.map((provider) => this.#loginsOf(provider, image)));
+  }
+
+  async #loginsOf(provider: CredentialProvider, image: string): Promise<string> {
+    const keys = keysOf(provider, image);
+    const kept = [...keys.values()].map((key) => this.#kept.get(key)).find(Boolean);
+    if (kept) return kept.logins;
+    const question = `${provider.program} ${image}`;
+    const asked = this.#asked.get(question) ?? this.#ask(provider, image).finally(() => this.#asked.delete(question));
+    this.#asked.set(question, asked);
+    return asked;
+  }
+
+  async #ask(provider: CredentialProvider, image: string): Promise<string> {
+    try {
+      const answer = answerIn(await run(provider, image));
+      const key = keysOf(provider, image).get(answer.cacheKeyType);
+      if (answer.apiVersion !== provider.apiVersion || answer.kind !== 'CredentialProviderResponse' || !key)
+        throw new Error(`its answer is no CredentialProviderResponse of ${provider.apiVersion} with a cacheKeyType`);
+      const logins = JSON.stringify({ auths: passwordsIn(answer) });
+      const nanos = parseDuration(answer.cacheDuration ?? '')?.nanos;
+      const keptMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
+      this.#kept.set(key, { logins, untilMs: this.clock.monotonic() + keptMs });
+      return logins;
+    } catch (error) {
+      const why = error instanceof Error ? error.message : String(error);
+      this.logger.warn({ provider: provider.program, image, error: why }, 'a credential provider has failed');
+      return '';
+    }
+  }
+}
+
+/** Without tag and digest, and with what Docker takes for granted. */
+function repositoryOf(reference: string): string {
+  const { host, path } = registryOf(reference);
+  const name = path.replace(/[:@].*/, '');
+  return `${host}/${host === 'docker.io' && !name.includes('/') ? 'library/' : ''}${name}`;
+}
+
+/** By what an answer may say that it holds for. */
+const keysOf = ({ program }: CredentialProvider, image: string): ReadonlyMap<string | undefined, string> =>
+  new Map([
+    ['Image', `${program} ${image}`],
+    ['Registry', `${program} ${registryOf(image).host}`],
+    ['Global', program],
+  ]);
+
+const passwordsIn = ({ auth }: Answer) =>
+  Object.fromEntries(Object.entries(auth ?? {}).filter(([, login]) => typeof login?.username === 'string'));
+
+/** The parser's own words would quote the text, and with it passwords. */
+function answerIn(text: string): Answer {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    throw new Error('its answer is no JSON');
+  }
+}
+
+function run({ program, args, env, apiVersion }: CredentialProvider, image: string): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(
+      program,
+      args,
+      { env, timeout: DEADLINE_MS, killSignal: 'SIGKILL' },
+      (error, stdout, stderr) => {
+        if (error) reject(new Error(`it ended with ${error.code ?? error.signal}: ${stderr.trim().slice(-1_000)}`));
+        else resolve(stdout);
+      },
+    );
+    child.stdin?.on('error', () => {}); // It has ended before it read the request: its exit says why.
+    child.stdin?.end(`${JSON.stringify({ apiVersion, kind: 'CredentialProviderRequest', image })}\n`);
+  });
+}

@@ -1,0 +1,42 @@
+/** Which images a name such as `*.registry.example/team` stands for, in logins and in what credential providers are asked for. Pure. */
+
+/** The registry of a reference, as Docker reads it: `docker.io` where none is named. */
+export function registryOf(image: string): { host: string; path: string } {
+  const slash = image.indexOf('/');
+  const first = slash < 0 ? '' : image.slice(0, slash);
+  if (first !== 'localhost' && !/[.:]/.test(first)) return { host: 'docker.io', path: image };
+  return { host: first, path: image.slice(slash + 1) };
+}
+
+/** The length of the pattern's path, by which the better of two is told; undefined where it doesn't fit. */
+export function fitOf(pattern: string, image: string): number | undefined {
+  const { host, path } = registryOf(image);
+  const [patternHost = '', ...rest] = pattern
+    .replace(/^https?:\/\//, '')
+    .replace(/\/v[12]\/?$/, '')
+    .split('/');
+  const prefix = rest.filter(Boolean).join('/');
+  return isSameHost(patternHost, host) && path.startsWith(prefix) ? prefix.length : undefined;
+}
+
+/** A star stands for any text within one label of the name, and never for a port. */
+function isSameHost(pattern: string, host: string): boolean {
+  if (host === 'docker.io' && /^(index\.|registry-1\.)?docker\.io$/.test(pattern)) return true;
+  const [wanted, labels] = [pattern.split(/([.:])/), host.split(/([.:])/)];
+  const fits = (label: string, i: number) => (wanted[i - 1] === ':' ? label === labels[i] : globs(label, labels[i]!));
+  return wanted.length === labels.length && wanted.every(fits);
+}
+
+/** Not by a regular expression: anybody may write a Secret, and many stars would keep one busy for ever. */
+function globs(pattern: string, text: string): boolean {
+  const [first = '', ...rest] = pattern.split('*');
+  const last = rest.pop();
+  if (last === undefined) return text === first;
+  let at = first.length;
+  for (const piece of rest) {
+    const found = text.indexOf(piece, at);
+    if (found < 0) return false;
+    at = found + piece.length;
+  }
+  return text.startsWith(first) && text.slice(at).endsWith(last);
+}

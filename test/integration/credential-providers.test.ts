@@ -1,0 +1,140 @@
+/** Programs that give logins for registries, as a kubelet runs them: real ones, and in the end for a real pull. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { fileURLToPath } from 'node:url';
+import test, { type ExecutionContext } from 'ava';
+import { readCredentialProviders } from '../../cli/credential-provider-config.js';
+import { CredentialProviders } from '../../node-agent/containers/credential-providers.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+import { aPod } from '../harness/a-workload.js';
+import { ManualClock } from '../harness/manual-clock.js';
+import { freePort } from '../harness/nats-server.js';
+import { whyNot } from '../harness/on-cluster.js';
+import { startTroupe } from '../harness/troupe-process.js';
+
+const why = await whyNot({ runtime: 'docker' });
+const withDocker = why ? test.skip : test;
+const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
+const auth = { '*.shop.example': { username: 'node', password: 'open-sesame' } };
+const answerOf = (more: object) =>
+  JSON.stringify({ apiVersion, kind: 'CredentialProviderResponse', cacheKeyType: 'Registry', auth, ...more });
+
+/** It notes each request in the file of its argument, and says what a variable holds. */
+function aProvider(t: ExecutionContext, answer: string, more: object = {}) {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-provider-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  const [file, notes] = [path.join(folder, 'config.json'), path.join(folder, 'requests')];
+  writeFileSync(path.join(folder, 'cloud'), '#!/bin/sh\ncat >> "$1"\necho "${ANSWER:?no role}"\n', { mode: 0o755 });
+  const program = { name: 'cloud', apiVersion, args: [notes], env: [{ name: 'ANSWER', value: answer }] };
+  const providers = [{ ...program, matchImages: ['*.shop.example'], defaultCacheDuration: '1h', ...more }];
+  writeFileSync(
+    file,
+    JSON.stringify({ apiVersion: 'kubelet.config.k8s.io/v1', kind: 'CredentialProviderConfig', providers }),
+  );
+  const requests = () =>
+    readFileSync(notes, 'utf8')
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+  return { file, folder, requests };
+}
+
+function opened({ file, folder }: { file: string; folder: string }) {
+  const [clock, warnings] = [new ManualClock(), [] as unknown[]];
+  const logger = { ...silentLogger, warn: ({ error }: Record<string, unknown>) => void warnings.push(error) };
+  return { clock, warnings, providers: new CredentialProviders(readCredentialProviders(file, folder), clock, logger) };
+}
+
+test('a provider is asked for its images alone, once for pods that start together, and again when its answer is old', async (t) => {
+  const provider = aProvider(t, answerOf({}));
+  const { providers, clock } = opened(provider);
+  const logins = [JSON.stringify({ auths: auth })];
+  t.deepEqual(await providers.loginsFor('other.example/app'), []);
+  t.deepEqual(await Promise.all([1, 2].map((tag) => providers.loginsFor(`eu.shop.example/app:${tag}`))), [
+    logins,
+    logins,
+  ]);
+  await clock.advance(3_599_000);
+  t.deepEqual(await providers.loginsFor('eu.shop.example/db'), logins);
+  t.deepEqual(provider.requests(), [{ apiVersion, kind: 'CredentialProviderRequest', image: 'eu.shop.example/app' }]);
+  await providers.loginsFor('us.shop.example/db');
+  await clock.advance(1_000);
+  await providers.loginsFor('eu.shop.example/db');
+  t.deepEqual(
+    provider
+      .requests()
+      .map(({ image }) => image)
+      .slice(1),
+    ['us.shop.example/db', 'eu.shop.example/db'],
+  );
+});
+
+for (const [said, asked] of [
+  [{ cacheKeyType: 'Global' }, 1],
+  [{ cacheKeyType: 'Image' }, 3],
+  [{ cacheDuration: '0s' }, 4],
+] as const)
+  test(`an answer with ${JSON.stringify(said)} makes ${asked} of four questions reach the provider`, async (t) => {
+    const provider = aProvider(t, answerOf(said));
+    const { providers } = opened(provider);
+    for (const image of ['eu.shop.example/a', 'eu.shop.example/a', 'eu.shop.example/b', 'us.shop.example/a'])
+      await providers.loginsFor(image);
+    t.is(provider.requests().length, asked);
+  });
+
+test('a provider that fails or says something else gives no login, and the log says why without its password', async (t) => {
+  for (const [answer, said] of [
+    ['', /^it ended with \d+: .*no role$/],
+    ['open-sesame', /^its answer is no JSON$/],
+    [answerOf({ cacheKeyType: 'Pod' }), /^its answer is no CredentialProviderResponse/],
+    [answerOf({ apiVersion: 'v0' }), /^its answer is no CredentialProviderResponse/],
+  ] as const) {
+    const { providers, warnings } = opened(aProvider(t, answer));
+    t.deepEqual(await providers.loginsFor('eu.shop.example/app'), ['']);
+    t.regex(warnings.join(), said);
+  }
+});
+
+test('what is wrong in the file is said with its place', (t) => {
+  for (const [field, value] of Object.entries({
+    name: 'absent',
+    apiVersion: 'v1',
+    defaultCacheDuration: 'soon',
+    matchImages: [],
+    tokenAttributes: { requireServiceAccount: true },
+  })) {
+    const { file, folder } = aProvider(t, '', { [field]: value });
+    t.throws(() => readCredentialProviders(file, folder), {
+      message: new RegExp(`config.json: providers\\[0]\\.${field}: .*$`),
+    });
+  }
+  t.throws(() => readCredentialProviders('config.json'), { message: /are used together$/ });
+});
+
+withDocker(
+  `a pod without secrets runs an image for which only the node's provider has the login${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    const port = await freePort();
+    const program = fileURLToPath(new URL('../harness/image-registry.js', import.meta.url));
+    const registry = spawn(process.execPath, [program, String(port), 'node:open-sesame']);
+    t.teardown(() => registry.kill());
+    await once(registry.stdout, 'data');
+    const host = `127.0.0.1:${port}`;
+    const answer = answerOf({ auth: { [host]: auth['*.shop.example'] }, cacheKeyType: 'Image' });
+    const { file, folder } = aProvider(t, answer, { matchImages: [`${host}/ours`] });
+    const flags = ['--image-credential-provider-config', file, '--image-credential-provider-bin-dir', folder];
+    const { kubectl: k } = await startTroupe(t, { runtime: 'docker', flags });
+    const command = ['/busybox', 'sleep', '1000'];
+    await k.apply(...['ours', 'theirs'].map((name) => aPod(name, { image: `${host}/${name}-0`, command })));
+    await k.ok('wait pod/ours --for=condition=Ready --timeout=50s');
+    const reason = '{.status.containerStatuses[0].state.waiting.reason}';
+    await k.ok(`wait pod/theirs --for=jsonpath=${reason}=ImagePullBackOff --timeout=50s`);
+    t.regex(
+      (await k.get('pod theirs')).status.containerStatuses[0].state.waiting.message,
+      /no basic auth|unauthorized/,
+    );
+  },
+);

@@ -1,0 +1,20 @@
+import test from 'ava';
+import { fitOf } from '../../../../node-agent/containers/registry-pattern.js';
+
+test('a star stands for text within one label, ports must be the same, and a path is a beginning', (t) => {
+  for (const [pattern, image, fit] of [
+    ['*.dkr.ecr.*.amazonaws.com', '123.dkr.ecr.eu-west-1.amazonaws.com/shop', 0],
+    ['*.azurecr.*', 'shop.azurecr.io/app:1', 0],
+    ['app*-eu.example.com', 'app7-eu.example.com/a', 0],
+    ['app*pp.example.com', 'app.example.com/a', undefined],
+    ['*.example.com', 'a.b.example.com/a', undefined],
+    ['*.example.com', 'example.com/a', undefined],
+    ['*.example.com', 'a.example.com:5000/a', undefined],
+    ['example.com:*', 'example.com:5000/a', undefined],
+    ['example.com.*', 'example.com:5000/a', undefined],
+    ['https://example.com:5000/team/', 'example.com:5000/team/a', 4],
+    ['example.com/team', 'example.com/other/a', undefined],
+    ['https://index.docker.io/v1/', 'busybox', 0],
+  ] as const)
+    t.is(fitOf(pattern, image), fit, `${pattern} for ${image}`);
+});
