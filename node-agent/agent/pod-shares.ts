@@ -1,6 +1,7 @@
 /** Tells the runtime what each pod of the node may use as a whole: soon after something has changed, and now and then, because systemd forgets it when it is set up anew. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { podShareOf } from '../../schemas/kinds/pod/pod-share.js';
+import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../containers/cgroup-parent.js';
 import type { PodCgroup } from '../containers/cgroup-shares.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
@@ -21,6 +22,8 @@ export class PodShares {
   #dueMs = 0;
   #told = '';
   #toldMs = 0;
+  /** All pods are looked at whenever one of them has changed. */
+  readonly #cgroups = new WeakMap<Pod, PodCgroup>();
 
   constructor(private readonly parts: PodSharesParts) {}
 
@@ -62,10 +65,19 @@ export class PodShares {
   #pods(): (PodCgroup & { containers?: readonly string[] })[] {
     const { machine } = this.parts;
     return [...this.parts.pods()].flatMap((actor) => {
-      const parent = podCgroupParent(machine.cgroupDriver, qosOf(actor.pod), actor.uid);
-      if (parent === undefined || !actor.sandbox?.running) return [];
-      const containers = machine.hasUnifiedCgroups ? { containers: actor.runningIds } : {};
-      return [{ parent, share: podShareOf(actor.pod), ...containers }];
+      const cgroup = actor.sandbox?.running ? this.#cgroupOf(actor) : undefined;
+      if (!cgroup) return [];
+      return [machine.hasUnifiedCgroups ? { ...cgroup, containers: actor.runningIds } : cgroup];
     });
+  }
+
+  #cgroupOf({ pod, uid }: PodActor): PodCgroup | undefined {
+    const known = this.#cgroups.get(pod);
+    if (known) return known;
+    const parent = podCgroupParent(this.parts.machine.cgroupDriver, qosOf(pod), uid);
+    if (parent === undefined) return undefined;
+    const cgroup = { parent, share: podShareOf(pod) };
+    this.#cgroups.set(pod, cgroup);
+    return cgroup;
   }
 }

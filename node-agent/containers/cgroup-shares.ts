@@ -1,6 +1,6 @@
 /** The kernel's settings for what a pod's containers share. Docker makes a pod's cgroup without any, so that a request would protect nobody. */
-import { existsSync } from 'node:fs';
-import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { PodShare } from '../../schemas/kinds/pod/pod-share.js';
 import { podFolder } from '../endpoints/cgroup-paths.js';
@@ -14,6 +14,8 @@ export interface PodCgroup {
 
 const MOUNT = '/sys/fs/cgroup';
 const PERIOD_MICROS = 100_000;
+/** Version 1 shows the limit of memory that was written as -1 as the greatest number of whole pages. */
+const UNBOUNDED_BYTES_MIN = 2 ** 62;
 
 /** File below the mount → its content. */
 type Settings = Readonly<Record<string, string>>;
@@ -68,8 +70,8 @@ export async function shareOut(pods: readonly PodCgroup[], mount = MOUNT): Promi
 async function write(mount: string, settings: Settings): Promise<void> {
   for (const [file, text] of Object.entries(settings)) {
     const path = join(mount, file);
-    const known = await readFile(path, 'utf8').catch(() => undefined);
-    if (known === undefined || known.trim() === text) continue;
+    const known = textOf(path);
+    if (known === undefined || known === text || (text === '-1' && Number(known) > UNBOUNDED_BYTES_MIN)) continue;
     await writeFile(path, text).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'EACCES' || error.code === 'EPERM' || error.code === 'EROFS') throw error;
     });
@@ -78,9 +80,7 @@ async function write(mount: string, settings: Settings): Promise<void> {
 
 /** Where one process is killed for want of memory, its whole container goes: half a program serves nobody. */
 async function killTogether(folder: string): Promise<void> {
-  const entries = await readdir(folder, { withFileTypes: true }).catch(() => []);
-  for (const entry of entries.filter((one) => one.isDirectory()))
-    await write(folder, { [`${entry.name}/memory.oom.group`]: '1' });
+  for (const name of foldersIn(folder)) await write(folder, { [`${name}/memory.oom.group`]: '1' });
 }
 
 /** Other agents may have pods in the same tier, so the kernel is asked for all of them. */
@@ -88,12 +88,28 @@ async function weigh(mount: string, tier: string, isUnified: boolean): Promise<v
   const name = /(burstable|besteffort)(?:\.slice)?$/.exec(tier)?.[1];
   if (!name) return; // Guaranteed pods are in none.
   const [root, file] = isUnified ? [tier, 'cpu.weight'] : [`cpu${tier}`, 'cpu.shares'];
-  const entries = name === 'burstable' ? await readdir(join(mount, root), { withFileTypes: true }).catch(() => []) : [];
   let shares = 0;
-  for (const entry of entries.filter((one) => one.isDirectory())) {
-    const own = Number(await readFile(join(mount, root, entry.name, file), 'utf8').catch(() => 0));
+  for (const pod of name === 'burstable' ? foldersIn(join(mount, root)) : []) {
+    const own = Number(textOf(join(mount, root, pod, file)));
     if (own > 0) shares += isUnified ? sharesOfWeight(own) : own;
   }
   const whole = Math.min(262_144, Math.max(2, Math.round(shares)));
   await write(mount, { [`${root}/${file}`]: String(isUnified ? cpuWeightOf(whole) : whole) });
+}
+
+/** These files are in the kernel's memory, and reading one by a thread costs ten times as much. Writing may wait until memory is given back. */
+function textOf(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8').trim();
+  } catch {
+    return undefined;
+  }
+}
+
+function foldersIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? one.name : []));
+  } catch {
+    return [];
+  }
 }

@@ -61,6 +61,18 @@ export interface DockerRuntimeOptions {
   readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
 }
 
+const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
+  new Map(all.map((one) => [one.id, one]));
+
+/** Without those that have gone since they were listed. */
+async function present<T>(
+  listed: readonly ContainerInfo[],
+  look: (one: ContainerInfo) => T | Promise<T | undefined>,
+): Promise<T[]> {
+  const found: (T | undefined)[] = await Promise.all(listed.map(async (one) => look(one)));
+  return found.filter((one) => one !== undefined);
+}
+
 export class DockerRuntime implements ContainerRuntime {
   private readonly engine: Engine;
   private readonly owner: Owner;
@@ -74,8 +86,8 @@ export class DockerRuntime implements ContainerRuntime {
   private logFolder: string | undefined;
   /** What pods were last given. */
   private shared = '';
-  /** Exited containers never change, so a repeated list need not ask for them again. */
-  private exited = new Map<string, ContainerState>();
+  /** What has exited or still runs is as it was, so a repeated list need not ask for it again: that was most of what an idle agent did. */
+  private listed = { sandboxes: byId<Sandbox>([]), containers: byId<ContainerState>([]) };
 
   constructor(private readonly options: DockerRuntimeOptions) {
     const { clock, nodeName, clusterId, asRoot = performRootTask } = options;
@@ -100,14 +112,22 @@ export class DockerRuntime implements ContainerRuntime {
     const filters = { label: ownerFilter(this.owner) };
     const found = await this.engine.call((docker) => docker.listContainers({ all: true, filters }));
     const isSandbox = ({ Labels }: ContainerInfo) => Labels[labels.type] === 'sandbox';
-    const sandboxes = await Promise.all(found.filter(isSandbox).map(({ Id }) => this.adopt(Id)));
+    const isWhole = await this.options.interfaces?.wholeOnes?.();
+    const sandboxOf = ({ Id, State, Labels }: ContainerInfo) => {
+      const [known, address] = [this.listed.sandboxes.get(Id), Labels[labels.address]];
+      const isAsBefore = known?.running && State === 'running' && (address === undefined || isWhole?.(address));
+      return isAsBefore ? known : this.adopt(Id);
+    };
+    const containerOf = ({ Id, State }: ContainerInfo) => {
+      const known = this.listed.containers.get(Id);
+      const isAsBefore = known?.state === 'exited' || (known?.state === 'running' && State === 'running');
+      return isAsBefore ? known : this.containers.find(Id);
+    };
+    const sandboxes = await present(found.filter(isSandbox), sandboxOf);
     const rest = found.filter((container) => !isSandbox(container));
-    const containers = await Promise.all(rest.map(async ({ Id }) => this.exited.get(Id) ?? this.containers.find(Id)));
-    const present = containers.filter((container) => container !== undefined);
-    this.exited = new Map(
-      present.filter(({ state }) => state === 'exited').map((container) => [container.id, container]),
-    );
-    return { sandboxes: sandboxes.filter((sandbox) => sandbox !== undefined), containers: present };
+    const containers = await present(rest, containerOf);
+    this.listed = { sandboxes: byId(sandboxes), containers: byId(containers) };
+    return { sandboxes, containers };
   }
 
   /** What can't be joined to the network is gone afterwards. */

@@ -14,6 +14,8 @@ export interface PodInterfaces {
   join(pid: number, address: string): Promise<void>;
   /** Does nothing where all is there already. */
   rejoin(pid: number, address: string): Promise<void>;
+  /** Tells for any address whether `rejoin` has nothing to do now, by one look at the machine. */
+  wholeOnes?(): Promise<((address: string) => boolean) | undefined>;
   /** From `hold` until `release` what the pod's network policies forbid is held back there. Repeatable. */
   guard?(sandbox: string, addresses: readonly string[], pod: string): void;
   /** Resolves when the pod's containers may begin. Rejects where the machine can't hold back what policies forbid. */

@@ -163,10 +163,13 @@ export class PodLinks implements PodInterfaces {
   }
 
   /** The route is the last that is made. */
-  async #isJoined(address: string): Promise<boolean> {
-    const name = this.#nameOf(address);
+  async wholeOnes(): Promise<(address: string) => boolean> {
     const routes = await readFile('/proc/net/route', 'utf8');
-    return routes.split('\n').some((line) => line.startsWith(`${name}\t`));
+    return (address) => routes.includes(`\n${this.#nameOf(address)}\t`);
+  }
+
+  async #isJoined(address: string): Promise<boolean> {
+    return (await this.wholeOnes())(address);
   }
 
   #nameOf(address: string): string {

@@ -1,10 +1,11 @@
 /** Volumes whose content the agent writes: of ConfigMaps, Secrets, tokens and the pod's own fields. */
+import { createHash } from 'node:crypto';
 import { chmod, mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
 import type { RootWork } from '../root-work/root-tasks.js';
-import { hasData, writeAtomically } from './atomic-writer.js';
+import { hasData, type VolumeContent, writeAtomically } from './atomic-writer.js';
 import type { NodeAllocatable } from './downward-api.js';
 import { mountsBelow } from './mounts-below.js';
 import { type PodFolders, VOLUME_MODE } from './pod-folders.js';
@@ -23,8 +24,16 @@ function timestampOf(ms: number): string {
   return new Date(ms).toISOString().slice(0, 19).replace(/[-T:]/g, '_');
 }
 
+function digestOf(content: VolumeContent, places: ReadonlySet<string>): string {
+  const hash = createHash('sha256').update(JSON.stringify([...places]));
+  for (const [path, { data, mode }] of content) hash.update(JSON.stringify([path, mode, data.length])).update(data);
+  return hash.digest('base64url');
+}
+
 export class WrittenVolumes {
   readonly #tokens: TokenCache;
+  /** By pod and volume, of what is on the disk. Containers can't change that, and comparing the files each minute was most of what an idle pod cost. */
+  readonly #digests = new Map<string, Map<string, string>>();
 
   constructor(private readonly parts: WrittenVolumesParts) {
     this.#tokens = new TokenCache(parts.clock);
@@ -32,6 +41,7 @@ export class WrittenVolumes {
 
   /** While nobody can tell the content, what the pod was given before is good: its containers restart with it. */
   async make(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
+    this.#digests.get(pod.metadata.uid)?.delete(volume.name);
     try {
       await this.write(pod, volume, sources);
     } catch (error) {
@@ -46,6 +56,11 @@ export class WrittenVolumes {
     const token = (path: string, audience: string, seconds: number) =>
       this.#tokens.token(`${uid}/${volume.name}/${path}`, audience, seconds, sources);
     const content = await contentOf(volume, { pod, sources, tokens: { token }, node: allocatable() });
+    const places = mountsBelow(pod, volume.name);
+    const digest = digestOf(content, places);
+    const digests = this.#digests.get(uid) ?? new Map<string, string>();
+    if (digests.get(volume.name) === digest) return;
+    digests.delete(volume.name); // A write that fails may have changed the files.
     const path = folders.volume(uid, volume.name);
     await mkdir(path, { recursive: true, mode: 0o755 });
     await chmod(path, VOLUME_MODE);
@@ -54,11 +69,13 @@ export class WrittenVolumes {
       if (gid !== undefined) await asRoot({ kind: 'group', path: directory, group: { gid, readOnly: true } });
     });
     // Containers have it read-only: nobody else could make these.
-    for (const place of mountsBelow(pod, volume.name)) await mkdir(join(path, place), { recursive: true, mode: 0o755 });
+    for (const place of places) await mkdir(join(path, place), { recursive: true, mode: 0o755 });
+    this.#digests.set(uid, digests.set(volume.name, digest));
   }
 
   /** Its tokens are of no more use. */
   forget(podUid: string): void {
     this.#tokens.forget(podUid);
+    this.#digests.delete(podUid);
   }
 }

@@ -325,3 +325,34 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   await line.cut();
   await rm(directory, { recursive: true });
 });
+
+withDocker(
+  'a second list sees what has ended since, and joins only a sandbox again that has lost its link',
+  async (t) => {
+    const rejoined: string[] = [];
+    let isWhole = true;
+    const nothing = () => {};
+    const interfaces = {
+      ...{ take: () => '10.9.0.2', giveBack: nothing, hold: nothing, release: nothing, join: async () => {} },
+      rejoin: async (_pid: number, address: string) => void rejoined.push(address),
+      wholeOnes: async () => () => isWhole,
+    };
+    const own = new DockerRuntime({ docker, nodeName: 'lists', clusterId, clock, logger: silentLogger, interfaces });
+    t.teardown(() => own.removeAll());
+    const pod = newPod();
+    const sandbox = await own.createSandbox(aSandbox(pod));
+    const id = await own.createContainer(sandbox.id, stage.behave(aContainer(pod, TEST_IMAGE), 'runs'));
+    await own.startContainer(id);
+    const listed = async () => {
+      const { sandboxes, containers } = await own.list();
+      return [sandboxes[0]?.running, containers[0]?.state, rejoined.length];
+    };
+    t.deepEqual(await listed(), [true, 'running', 1]);
+    t.deepEqual(await listed(), [true, 'running', 1]);
+    isWhole = false;
+    t.deepEqual(await listed(), [true, 'running', 2]);
+    isWhole = true;
+    for (const one of [id, sandbox.id]) await docker.getContainer(one).kill();
+    await until(async () => (await listed()).join() === 'false,exited,2');
+  },
+);

@@ -57,6 +57,10 @@ export class LateLinks implements PodInterfaces {
     await this.#links?.rejoin(pid, address);
   }
 
+  async wholeOnes(): Promise<((address: string) => boolean) | undefined> {
+    return this.#links?.wholeOnes?.();
+  }
+
   #untilThere(): Promise<void> {
     if (this.#links) return Promise.resolve();
     this.#waited ??= Promise.race([this.#arrival.promise, sleep(this.clock, WAIT_MS)]).then(() => {

@@ -69,6 +69,10 @@ export class GuardedLinks implements PodInterfaces {
     return this.links.rejoin(pid, address);
   }
 
+  async wholeOnes(): Promise<((address: string) => boolean) | undefined> {
+    return this.links.wholeOnes?.();
+  }
+
   async untilGuarded(pod: string): Promise<void> {
     await this.#policies?.untilGuarded(pod);
   }
