@@ -12,7 +12,7 @@ export interface BesideOptions {
 }
 
 const roundsMin = 5;
-const roundsMax = Number(process.env['BENCH_ROUNDS'] ?? 30);
+const roundsMax = 30;
 
 interface Compared {
   readonly name: string;
@@ -32,9 +32,13 @@ export async function beside(
   const other = checkOut(commit, say);
   const limit = 1 + limitPercent / 100;
   const compared: Compared[] = [];
-  for (const name of names.length > 0 ? names : Object.keys(besideParts)) {
-    say(name);
-    compared.push(...(await compare(besideParts[name]!, other, say)));
+  try {
+    for (const name of names.length > 0 ? names : Object.keys(besideParts)) {
+      say(name);
+      compared.push(...(await compare(besideParts[name]!, other, say)));
+    }
+  } finally {
+    for (const part of Object.values(besideParts)) await part.close?.();
   }
   process.stdout.write(
     `\n${tableOf(
@@ -54,7 +58,7 @@ async function compare(part: BesidePart, other: string, say: (text: string) => v
     const compared = Object.keys(rounds[0]![0]!.own).map((name) => comparedOf(name, rounds));
     say(`round ${rounds.length}: ${compared.map(({ name, interval }) => `${name} ${textOf(interval)}`).join('; ')}`);
     const isDone = rounds.length >= roundsMin && compared.every(({ interval }) => isNarrow(interval));
-    if (isDone || rounds.length >= roundsMax) return compared;
+    if (isDone || rounds.length >= Number(process.env['BENCH_ROUNDS'] ?? part.roundsMax ?? roundsMax)) return compared;
   }
 }
 

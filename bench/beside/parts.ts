@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { memoryOf } from '../harness/process-facts.js';
 import { asUser, withWebhook } from './access-loads.js';
+import { idlingPods, startingPods } from './docker-pods.js';
 import { creating, getting, rollingOut } from './loads.js';
 import { ReleasedServer } from './released-server.js';
 import { schedulingCost } from './scheduling-cost.js';
@@ -19,7 +20,11 @@ export interface Session {
 export interface BesidePart {
   /** How often the builds take turns in a round: what disturbs the machine shall hit both. */
   readonly turns: number;
+  /** Where rounds are long. */
+  readonly roundsMax?: number;
   open(root: string): Promise<Session>;
+  /** Removes what its rounds have shared, after all parts. Repeatable. */
+  close?(): Promise<void>;
 }
 
 const settleMs = Number(process.env['BENCH_SETTLE_MS'] ?? 15_000);
@@ -39,6 +44,8 @@ export const besideParts: Readonly<Record<string, BesidePart>> = {
   scheduling: { turns: 1, open: each(schedulingCost) },
   start: { turns: 3, open: each(startCost) },
   memory: { turns: 1, open: each(idleMemory) },
+  'pod-starts': startingPods,
+  'pods-idle': idlingPods,
 };
 
 async function idleMemory(root: string): Promise<Measured> {

@@ -15,21 +15,27 @@ export interface StartOptions {
   readonly founded?: string;
   /** Stands before the command. */
   readonly under?: readonly string[];
+  /** A data folder that stays the caller's. Its pods are Docker's. */
+  readonly onDocker?: string;
 }
 
 export class ReleasedServer {
-  readonly #folder = newDataFolder();
+  readonly #folder: string;
+  readonly #isOnDocker: boolean;
   readonly #child: ChildProcess;
   readonly #remove = () => rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
   readonly #killAtExit = () => {
     killTree(this.pid);
-    this.#remove();
+    if (!this.#isOnDocker) this.#remove();
   };
 
-  private constructor(root: string, { nodes = 1, under = [], founded }: StartOptions) {
+  private constructor(root: string, { nodes = 1, under = [], founded, onDocker }: StartOptions) {
+    this.#folder = onDocker ?? newDataFolder();
+    this.#isOnDocker = onDocker !== undefined;
     if (founded !== undefined) cpSync(founded, this.#folder, { recursive: true });
     const up = [path.join(root, 'cli', 'bootstrap.cjs'), 'up', '--data', this.#folder, '--api', '127.0.0.1:0'];
-    const [program, ...line] = [...under, process.execPath, ...up, '--runtime', 'simulated', '--nodes', String(nodes)];
+    const runtime = this.#isOnDocker ? ['docker'] : ['simulated', '--nodes', String(nodes)];
+    const [program, ...line] = [...under, process.execPath, ...up, '--runtime', ...runtime];
     this.#child = spawn(program!, line, { cwd: root, stdio: ['ignore', 'pipe', 'pipe'] });
     process.once('exit', this.#killAtExit);
   }
@@ -81,6 +87,14 @@ export class ReleasedServer {
     await this.#end();
     process.once('exit', this.#remove);
     return this.#folder;
+  }
+
+  /** Ends it at once with all that it has started, and leaves its data. */
+  async leave(): Promise<void> {
+    const ended = once(this.#child, 'exit');
+    killTree(this.pid);
+    await ended;
+    process.off('exit', this.#killAtExit);
   }
 
   async #end(): Promise<void> {

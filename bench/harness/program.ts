@@ -13,6 +13,13 @@ export class Program {
     return new Program(fork(file, [], { serialization: 'advanced', execArgv: [...flags] }));
   }
 
+  /** The same with `entering` before Node's command, such as an `nsenter` that becomes it. */
+  static startUnder([execPath, ...entering]: readonly string[], name: string): Program {
+    const file = fileURLToPath(new URL(`../${name}.js`, import.meta.url));
+    const execArgv = [...entering, process.execPath];
+    return new Program(fork(file, [], { serialization: 'advanced', execPath, execArgv }));
+  }
+
   get pid(): number {
     return this.child.pid!;
   }

@@ -1,6 +1,6 @@
 /** Another commit of this repository with a build of its own, in a temporary folder. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,16 +20,27 @@ export function checkOut(commit: string, say: (text: string) => void): string {
   return root;
 }
 
-/** Hard links, or copies on another disk. With another lock file the build installs its own. */
+/** Which of them the project names itself changes nothing that is installed. */
+function packagesOf(root: string): string {
+  const { packages } = JSON.parse(readFileSync(path.join(root, 'package-lock.json'), 'utf8'));
+  return JSON.stringify({ ...packages, '': undefined });
+}
+
+/** Hard links, or copies on another disk. With other packages the build installs its own. */
 function shareModules(root: string): void {
-  const lock = (folder: string) => readFileSync(path.join(folder, 'package-lock.json'), 'utf8');
-  if (lock(root) !== lock(ownRoot) || !existsSync(path.join(ownRoot, 'node_modules'))) return;
+  if (packagesOf(root) !== packagesOf(ownRoot) || !existsSync(path.join(ownRoot, 'node_modules'))) return;
   const from = path.join(ownRoot, 'node_modules');
   const copy = (how: string) => execFileSync('cp', [how, from, root], { stdio: 'ignore' });
   try {
     copy('-al');
   } catch {
     copy('-a');
+  }
+  // The build may write these anew, and through a link it would write ours.
+  for (const name of ['.troupe-installed', '.package-lock.json']) {
+    const file = path.join(root, 'node_modules', name);
+    rmSync(file, { force: true });
+    if (existsSync(path.join(from, name))) copyFileSync(path.join(from, name), file);
   }
 }
 
