@@ -21,6 +21,7 @@ import {
   type SandboxSpec,
   RuntimeError,
 } from './container-runtime.js';
+import type { CredentialProviders } from './credential-providers.js';
 import type { PodCgroup } from './cgroup-shares.js';
 import type { DockerAddress } from './docker-address.js';
 import type { StartAsRoot } from './docker-root-process.js';
@@ -57,6 +58,19 @@ export interface DockerRuntimeOptions {
   readonly interfaces?: PodInterfaces | undefined;
   /** Files with Docker configurations, there or not. */
   readonly loginFiles?: readonly string[];
+  readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
+}
+
+const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
+  new Map(all.map((one) => [one.id, one]));
+
+/** Without those that have gone since they were listed. */
+async function present<T>(
+  listed: readonly ContainerInfo[],
+  look: (one: ContainerInfo) => T | Promise<T | undefined>,
+): Promise<T[]> {
+  const found: (T | undefined)[] = await Promise.all(listed.map(async (one) => look(one)));
+  return found.filter((one) => one !== undefined);
 }
 
 export class DockerRuntime implements ContainerRuntime {
@@ -72,8 +86,8 @@ export class DockerRuntime implements ContainerRuntime {
   private logFolder: string | undefined;
   /** What pods were last given. */
   private shared = '';
-  /** Exited containers never change, so a repeated list need not ask for them again. */
-  private exited = new Map<string, ContainerState>();
+  /** What has exited or still runs is as it was, so a repeated list need not ask for it again: that was most of what an idle agent did. */
+  private listed = { sandboxes: byId<Sandbox>([]), containers: byId<ContainerState>([]) };
 
   constructor(private readonly options: DockerRuntimeOptions) {
     const { clock, nodeName, clusterId, asRoot = performRootTask } = options;
@@ -98,14 +112,22 @@ export class DockerRuntime implements ContainerRuntime {
     const filters = { label: ownerFilter(this.owner) };
     const found = await this.engine.call((docker) => docker.listContainers({ all: true, filters }));
     const isSandbox = ({ Labels }: ContainerInfo) => Labels[labels.type] === 'sandbox';
-    const sandboxes = await Promise.all(found.filter(isSandbox).map(({ Id }) => this.adopt(Id)));
+    const isWhole = await this.options.interfaces?.wholeOnes?.();
+    const sandboxOf = ({ Id, State, Labels }: ContainerInfo) => {
+      const [known, address] = [this.listed.sandboxes.get(Id), Labels[labels.address]];
+      const isAsBefore = known?.running && State === 'running' && (address === undefined || isWhole?.(address));
+      return isAsBefore ? known : this.adopt(Id);
+    };
+    const containerOf = ({ Id, State }: ContainerInfo) => {
+      const known = this.listed.containers.get(Id);
+      const isAsBefore = known?.state === 'exited' || (known?.state === 'running' && State === 'running');
+      return isAsBefore ? known : this.containers.find(Id);
+    };
+    const sandboxes = await present(found.filter(isSandbox), sandboxOf);
     const rest = found.filter((container) => !isSandbox(container));
-    const containers = await Promise.all(rest.map(async ({ Id }) => this.exited.get(Id) ?? this.containers.find(Id)));
-    const present = containers.filter((container) => container !== undefined);
-    this.exited = new Map(
-      present.filter(({ state }) => state === 'exited').map((container) => [container.id, container]),
-    );
-    return { sandboxes: sandboxes.filter((sandbox) => sandbox !== undefined), containers: present };
+    const containers = await present(rest, containerOf);
+    this.listed = { sandboxes: byId(sandboxes), containers: byId(containers) };
+    return { sandboxes, containers };
   }
 
   /** What can't be joined to the network is gone afterwards. */
@@ -173,9 +195,10 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   /** Read anew each time, since people log in when a pull has failed. */
-  async logins(): Promise<readonly string[]> {
-    const { loginFiles = [] } = this.options;
-    return Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
+  async logins(reference: string): Promise<readonly string[]> {
+    const { loginFiles = [], credentials } = this.options;
+    const kept = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
+    return [...kept, ...((await credentials?.loginsFor(reference)) ?? [])];
   }
 
   pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void) {
