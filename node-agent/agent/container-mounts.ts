@@ -1,4 +1,5 @@
 /** What a container has of the machine's disk: its volumes, its last words, and the files by which it finds others. */
+import { posix } from 'node:path';
 import type { Container, Pod, Volume } from '../../schemas/meta/object.js';
 import type { Mount } from '../containers/container-runtime.js';
 import { etcHosts } from '../network/etc-hosts.js';
@@ -35,10 +36,10 @@ export async function mountsOf(
     const path = volumePaths.get(mount.name);
     if (path === undefined)
       throw new ContainerConfigError(`cannot find volume "${mount.name}" to mount into container "${container.name}"`);
-    const subPath = mount.subPathExpr ? expandSubPath(mount.subPathExpr, environment) : mount.subPath;
+    const subPath = subPathOf(mount, environment);
     mounts.push({
       hostPath: subPath ? await services.volumes.subPath(pod, mount.name, subPath) : path,
-      containerPath: mount.mountPath.startsWith('/') ? mount.mountPath : `/${mount.mountPath}`,
+      containerPath: mount.mountPath.startsWith('/') ? mount.mountPath : posix.resolve('/', mount.mountPath),
       readOnly: mount.readOnly || isReadOnly(pod, mount.name),
       ...(recursionOf(mount, services.machine.hasRecursiveReadOnly) ? { recursiveReadOnly: true } : {}),
       ...(mount.mountPropagation ? { propagation: mount.mountPropagation as Mount['propagation'] } : {}),
@@ -66,6 +67,15 @@ function recursionOf({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMou
   if (can || wanted !== 'Enabled') return can && wanted !== 'Disabled';
   const why = 'requested recursive read-only mode, but it is not supported by the runtime';
   throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${why}`);
+}
+
+/** The API has checked what is written, but not what variables make of it. */
+function subPathOf({ subPath = '', subPathExpr }: VolumeMount, environment: ReadonlyMap<string, string>): string {
+  const path = subPathExpr ? expandSubPath(subPathExpr, environment) : subPath;
+  if (path.startsWith('/')) throw new ContainerConfigError(`error SubPath \`${path}\` must not be an absolute path`);
+  if (path.split('/').includes('..'))
+    throw new ContainerConfigError(`unable to provision SubPath \`${path}\`: must not contain '..'`);
+  return path;
 }
 
 function expandSubPath(text: string, environment: ReadonlyMap<string, string>): string {

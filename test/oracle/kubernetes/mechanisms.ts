@@ -10,6 +10,7 @@ import { correctedStarts, environments, variableFiles } from './questions/node-e
 import { podHostnames, resolverFiles } from './questions/node-files.js';
 import { oomScores, preemptedPods } from './questions/node-preemption.js';
 import { podLives } from './questions/node-lives.js';
+import { containerMounts } from './questions/node-mounts.js';
 import { hostsFiles, serviceVariables } from './questions/node-names.js';
 import { podShares, podStatuses } from './questions/node-pods.js';
 import { probeCommands, probeRequests } from './questions/node-requests.js';
@@ -50,6 +51,7 @@ export const mechanisms: readonly Mechanism<any>[] = [
   resolverFiles,
   podHostnames,
   environments,
+  containerMounts,
   correctedStarts,
   variableFiles,
   preemptedPods,

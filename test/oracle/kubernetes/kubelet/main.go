@@ -43,6 +43,7 @@ var mechanisms = map[string]func(json.RawMessage) string{
 	"pod-hostnames":     answerHostname,
 	"corrected-starts":  answerCorrection,
 	"environments":      answerEnvironment,
+	"container-mounts":  answerMounts,
 	"variable-files":    answerVariableFile,
 	"preempted-pods":    answerPreemption,
 	"oom-scores":        answerOomScores,
