@@ -333,7 +333,11 @@ withDocker(
     let isWhole = true;
     const nothing = () => {};
     const interfaces = {
-      ...{ take: () => '10.9.0.2', giveBack: nothing, hold: nothing, release: nothing, join: async () => {} },
+      take: () => '10.9.0.2',
+      giveBack: nothing,
+      hold: nothing,
+      release: nothing,
+      join: async () => {},
       rejoin: async (_pid: number, address: string) => void rejoined.push(address),
       wholeOnes: async () => () => isWhole,
     };

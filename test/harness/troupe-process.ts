@@ -39,10 +39,7 @@ export interface ProcessOwner {
   readonly entering?: readonly string[];
 }
 
-const spawnOptions = ({ env, entering: _, ...user }: ProcessOwner = {}) => ({
-  ...user,
-  env: { ...process.env, ...env },
-});
+const spawnOptions = ({ uid, gid, env }: ProcessOwner = {}) => ({ uid, gid, env: { ...process.env, ...env } });
 
 function commandOf(args: readonly string[], { entering = [] }: ProcessOwner = {}): [string, string[]] {
   const [program, ...line] = [...entering, process.execPath, troupeProgram, ...args];
