@@ -128,10 +128,12 @@ check('a pod that asks for half a core gets its share beside a busy one that ask
   const asking = { ...busy, resources: { requests: { cpu: '500m' } } };
   // One in the tier of those that ask for nothing at all, one in its own.
   const other = { ...busy, resources: { requests: { memory: '8Mi' } } };
-  const containers = { asks: asking, greedy: busy, other };
-  await k.apply(...Object.entries(containers).map(([name, container]) => aPod(name, { container })));
-  await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
-  const { items } = await k.get('pods');
+  // On a busy machine the others would hardly get to start beside the one that asks.
+  for (const [name, container] of Object.entries({ greedy: busy, other, asks: asking })) {
+    await k.apply(aPod(name, { container }));
+    await k.ok(`wait --for=condition=Ready pod/${name} --timeout=60s`);
+  }
+  const { items } = await k.get('pods asks greedy other');
   const used = (): number[] =>
     items.map(({ metadata }: { metadata: { uid: string } }) => processorSecondsOf(metadata.uid));
   // Without weights each has half of the core, for ever. The kernel may hear of them during the first second.
