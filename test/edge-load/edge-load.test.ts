@@ -2,6 +2,7 @@
  * `npm run check:edge`: clients of four protocols, while each second a pod is deleted and their routes and certificate change, and the agent is killed whenever it is back. The
  * control plane has processes of its own, so the changes go on meanwhile. TROUPE_EDGE_SECONDS says for how long.
  */
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
@@ -25,6 +26,15 @@ const check = why ? test.skip : test.serial;
 
 const BACK_DEADLINE_MS = 90_000;
 
+/** The edge's own lines say which pod was tried last, and how it ended. */
+function failuresIn(dataFolder: string): string {
+  const lines = readFileSync(path.join(dataFolder, 'edge-access.log'), 'utf8').split('\n');
+  return lines
+    .filter((line) => !/" (200|101) /.test(line))
+    .slice(0, 200)
+    .join('\n');
+}
+
 check(
   `no request fails and no WebSocket is cut while everything around them changes${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
@@ -43,6 +53,8 @@ check(
     /** Resolves once the edge shows that certificate or a later one. */
     const shows = (index: number) =>
       until(ask, (answer) => changes.fingerprints.slice(index).includes(answer?.fingerprint ?? ''), BACK_DEADLINE_MS);
+    const lives: string[] = [];
+    const note = (what: string) => lives.push(`${new Date().toISOString()} ${what}`);
     let [kills, isOver] = [0, false];
     const change = async () => {
       for (const endMs = Date.now() + seconds * 1_000; Date.now() < endMs && !isOver; )
@@ -56,10 +68,11 @@ check(
       while (!isOver) {
         const known = changes.fingerprints.length;
         await agent!.stop('SIGKILL');
-        kills++;
+        note(`kill ${++kills}`);
         const before = await changes.readyPods();
         agent!.start();
         await shows(known);
+        note('the edge follows again');
         const hasNewPod = async () => isOver || (await changes.readyPods()).some((name) => !before.includes(name));
         for (const endMs = Date.now() + BACK_DEADLINE_MS; !(await hasNewPod()); await pause(500))
           if (Date.now() > endMs) throw new Error('the agent makes no pod ready');
@@ -75,6 +88,7 @@ check(
       await clients.stop();
       t.log({ ...changes.counts, kills }, clients.answers);
     }
+    if (clients.failures.length > 0) t.log(lives.join('\n'), failuresIn(cluster.nodes[0]!.dataFolder));
     t.deepEqual(clients.failures, []);
     for (const kind of ['http/1.1 200', 'http/2 200', 'grpc 200', 'websocket ended by its pod'])
       t.true((clients.answers[kind] ?? 0) > 0, kind);
