@@ -1,5 +1,5 @@
 /** An Ingress and a Gateway on a fresh cluster lead whoever asks this machine to its pods, while these and Troupe itself come and go. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
@@ -124,6 +124,7 @@ check(
       log,
       /^127\.0\.0\.1 - - \[[^\]]+\] "GET \/ HTTP\/1\.1" 200 \d+ "" "" \d+ default\.web\.0\.0 10\.\S+:8080 --$/m,
     );
+    t.notRegex(readFileSync(path.join(troupe.dataFolder, 'edge-access.log'), 'utf8'), /^Server /m);
     const [node] = (await k.get('nodes')).items;
     const metrics = await k.ok(`get --raw /api/v1/nodes/${node.metadata.name}/proxy/metrics`);
     const labels =

@@ -173,6 +173,7 @@ function openingLines(
   const scheme = isTls ? 'https' : 'http';
   return [
     ...places.map((one) => `bind ${one}${tls}`),
+    'log global', // Backends have none, as they would tell the access log of every pod that comes or goes.
     `tcp-request session set-var-fmt(${CLIENT}) %[src]`,
     ...LOGGED_HEADERS.map((name) => `capture request header ${name} len 256`),
     ...(port === (isTls ? 443 : 80) || !hasRedirects(serves) ? [] : [`http-request set-var(txn.port) str(:${port})`]),

@@ -31,7 +31,6 @@ export const globalLines = ({ user }: EdgePlace, missing: string, asksClients: b
   '  balance roundrobin',
   'defaults',
   '  mode http',
-  '  log global',
   '  option dontlognull',
   `  log-format '${REQUEST_LINE}'`,
   '  timeout connect 5s',
