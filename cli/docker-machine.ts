@@ -133,6 +133,7 @@ export async function startDocker(
     logger,
     dataStore,
     devices: () => plugins?.devices,
+    isCountedOn: edge.countsOn,
     host: new LinuxHost(
       addresses[0]!.address,
       parts.dataFolder,

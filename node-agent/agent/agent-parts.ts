@@ -37,6 +37,7 @@ export interface NodeAgentParts {
   /** How probes and hooks reach pods: NetworkProbeTransport, or the simulated runtime itself. */
   readonly transport: ProbeTransport;
   readonly devices?: PodServices['devices'];
+  readonly isCountedOn?: PodServices['isCountedOn'];
   readonly clock: Clock;
   readonly random: Random;
   readonly turn: Turn;

@@ -1,4 +1,5 @@
 /** Stops containers: the preStop hook first, counted in the grace period, then TERM, then KILL. The grace may be shortened while it runs. */
+import { sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { agentLimits } from './agent-limits.js';
@@ -15,7 +16,7 @@ export interface KillOrder {
   readonly podIP: string;
 }
 
-export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger'>;
+export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isCountedOn'>;
 
 interface Killing {
   readonly order: KillOrder;
@@ -43,12 +44,22 @@ export class ContainerKiller {
     const killing = this.#underWay.get(id) ?? this.#begin(pod, order);
     killing.isItsTurn = true;
     try {
+      const askedMs = this.services.clock.monotonic();
       await killing.hookEnded;
+      while (this.#awaitsEdge(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.edgeLookMs);
       // However late: a sidecar that is told after the others has something to write, too.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {
       this.#underWay.delete(id);
     }
+  }
+
+  /** An agent that comes back hears of deletions before its edge does, which would send requests to pods that have ended. Pods on the machine's network share their address. */
+  #awaitsEdge({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
+    const { clock, isCountedOn } = this.services;
+    if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
+    const waitMaxMs = Math.min(agentLimits.edgeWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
+    return clock.monotonic() - askedMs < waitMaxMs && isCountedOn(order.podIP);
   }
 
   #begin(pod: Pod, order: KillOrder): Killing {

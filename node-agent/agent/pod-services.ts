@@ -57,6 +57,8 @@ export interface PodServices {
   readonly config: ConfigSource;
   /** Absent, or without an answer, where nobody has any. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
+  /** Whether this node's edge has yet to hear that the pod at this address leaves. */
+  readonly isCountedOn?: (podIP: string) => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

@@ -1,6 +1,6 @@
 /** Keeps this node's HAProxy as Ingresses, Services and their pods want it. What changes while it works is taken together. */
 import type { Timer } from '../../runtime/process/clock.js';
-import { type EdgePlan, tableOf } from '../../schemas/edge/edge-plan.js';
+import { countsOn, type EdgePlan, tableOf } from '../../schemas/edge/edge-plan.js';
 import { mergedPlan } from '../../schemas/edge/merged-plan.js';
 import type { EdgeTable } from '../../schemas/edge/edge-table.js';
 import type { EdgeTold, TakenPlace } from '../../schemas/edge/edge-told.js';
@@ -110,6 +110,11 @@ export class EdgeFollower {
   /** Where pods find a host; undefined for names of others. */
   placeFor(name: string): string | undefined {
     return this.#isNamed(name) ? this.#podsAddress : undefined;
+  }
+
+  /** Until its first round is over, HAProxy has whatever an earlier agent has left. Nobody is to wait for an edge that fails. */
+  countsOn(address: string): boolean {
+    return this.#problem === undefined && (this.#changedMs === undefined || countsOn(this.#table, address));
   }
 
   told(): EdgeTold {

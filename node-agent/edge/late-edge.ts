@@ -82,6 +82,9 @@ export class LateEdge {
   /** Where pods find a host that is served here; undefined for names of others. */
   readonly placeFor = (name: string): string | undefined => this.#opened?.placeFor(name);
 
+  /** Whether it may still send new clients to this address, in the belief that its pod stays. */
+  readonly countsOn = (address: string): boolean => this.#opened?.countsOn(address) ?? this.#follower !== undefined;
+
   /** In the node's conditions; undefined while nobody wants anything. */
   get said(): NodeEdgeSaid | undefined {
     return this.#said;

@@ -61,12 +61,19 @@ function poolEnds(slices: readonly EndsItem[], name: string, place: Place): Edge
     return port ? ends.flatMap((end) => end.addresses.slice(0, 1).map((address) => ({ ...end, address, port }))) : [];
   });
   const chosen = new Map(chosenEnds(candidates, place).anywhere.map((end): [string, EdgeEnd] => [nameOf(end), end]));
-  const leaving = candidates.filter(({ ready, serving = ready, terminating }) => !ready && serving && terminating);
-  for (const { address, port } of leaving) {
+  for (const { address, port, ready, serving = ready } of candidates.filter(({ terminating }) => terminating)) {
     const end = { address, port };
-    if (!chosen.has(nameOf(end))) chosen.set(nameOf(end), { ...end, isLeaving: true });
+    const known = chosen.get(nameOf(end));
+    if (known && !known.isLeaving) chosen.set(nameOf(end), { ...end, isLastResort: true });
+    else if (!ready && serving) chosen.set(nameOf(end), { ...end, isLeaving: true });
   }
   return [...chosen.values()];
 }
 
 const nameOf = ({ address, port }: EdgeEnd): string => `${address} ${port}`;
+
+/** Whether new clients are sent to this address in the belief that its pod stays. */
+export const countsOn = ({ pools }: EdgeTable, address: string): boolean =>
+  Object.values(pools).some(({ ends }) =>
+    ends.some((end) => end.address === address && !end.isLeaving && !end.isLastResort),
+  );

@@ -21,6 +21,8 @@ export interface EdgeEnd {
   readonly port: number;
   /** It answers, but is about to go: it gets no new clients, and keeps those that it has. */
   readonly isLeaving?: true;
+  /** Its pod was deleted, and it gets new clients all the same, as where there is nobody else. */
+  readonly isLastResort?: true;
 }
 
 export interface EdgeTimeouts {

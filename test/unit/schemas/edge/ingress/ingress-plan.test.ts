@@ -1,4 +1,5 @@
 import test from 'ava';
+import { countsOn } from '../../../../../schemas/edge/edge-plan.js';
 import { flawsOf } from '../../../../harness/edge-table-flaws.js';
 import { weakCertificate } from '../../../../harness/rsa-certificate.js';
 import type { IngressItem } from '../../../../../schemas/messages/edge-feeds.js';
@@ -230,4 +231,8 @@ test('ends that leave keep their clients, and get new ones while there is nobody
     ['10.1.0.2', true],
   ]);
   t.deepEqual(endsOf(leaving), [['10.1.0.1', false]]);
+  const countedOn = (...states: object[]) =>
+    ['10.1.0.1', '10.1.0.2'].map((one) => countsOn(edgeTable(world(...states)), one));
+  t.deepEqual(countedOn({}, leaving), [true, false]);
+  t.deepEqual(countedOn(leaving, leaving), [false, false], 'the last pods of a Service must not wait for the edge');
 });
