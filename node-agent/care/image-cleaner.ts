@@ -13,11 +13,10 @@ export interface ImageUser {
   readonly pod: Pod;
   /** Nothing of it will start again. */
   readonly stopped: boolean;
-  container(name: string): { readonly current: ContainerState; readonly previous?: ContainerState } | undefined;
 }
 
 export interface ImageCleanerParts {
-  readonly runtime: Pick<ContainerRuntime, 'listImages' | 'removeImage'>;
+  readonly runtime: Pick<ContainerRuntime, 'list' | 'listImages' | 'removeImage'>;
   readonly pulled: PulledImages;
   readonly room: ImageRoom;
   readonly clock: Pick<Clock, 'now'>;
@@ -48,7 +47,9 @@ export class ImageCleaner {
   async #unused() {
     const { runtime, pulled, clock, pods } = this.parts;
     const images = await runtime.listImages();
-    const inUse = idsInUse(images, pods());
+    // The engine is asked, since an agent that has just started doesn't know the pods of all its containers yet.
+    const { containers } = await runtime.list();
+    const inUse = idsInUse(images, containers, pods());
     await pulled.used(inUse);
     return unusedImages(images, await pulled.all(), inUse, clock.now());
   }
@@ -73,17 +74,17 @@ export class ImageCleaner {
 }
 
 /** Also what a pod that runs here may start again with. */
-function idsInUse(images: readonly StoredImage[], pods: Iterable<ImageUser>): ReadonlySet<string> {
-  const ids = new Set<string>();
+function idsInUse(
+  images: readonly StoredImage[],
+  containers: readonly ContainerState[],
+  pods: Iterable<ImageUser>,
+): ReadonlySet<string> {
+  const ids = new Set(containers.map(({ imageId }) => imageId));
   const wanted = new Set<string>();
-  for (const user of pods) {
-    if (!user.stopped)
-      for (const { image } of user.pod.spec.volumes ?? []) wanted.add(fullName(image?.reference ?? ''));
-    for (const name of namesOfContainers(user.pod)) {
-      const { current, previous } = user.container(name) ?? {};
-      for (const state of [current, previous]) if (state) ids.add(state.imageId);
-      if (!user.stopped) wanted.add(fullName(containerNamed(user.pod, name)?.image ?? ''));
-    }
+  for (const { pod, stopped } of pods) {
+    if (stopped) continue;
+    for (const { image } of pod.spec.volumes ?? []) wanted.add(fullName(image?.reference ?? ''));
+    for (const name of namesOfContainers(pod)) wanted.add(fullName(containerNamed(pod, name)?.image ?? ''));
   }
   for (const { id, names } of images) if (names.some((name) => wanted.has(fullName(name)))) ids.add(id);
   return ids;
