@@ -4,8 +4,8 @@ const FIRST_MS = 1_000;
 const PLACES_MAX = 50_000;
 
 interface Failures {
-  /** The uid of the last pod that failed. */
-  readonly pod: string;
+  /** The uids of the pods that failed last. */
+  readonly pods: readonly string[];
   readonly count: number;
   readonly overAtMs: number;
 }
@@ -17,15 +17,15 @@ export class FailureBackOff {
 
   constructor(private readonly maxMs: number) {}
 
-  /** When the pod may make room: at once for the first of a place, then after 1 s, 2 s, 4 s and so on. `place` has one pod at a time. */
-  overAtMs(place: string, pod: string, nowMs: number): number {
+  /** When the failed pods of a place may make room: at once the first time, then after 1 s, 2 s, 4 s and so on. Those that are there together go together. */
+  overAtMs(place: string, pods: readonly string[], nowMs: number): number {
     const last = this.#places.get(place);
-    if (last?.pod === pod) return last.overAtMs;
+    if (last?.pods.some((pod) => pods.includes(pod))) return last.overAtMs;
     const isFirst = !last || nowMs > last.overAtMs + 2 * this.maxMs;
     const count = isFirst ? 0 : last.count + 1;
     const waitMs = Math.min(this.maxMs, FIRST_MS * 2 ** (count - 1));
     const overAtMs = isFirst ? nowMs : Math.max(nowMs, last.overAtMs + waitMs);
-    this.#remember(place, { pod, count, overAtMs });
+    this.#remember(place, { pods, count, overAtMs });
     return overAtMs;
   }
 

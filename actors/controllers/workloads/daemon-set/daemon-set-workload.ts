@@ -43,9 +43,13 @@ async function openDaemons(
     const known = await revisionsOf(revisions, claimant, client);
     if (!known) return undefined;
     const failed = pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating);
-    const overAtMs = new Map(
-      failed.map((pod) => [pod.uid, backOff.overAtMs(`${uid}/${generation}/${pod.targetNode}`, pod.uid, nowMs)]),
-    );
+    const overAtMs = new Map<string, number>();
+    // With surge a node may have two.
+    for (const [node, there] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
+      const uids = there.map((pod) => pod.uid);
+      const atMs = backOff.overAtMs(`${uid}/${generation}/${node}`, uids, nowMs);
+      for (const one of uids) overAtMs.set(one, atMs);
+    }
     const goneNodes = await goneFor(pods, nodes, client);
     return { revisions: known, nodes: [...nodes.all()].map(([, node]) => node), goneNodes, overAtMs };
   };

@@ -42,7 +42,7 @@ async function openStateful(
     if (!known) return undefined;
     const finished = pods.filter((pod) => isFinished(pod) && !pod.terminating);
     const overAtMs = new Map(
-      finished.map(({ uid, name }) => [uid, backOff.overAtMs(`${owner.metadata.uid}/${name}`, uid, nowMs)]),
+      finished.map(({ uid, name }) => [uid, backOff.overAtMs(`${owner.metadata.uid}/${name}`, [uid], nowMs)]),
     );
     return { revisions: known, claims, overAtMs };
   };
