@@ -40,7 +40,7 @@ export class RequestAccess {
 
   #anonymousOf({ method, target }: ApiRequest): User | undefined {
     const { path } = splitTarget(target);
-    const { isEnabled = false, paths } = this.anonymous ?? { isEnabled: isProbe(method, path) };
+    const { isEnabled, paths } = this.anonymous ?? { isEnabled: isProbe(method, path) };
     return isEnabled && (!paths || paths.includes(path)) ? ANONYMOUS : undefined;
   }
 
