@@ -1,6 +1,7 @@
 /** `npm run bench -- PART… --beside COMMIT`: what today's build costs beside another commit's, in alternating rounds of one run. */
 import { median } from '../harness/distribution.js';
 import { type Figure, tableOf } from '../harness/report.js';
+import { inTurns } from '../harness/turns.js';
 import { checkOut, ownRoot } from '../../test/harness/checkout.js';
 import { type Interval, intervalOf, isNarrow, verdictOf } from '../../test/harness/ratio-interval.js';
 import { type BesidePart, besideParts, type Measured, type Session } from './parts.js';
@@ -70,7 +71,7 @@ interface Turn {
 
 type Round = readonly Turn[];
 
-/** Both builds run, and one at a time is measured. Who goes first changes with each turn, as the machine's speed drifts. */
+/** Both builds run, and are measured in turns. Who goes first changes with each turn, as the machine's speed drifts. */
 async function roundOf(part: BesidePart, other: string, ownFirst: boolean): Promise<Round> {
   const sessions = new Map<string, Session>();
   try {
@@ -79,8 +80,10 @@ async function roundOf(part: BesidePart, other: string, ownFirst: boolean): Prom
     for (let turn = 0; turn < part.turns; turn++) {
       const measured = new Map<string, Measured>();
       const inOrder = [...sessions];
-      for (const [root, session] of turn % 2 === 0 ? inOrder : inOrder.toReversed())
+      const measures = (turn % 2 === 0 ? inOrder : inOrder.toReversed()).map(([root, session]) => async () => {
         measured.set(root, await session.measure());
+      });
+      await inTurns(measures);
       turns.push({ other: measured.get(other)!, own: measured.get(ownRoot)! });
     }
     return turns;

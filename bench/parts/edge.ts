@@ -17,6 +17,7 @@ import { type ManyHosts, manyHosts } from '../edge/many-hosts.js';
 import { distributionOf, median } from '../harness/distribution.js';
 import { cpuMicros } from '../harness/process-facts.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
+import { inTurns } from '../harness/turns.js';
 
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const CLIENTS = 50;
@@ -84,7 +85,7 @@ export async function edge(say: (text: string) => void): Promise<readonly Figure
           async () => others.push(await measured(bare, bareOnes[1]!.pid!, BURST_MS)),
           async () => own.push(await measured(stand.ports.http, worker, BURST_MS)),
         ];
-        for (const turn of burst % 2 === 0 ? turns : turns.toReversed()) await turn();
+        await inTurns(burst % 2 === 0 ? turns : turns.toReversed());
       }
     }
     say(`${HOSTS} hosts with certificates`);
