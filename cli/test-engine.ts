@@ -50,7 +50,7 @@ export interface TestEngine {
 }
 
 export interface OwnEngine extends TestEngine {
-  /** Of the process that has started all others of the engine. */
+  /** This process has started all others of the engine. */
   readonly pid: number;
   /** As `systemctl restart docker` does, which ends all containers. Rejects where it doesn't answer again. */
   readonly restart: () => Promise<void>;

@@ -37,7 +37,7 @@ const runs = (name: string, args: readonly string[], volumes: readonly object[] 
     pod: { serviceAccountName: 'default', volumes: [{ name: 'programs', hostPath: { path: programs } }, ...volumes] },
   });
 
-/** Of the first certificate in a Secret's `tls.crt`. */
+/** Only the first certificate in a Secret's `tls.crt` counts. */
 const fingerprintOf = (base64: string): string => new X509Certificate(Buffer.from(base64, 'base64')).fingerprint256;
 
 const pebbleSettings = {

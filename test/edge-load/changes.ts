@@ -83,7 +83,7 @@ const isReady = ({ metadata, status }: Pod): boolean =>
 
 export class Changes {
   readonly counts = { pods: 0, routes: 0, certificates: 0 };
-  /** Of the certificates that were written, the oldest first. */
+  /** Each certificate that was written has one here, the oldest first. */
   readonly fingerprints: string[] = [];
 
   constructor(private readonly api: RawApi) {}

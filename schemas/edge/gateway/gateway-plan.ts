@@ -171,7 +171,7 @@ function routeConditions(refusal: Refusal | undefined, { unresolved }: ReadRoute
 
 const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
 
-/** Of the table's listener that serves it. */
+/** Answers the id of the table's listener that serves a Gateway's listener. */
 export const listenerIdOf = ({ address, listener: { protocol, port } }: SeenListener): string =>
   [wireOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
 
