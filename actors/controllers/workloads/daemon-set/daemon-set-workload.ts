@@ -47,13 +47,17 @@ async function openDaemons(
     // With surge a node may have two.
     for (const [node, there] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
       const uids = there.map((pod) => pod.uid);
-      const atMs = backOff.overAtMs(`${uid}/${generation}/${node}`, uids, nowMs);
+      const atMs = backOff.overAtMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
       for (const one of uids) overAtMs.set(one, atMs);
     }
     const goneNodes = await goneFor(pods, nodes, client);
     return { revisions: known, nodes: [...nodes.all()].map(([, node]) => node), goneNodes, overAtMs };
   };
 }
+
+/** A node under pressure refuses pods. Their failures are counted apart, so that it gets its daemons at once when the pressure is over. */
+const pressuresOf = (node: NodeItem | undefined): string =>
+  (node?.taints ?? []).flatMap(({ key }) => (key.endsWith('-pressure') ? [key] : [])).join();
 
 /** The view may not have a new node yet, for which an earlier controller made a pod: absence is asked for. */
 async function goneFor(
@@ -72,7 +76,7 @@ function* movedBy(owners: View<DaemonSet>, { before, after }: ViewChange<NodeIte
   for (const [key, owner] of owners.all()) {
     const template = daemonTemplate(owner);
     const [was, is] = [before, after].map((node) => (node ? placementOf(template, node) : NOWHERE));
-    if (!deepEqual(was, is)) yield key;
+    if (!deepEqual(was, is) || (is?.stays && pressuresOf(before) !== pressuresOf(after))) yield key;
   }
 }
 

@@ -72,6 +72,23 @@ test('of 5,000 heartbeats and statuses of nodes none wakes a DaemonSet, and a ne
   t.deepEqual([...stage.queue], ['default/gpu']);
 });
 
+test('a node that has refused its daemon again and again gets it at once when its pressure is over', async (t) => {
+  const { stage, run } = await startStage();
+  const taints = [{ key: 'node.kubernetes.io/disk-pressure', effect: 'NoSchedule' }];
+  stage.store.put('nodes', { ...aNode('n1', {}), spec: { taints } });
+  stage.store.put('daemonsets.apps', aDaemonSet());
+  await run();
+  const phases = () => stage.list('pods').map(({ status }) => status?.phase ?? 'Pending');
+  for (let refusals = 0; refusals < 2; refusals++) {
+    stage.store.put('pods', { ...stage.list('pods')[0], status: { phase: 'Failed' } });
+    await run();
+  }
+  t.deepEqual(phases(), ['Failed']);
+  stage.store.put('nodes', aNode('n1', {}));
+  await run();
+  t.deepEqual(phases(), ['Pending']);
+});
+
 test('a second revision of a template may stand until something else happens, and a deleted one comes back', async (t) => {
   const { stage, run } = await startStage();
   stage.store.put('daemonsets.apps', aDaemonSet());
