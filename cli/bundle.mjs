@@ -36,14 +36,16 @@ const withRequire = (code) =>
 const inAscii = (code) =>
   code.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** What dockerode and commander load for paths that Troupe never takes: BuildKit sessions (gRPC), Docker over ssh, and commands that are programs of their own. */
+/** What dockerode loads to build images and to reach Docker over ssh. Troupe does neither. */
+const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;
+
+/** Leaves out what libraries load for paths that Troupe never takes: those of dockerode, and commander's commands that are programs of their own. */
 const leaveOut = {
   name: 'leave-out',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^(@grpc\/grpc-js|@grpc\/proto-loader|ssh2)$/ }, ({ path: name }) => ({
-      path: name,
-      namespace: 'left-out',
-    }));
+    onResolve({ filter: unusedByDockerode }, ({ path: name }) => ({ path: name, namespace: 'left-out' }));
+    // That package is a copy of Node's own streams.
+    onResolve({ filter: /^readable-stream$/ }, () => ({ path: 'node:stream', external: true }));
     onResolve({ filter: /^node:child_process$/ }, ({ path: name, importer }) =>
       /[\\/]commander[\\/]/.test(importer) ? { path: name, namespace: 'left-out' } : undefined,
     );

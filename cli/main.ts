@@ -1,5 +1,4 @@
 /** `troupe`: starts processes of a cluster and talks to one. Each command's code is loaded when it is chosen. */
-import { enableCompileCache, flushCompileCache } from 'node:module';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
@@ -19,20 +18,18 @@ import { addNetwork } from './commands/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addUsers } from './commands/user-commands.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './commands/shared-flags.js';
-import { compileCacheFolder } from './compile-cache.js';
+import { keepsCompiledCode } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
 import { shownExample } from './installation.js';
 import { withBalancerPool } from './commands/balancer-pool-flag.js';
 import { withPodRangeFlags } from './commands/pod-range-flags.js';
 import { outlivesItsReader } from './left-reader.js';
+import { leavesOutLmdbsEncoder } from './lmdb-imports.js';
 import { findsOwnFilesQuickly } from './quick-imports.js';
 import { troupeVersion } from './version.js';
 
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
-
-/** What a start has compiled is kept for the next one then: at the end of a long life the engine has forgotten it. */
-const startIsOverMs = 5_000;
 
 const seccompHelp = 'runs containers that name no seccomp profile without any, as a kubelet does';
 const sysctlsHelp = 'what pods may set on this machine besides the safe ones, e.g. net.core.somaxconn,kernel.msg*';
@@ -63,10 +60,9 @@ await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
+  leavesOutLmdbsEncoder();
   findsOwnFilesQuickly(new URL('.', import.meta.url).href);
-  const cacheFolder = compileCacheFolder(buildFolder);
-  if (cacheFolder !== undefined) enableCompileCache(cacheFolder);
-  setTimeout(flushCompileCache, startIsOverMs).unref();
+  keepsCompiledCode(buildFolder);
   setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;
