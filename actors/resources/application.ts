@@ -10,7 +10,7 @@ import type { Scale } from '../../schemas/kinds/scale.js';
 import type { Patch } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import { writerOf } from './managers.js';
+import { writerOf } from '../../schemas/apply/managers.js';
 import { type Change, changeTo } from './update.js';
 
 /** `managers` is the list as it is. Throws ApplyConflictError, and as `patchedObject` does. */

@@ -34,7 +34,7 @@ import type { Random } from '../../runtime/process/random.js';
 import { appliedObject } from './application.js';
 import { newObject } from './creation.js';
 import { deletionOf } from './deletion.js';
-import { areSameManagers, managersAfter, managersOfNew, writerOf } from './managers.js';
+import { areSameManagers, managersAfter, managersOfNew, writerOf } from '../../schemas/apply/managers.js';
 import { boundPod, evictedPod } from './pod.js';
 import { checkDeletePreconditions, checkPreconditions } from './preconditions.js';
 import { replicasWarnings } from './replicas-warning.js';

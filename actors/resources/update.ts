@@ -19,7 +19,7 @@ export interface Change {
   readonly warnings: readonly string[];
   /** metadata.managedFields as the writer has sent it. */
   readonly sentManagers?: unknown;
-  /** After an apply: the list as it has become (managers.ts). */
+  /** After an apply: the list as it has become (schemas/apply/managers.ts). */
   readonly managers?: string;
   /** Not validated yet: its originator must settle something first. */
   readonly isUnallocated?: true;

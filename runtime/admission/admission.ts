@@ -10,6 +10,8 @@ export interface Lookers {
   readonly complete: readonly AdmissionPlugIn[];
   readonly check: readonly AdmissionPlugIn[];
   readonly reserve: readonly AdmissionPlugIn[];
+  /** Webhooks or policies are among them. */
+  readonly hasForeign: boolean;
 }
 
 export class Admission {
@@ -59,6 +61,7 @@ export class Admission {
       complete: looking.filter((plugIn) => plugIn.complete !== undefined),
       check: looking.filter((plugIn) => plugIn.check !== undefined),
       reserve: looking.filter((plugIn) => plugIn.reserve !== undefined),
+      hasForeign: looking.some(({ isForeign }) => isForeign),
     };
   }
 }

@@ -1,5 +1,6 @@
 /** ResourceClient over the directory: leads each write through the plug-ins that look at it, asks the object's actor, and notes the revisions that its writes made. */
 import { createdFieldsText } from '../../schemas/apply/created-fields.js';
+import { managersOfNew } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError } from '../../schemas/errors.js';
 import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -9,6 +10,7 @@ import type { Account } from '../../schemas/messages/account.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../schemas/meta/object.js';
 import type { StoredObject } from '../../schemas/meta/stored-object.js';
+import { formatTime } from '../../schemas/meta/time.js';
 import { UnservedTypeError } from '../kinds/unserved-type-error.js';
 import type { ResourceCache } from '../views/resource-cache.js';
 import { type Admission, areDoneAfterChange, changed, checked, concerned, type Lookers } from './admission.js';
@@ -29,6 +31,7 @@ import {
   type UnstoredWrite,
 } from './resource-client.js';
 import { retriedChange } from './retried-change.js';
+import { managersLeftIn, withManagers } from './shown-managers.js';
 import { aboutKey, type Removal, type WriteFacts, WritePipeline } from './write-pipeline.js';
 
 /** The originator of what plug-ins reserve for a user's write. */
@@ -94,11 +97,14 @@ export class AskingClient extends ResourceClient {
   #createAdmitted(
     definition: KindDefinition,
     lookers: Lookers,
-    message: Create,
+    sent: Create,
     options: AskOptions,
   ): Written | Promise<Written> {
-    const write = this.#factsOf(definition, keyOfObject(message.object), 'CREATE', '', message);
-    return whenThere(changed(lookers, { ...write, object: message.object }), (object = message.object) => {
+    const write = this.#factsOf(definition, keyOfObject(sent.object), 'CREATE', '', sent);
+    const managers = lookers.hasForeign && lookers.change.length > 0 ? this.#managersOf(definition, sent) : undefined;
+    const shown = managers === undefined ? sent.object : withManagers(sent.object, managers);
+    return whenThere(changed(lookers, { ...write, object: shown }), (object = shown) => {
+      const message = managers === undefined ? sent : { ...sent, managers: managersLeftIn(object, managers) };
       const left = areDoneAfterChange(lookers) ? lookers : concerned(lookers, { ...write, object });
       if (areDoneAfterChange(left)) return this.#createNamed(definition.type, withObject(message, object), options);
       const pipeline = this.#pipeline(options);
@@ -106,6 +112,13 @@ export class AskingClient extends ResourceClient {
         pipeline.create({ ...write, key: keyOfObject(named) }, left, withObject(message, named)),
       );
     });
+  }
+
+  /** The list of managers that a new object would get. */
+  #managersOf(definition: KindDefinition, message: Create): string {
+    const { object } = message;
+    const time = formatTime(this.parts.clock.now());
+    return managersOfNew(object, message, object.metadata['managedFields'], definition, time);
   }
 
   async replace(

@@ -52,7 +52,7 @@ export interface AdmissionPlugIn {
   /** Calls `listener` whenever `looksAt` may answer differently. */
   onChange?(listener: () => void): void;
 
-  /** It runs foreign code (webhooks, policies): after a change of its own, all plug-ins see the object once more. */
+  /** It runs foreign code (webhooks, policies): objects are shown with their managedFields, and after a change of its own, all plug-ins see the object once more. */
   readonly isForeign?: boolean;
   /**
    * First stage: answers the object to write in place of the request's, or nothing. `object` has its defaults and is not validated. That of a creation is nobody else's

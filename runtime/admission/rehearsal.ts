@@ -13,7 +13,7 @@ export type Change =
 
 export interface Outcome {
   readonly object: KubeObject;
-  /** The JSON of its managedFields; undefined where the write changes nothing. */
+  /** The JSON of its managedFields; undefined where the write changes nothing, or must be settled first. */
   readonly managers: string | undefined;
   readonly warnings: readonly string[];
 }

@@ -7,14 +7,16 @@ import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Create, Delete, Evict, Allocation, Written } from '../../schemas/messages/resource.js';
+import { managedFieldsIn } from '../../schemas/meta/canonical.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 import type { SeenObject } from '../host/resource-host.js';
 import { areDoneAfterChange, changed, checked, type Lookers } from './admission.js';
 import { type Holds, withHolds } from './holds.js';
 import type { AdmissionRequest } from './plug-in.js';
-import { type Change, rehearsed, type Rules } from './rehearsal.js';
+import { type Change, type Outcome, rehearsed, type Rules } from './rehearsal.js';
 import type { ResourceClient } from './resource-client.js';
+import { managersLeftIn, withManagers } from './shown-managers.js';
 
 export type Removal =
   | { readonly method: 'delete'; readonly message: Delete }
@@ -63,7 +65,7 @@ export class WritePipeline {
   remove(write: WriteFacts, lookers: Lookers, removal: Removal): Promise<Written> {
     return this.#seen(write, (current) =>
       withHolds(async (holds) => {
-        const request = { ...write, oldObject: current.object };
+        const request = { ...write, oldObject: shownAs(write, lookers, current, current) };
         await changed(lookers, request); // As in Kubernetes, mutating plug-ins may refuse a deletion; there is nothing to change.
         await this.#complete(holds, lookers, request);
         await checked(lookers, request);
@@ -93,13 +95,14 @@ export class WritePipeline {
   /** First stage of an update: the change itself, or a replacement where a plug-in has changed what it leads to. */
   async #changed(write: WriteFacts, lookers: Lookers, change: Change, current: SeenObject): Promise<Change> {
     const draft = await rehearsed(this.parts.rules, change, { ...write, current }, true);
-    const object = shownAs(write, draft.object);
-    const admitted = await changed(lookers, { ...write, object, oldObject: shownAs(write, current.object) });
+    const object = shownAs(write, lookers, draft, current);
+    const admitted = await changed(lookers, { ...write, object, oldObject: shownAs(write, lookers, current, current) });
     if (!admitted || admitted === object || change.method === 'create') return change;
-    const { dryRun, target, preconditions } = change.message;
-    // What plug-ins add belongs to nobody.
-    const managers = draft.managers;
-    return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, managers } };
+    const { dryRun, target, preconditions, fieldManager } = change.message;
+    // What plug-ins add belongs to nobody, unless they say so in the list.
+    const isShown = draft.managers !== undefined && showsManagers(write, lookers);
+    const managers = isShown ? managersLeftIn(admitted, draft.managers) : draft.managers;
+    return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, fieldManager, managers } };
   }
 
   #finish(write: WriteFacts, lookers: Lookers, change: Change, current: SeenObject | undefined): Promise<Written> {
@@ -107,10 +110,10 @@ export class WritePipeline {
     const { check, reserve } = lookers;
     const whole = wholly(change);
     return withHolds(async (holds) => {
-      const oldObject = current && shownAs(write, current.object);
+      const oldObject = current && shownAs(write, lookers, current, current);
       const outcomeOf = async (next: Change): Promise<AdmissionRequest> => {
-        const { object } = await rehearsed(this.parts.rules, givenAway(next), { ...write, current });
-        return { ...write, object: shownAs(write, object), oldObject };
+        const outcome = await rehearsed(this.parts.rules, givenAway(next), { ...write, current });
+        return { ...write, object: shownAs(write, lookers, outcome, current), oldObject };
       };
       let request = await outcomeOf(whole);
       const settled = await this.#complete(holds, lookers, request);
@@ -144,9 +147,21 @@ export class WritePipeline {
   }
 }
 
-/** Plug-ins see a subresource in its own kind. */
-const shownAs = ({ definition, subresource }: WriteFacts, object: KubeObject): KubeObject =>
-  subresource === 'scale' ? scaleOfKind(object, definition) : object;
+/** The cluster's own plug-ins don't need the list, so no write pays for it where they alone look. */
+const showsManagers = ({ subresource }: WriteFacts, { hasForeign }: Lookers): boolean =>
+  hasForeign && subresource !== 'scale';
+
+/** An object as plug-ins see it, which for a subresource may be a kind of its own. `stored` has the list of managers where the object brings none. */
+function shownAs(
+  write: WriteFacts,
+  lookers: Lookers,
+  { object, managers }: Pick<Outcome, 'object'> & Partial<Outcome>,
+  stored: SeenObject | undefined,
+): KubeObject {
+  if (write.subresource === 'scale') return scaleOfKind(object, write.definition);
+  if (!showsManagers(write, lookers)) return object;
+  return withManagers(object, managers ?? (stored ? managedFieldsIn(stored.bytes) : ''));
+}
 
 /** Rules of a creation work in place. */
 const givenAway = (change: Change): Change =>

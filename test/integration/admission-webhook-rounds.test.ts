@@ -100,3 +100,51 @@ test('a webhook that breaks the list of managers changes all else, and the clien
     t.regex(String(headers['warning']), /^299 - "\.metadata\.managedFields was in an invalid state after admission; /);
   }
 });
+
+const managersOf = (object: any) => object?.metadata.managedFields?.map(({ manager }: any) => manager);
+const MERGE = { 'content-type': 'application/merge-patch+json' };
+
+for (const kind of ['Mutating', 'Validating'] as const)
+  test(`a ${kind} webhook sees who manages the fields of the object, and of the old one`, async (t) => {
+    const hook = await webhookServer(t, {});
+    const stage = await WebhookStage.start(t);
+    await stage.register(kind, hook, {});
+    const created = (await stage.create('a', { key: 'value' }, '?fieldManager=anna')).body;
+    const patched = await stage.api.ok('PATCH', `${MAPS}/a?fieldManager=bert`, { data: { more: 'x' } }, MERGE);
+    await stage.api.ok('PATCH', `${MAPS}/a?fieldManager=carl`, { data: { more: 'x' } }, MERGE);
+    await stage.api.ok('DELETE', `${MAPS}/a`);
+    const both = ['anna', 'bert'];
+    t.deepEqual(
+      hook.asked.map(({ object, oldObject }) => [managersOf(object), managersOf(oldObject)]),
+      [
+        [['anna'], undefined],
+        [both, ['anna']],
+        [both, both],
+        [undefined, both],
+      ],
+    );
+    t.deepEqual(hook.asked[0].object.metadata.managedFields, created.metadata.managedFields);
+    t.deepEqual(hook.asked[1].object.metadata.managedFields, patched.metadata.managedFields);
+  });
+
+test('what a webhook makes of the list of managers is stored', async (t) => {
+  const hook = await webhookServer(t, {
+    '/renaming': patching({ op: 'replace', path: '/metadata/managedFields/0/manager', value: 'company' }),
+    '/removing': patching({ op: 'remove', path: '/metadata/managedFields' }),
+  });
+  const stage = await WebhookStage.start(t);
+  const selecting = (hook: string) => ({ path: `/${hook}`, objectSelector: { matchLabels: { hook } } });
+  await stage.register('Mutating', hook, selecting('renaming'), selecting('removing'));
+  for (const [name, managers] of [
+    ['renaming', ['company']],
+    ['removing', undefined],
+  ] as const) {
+    const labels = { hook: name };
+    const created = await stage.api.ok('POST', `${MAPS}?fieldManager=anna`, { metadata: { name, labels } });
+    t.deepEqual(managersOf(created), managers && [...managers], name);
+    await stage.create(`later-${name}`, { key: 'value' }, '?fieldManager=anna');
+    const later = `${MAPS}/later-${name}`;
+    await stage.api.ok('PATCH', `${later}?fieldManager=anna`, { metadata: { labels } }, MERGE);
+    t.deepEqual(managersOf(await stage.api.ok('GET', later)), managers && [...managers], name);
+  }
+});

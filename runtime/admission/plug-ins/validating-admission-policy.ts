@@ -13,6 +13,7 @@ export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyP
   const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, parts.kinds, types);
   return {
     name: 'ValidatingAdmissionPolicy',
+    isForeign: true,
     looksAt: (write) => policies.mayMean(write),
     onChange: (listener) => policies.onChange(listener),
     async check(request) {

@@ -177,3 +177,12 @@ test('a policy for everything can be mended, and sees no reviews', async (t) => 
   await api.ok('DELETE', `${pathOf(KIND)}/p`);
   t.is(await tried(api, aMap('a')), 201);
 });
+
+test('a policy sees who manages the fields of an object', async (t) => {
+  const api = await startEnforcing(t);
+  const expression = "object.metadata.managedFields.all(entry, entry.manager != 'kubectl-edit')";
+  await bind(api, { spec: { validations: [{ expression, message: 'not by hand' }] } });
+  t.is(await tried(api, aMap('a', { tier: 'tin' }), 'POST', `${MAPS}?fieldManager=helm`), 201);
+  const edited = await tried(api, aMap('a', { tier: 'gold' }), 'PUT', `${MAPS}/a?fieldManager=kubectl-edit`);
+  t.deepEqual(edited, [422, 'Invalid', 'not by hand']);
+});

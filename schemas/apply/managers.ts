@@ -1,23 +1,17 @@
 /** The managers' list of an object after a write: `metadata.managedFields`, as the JSON that its canonical bytes hold ('' where there is none). */
-import { afterUpdate, type Writer } from '../../schemas/apply/after-update.js';
-import { withoutReset } from '../../schemas/apply/apply-object.js';
-import { changesBetween } from '../../schemas/apply/changes.js';
-import { EMPTY } from '../../schemas/apply/field-set.js';
-import { NO_FIELDS, setOfText } from '../../schemas/apply/field-set-text.js';
-import { createdFieldsText } from '../../schemas/apply/created-fields.js';
-import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
-import {
-  type ManagedEntry,
-  managedOfSent,
-  managedOfText,
-  textOfManaged,
-  textOfSole,
-} from '../../schemas/apply/managed-fields.js';
-import type { KindDefinition } from '../../schemas/kinds/kind.js';
-import type { Create, WriteTarget } from '../../schemas/messages/resource.js';
-import { apiVersionOf } from '../../schemas/meta/group-version.js';
-import type { KubeObject } from '../../schemas/meta/object.js';
-import { withReplicasHere, withReplicasThere } from '../../schemas/apply/moved-replicas.js';
+import { afterUpdate, type Writer } from './after-update.js';
+import { withoutReset } from './apply-object.js';
+import { changesBetween } from './changes.js';
+import { EMPTY } from './field-set.js';
+import { NO_FIELDS, setOfText } from './field-set-text.js';
+import { createdFieldsText } from './created-fields.js';
+import { resetFieldsOf, valuesOf } from './kind-fields.js';
+import { type ManagedEntry, managedOfSent, managedOfText, textOfManaged, textOfSole } from './managed-fields.js';
+import type { KindDefinition } from '../kinds/kind.js';
+import type { Create, WriteTarget } from '../messages/resource.js';
+import { apiVersionOf } from '../meta/group-version.js';
+import type { KubeObject } from '../meta/object.js';
+import { withReplicasHere, withReplicasThere } from './moved-replicas.js';
 
 /** The manager of clients that don't send a name. */
 const UNKNOWN = 'unknown';
