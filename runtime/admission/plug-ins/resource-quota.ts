@@ -10,6 +10,7 @@ import type { Amounts } from '../../../schemas/kinds/quota/usage.js';
 import { whyUnsaid } from '../../../schemas/kinds/quota/unsaid-resources.js';
 import type { Charge } from '../../../schemas/messages/account.js';
 import type { Written } from '../../../schemas/messages/resource.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { type KubeObject, keyOfObject, type ObjectKey, type Pod } from '../../../schemas/meta/object.js';
 import type { ResourceCaches } from '../../views/resource-cache.js';
 import { KnownObjects } from '../known-objects.js';
@@ -19,12 +20,14 @@ import { followedPresence, hasNone } from '../followed.js';
 import { QuotaAccounts } from '../quota-accounts.js';
 import { refusedName } from '../refused-name.js';
 
+/** A claim's status says how much storage it was given, which may be more than its spec asks for. */
+const TAKING_SUBRESOURCES: Readonly<Record<string, string>> = { pods: 'resize', persistentvolumeclaims: 'status' };
+
 function mayTake({ definition, operation, subresource }: WriteKind): boolean {
   if (!definition.namespaced || isUncounted(definition.type)) return false;
   if (operation === 'CREATE') return subresource === '';
   if (operation !== 'UPDATE' || !measuredTypes.includes(definition.type)) return false;
-  // What a status says is never refused, so it is left to the quota's controller.
-  return subresource === '' || (definition.type === 'pods' && subresource === 'resize');
+  return subresource === '' || subresource === TAKING_SUBRESOURCES[definition.type];
 }
 
 interface QuotaParts {
@@ -119,9 +122,11 @@ class QuotaHold implements Hold {
     return takenFrom(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
   }
 
-  /** Of what can change in a pod beside its resources, only its deadline brings it under other quotas. */
+  /** Of what can change in a pod beside its resources, only its deadline brings it under other quotas. A status that takes the same as before is never refused. */
   #isCharged(): boolean {
     const { definition, operation, subresource, object, oldObject } = this.request;
+    if (subresource === 'status' && object && oldObject)
+      return !deepEqual(usageOf(definition.type, object), usageOf(definition.type, oldObject));
     if (definition.type !== 'pods' || operation === 'CREATE' || subresource !== '') return true;
     const hasDeadline = (pod: KubeObject | undefined) => pod?.['spec']?.activeDeadlineSeconds !== undefined;
     return hasDeadline(object) !== hasDeadline(oldObject);

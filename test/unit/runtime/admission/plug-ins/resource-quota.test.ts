@@ -204,3 +204,22 @@ test('what is charged stays charged until its write is seen, or can’t happen a
   await api.until(() => isUsed('1'));
   t.is((await quotas.read('q')).metadata.annotations, undefined);
 });
+
+test('storage that the status of a claim says it was given is charged, and refused beyond the quota', async (t) => {
+  const quotas = await Quotas.start(t, [aQuota('q', { 'requests.storage': '3Gi' })]);
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  await quotas.api.ok('POST', `${CORE}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
+  const report = async (status: object) => {
+    const answer = await quotas.api.request('PATCH', `${CORE}/persistentvolumeclaims/c/status`, { status }, merge);
+    return [answer.status, answer.body.message];
+  };
+  t.deepEqual(await report({ allocatedResources: { storage: '2Gi' } }), [200, undefined]);
+  t.deepEqual(await quotas.used('q'), { 'requests.storage': '2Gi' });
+  const amounts = 'requested: requests.storage=2Gi, used: requests.storage=2Gi, limited: requests.storage=3Gi';
+  t.deepEqual(await report({ allocatedResources: { storage: '4Gi' } }), [
+    403,
+    `persistentvolumeclaims "c" is forbidden: exceeded quota: q, ${amounts}`,
+  ]);
+  await quotas.add(aQuota('exceeded', { 'requests.storage': '1Gi' }));
+  t.deepEqual(await report({ phase: 'Lost' }), [200, undefined], 'a status that takes nothing more passes');
+});
