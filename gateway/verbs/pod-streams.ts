@@ -33,9 +33,8 @@ export const podUpgrade =
     // WebSockets begin with a GET, but whoever may only read may run nothing.
     const why = subresource === 'log' ? undefined : await whyNoCreation(call);
     if (why) throw why;
-    const streamCall = await podStreamCall(call);
     if (subresource !== 'log') await admitted(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));
-    await podStreams.upgrade(subresource, streamCall, socket, head);
+    await podStreams.upgrade(subresource, await podStreamCall(call), socket, head);
   };
 
 /** Reached only without an Upgrade header. */

@@ -1,4 +1,5 @@
 /** The proxy subresource of nodes, pods and services, with every method. */
+import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { ApiResponse } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
@@ -13,9 +14,12 @@ function proxyOf({ parts }: ResourceCall): RequestProxy {
   return parts.proxy;
 }
 
+/** Admission comes first, so whoever it refuses doesn't learn whether the target exists. */
 async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
-  const { request, path } = call;
+  const { request, path, definition } = call;
   const { rest } = path;
+  const below = rest === undefined ? {} : { path: `/${decoded(rest)}` };
+  await admitted(call, 'CONNECT', { kind: `${definition.kind}ProxyOptions`, apiVersion: 'v1', ...below });
   const { path: whole, query } = splitTarget(request.target);
   const prefix = rest === undefined ? whole : whole.slice(0, -rest.length - 1);
   const asked = `/${rest ?? ''}${query === '' ? '' : `?${query}`}`;
@@ -29,22 +33,13 @@ function toRoot({ request, path }: ResourceCall): ApiResponse | undefined {
   return { status: 301, headers: { location: `${whole}/${query === '' ? '' : `?${query}`}` }, body: new Uint8Array() };
 }
 
-async function connected(call: ResourceCall, { path }: ProxyCall): Promise<void> {
-  await admitted(call, 'CONNECT', { kind: `${call.definition.kind}ProxyOptions`, apiVersion: 'v1', path });
-}
-
 export async function passOn(call: ResourceCall): Promise<ApiResponse> {
   const proxy = proxyOf(call);
   const next = await proxyCallOf(call);
-  const root = toRoot(call);
-  if (root) return root;
-  await connected(call, next);
-  return proxy.pass(next);
+  return toRoot(call) ?? proxy.pass(next);
 }
 
 export async function passUpgradeOn(call: ResourceCall, socket: Duplex, head: Uint8Array): Promise<void> {
   const proxy = proxyOf(call);
-  const next = await proxyCallOf(call);
-  await connected(call, next);
-  await proxy.upgrade(next, socket, head);
+  await proxy.upgrade(await proxyCallOf(call), socket, head);
 }

@@ -1,0 +1,51 @@
+/** What admission plug-ins see of proxies and streams, and when. */
+import { PassThrough } from 'node:stream';
+import test, { type ExecutionContext } from 'ava';
+import { GatewayCore } from '../../../../gateway/gateway-server.js';
+import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
+import { StatusError } from '../../../../schemas/errors.js';
+import { startStage } from '../../../harness/stage.js';
+import { ADMIN } from '../fakes.js';
+import { askerOf, gatewayOptions } from '../on-stage.js';
+
+const HOME = '/api/v1/namespaces/default';
+const unreached = () => Promise.reject(new Error('it was let through'));
+
+async function refusing(t: ExecutionContext) {
+  const seen: unknown[] = [];
+  const plugIn: AdmissionPlugIn = {
+    name: 'NoConnections',
+    looksAt: ({ operation }) => operation === 'CONNECT',
+    check({ object }) {
+      seen.push(object);
+      throw new StatusError(403, 'Forbidden', 'not here');
+    },
+  };
+  const { controlPlane } = await startStage({ plugIns: [plugIn] });
+  t.teardown(() => controlPlane.stop());
+  const [proxy, podStreams] = [
+    { pass: unreached, upgrade: unreached },
+    { log: unreached, upgrade: unreached },
+  ];
+  return { seen, core: new GatewayCore({ ...gatewayOptions(controlPlane), proxy, podStreams }) };
+}
+
+test('a proxy is refused before its target is looked for, and plug-ins see the path without its query', async (t) => {
+  const { seen, core } = await refusing(t);
+  for (const target of [`${HOME}/pods/a/proxy/%61dmin?x=1`, `${HOME}/services/a/proxy/`, '/api/v1/nodes/a/proxy'])
+    t.like(await askerOf(core)('GET', target), { status: 403, body: { message: 'not here' } }, target);
+  t.deepEqual(seen, [
+    { kind: 'PodProxyOptions', apiVersion: 'v1', path: '/admin' },
+    { kind: 'ServiceProxyOptions', apiVersion: 'v1', path: '/' },
+    { kind: 'NodeProxyOptions', apiVersion: 'v1' },
+  ]);
+});
+
+test('a stream is refused before its pod is looked for', async (t) => {
+  const { core } = await refusing(t);
+  for (const subresource of ['exec', 'attach', 'portforward', 'proxy/']) {
+    const target = `${HOME}/pods/a/${subresource}`;
+    const request = { method: 'POST', target, headers: {}, body: undefined, identity: ADMIN };
+    await t.throwsAsync(core.server.upgrade(request, new PassThrough(), new Uint8Array()), { message: 'not here' });
+  }
+});
