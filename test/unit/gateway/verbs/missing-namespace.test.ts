@@ -1,0 +1,23 @@
+/** Kubernetes looks for the object before admission looks for its namespace, so only a write that may create the object is told of the namespace. */
+import test from 'ava';
+import { ApiStage } from '../../../harness/api-stage.js';
+
+const MAP = '/api/v1/namespaces/nowhere/configmaps/a';
+const ROLE = '/apis/rbac.authorization.k8s.io/v1/namespaces/nowhere/roles/a';
+const aMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a' } };
+
+test('in a namespace that does not exist an update misses its object, and one that would create it the namespace', async (t) => {
+  const api = await ApiStage.start(t);
+  const told = async (method: string, target: string, body: object, type = 'json') => {
+    const answer = await api.request(method, target, body, { 'content-type': `application/${type}` });
+    return [answer.status, answer.body.message];
+  };
+  const [noMap, noNamespace] = [
+    [404, 'configmaps "a" not found'],
+    [404, 'namespaces "nowhere" not found'],
+  ];
+  t.deepEqual(await told('PUT', MAP, aMap), noMap);
+  t.deepEqual(await told('PATCH', MAP, { data: {} }, 'merge-patch+json'), noMap);
+  t.deepEqual(await told('PATCH', `${MAP}?fieldManager=anna`, aMap, 'apply-patch+yaml'), noNamespace);
+  t.deepEqual(await told('PUT', ROLE, { metadata: { name: 'a' } }), noNamespace);
+});
