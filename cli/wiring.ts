@@ -80,7 +80,8 @@ export class Wiring {
 
   /** Not started. */
   runnerOf(controller: Controller, views: Views = this.get(LiveViews)): ControllerRunner {
-    const [caches, events] = [this.get(TypeCaches), this.get(BatchingEventRecorder)];
+    const caches = this.get(TypeCaches);
+    const events = this.get(BatchingEventRecorder).by(this.clientFor(controller.name));
     const clientFor = (name: string, seen?: RevisionsSeen) => this.clientFor(name, seen);
     return new ControllerRunner(controller, { ...this.ports, clientFor, caches, views, events });
   }
@@ -177,7 +178,7 @@ export class Wiring {
     this.#provide(BatchingEventRecorder, () => {
       const shards = this.get(OwnedShards);
       const isNear = (slot: number) => shards.token('events', slot) !== undefined;
-      return new BatchingEventRecorder(this.get(AskingClient), clock, isNear);
+      return new BatchingEventRecorder(clock, isNear);
     });
     this.#provide(Markers, () => {
       const [caches, kinds, shards] = [this.get(TypeCaches), this.get(KindCatalog), this.get(OwnedShards)];
@@ -191,8 +192,8 @@ export class Wiring {
 
   #contextOf(type: string, name: string, token: string): ActorContext {
     const { bus, store, clock, random, turn } = this.ports;
-    const [directory, events] = [this.get(BusDirectory), this.get(BatchingEventRecorder)];
     const client = this.get(AskingClient).as(actorOriginator(type, name));
+    const [directory, events] = [this.get(BusDirectory), this.get(BatchingEventRecorder).by(client)];
     const views = new LentViews(this.get(LiveViews));
     const end = () => views.end();
     const setGuards: ActorContext['setGuards'] = (guarded, guards) =>

@@ -1,17 +1,18 @@
-/** EventRecorder that counts repeats instead of writing them again, keeps a flood of one object from the rest, and writes in the background. */
+/** Writes the events of a process: counts repeats instead of writing them again, keeps a flood of one object from the rest, and writes in the background. */
 import { events as limits } from '../../schemas/limits.js';
 import { dropOldest } from '../../schemas/meta/drop-oldest.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import { hashOf, slotOfHash } from '../shards/slots.js';
-import { type Draft, EventRecorder, type ResourceClient } from './resource-client.js';
+import type { Draft, EventRecorder, ResourceClient } from './resource-client.js';
 
 type Recorded = Parameters<EventRecorder['record']>[0];
 
 /** An event that was written or waits to be: repeats raise its count. */
 interface Known {
   readonly event: Recorded;
+  readonly client: ResourceClient;
   readonly name: string;
   readonly namespace: string;
   readonly firstMs: number;
@@ -26,7 +27,7 @@ interface Allowance {
   atMs: number;
 }
 
-export class BatchingEventRecorder extends EventRecorder {
+export class BatchingEventRecorder {
   readonly #known = new Map<string, Known>();
   readonly #allowances = new Map<string, Allowance>();
   readonly #queue: Known[] = [];
@@ -36,26 +37,28 @@ export class BatchingEventRecorder extends EventRecorder {
 
   /** `isNear`: is this shard of Events owned by this process? Names are chosen so that it is, where there is a choice: then nothing of them travels. */
   constructor(
-    private readonly client: ResourceClient,
     private readonly clock: Clock,
     private readonly isNear: (slot: number) => boolean = () => true,
-  ) {
-    super();
-  }
+  ) {}
 
   /** Events not written because their source said too much, or the queue was full. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  record(event: Recorded): void {
+  /** The recorder of one component, whose events are written in its own name, as admission and the audit log see them. */
+  by(client: ResourceClient): EventRecorder {
+    return { record: (event) => this.#record(event, client) };
+  }
+
+  #record(event: Recorded, client: ResourceClient): void {
     if (this.#stopped) return;
     const { involved, component } = event;
     const key = `${component}|${involved.uid}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
     const known = this.#known.get(key);
     if (!this.#allowed(`${component}|${involved.uid}`)) this.#dropped++;
     else if (known) this.#repeat(key, known);
-    else this.#first(key, event);
+    else this.#first(key, event, client);
   }
 
   stop(): void {
@@ -63,11 +66,12 @@ export class BatchingEventRecorder extends EventRecorder {
     this.#timer?.cancel();
   }
 
-  #first(key: string, event: Recorded): void {
+  #first(key: string, event: Recorded, client: ResourceClient): void {
     const nowMs = this.clock.now();
     const namespace = event.involved.namespace ?? 'default';
     const known: Known = {
       event,
+      client,
       name: this.#name(namespace, event.involved.name, nowMs),
       namespace,
       firstMs: nowMs,
@@ -133,9 +137,9 @@ export class BatchingEventRecorder extends EventRecorder {
     const isNew = known.state === 'new';
     known.state = 'written';
     try {
-      if (isNew) await this.client.create('events', eventObject(known), { isBrief: true });
+      if (isNew) await known.client.create('events', eventObject(known), { isBrief: true });
       else
-        await this.client.patch('events', `${known.namespace}/${known.name}`, {
+        await known.client.patch('events', `${known.namespace}/${known.name}`, {
           patchType: 'merge',
           patch: { count: known.count, lastTimestamp: formatTime(known.lastMs) },
           target: '',

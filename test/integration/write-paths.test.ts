@@ -194,7 +194,8 @@ async function writesAroundPods(
   t.deepEqual(recorder.stagesOf('CREATE pods', { username: by('replicaset-controller'), key }), ONCE);
   t.deepEqual(recorder.stagesOf('CREATE pods/binding', { key, username: 'system:kube-scheduler' }), ONCE);
   seen('UPDATE pods/status', node);
-  await until(() => recorder.stagesOf('CREATE events').length > 0, 'an event is recorded');
+  for (const username of [by('deployment-controller'), by('replicaset-controller'), 'system:kube-scheduler', node])
+    await until(() => recorder.stagesOf('CREATE events', { username }).length > 0, `${username} records an event`);
 
   const once = async (write: string, kind: string | undefined, work: () => Promise<unknown>, ofKey = key) => {
     recorder.sightings.length = 0;

@@ -123,7 +123,7 @@ export class SimHost {
 }
 
 const unguarded = { namespaceUid: async () => undefined, definitionUid: () => undefined } as unknown as CreationGuards;
-const noEvents = { record() {} } as unknown as BatchingEventRecorder;
+const noEvents = { by: () => ({ record() {} }) } as unknown as BatchingEventRecorder;
 
 /** Says who it is. */
 class Echo implements Actor {

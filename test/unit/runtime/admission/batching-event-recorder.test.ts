@@ -16,14 +16,15 @@ const about = (name: string, message: string) => ({
 
 async function aRecorder() {
   const { clock, controlPlane } = await startStage();
-  const recorder = new BatchingEventRecorder(controlPlane.clientFor('test'), clock);
+  const all = new BatchingEventRecorder(clock);
+  const recorder = all.by(controlPlane.clientFor('test'));
   const written = async () => {
     for (let i = 0; i < 50; i++) await settle(); // Commits take turns of the event loop.
     return (await controlPlane.caches.of('events'))
       .list('default')
       .map(({ object }) => [object['message'], object['count']]);
   };
-  return { clock, recorder, written };
+  return { clock, all, recorder, written };
 }
 
 test('a repeat raises the count of the event that is there', async (t) => {
@@ -37,20 +38,20 @@ test('a repeat raises the count of the event that is there', async (t) => {
 });
 
 test('a flood about one object is cut to its allowance and does not silence another', async (t) => {
-  const { clock, recorder, written } = await aRecorder();
+  const { clock, all, recorder, written } = await aRecorder();
   for (let i = 0; i < 500; i++) recorder.record(about('noisy', `message ${i}`));
   recorder.record(about('quiet', 'one word'));
   await clock.advance(10_000);
   const messages = await written();
   t.is(messages.length, limits.burstPerObject + 1);
   t.true(messages.some(([message]) => message === 'one word'));
-  t.is(recorder.dropped, 500 - limits.burstPerObject);
+  t.is(all.dropped, 500 - limits.burstPerObject);
 });
 
 test('an Event is named so that its actor is near, where there is a choice', async (t) => {
   const { clock, controlPlane } = await startStage();
   const isNear = (slot: number) => slot % 2 === 0;
-  const recorder = new BatchingEventRecorder(controlPlane.clientFor('test'), clock, isNear);
+  const recorder = new BatchingEventRecorder(clock, isNear).by(controlPlane.clientFor('test'));
   for (let i = 0; i < 20; i++) recorder.record(about(`pod-${i}`, 'Started'));
   await clock.advance(1_000);
   for (let i = 0; i < 50; i++) await settle();
@@ -66,7 +67,7 @@ test('the longer a batch of Events takes, the longer the next one waits', async 
     sentMs.push(clock.monotonic());
     return new Promise((resolve) => clock.after(200, () => resolve(undefined)));
   };
-  const recorder = new BatchingEventRecorder({ create } as unknown as ResourceClient, clock);
+  const recorder = new BatchingEventRecorder(clock).by({ create } as unknown as ResourceClient);
   for (let i = 0; i <= limits.writtenPerTick; i++) recorder.record(about(`pod-${i}`, 'Started'));
   await clock.advance(2_000);
   t.is(sentMs.length, limits.writtenPerTick + 1);
