@@ -87,6 +87,16 @@ export const admissionWebhooks = {
   answerBytesMax: 8 * 1024 * 1024,
 } as const;
 
+/** Connections to webhooks. */
+export const webhookConnections = {
+  /** A Service's endpoints that one call tries: a pod that has just ended is still listed for a moment, but seldom several are. */
+  endpointsMax: 3,
+  /** A handshake costs more than a call, so a connection waits so long for the next one. */
+  idleMs: 30_000,
+  /** So many wait at one endpoint; those of a larger burst are closed. */
+  idleMax: 16,
+} as const;
+
 /** Evictions through the API. */
 export const eviction = {
   /** How often a pod or its disruption budget may change in between. */

@@ -72,20 +72,24 @@ export function podPort({ object, namespace = '', name, uid }: CacheEntry, port:
 }
 
 /** The way to one of a Service's endpoints. Throws an Error with what is missing. */
-export async function wayTo(
+export const wayTo = async (...asked: Parameters<typeof waysTo>): Promise<Destination> => (await waysTo(...asked))[0];
+
+/** The ways to all of them, beginning with one that is chosen by chance. Throws an Error with what is missing. */
+export async function waysTo(
   { namespace, name, port }: ServicePlace,
   caches: ResourceCaches,
   random: Pick<Random, 'next'>,
-): Promise<Destination> {
+): Promise<readonly [Destination, ...Destination[]]> {
   const service = (await caches.of('services')).get(keyOf(namespace, name))?.object as Service | undefined;
   if (!service) throw new Error(`service ${JSON.stringify(name)} not found`);
   const { spec } = service;
-  if (spec?.type === 'ExternalName') return { address: spec.externalName ?? '', port };
+  if (spec?.type === 'ExternalName') return [{ address: spec.externalName ?? '', port }];
   const served = spec?.ports?.find((one) => one.port === port);
   if (!served) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const endpoints = await endpointsOf(service, served, (type) => caches.of(type));
-  const chosen = endpoints[Math.floor(random.next() * endpoints.length)];
-  const way = chosen && (chosen.pod ? podPort(chosen.pod, chosen.port) : chosen);
+  const ways = endpoints.flatMap((one) => (one.pod ? (podPort(one.pod, one.port) ?? []) : one));
+  const chosen = Math.floor(random.next() * ways.length);
+  const [way, ...others] = [...ways.slice(chosen), ...ways.slice(0, chosen)];
   if (!way) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
-  return way;
+  return [way, ...others];
 }

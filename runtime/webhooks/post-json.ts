@@ -3,6 +3,7 @@ import type { Bus } from '../../bus/bus.js';
 import { parseJson } from '../../schemas/decoding/parse-json.js';
 import type { Destination } from '../services/destination.js';
 import { type HttpsAnswer, httpsCall } from '../services/https-call.js';
+import { KeptConnections } from '../services/kept-connections.js';
 
 /** Of an error page, which may be long, so much is told. */
 const TOLD_BYTES_MAX = 2_048;
@@ -11,6 +12,8 @@ export interface WebhookRequest {
   /** As the configuration says. */
   readonly url: string;
   readonly to: Destination;
+  /** Are tried in turn where `to` takes no connection. */
+  readonly others?: readonly Destination[] | undefined;
   /** PEM; the machine's authorities where absent. */
   readonly caPem?: string | undefined;
   readonly timeoutMs: number;
@@ -24,12 +27,13 @@ export type PostJson = (to: WebhookRequest, body: unknown) => Promise<unknown>;
 
 /** Rejects with an Error in Go's words, as users of Kubernetes know them. */
 export const postJsonOver =
-  (bus: Pick<Bus, 'openStream'>): PostJson =>
-  async ({ url, to, caPem, timeoutMs, answerBytesMax }, value) => {
+  (bus: Pick<Bus, 'openStream'>, kept = new KeptConnections()): PostJson =>
+  async ({ url, to, others, caPem, timeoutMs, answerBytesMax }, value) => {
     const body = Buffer.from(JSON.stringify(value));
     const headers = { 'content-type': 'application/json' };
     const limits = { timeoutMs, ...(answerBytesMax && { answerBytesMax }) };
-    const answer = await httpsCall(bus, { method: 'POST', url, to, tls: { ca: caPem }, headers, body, ...limits });
+    const way = { url, to, others, kept, tls: { ca: caPem } };
+    const answer = await httpsCall(bus, { method: 'POST', ...way, headers, body, ...limits });
     if (answer.status < 200 || answer.status > 206) throw new Error(refusalOf(answer));
     try {
       return parseJson(answer.body).value;

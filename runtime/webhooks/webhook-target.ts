@@ -1,6 +1,7 @@
 /** Where a webhook is: what `clientConfig` says, with a Service led to one of its endpoints. */
+import { webhookConnections as limits } from '../../schemas/limits.js';
 import type { Random } from '../process/random.js';
-import { wayTo } from '../services/endpoints.js';
+import { waysTo } from '../services/endpoints.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { WebhookRequest } from './post-json.js';
 
@@ -35,10 +36,10 @@ export async function webhookTarget(
   const { namespace, name, path = '/', port = 443 } = service;
   const place = `https://${name}.${namespace}.svc:${port}${path.startsWith('/') ? path : `/${path}`}`;
   const called = `${place}?${timeout}`;
-  const to = await wayTo({ namespace, name, port }, caches, random).catch((error: Error) => {
+  const [to, ...others] = await waysTo({ namespace, name, port }, caches, random).catch((error: Error) => {
     throw new Error(`Post "${called}": ${error.message}`);
   });
-  return { url: called, to, caPem, timeoutMs };
+  return { url: called, to, others: others.slice(0, limits.endpointsMax - 1), caPem, timeoutMs };
 }
 
 function hostOf(url: string) {

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { Certificates } from '../../gateway/access/certificates.js';
 import { SystemClock } from '../../runtime/process/clock.js';
@@ -20,6 +20,8 @@ export interface WebhookServer {
   readonly asked: any[];
   /** The paths and queries that were called, in order. */
   readonly called: string[];
+  /** The connections that it has taken, in order. */
+  readonly connections: Socket[];
 }
 
 export const patching = (...patch: object[]) => ({
@@ -51,6 +53,8 @@ export async function webhookServer(
   const https = createServer({ key: server.keyPem, cert: server.certificatePem }, (request, response) => {
     void answer(request, response);
   });
+  const connections: Socket[] = [];
+  https.on('secureConnection', (socket) => connections.push(socket));
   https.listen(0, '127.0.0.1');
   await once(https, 'listening');
   t.teardown(() => {
@@ -58,5 +62,5 @@ export async function webhookServer(
     https.close();
   });
   const caBundle = Buffer.from(ca.certificatePem).toString('base64');
-  return { port: (https.address() as AddressInfo).port, caBundle, asked, called };
+  return { port: (https.address() as AddressInfo).port, caBundle, asked, called, connections };
 }
