@@ -5,7 +5,7 @@
 import { EventExpiry } from '../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../runtime/actor/actor.js';
 import { BusDirectory } from '../runtime/actor/bus-directory.js';
-import type { AskingClient } from '../runtime/admission/asking-client.js';
+import { AskingClient } from '../runtime/admission/asking-client.js';
 import { BatchingEventRecorder } from '../runtime/admission/batching-event-recorder.js';
 import type { Draft } from '../runtime/admission/resource-client.js';
 import { ActorHost } from '../runtime/host/actor-host.js';
@@ -18,6 +18,7 @@ import type { ControllerRunner } from '../runtime/reconcile/controller-runner.js
 import { OwnedShards } from '../runtime/shards/owned-shards.js';
 import { TypeCaches } from '../runtime/views/type-caches.js';
 import { ensureObjects } from './ensure-objects.js';
+import { systemOriginator } from './system-originator.js';
 import { Wiring } from './wiring.js';
 import type { WiringPorts } from './wiring-ports.js';
 
@@ -44,8 +45,9 @@ export class ControlPlane {
     return this.wiring.get(BusDirectory);
   }
 
+  /** For tests and benchmarks: unlike the wiring's clients, it writes to no audit log. */
   clientFor(component: string): AskingClient {
-    return this.wiring.clientFor(component);
+    return this.wiring.get(AskingClient).as(systemOriginator(component));
   }
 
   /** Claims every shard, loads every cache and serves the resource actors. Reads and writes work from here on. */
@@ -82,7 +84,7 @@ export class ControlPlane {
 
   /** Creates what is missing of the objects that exist from the first start. */
   ensure(objects: readonly Draft[]): Promise<void> {
-    return ensureObjects(this.caches, this.clientFor('bootstrap'), objects);
+    return ensureObjects(this.caches, this.wiring.clientFor('bootstrap'), objects);
   }
 
   /** Starts interleaving actors, then controllers. */

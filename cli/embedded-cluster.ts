@@ -98,8 +98,9 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const certificates = await new Certificates(store, clock, random).ensure(serverNames(host, apiService.host));
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
-  const { plugInChoice } = gates;
-  const controlPlane = await startControlPlane({ ...life, bus, store, incarnation, plugIns, plugInChoice }, life);
+  const { plugInChoice, auditedClient } = gates;
+  const writing = { plugIns, plugInChoice, auditedClient };
+  const controlPlane = await startControlPlane({ ...life, bus, store, incarnation, ...writing }, life);
   const { wiring, caches } = controlPlane;
   const tokens = await ServiceAccountTokens.open(store, clock, random, boundObjects(wiring), gates.tokenRules);
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
@@ -208,5 +209,5 @@ async function forgetSimulated(controlPlane: ControlPlane, nodeNames: readonly s
   const gone = nodes.filter(
     ({ name, labels }) => labels?.['node.troupe.dev/simulated'] === 'true' && !nodeNames.includes(name),
   );
-  await Promise.all(gone.map(({ key }) => controlPlane.clientFor('embedded').delete('nodes', key)));
+  await Promise.all(gone.map(({ key }) => controlPlane.wiring.clientFor('embedded').delete('nodes', key)));
 }

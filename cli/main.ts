@@ -6,7 +6,7 @@ import { setGeneratedFolder } from '../schemas/openapi/load.js';
 import { examples } from './command-line.js';
 import { evictionDefaults } from './eviction-defaults.js';
 import { addAccess } from './commands/access-commands.js';
-import { withAccessFlags, withAdmissionFlags, withTokenFlags } from './commands/access-flags.js';
+import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './commands/access-flags.js';
 import { addChaos } from './commands/chaos-commands.js';
 import { addDoctor } from './commands/doctor-command.js';
 import { addEdge } from './commands/edge-command.js';
@@ -220,7 +220,8 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
 }
 
 function addRoles(program: Command): void {
-  withTokenFlags(withAdmissionFlags(withBalancerPool(withPodRangeFlags(ofCluster(program.command('host'), true)))))
+  const host = withBalancerPool(withPodRangeFlags(ofCluster(program.command('host'), true)));
+  withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
     .description('Runs actors: the control plane is as many of these as you start.')
     .option('--data <dir>', 'where its log goes', folderName, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; the same for all hosts`)

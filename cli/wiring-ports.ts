@@ -4,7 +4,9 @@ import type { Bus } from '../bus/bus.js';
 import type { DirectoryOptions } from '../runtime/actor/bus-directory.js';
 import type { AdmissionPlugIn } from '../runtime/admission/plug-in.js';
 import type { PlugInChoice } from '../runtime/admission/plug-in-choice.js';
+import type { Originator, ResourceClient } from '../runtime/admission/resource-client.js';
 import type { CommitListener } from '../runtime/host/group-commit.js';
+import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Logger } from '../runtime/process/logger.js';
 import type { Random } from '../runtime/process/random.js';
@@ -25,7 +27,16 @@ export interface WiringPorts {
   readonly plugIns?: readonly AdmissionPlugIn[] | undefined;
   /** What an administrator has chosen of the cluster's own. */
   readonly plugInChoice?: PlugInChoice | undefined;
+  /** Absent where no audit log is kept. */
+  readonly auditedClient?: AuditedClientOf | undefined;
 }
+
+/** A client for one of the cluster's own parts that logs its writes. `clientOf` makes those that don't. */
+export type AuditedClientOf = (
+  originator: Originator,
+  clientOf: (originator: Originator) => ResourceClient,
+  kinds: KindCatalog,
+) => ResourceClient;
 
 /** What a process of the cluster setting does differently, because it shares the store and the bus with other processes. `cli/cluster/sharing.ts` makes it. */
 export interface Sharing {

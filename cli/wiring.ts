@@ -21,6 +21,7 @@ import { refusalsPublisher } from '../runtime/admission/published-refusals.js';
 import { RefusalBook } from '../runtime/admission/refusal-book.js';
 import { ProcessRights } from '../runtime/admission/rights/process-rights.js';
 import type { RevisionsSeen } from '../runtime/admission/object-asks.js';
+import type { Originator, ResourceClient } from '../runtime/admission/resource-client.js';
 import { ActorHost } from '../runtime/host/actor-host.js';
 import { GroupCommit } from '../runtime/host/group-commit.js';
 import { Markers } from '../runtime/host/markers.js';
@@ -48,7 +49,9 @@ type Part<T> = new (...parameters: any[]) => T;
 
 export class Wiring {
   readonly #parts = container.createChildContainer();
-  readonly #clients = new Map<string, AskingClient>();
+  readonly #clients = new Map<string, ResourceClient>();
+  /** Each run of a controller needs it, and a look into the container would be felt there. */
+  #plainClient: AskingClient | undefined;
 
   /** Without `sharing` this process is the only one of its cluster. */
   constructor(
@@ -72,10 +75,17 @@ export class Wiring {
   }
 
   /** Writes in the name of a component of the control plane, and notes the revisions of its writes in `seen`. */
-  clientFor(component: string, seen?: RevisionsSeen): AskingClient {
+  clientFor(component: string, seen?: RevisionsSeen): ResourceClient {
+    if (seen) return this.#clientOf(systemOriginator(component), seen);
     let client = this.#clients.get(component);
-    if (!client) this.#clients.set(component, (client = this.get(AskingClient).as(systemOriginator(component))));
-    return seen ? client.as(systemOriginator(component), seen) : client;
+    if (!client) this.#clients.set(component, (client = this.#clientOf(systemOriginator(component))));
+    return client;
+  }
+
+  #clientOf(originator: Originator, seen?: RevisionsSeen): ResourceClient {
+    const plain = (this.#plainClient ??= this.get(AskingClient));
+    const audited = this.ports.auditedClient?.(originator, (one) => plain.as(one, seen), this.get(KindCatalog));
+    return audited ?? plain.as(originator, seen);
   }
 
   /** Not started. */
@@ -192,7 +202,7 @@ export class Wiring {
 
   #contextOf(type: string, name: string, token: string): ActorContext {
     const { bus, store, clock, random, turn } = this.ports;
-    const client = this.get(AskingClient).as(actorOriginator(type, name));
+    const client = this.#clientOf(actorOriginator(type, name));
     const [directory, events] = [this.get(BusDirectory), this.get(BatchingEventRecorder).by(client)];
     const views = new LentViews(this.get(LiveViews));
     const end = () => views.end();

@@ -1,19 +1,9 @@
 /** Flags of processes that serve the API, about who gets in and what is written down of it. In Kubernetes' spelling. */
 import { type AdmissionFlags, admissionFlagsIn } from './admission-flags.js';
+import { type AuditFlags, policyOf } from './audit-flags.js';
 import { type TokenFlags, tokenFlagsIn } from './token-flags.js';
 
-export interface AccessFlags extends AdmissionFlags, TokenFlags {
-  readonly auditPolicy?: string;
-  /** Kubernetes' own name for it. */
-  readonly auditPolicyFile?: string;
-  readonly auditLogPath?: string;
-  readonly auditLogMaxage?: number;
-  readonly auditLogMaxbackup?: number;
-  readonly auditLogMaxsize?: number;
-  readonly auditWebhookConfigFile?: string;
-  readonly auditWebhookBatchMaxWait?: string;
-  readonly auditWebhookBatchMaxSize?: number;
-  readonly auditWebhookBatchBufferSize?: number;
+export interface AccessFlags extends AdmissionFlags, AuditFlags, TokenFlags {
   readonly authenticationConfig?: string;
   readonly tokenAuthFile?: string;
   readonly authenticationTokenWebhookConfigFile?: string;
@@ -60,6 +50,3 @@ export function accessFlagsIn(flags: AccessFlags): Readonly<Record<string, strin
 /** Whether anybody is let in whom the cluster doesn't know itself. */
 export const hasTokenSources = (flags: AccessFlags): boolean =>
   (flags.authenticationConfig ?? flags.tokenAuthFile ?? flags.authenticationTokenWebhookConfigFile) !== undefined;
-
-export const policyOf = ({ auditPolicy, auditPolicyFile }: AccessFlags): string | undefined =>
-  auditPolicy ?? auditPolicyFile;

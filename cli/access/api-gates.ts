@@ -2,16 +2,15 @@
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import type { TrustedProxies } from '../../gateway/access/trusted-proxies.js';
-import type { GatewayOptions } from '../../gateway/gateway-server.js';
 import type { Life } from '../process-ports.js';
 import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
-import { type AccessFlags, hasTokenSources, policyOf } from './access-flags.js';
+import { type AccessFlags, hasTokenSources } from './access-flags.js';
 import { plugInChoiceIn } from './admission-flags.js';
+import { type Audit, auditIn } from './audit-flags.js';
 import { tokenRulesIn } from './token-flags.js';
 import type { TokenSources } from './token-sources.js';
 
-export interface ApiGates extends TokenSources {
-  readonly audited?: GatewayOptions['audited'];
+export interface ApiGates extends TokenSources, Audit {
   /** These proxies may name users in headers. */
   readonly proxies?: TrustedProxies | undefined;
   /** Puts others beside the authorizers for roles and for nodes. */
@@ -22,16 +21,11 @@ export interface ApiGates extends TokenSources {
 
 /** Throws an Error of a line, or of one for each problem, where a file is of no use. */
 export async function openGates(flags: AccessFlags, life: Life): Promise<ApiGates> {
-  const { auditLogPath, auditWebhookConfigFile, authorizationConfig, requestheaderClientCaFile } = flags;
-  const policy = policyOf(flags);
-  const place =
-    auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
-  if (policy === undefined && place)
-    throw new Error(`${place} says where, but not what to log: add --audit-policy FILE (docs/access.md)`);
+  const { authorizationConfig, requestheaderClientCaFile } = flags;
   return {
     plugInChoice: await plugInChoiceIn(flags),
     tokenRules: await tokenRulesIn(flags),
-    audited: policy === undefined ? undefined : await (await import('./audit.js')).openAudit(policy, flags, life),
+    ...(await auditIn(flags, life)),
     ...(hasTokenSources(flags) ? await (await import('./token-sources.js')).tokenSources(flags, life) : {}),
     proxies:
       requestheaderClientCaFile === undefined

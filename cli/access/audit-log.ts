@@ -3,7 +3,7 @@ import path from 'node:path';
 import { lossEvent } from '../../gateway/audit/audit-event.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import type { Life } from '../process-ports.js';
-import type { AccessFlags } from './access-flags.js';
+import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
 import { RotatingFile } from './rotating-file.js';
 
@@ -11,7 +11,7 @@ const MEGABYTE = 1024 * 1024;
 
 /** Throws one line where it can't be written. */
 export async function openAuditLog(
-  flags: AccessFlags,
+  flags: AuditFlags,
   { clock, random, dataFolder, ends }: Life,
   losses: AuditLosses,
 ): Promise<AuditSink> {

@@ -3,7 +3,7 @@ import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import { EventBatches } from '../../gateway/audit/event-batches.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { Life } from '../process-ports.js';
-import type { AccessFlags } from './access-flags.js';
+import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
 import { postsTo } from './posted-reviews.js';
 
@@ -19,7 +19,7 @@ function waitMsIn(wait: string): number {
 /** Throws one line where the file is of no use. */
 export function openAuditWebhook(
   file: string,
-  flags: AccessFlags,
+  flags: AuditFlags,
   { clock, ends }: Life,
   losses: AuditLosses,
 ): AuditSink {

@@ -1,13 +1,13 @@
-/** `--audit-policy FILE`: what is put before the API to keep an audit log, and where the log goes. */
+/** `--audit-policy FILE`: what is put before the API and before the clients of the cluster's own parts to keep an audit log, and where the log goes. */
 import { readFileSync } from 'node:fs';
 import { AuditedApi } from '../../gateway/audit/audited-api.js';
+import { AuditedClient } from '../../gateway/audit/audited-client.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
-import type { GatewayOptions } from '../../gateway/gateway-server.js';
 import type { AuditPolicy } from '../../schemas/audit/audit-policy.js';
 import { auditPolicy } from '../../schemas/audit/read-audit-policy.js';
 import { readSettings } from '../../schemas/yaml/read-settings.js';
 import type { Life } from '../process-ports.js';
-import type { AccessFlags } from './access-flags.js';
+import type { Audit, AuditFlags } from './audit-flags.js';
 import { openAuditLog } from './audit-log.js';
 import { AuditLosses } from './audit-losses.js';
 
@@ -21,7 +21,7 @@ function readPolicy(file: string): AuditPolicy {
 }
 
 /** Where another server gets the events, a file is kept only if it is named. Throws one line where the policy or a place is of no use. */
-export async function openAudit(file: string, flags: AccessFlags, life: Life): Promise<GatewayOptions['audited']> {
+export async function openAudit(file: string, flags: AuditFlags, life: Life): Promise<Audit> {
   const policy = readPolicy(file);
   const { auditLogPath, auditWebhookConfigFile } = flags;
   const losses = new AuditLosses(life);
@@ -34,9 +34,13 @@ export async function openAudit(file: string, flags: AccessFlags, life: Life): P
     events++;
     for (const sink of sinks) await sink.write(line);
   };
-  return ({ server, metrics }) => {
-    metrics.add(() => `${eventsText(events)}${losses.metricsText()}`);
-    return new AuditedApi({ policy, clock: life.clock, sink: { write } }, server);
+  const parts = { policy, clock: life.clock, sink: { write } };
+  return {
+    audited({ server, metrics }) {
+      metrics.add(() => `${eventsText(events)}${losses.metricsText()}`);
+      return new AuditedApi(parts, server);
+    },
+    auditedClient: (originator, clientOf, kinds) => new AuditedClient({ ...parts, kinds }, originator, clientOf),
   };
 }
 

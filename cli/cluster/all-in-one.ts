@@ -54,8 +54,8 @@ export async function startAllInOne(options: AllInOneOptions, dataFolder: string
 async function started(options: AllInOneOptions, life: Life): Promise<Omit<AllInOne, 'stop'>> {
   const gates = await openGates(options.access ?? {}, life);
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
-  const { plugInChoice, tokenRules } = gates;
-  const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules };
+  const { plugInChoice, tokenRules, auditedClient } = gates;
+  const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
   const { scheduler, serviceRange6, cluster } = options;
   const { wiring, ...authority } = await startHostProcess(options, processName(options), hosting, scheduler, true);
   const { server, ...served } = await startApi(

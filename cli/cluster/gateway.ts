@@ -71,8 +71,8 @@ export async function startGateway(
   chaos?.openGateway();
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(life.plugIns ?? [])];
-  const { plugInChoice } = gates;
-  const ports = { ...life, bus, store, incarnation: name, plugIns, plugInChoice };
+  const { plugInChoice, auditedClient } = gates;
+  const ports = { ...life, bus, store, incarnation: name, plugIns, plugInChoice, auditedClient };
   const sharing = readerSharing(ports);
   const wiring = new Wiring(ports, sharing);
   life.ends.push(() => stopFollowing(wiring, sharing));

@@ -8,6 +8,7 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import { type AdmissionFlags, plugInChoiceIn } from '../access/admission-flags.js';
+import { type AuditFlags, auditIn } from '../access/audit-flags.js';
 import { type TokenFlags, tokenRulesIn } from '../access/token-flags.js';
 import { certificateAuthority } from '../certificate-authority.js';
 import { type EdgeFlag, keepEdgeSwitch } from '../edge-switch.js';
@@ -34,6 +35,7 @@ export interface HostOptions
     SchedulingOptions,
     PodRangeFlags,
     AdmissionFlags,
+    AuditFlags,
     TokenFlags,
     EdgeFlag {
   readonly data: string;
@@ -44,7 +46,8 @@ export function host(options: HostOptions): Promise<void> {
   return livesUntilSignal('host', options.data, async (life) => {
     const name = processName(options);
     const hosting = { ...life, plugInChoice: await plugInChoiceIn(options), tokenRules: await tokenRulesIn(options) };
-    await startHostProcess(options, name, hosting, scheduler, false);
+    const { auditedClient } = await auditIn(options, life);
+    await startHostProcess(options, name, { ...hosting, auditedClient }, scheduler, false);
     life.progress.say(`Host ${name} of cluster ${options.cluster} is ready after ${sinceStart()}.`);
   });
 }
@@ -53,7 +56,8 @@ export function host(options: HostOptions): Promise<void> {
 export async function startHostProcess(
   options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & EdgeFlag,
   name: string,
-  life: Life & Pick<WiringPorts, 'plugIns' | 'plugInChoice'> & { readonly tokenRules?: TokenRules | undefined },
+  life: Life &
+    Pick<WiringPorts, 'plugIns' | 'plugInChoice' | 'auditedClient'> & { readonly tokenRules?: TokenRules | undefined },
   scheduler: SchedulerConfiguration | undefined,
   isWatched: boolean,
 ) {

@@ -33,8 +33,9 @@ export function withTokenFlags(command: Command): Command {
     .option('--service-account-max-token-expiration <duration>', 'how long a token lasts at most that is asked for');
 }
 
-export function withAccessFlags(command: Command): Command {
-  return withTokenFlags(withAdmissionFlags(command))
+/** Options of processes that write or serve the API. */
+export function withAuditFlags(command: Command): Command {
+  return command
     .option('--audit-policy <file>', 'keeps an audit log: which requests it tells of, and how much (docs/access.md)')
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
     .option('--audit-log-path <file>', 'where the audit log goes (default: audit.log in the data folder)')
@@ -44,7 +45,11 @@ export function withAccessFlags(command: Command): Command {
     .option('--audit-webhook-config-file <file>', 'another server that gets the audit log: its kubeconfig')
     .option('--audit-webhook-batch-max-wait <duration>', 'at the latest after that time (default: 30s)')
     .addOption(new Option('--audit-webhook-batch-max-size <count>').argParser(positive).hideHelp())
-    .addOption(new Option('--audit-webhook-batch-buffer-size <count>').argParser(positive).hideHelp())
+    .addOption(new Option('--audit-webhook-batch-buffer-size <count>').argParser(positive).hideHelp());
+}
+
+export function withAccessFlags(command: Command): Command {
+  return withAuditFlags(withTokenFlags(withAdmissionFlags(command)))
     .option('--authentication-config <file>', 'users of other issuers (OpenID Connect): an AuthenticationConfiguration')
     .option('--token-auth-file <file>', 'users by tokens that never end: token,user,uid,"group1,group2" a line')
     .option('--authentication-token-webhook-config-file <file>', 'users whom another server knows: its kubeconfig')

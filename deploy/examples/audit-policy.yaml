@@ -31,6 +31,13 @@ rules:
       - group: coordination.k8s.io
         resources: [leases]
       - group: authorization.k8s.io
+  # What nodes, controllers and the scheduler report of how things are.
+  - level: None
+    userGroups: [system:nodes, system:serviceaccounts:kube-system]
+    resources: [{ group: '*', resources: ['*/status'] }]
+  - level: None
+    users: [system:kube-scheduler]
+    resources: [{ group: '', resources: [pods/status] }]
 
   # Who may do what, whole.
   - level: RequestResponse

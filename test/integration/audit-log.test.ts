@@ -31,6 +31,14 @@ writeFileSync(kubeconfig, JSON.stringify({ clusters: [{ name: 'receiver', cluste
 const webhook = ['--audit-webhook-config-file', kubeconfig, '--audit-webhook-batch-max-wait', '100ms'];
 const check = await onCluster({ flags: ['--audit-policy-file', policy, '--audit-log-path', log, ...webhook] });
 
+/** A line that is being written has no end yet. */
+const logged = (namespace: string) =>
+  readFileSync(log, 'utf8')
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line))
+    .filter(({ requestURI }) => requestURI.includes(`/${namespace}/`) || requestURI === '/api/v1/secrets');
+
 check('the example tells who changed what, and never what a secret holds', async (t, { k, namespace, troupe }) => {
   t.teardown(() => rmSync(folder, { recursive: true }));
   await k.ok(`label namespace ${namespace} pod-security.kubernetes.io/audit=restricted`);
@@ -43,11 +51,8 @@ check('the example tells who changed what, and never what a secret holds', async
   t.is(refused.status, 401);
   const text = readFileSync(log, 'utf8');
   t.false(text.includes('swordfish') || text.includes(Buffer.from('swordfish').toString('base64')));
-  const events = text
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line))
-    .filter(({ requestURI }) => requestURI.includes(`/${namespace}/`) || requestURI === '/api/v1/secrets');
+  const isOfCluster = ({ user }: any) => user.username?.startsWith('system:');
+  const events = logged(namespace).filter((event) => !isOfCluster(event));
   const shown = events.map(({ verb, objectRef, level, responseStatus, impersonatedUser }) =>
     [verb, objectRef.resource, objectRef.name, level, responseStatus.code, impersonatedUser?.username].join(' '),
   );
@@ -62,4 +67,13 @@ check('the example tells who changed what, and never what a secret holds', async
   );
   t.is(events[1].requestObject.spec.template.spec.containers[0].image, 'nginx');
   while (events.slice(0, 2).some(({ auditID }) => !received.has(auditID))) await pause(50);
+
+  const byCluster = () =>
+    logged(namespace).map(({ user, verb, objectRef: { resource, subresource } }) =>
+      [user.username?.split(':').at(-1), verb, resource, subresource].filter(Boolean).join(' '),
+    );
+  while (!byCluster().includes('kube-scheduler create pods binding')) await pause(50);
+  t.true(byCluster().includes('deployment-controller create replicasets'));
+  t.true(byCluster().includes('replicaset-controller create pods'));
+  t.false(byCluster().some((event) => event.endsWith(' status') || event.endsWith(' events')));
 });

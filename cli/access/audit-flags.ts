@@ -1,0 +1,34 @@
+/** Flags that ask for an audit log, in Kubernetes' spelling. Its code is loaded only if one is kept. */
+import type { GatewayOptions } from '../../gateway/gateway-server.js';
+import type { Life } from '../process-ports.js';
+import type { WiringPorts } from '../wiring-ports.js';
+
+export interface AuditFlags {
+  readonly auditPolicy?: string;
+  /** Kubernetes' own name for it. */
+  readonly auditPolicyFile?: string;
+  readonly auditLogPath?: string;
+  readonly auditLogMaxage?: number;
+  readonly auditLogMaxbackup?: number;
+  readonly auditLogMaxsize?: number;
+  readonly auditWebhookConfigFile?: string;
+  readonly auditWebhookBatchMaxWait?: string;
+  readonly auditWebhookBatchMaxSize?: number;
+  readonly auditWebhookBatchBufferSize?: number;
+}
+
+export type Audit = Pick<GatewayOptions, 'audited'> & Pick<WiringPorts, 'auditedClient'>;
+
+export const policyOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
+  auditPolicy ?? auditPolicyFile;
+
+/** Empty where no log is kept. Throws an Error of a line, or of one for each problem. */
+export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
+  const { auditLogPath, auditWebhookConfigFile } = flags;
+  const policy = policyOf(flags);
+  if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, life);
+  const place =
+    auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
+  if (place) throw new Error(`${place} says where, but not what to log: add --audit-policy FILE (docs/access.md)`);
+  return {};
+}

@@ -1,0 +1,144 @@
+/** Stands before the client of a controller, the scheduler or a node's link, whose writes pass no gateway, and leads them into the audit log. An answer comes when its event is written. */
+import { bindingOf } from '../../runtime/admission/binding.js';
+import { evictionOf } from '../../runtime/admission/eviction.js';
+import { type Originator, ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { Written } from '../../schemas/messages/resource.js';
+import { type KubeObject, keyOfObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
+import type { AuditParts } from './audited-request.js';
+import { AuditedWrite } from './audited-write.js';
+import type { OwnWrite } from './own-request.js';
+
+type Arguments<M extends keyof ResourceClient> = Parameters<ResourceClient[M]>;
+
+/** `sends` is called with the body when there is something to write. */
+type Writing<W> = (client: ResourceClient, sends: (body: unknown) => void) => Promise<W>;
+
+export class AuditedClient extends ResourceClient {
+  readonly #plain: ResourceClient;
+
+  /** `clientOf` makes the client that writes. */
+  constructor(
+    private readonly parts: AuditParts & { readonly kinds: KindCatalog },
+    private readonly originator: Originator,
+    private readonly clientOf: (originator: Originator) => ResourceClient,
+  ) {
+    super();
+    this.#plain = clientOf(originator);
+  }
+
+  /** What users write is logged as the request that they have sent. */
+  as(originator: Originator): ResourceClient {
+    return originator.class === 'user'
+      ? this.clientOf(originator)
+      : new AuditedClient(this.parts, originator, this.clientOf);
+  }
+
+  by(...way: Arguments<'by'>): ResourceClient {
+    return new AuditedClient(this.parts, this.originator, (originator) => this.clientOf(originator).by(...way));
+  }
+
+  create(...[type, draft, options]: Arguments<'create'>): Promise<Written> {
+    const write = { verb: 'create', type, namespace: draft.metadata.namespace } as const;
+    return this.#sent(write, draft, (client) => client.create(type, draft, options));
+  }
+
+  replace(...[type, object, options]: Arguments<'replace'>): Promise<Written> {
+    const write = writeOf('update', type, keyOfObject(object), options?.target);
+    return this.#sent(write, object, (client) => client.replace(type, object, options));
+  }
+
+  patch(...[type, key, message, options]: Arguments<'patch'>): Promise<Written> {
+    const write = writeOf('patch', type, key, message.target);
+    return this.#sent(write, message.patch, (client) => client.patch(type, key, message, options));
+  }
+
+  /** Nobody asks for the end of an object whose time is over. */
+  delete(...[type, key, message, options]: Arguments<'delete'>): Promise<Written> {
+    const act = (client: ResourceClient) => client.delete(type, key, message, options);
+    const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...message };
+    return options?.isExpiry ? act(this.#plain) : this.#sent(writeOf('delete', type, key), body, act);
+  }
+
+  /** The Binding of another scheduler has been logged by the gateway that took it. */
+  bind(...[key, message, options]: Arguments<'bind'>): Promise<Written> {
+    const act = (client: ResourceClient) => client.bind(key, message, options);
+    if (message.isAdmitted) return act(this.#plain);
+    return this.#sent(writeOf('create', 'pods', key, 'binding'), bindingOf(key, message), act);
+  }
+
+  evict(...[key, message, options]: Arguments<'evict'>): Promise<Written> {
+    return this.#sent(writeOf('delete', 'pods', key), undefined, (client) => client.evict(key, message, options));
+  }
+
+  evictWithinBudgets(...[key, message, eviction]: Arguments<'evictWithinBudgets'>): Promise<Written> {
+    const act = (client: ResourceClient) => client.evictWithinBudgets(key, message, eviction);
+    return this.#sent(writeOf('create', 'pods', key, 'eviction'), eviction ?? evictionOf(key, message), act);
+  }
+
+  account(...[quota, message]: Arguments<'account'>): Promise<Written> {
+    const write = writeOf('update', 'resourcequotas', quota, 'status');
+    return this.#sent(write, undefined, (client) => client.account(quota, message));
+  }
+
+  admit(...write: Arguments<'admit'>): Promise<KubeObject> {
+    return this.#plain.admit(...write);
+  }
+
+  read(...asked: Arguments<'read'>): ReturnType<ResourceClient['read']> {
+    return this.#plain.read(...asked);
+  }
+
+  updateStatus<T extends KubeObject>(
+    type: string,
+    key: ObjectKey,
+    uid: string,
+    change: (object: T) => T['status'] | undefined,
+  ): Promise<Written | undefined> {
+    return this.#logged(writeOf('update', type, key, 'status'), (client, sends) =>
+      client.updateStatus<T>(type, key, uid, (object) => {
+        const status = change(object);
+        if (status !== undefined) sends({ ...object, status });
+        return status;
+      }),
+    );
+  }
+
+  update<T extends KubeObject>(
+    type: string,
+    key: ObjectKey,
+    uid: string,
+    change: (object: T) => T | undefined,
+  ): Promise<Written | undefined> {
+    return this.#logged(writeOf('update', type, key), (client, sends) =>
+      client.update<T>(type, key, uid, (object) => {
+        const next = change(object);
+        if (next !== undefined && next !== object) sends(next);
+        return next;
+      }),
+    );
+  }
+
+  #sent(write: OwnWrite, body: unknown, act: (client: ResourceClient) => Promise<Written>): Promise<Written> {
+    return this.#logged(write, (client, sends) => {
+      sends(body);
+      return act(client);
+    });
+  }
+
+  /** Types that no client sees are in no log. */
+  #logged<W extends Written | undefined>(write: OwnWrite, act: Writing<W>): Promise<W> {
+    const { parts, originator } = this;
+    const definition = parts.kinds.byType(write.type);
+    const audit = definition && AuditedWrite.ifWanted(parts, originator, write, definition);
+    if (!audit || parts.kinds.versionsOf(write.type).length === 0) return act(this.#plain, () => {});
+    return audit.of(act(this.clientOf({ ...originator, annotate: audit.annotate }), (body) => audit.sends(body)));
+  }
+}
+
+const writeOf = (verb: OwnWrite['verb'], type: string, key: ObjectKey, subresource?: string): OwnWrite => ({
+  verb,
+  type,
+  ...splitKey(key),
+  subresource,
+});

@@ -1,0 +1,36 @@
+/** A write of one of the cluster's own parts, as the request that it is in Kubernetes. Pure. */
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import type { ApiRequest } from '../api-request.js';
+import type { Asked } from './rule-for.js';
+
+export interface OwnWrite {
+  readonly verb: keyof typeof METHODS;
+  readonly type: string;
+  readonly namespace?: string | undefined;
+  /** The request for a new object names none. */
+  readonly name?: string | undefined;
+  readonly subresource?: string | undefined;
+}
+
+const METHODS = { create: 'POST', update: 'PUT', patch: 'PATCH', delete: 'DELETE' } as const;
+
+export function askedByOwn(write: OwnWrite, { group, version, plural: resource }: KindDefinition): Asked {
+  const { verb, type, name, subresource } = write;
+  // A namespace lies in itself.
+  const namespace = type === 'namespaces' ? name : write.namespace;
+  return { verb, group, version, resource, subresource: subresource || undefined, namespace, name };
+}
+
+/** `body` is kept for a patch alone, which is logged as a text. */
+export function ownRequest(write: OwnWrite, definition: KindDefinition, body: unknown, agent?: string): ApiRequest {
+  const { verb, namespace, name, subresource } = write;
+  const { group, version, plural } = definition;
+  const steps = [group ? `apis/${group}` : 'api', version, namespace && `namespaces/${namespace}`, plural];
+  return {
+    method: METHODS[verb],
+    target: `/${[...steps, name, subresource].filter(Boolean).join('/')}`,
+    headers: { 'user-agent': agent },
+    body: verb === 'patch' ? Buffer.from(JSON.stringify(body)) : undefined,
+    identity: undefined,
+  };
+}

@@ -1,0 +1,32 @@
+/** In a cluster of processes each one logs what begins there. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { until } from '../harness/kubectl-session.js';
+import { rawApi } from '../harness/raw-api.js';
+import { root } from '../harness/source-rules.js';
+
+const why = whyNoCluster();
+const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test.serial;
+
+/** A line that is being written has no end yet. */
+const loggedIn = ({ dataFolder }: { readonly dataFolder: string }): string[] =>
+  readFileSync(path.join(dataFolder, 'audit.log'), 'utf8')
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => JSON.parse(line))
+    .filter(({ objectRef }) => objectRef?.namespace === 'shop' || objectRef?.name === 'shop')
+    .map(({ user, verb, objectRef }) => `${user.username.split(':').at(-1)} ${verb} ${objectRef.resource}`);
+
+check('a gateway logs what users ask for, and a host what its controllers write', async (t) => {
+  t.timeout(240_000);
+  const policy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');
+  const cluster = await ClusterProcesses.start({ hosts: 1, storeFlags: ['--audit-policy', policy] });
+  t.teardown(() => cluster.stop());
+  await rawApi(cluster.kubeconfig)('POST', '/api/v1/namespaces', JSON.stringify({ metadata: { name: 'shop' } }));
+  const ofHosts = async () => cluster.hosts.flatMap(loggedIn);
+  await until(ofHosts, (events) => events.includes('service-account-controller create serviceaccounts'));
+  t.false((await ofHosts()).some((event) => event.startsWith('kubernetes-admin')));
+  t.deepEqual(loggedIn(cluster.gateway), ['kubernetes-admin create namespaces']);
+});
