@@ -18,6 +18,7 @@ import {
   type Pod,
   type Secret,
 } from '../../schemas/meta/object.js';
+import { admittedToken } from './admitted-token.js';
 import { aboutObject, checkBound } from './agent-bounds.js';
 import type { ConfigKind } from './config-watch.js';
 import { edgeAuthoritiesOf, edgeFieldsOf, type EdgeSecrets } from './edge-secrets.js';
@@ -98,7 +99,7 @@ export class PodReads {
       throw new ForbiddenError(about, 'the pod runs as another service account');
     }
     if (!this.parts.tokens) throw new ServiceUnavailableError('nobody issues service account tokens here');
-    return this.parts.tokens.issue({ ...message, nodeName: this.self.name });
+    return this.parts.tokens.issue({ ...(await admittedToken(this.self.client, message)), nodeName: this.self.name });
   }
 
   async #read<T extends KubeObject>(type: string, key: ObjectKey): Promise<T | undefined> {

@@ -1,10 +1,12 @@
 /** A control plane with node-links and a fleet of simulated nodes, in virtual time. Pods are bound by hand: no scheduler runs. */
 import { nodeLinkDefinitions } from '../../../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../../../actors/node-links/heartbeats.js';
+import type { TokenIssuer } from '../../../../actors/node-links/token-issuer.js';
 import type { MemoryBus } from '../../../../bus/memory-bus.js';
 import type { ControlPlane } from '../../../../cli/control-plane.js';
 import type { OpenCare } from '../../../../node-agent/agent/late-care.js';
 import { SimulatedFleet } from '../../../../node-agent/agent/simulated-fleet.js';
+import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
 import { type Logger, silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';
@@ -31,6 +33,8 @@ export interface LinkStageOptions {
   readonly nodes?: readonly string[];
   readonly logger?: Logger;
   readonly care?: OpenCare;
+  readonly plugIns?: readonly AdmissionPlugIn[];
+  readonly tokens?: TokenIssuer;
 }
 
 export async function startLinkStage(options: LinkStageOptions = {}): Promise<LinkStage> {
@@ -42,7 +46,7 @@ export async function startLinkStage(options: LinkStageOptions = {}): Promise<Li
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'default', namespace: 'default' } },
   ]);
   const heartbeats = new Heartbeats(clock);
-  const tokens = { issue: async () => ({ token: 'signed', expiresAtMs: clock.now() + 3_600_000 }) };
+  const tokens = options.tokens ?? { issue: async () => ({ token: 'signed', expiresAtMs: clock.now() + 3_600_000 }) };
   await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats, tokens }), []);
   const { care } = options;
   const fleet = new SimulatedFleet({ bus, clock, random: new SystemRandom(), turn: new SystemTurn(), logger, care });
