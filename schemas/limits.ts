@@ -91,8 +91,8 @@ export const admissionWebhooks = {
 export const webhookConnections = {
   /** A Service's endpoints that one call tries: a pod that has just ended is still listed for a moment, but seldom several are. */
   endpointsMax: 3,
-  /** A handshake costs more than a call, so a connection waits so long for the next one. */
-  idleMs: 30_000,
+  /** A handshake costs more than a call, so a connection waits for the next one. It waits briefly, since one through an agent that was killed looks good for 15 s. */
+  idleMs: 2_000,
   /** So many wait at one endpoint; those of a larger burst are closed. */
   idleMax: 16,
 } as const;
