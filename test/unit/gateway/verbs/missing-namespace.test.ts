@@ -21,3 +21,14 @@ test('in a namespace that does not exist an update misses its object, and one th
   t.deepEqual(await told('PATCH', `${MAP}?fieldManager=anna`, aMap, 'apply-patch+yaml'), noNamespace);
   t.deepEqual(await told('PUT', ROLE, { metadata: { name: 'a' } }), noNamespace);
 });
+
+test('an object that has outlived its namespace can still be changed', async (t) => {
+  const api = await ApiStage.start(t);
+  const home = '/api/v1/namespaces/nowhere';
+  await api.ok('POST', '/api/v1/namespaces', { metadata: { name: 'nowhere' } });
+  await api.ok('POST', `${home}/configmaps`, aMap);
+  await api.ok('DELETE', home);
+  await api.ok('PUT', `${home}/finalize`, { ...(await api.ok('GET', home)), spec: { finalizers: [] } });
+  t.is((await api.request('GET', home)).status, 404);
+  t.deepEqual((await api.ok('PUT', MAP, { ...aMap, data: { a: 'b' } })).data, { a: 'b' });
+});
