@@ -9,8 +9,8 @@ export const MAPS = '/api/v1/namespaces/default/configmaps';
 export class WebhookStage {
   private constructor(readonly api: ApiStage) {}
 
-  static async start(t: { teardown(end: () => void): void }): Promise<WebhookStage> {
-    const api = await ApiStage.start(t);
+  static async start(...asked: Parameters<typeof ApiStage.start>): Promise<WebhookStage> {
+    const api = await ApiStage.start(...asked);
     const headers = { 'content-type': 'application/merge-patch+json' };
     const annotations = { [ENFORCED.annotation]: 'true' };
     await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, headers);

@@ -148,3 +148,35 @@ test('what a webhook makes of the list of managers is stored', async (t) => {
     t.deepEqual(managersOf(await stage.api.ok('GET', later)), managers && [...managers], name);
   }
 });
+
+test('an applier keeps its fields where a webhook adds to a custom object or to a Service', async (t) => {
+  const hook = await webhookServer(t, {
+    '/': patching({ op: 'add', path: '/metadata/labels', value: { by: 'hook' } }),
+  });
+  const stage = await WebhookStage.start(t, { controllers: ['customresourcedefinition-names-controller'] });
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  const versions = [{ name: 'v1', served: true, storage: true, schema }];
+  await stage.api.ok('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+    metadata: { name: 'lamps.example.com' },
+    spec: { group: 'example.com', scope: 'Namespaced', names: { plural: 'lamps', kind: 'Lamp' }, versions },
+  });
+  const lamps = '/apis/example.com/v1/namespaces/default/lamps';
+  await stage.api.until(async () => (await stage.api.request('GET', lamps)).status === 200);
+  const rules = [{ operations: ['*'], apiGroups: ['*'], apiVersions: ['v1'], resources: ['lamps', 'services'] }];
+  await stage.register('Mutating', hook, { rules });
+  const headers = { 'content-type': 'application/apply-patch+yaml' };
+  for (const [collection, apiVersion, kind] of [
+    [lamps, 'example.com/v1', 'Lamp'],
+    ['/api/v1/namespaces/default/services', 'v1', 'Service'],
+  ])
+    for (const port of [80, 81]) {
+      const applied = { apiVersion, kind, metadata: { name: 'a' }, spec: { ports: [{ port }] } };
+      const { metadata } = await stage.api.ok('PATCH', `${collection}/a?fieldManager=anna`, applied, headers);
+      const entries = metadata.managedFields.map(({ manager, operation, fieldsV1 }: any) => [
+        manager,
+        operation,
+        Object.keys(fieldsV1),
+      ]);
+      t.deepEqual([metadata.labels, entries], [{ by: 'hook' }, [['anna', 'Apply', ['f:spec']]]], `${kind} ${port}`);
+    }
+});
