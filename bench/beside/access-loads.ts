@@ -14,8 +14,6 @@ const bindingsCount = 10_000;
 /** A tenth counts everywhere, the others in the namespace that is written to. */
 const everywhere = 10;
 const atOnce = 64;
-/** A turn of a fifth of a second: what disturbs the machine for longer meets both builds. */
-const short = { count: 1_000, ms: 200 };
 
 const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'edit' };
 
@@ -99,7 +97,7 @@ async function asAdministrator(
 }
 
 async function warmCreates(root: string, name: string, open: (root: string) => Promise<Opened>): Promise<Session> {
-  const creates = await creatingOne(root, 'configmap', { ...short, name, open });
+  const creates = await creatingOne(root, 'configmap', { name, open });
   await creates.warmUp();
   return creates;
 }
@@ -108,7 +106,7 @@ export async function asUser(root: string): Promise<Session> {
   // Most of a round is warming up, so the two servers of a build do that at the same time.
   const [creates, gets] = await Promise.all([
     warmCreates(root, 'create by a user', amongBindings),
-    getting(root, { ...short, name: 'get by a user', open: amongBindings }),
+    getting(root, { name: 'get by a user', open: amongBindings }),
   ]);
   return {
     measure: async () => ({ ...(await creates.measure()), ...(await gets.measure()) }),

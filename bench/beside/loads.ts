@@ -19,6 +19,7 @@ const measuredCount = 2_000;
 const inFlight = 64;
 /** A server that was idle before compiles for so long. */
 const readWarmUpMs = 9_000;
+const readMs = 1_500;
 /** Objects that the load reads by turns. */
 const readCount = 256;
 const settleMs = 2_000;
@@ -56,15 +57,12 @@ async function asItIs(root: string): Promise<Opened> {
 interface LoadOptions {
   readonly name?: string;
   readonly open?: (root: string) => Promise<Opened>;
-  /** How much one turn does, where there are many turns. */
-  readonly count?: number;
-  readonly ms?: number;
 }
 
 export async function creatingOne(
   root: string,
   kind: BodyKind,
-  { name = named[kind], open = asItIs, count: countOfTurn = measuredCount }: LoadOptions = {},
+  { name = named[kind], open = asItIs }: LoadOptions = {},
 ): Promise<Session & { warmUp(): Promise<unknown> }> {
   const { server, target } = await open(root);
   const load = Program.start('load/create-load');
@@ -75,14 +73,14 @@ export async function creatingOne(
   };
   return {
     warmUp: () => create(warmUpCount),
-    measure: async () => ({ [`${name}, ${costUnit}`]: await perUnit(server, () => create(countOfTurn)) }),
+    measure: async () => ({ [`${name}, ${costUnit}`]: await perUnit(server, () => create(measuredCount)) }),
     end: () => ended(server, load),
   };
 }
 
 export async function getting(
   root: string,
-  { name = 'get of a ConfigMap', open = asItIs, ms: msOfTurn = 1_500 }: LoadOptions = {},
+  { name = 'get of a ConfigMap', open = asItIs }: LoadOptions = {},
 ): Promise<Session> {
   const { server, target } = await open(root);
   const load = Program.start('load/verb-load');
@@ -94,7 +92,7 @@ export async function getting(
   await ask('get', readWarmUpMs);
   return {
     measure: async () => ({
-      [`${name}, ${costUnit}`]: await perUnit(server, () => ask('get', msOfTurn)),
+      [`${name}, ${costUnit}`]: await perUnit(server, () => ask('get', readMs)),
     }),
     end: () => ended(server, load),
   };

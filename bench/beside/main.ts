@@ -92,10 +92,12 @@ async function roundOf(part: BesidePart, other: string, ownFirst: boolean): Prom
   }
 }
 
-/** A round's ratio is the median of its turns', so that what disturbs one of them doesn't count. */
+/** All turns of a round count alike: a collection of garbage makes one turn half as dear again, and belongs to the cost of all. */
 function comparedOf(name: string, rounds: readonly Round[]): Compared {
-  const ratios = rounds.map((turns) => median(turns.map(({ own, other }) => own[name]! / other[name]!)));
-  const of = (side: keyof Turn) => median(rounds.flat().map((turn) => turn[side][name]!));
+  const meanOf = (turns: Round, side: keyof Turn) =>
+    turns.reduce((sum, turn) => sum + turn[side][name]!, 0) / turns.length;
+  const ratios = rounds.map((turns) => meanOf(turns, 'own') / meanOf(turns, 'other'));
+  const of = (side: keyof Turn) => median(rounds.map((turns) => meanOf(turns, side)));
   return { name, own: of('own'), other: of('other'), rounds: rounds.length, interval: intervalOf(ratios) };
 }
 

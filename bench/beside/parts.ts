@@ -37,9 +37,9 @@ const each = (measure: (root: string) => Promise<Measured>) => async (root: stri
 
 export const besideParts: Readonly<Record<string, BesidePart>> = {
   creates: { turns: 8, open: creating },
-  gets: { turns: 4, open: (root) => getting(root) },
+  gets: { turns: 8, open: (root) => getting(root) },
   users: { turns: 8, open: asUser },
-  webhooks: { turns: 12, open: withWebhook },
+  webhooks: { turns: 8, open: withWebhook },
   rollout: { turns: 2, open: rollingOut },
   scheduling: { turns: 1, open: each(schedulingCost) },
   start: { turns: 3, open: each(startCost) },
