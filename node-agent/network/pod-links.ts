@@ -6,7 +6,7 @@ import { readFile, readlink, writeFile } from 'node:fs/promises';
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { PairedAddresses } from '../../schemas/network/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
-import { runProgram } from './machine-program.js';
+import { programPath, runProgram } from './machine-program.js';
 import type { PodAddresses } from './pod-addresses.js';
 
 /** Leaves room for what a tunnel adds. */
@@ -104,7 +104,7 @@ export class PodLinks implements PodInterfaces {
       throw new Error('the processes of the Docker Engine are not on this machine, so pods get its own network');
     }
     const { gateway, mtuBytes = USUAL_MTU_BYTES } = this.options;
-    const [name, inside] = [this.#nameOf(address), [`--net=/proc/${pid}/ns/net`, 'ip']];
+    const [name, inside] = [this.#nameOf(address), ipInside(pid)];
     const pair = `link add name eth0 mtu ${mtuBytes} type veth peer name ${name} address ${MACHINE_MAC} mtu ${mtuBytes}`;
     const podSide = [
       `${pair} netns ${process.pid}`,
@@ -145,7 +145,7 @@ export class PodLinks implements PodInterfaces {
     if (this.options.addresses.indexOf(address) === undefined || !(await this.#isHere(pid))) return;
     if (await this.#isJoined(address)) return;
     // Whatever is there is half of it, and the other end goes with it.
-    await runProgram('nsenter', [`--net=/proc/${pid}/ns/net`, 'ip', 'link', 'del', 'eth0']).catch(() => undefined);
+    await runProgram('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
     await this.#join(pid, address);
   }
 
@@ -180,3 +180,6 @@ export class PodLinks implements PodInterfaces {
 }
 
 const linesOf = (commands: readonly string[]): string => `${commands.join('\n')}\n`;
+
+/** Arguments of nsenter, which would look for `ip` only on the PATH. */
+const ipInside = (pid: number): readonly string[] => [`--net=/proc/${pid}/ns/net`, programPath('ip') ?? 'ip'];

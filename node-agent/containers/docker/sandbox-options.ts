@@ -36,7 +36,7 @@ export interface SandboxSurroundings {
   readonly hasIpv6?: boolean;
 }
 
-/** Docker switches these off where it has no part in the network, and the pod's own ::1 with them. */
+/** A new network may take these over from a machine that has switched IPv6 off, and the pod's own ::1 would go with them. */
 const IPV6_ON = { 'net.ipv6.conf.all.disable_ipv6': '0', 'net.ipv6.conf.default.disable_ipv6': '0' };
 
 export function sandboxOptions(
@@ -56,6 +56,8 @@ export function sandboxOptions(
     },
     ...(spec.hostNetwork ? {} : { Hostname: spec.hostname }),
     ExposedPorts: ports.exposed,
+    // Also with the mode `none` Docker would set up a network, by a process of its own that takes half of a sandbox's start.
+    ...(address && { NetworkDisabled: true }),
     HostConfig: {
       NetworkMode: spec.hostNetwork ? 'host' : address ? 'none' : network,
       ...(spec.hostNetwork ? { UTSMode: 'host' } : {}),

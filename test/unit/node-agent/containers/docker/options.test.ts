@@ -31,6 +31,12 @@ test('host ports, names and DNS are put on the sandbox, since Docker refuses the
   t.deepEqual(options.HostConfig?.Sysctls, { 'net.ipv4.tcp_syncookies': '0' });
 });
 
+test('Docker has no part in the network of a pod that has its address from the agent', (t) => {
+  const optionsOf = (address?: string) => sandboxOptions(aSandbox(pod), owner, { ...surroundings, address });
+  t.like(optionsOf('10.244.0.7'), { NetworkDisabled: true, HostConfig: { NetworkMode: 'none' } });
+  t.is(optionsOf().NetworkDisabled, undefined);
+});
+
 test('a pod on the network of its machine binds no port and keeps the hostname of its machine', (t) => {
   const ports = [{ hostPort: 80, containerPort: 80, protocol: 'TCP' as const }];
   const options = sandboxOptions(aSandbox(pod, { hostNetwork: true, ports }), owner, surroundings);
