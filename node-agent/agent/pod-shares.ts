@@ -1,6 +1,7 @@
-/** Tells the runtime what each pod of the node may use as a whole: soon after something has changed, and now and then, because systemd forgets it when it is set up anew. */
+/** Tells the runtime what each pod of the node may use as a whole: those that have changed soon, and all now and then, because systemd forgets it when it is set up anew. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { podShareOf } from '../../schemas/kinds/pod/pod-share.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../containers/cgroup-parent.js';
 import type { PodCgroup } from '../containers/cgroup-shares.js';
@@ -20,8 +21,9 @@ export interface PodSharesParts {
 export class PodShares {
   #due: Timer | undefined;
   #dueMs = 0;
-  #told = '';
-  #toldMs = 0;
+  /** By cgroup. */
+  #told = new Map<string, PodCgroup>();
+  #allDueMs = 0;
   /** All pods are looked at whenever one of them has changed. */
   readonly #cgroups = new WeakMap<Pod, PodCgroup>();
 
@@ -51,15 +53,22 @@ export class PodShares {
   async tell(): Promise<void> {
     const { runtime, clock } = this.parts;
     const pods = this.#pods();
+    const before = this.#told;
     // Among pods that ask for nothing there is nobody to protect.
-    if (this.#told === '' && pods.every(({ share }) => share.cpuMillis === 0 && !share.memoryBytesMax)) return;
-    const text = JSON.stringify(pods);
-    const nowMs = clock.monotonic();
-    if (text === this.#told && nowMs - this.#toldMs < agentLimits.sharesAgainMs) return;
-    this.#told = text;
-    this.#toldMs = nowMs;
-    await runtime.shareOut?.(pods).catch(() => (this.#told = ' ')); // Tried again, also with the same.
-    if (pods.length > 0) this.#tellIn(agentLimits.sharesAgainMs);
+    if (before.size === 0 && pods.every(({ share }) => share.cpuMillis === 0 && !share.memoryBytesMax)) return;
+    this.#told = new Map(pods.map((pod) => [pod.parent, pod]));
+    const isAllDue = clock.monotonic() >= this.#allDueMs;
+    if (isAllDue) this.#allDueMs = clock.monotonic() + agentLimits.sharesAgainMs;
+    // A pod that has gone is named once more, so that its tier is weighed anew.
+    const gone = [...before.values()].filter(({ parent }) => !this.#told.has(parent));
+    const due = [...pods.filter((pod) => isAllDue || !deepEqual(pod, before.get(pod.parent))), ...gone];
+    let waitMs = this.#allDueMs - clock.monotonic();
+    try {
+      if (due.length > 0) await runtime.shareOut?.(due);
+    } catch {
+      [this.#allDueMs, waitMs] = [0, agentLimits.sharesAgainMs]; // The next time all are told.
+    }
+    if (pods.length > 0) this.#tellIn(waitMs);
   }
 
   #pods(): (PodCgroup & { containers?: readonly string[] })[] {
