@@ -2,7 +2,7 @@
 import { median } from '../harness/distribution.js';
 import { type Figure, tableOf } from '../harness/report.js';
 import { inTurns } from '../harness/turns.js';
-import { checkOut, ownRoot } from '../../test/harness/checkout.js';
+import { buildOf, ownRoot } from '../../test/harness/checkout.js';
 import { type Interval, intervalOf, isNarrow, verdictOf } from '../../test/harness/ratio-interval.js';
 import { type BesidePart, besideParts, type Measured, type Session } from './parts.js';
 
@@ -30,7 +30,7 @@ export async function beside(
   say: (text: string) => void,
 ): Promise<boolean> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
-  const other = checkOut(commit, say);
+  const other = buildOf(commit, say);
   const limit = 1 + limitPercent / 100;
   const compared: Compared[] = [];
   try {

@@ -8,8 +8,12 @@ import { fileURLToPath } from 'node:url';
 /** The root folder of the build that measures. */
 export const ownRoot = fileURLToPath(new URL('../../../', import.meta.url));
 
+/** The root of another build: `from` is a commit, or the folder of a checkout that is built already. */
+export const buildOf = (from: string, say: (text: string) => void): string =>
+  existsSync(path.join(from, 'build')) ? path.resolve(from) : checkOut(from, say);
+
 /** The folder goes with the process. Throws where there is no such commit, or where it can't be built. */
-export function checkOut(commit: string, say: (text: string) => void): string {
+function checkOut(commit: string, say: (text: string) => void): string {
   const hash = git('rev-parse', '--verify', '--end-of-options', `${commit}^{commit}`).toString().trim();
   const root = mkdtempSync(path.join(tmpdir(), 'troupe-beside-'));
   process.once('exit', () => rmSync(root, { recursive: true, force: true }));

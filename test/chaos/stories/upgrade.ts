@@ -1,8 +1,7 @@
 /** A released version's cluster is upgraded, taken back and upgraded again under load, in which no request may fail: `npm run check:chaos-upgrade`. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { checkOut } from '../../harness/checkout.js';
+import { buildOf } from '../../harness/checkout.js';
 import type { RunScene } from '../chaos-run.js';
 import { ownProgram } from '../cluster/role-process.js';
 import { type Story, usualSize, usualTraffic } from './story.js';
@@ -11,7 +10,7 @@ const calmMs = 2_000;
 
 /** `from` is a commit, or a folder with a build of one. */
 export function upgrade(from: string, say: (text: string) => void): Story {
-  const root = existsSync(path.join(from, 'build')) ? path.resolve(from) : checkOut(from, say);
+  const root = buildOf(from, say);
   const before = path.join(root, 'build', 'cli', 'main.js');
   return {
     about: `from ${from} to this version, back, and here again, one process after the other, without a failed request`,
