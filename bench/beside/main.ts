@@ -75,7 +75,8 @@ type Round = readonly Turn[];
 async function roundOf(part: BesidePart, other: string, ownFirst: boolean): Promise<Round> {
   const sessions = new Map<string, Session>();
   try {
-    for (const root of ownFirst ? [ownRoot, other] : [other, ownRoot]) sessions.set(root, await part.open(root));
+    const roots = ownFirst ? [ownRoot, other] : [other, ownRoot];
+    await inTurns(roots.map((root) => async () => sessions.set(root, await part.open(root))));
     const turns: Turn[] = [];
     for (let turn = 0; turn < part.turns; turn++) {
       const measured = new Map<string, Measured>();
