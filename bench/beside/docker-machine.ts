@@ -75,7 +75,7 @@ export class DockerMachine {
 
   /** Pods have mounts and cgroups, which the end of their engine would leave. */
   readonly #purge = (): void => {
-    const down = [path.join(this.root, 'cli', 'bootstrap.cjs'), 'down', '--purge', '--data', this.#folder];
+    const down = [path.join(this.root, 'cli', 'bootstrap.cjs'), 'down', '--purge', '--yes', '--data', this.#folder];
     const [program, ...line] = [...this.under, process.execPath, ...down];
     spawnSync(program!, line, { stdio: ['ignore', 'ignore', 'inherit'] });
     rmSync(this.#folder, { recursive: true, force: true });
