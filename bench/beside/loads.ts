@@ -17,9 +17,10 @@ import { ReleasedServer } from './released-server.js';
 const warmUpCount = 20_000;
 const measuredCount = 2_000;
 const inFlight = 64;
-/** A server that was idle before compiles for so long. */
-const readWarmUpMs = 9_000;
-const readMs = 1_500;
+/** Loads end by their count: on a machine that others keep busy, a time would end the warm-up while the server still compiles. */
+const warmUpReads = 40_000;
+const measuredReads = 6_000;
+const loadMaxMs = 300_000;
 /** Objects that the load reads by turns. */
 const readCount = 256;
 const settleMs = 2_000;
@@ -84,15 +85,16 @@ export async function getting(
 ): Promise<Session> {
   const { server, target } = await open(root);
   const load = Program.start('load/verb-load');
-  const ask = async (verb: VerbRun['verb'], measuredMs: number) => {
-    const { count, failed } = await load.ask<VerbResult>({ target, verb, measuredMs } satisfies VerbRun);
+  const ask = async (verb: VerbRun['verb'], countMax: number) => {
+    const run: VerbRun = { target, verb, countMax, measuredMs: loadMaxMs };
+    const { count, failed } = await load.ask<VerbResult>(run);
     return done(count, failed);
   };
-  for (let ms = 1_000; (await ask('apply', ms)) < readCount; ms *= 2); // Makes what is read.
-  await ask('get', readWarmUpMs);
+  await ask('apply', readCount); // Makes what is read.
+  await ask('get', warmUpReads);
   return {
     measure: async () => ({
-      [`${name}, ${costUnit}`]: await perUnit(server, () => ask('get', readMs)),
+      [`${name}, ${costUnit}`]: await perUnit(server, () => ask('get', measuredReads)),
     }),
     end: () => ended(server, load),
   };

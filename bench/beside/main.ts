@@ -19,7 +19,8 @@ interface Compared {
   readonly name: string;
   readonly other: number;
   readonly own: number;
-  readonly rounds: number;
+  /** One for each round. */
+  readonly ratios: readonly number[];
   readonly interval: Interval;
 }
 
@@ -57,7 +58,7 @@ async function compare(part: BesidePart, other: string, say: (text: string) => v
     rounds.push(await roundOf(part, other, rounds.length % 2 === 1));
     if (rounds.length < 2) continue;
     const compared = Object.keys(rounds[0]![0]!.own).map((name) => comparedOf(name, rounds));
-    say(`round ${rounds.length}: ${compared.map(({ name, interval }) => `${name} ${textOf(interval)}`).join('; ')}`);
+    say(`round ${rounds.length}: ${compared.map(progressOf).join('; ')}`);
     const isDone = rounds.length >= roundsMin && compared.every(({ interval }) => isNarrow(interval));
     if (isDone || rounds.length >= Number(process.env['BENCH_ROUNDS'] ?? part.roundsMax ?? roundsMax)) return compared;
   }
@@ -99,10 +100,10 @@ function comparedOf(name: string, rounds: readonly Round[]): Compared {
     turns.reduce((sum, turn) => sum + turn[side][name]!, 0) / turns.length;
   const ratios = rounds.map((turns) => meanOf(turns, 'own') / meanOf(turns, 'other'));
   const of = (side: keyof Turn) => median(rounds.map((turns) => meanOf(turns, side)));
-  return { name, own: of('own'), other: of('other'), rounds: rounds.length, interval: intervalOf(ratios) };
+  return { name, own: of('own'), other: of('other'), ratios, interval: intervalOf(ratios) };
 }
 
-function figureOf({ name, other, own, rounds, interval }: Compared, commit: string, limit: number): Figure {
+function figureOf({ name, other, own, ratios, interval }: Compared, commit: string, limit: number): Figure {
   const verdict = verdictOf(interval, limit);
   const notes = {
     'no result': 'no result: the interval is wider than 5 %',
@@ -114,8 +115,11 @@ function figureOf({ name, other, own, rounds, interval }: Compared, commit: stri
     value: own.toPrecision(4),
     limit: `${other.toPrecision(4)} at ${commit}`,
     ratio: interval.ratio,
-    note: `95 %: ${textOf(interval)}, ${rounds} rounds; ${notes[verdict]}`,
+    note: `95 %: ${textOf(interval)}, ${ratios.length} rounds; ${notes[verdict]}`,
   };
 }
+
+const progressOf = ({ name, ratios, interval }: Compared): string =>
+  `${name} ${ratios.at(-1)!.toFixed(3)}, so far ${textOf(interval)}`;
 
 const textOf = ({ low, high }: Interval): string => `${low.toFixed(3)} to ${high.toFixed(3)}`;

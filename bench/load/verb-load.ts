@@ -10,6 +10,8 @@ export interface VerbRun {
   readonly target: Target;
   readonly verb: Verb;
   readonly measuredMs: number;
+  /** Ends it before its time is over. */
+  readonly countMax?: number;
   /** What `list` asks for. */
   readonly path?: string;
 }
@@ -25,7 +27,7 @@ const inFlight: Readonly<Record<Verb, number>> = { get: 64, update: 64, apply: 6
 const filler = 'x'.repeat(CONFIG_MAP_BYTES - 300);
 const STATUS = Buffer.from('{"kind":"Status"');
 
-answerParent(async ({ target, verb, measuredMs, path = '' }: VerbRun): Promise<VerbResult> => {
+answerParent(async ({ target, verb, measuredMs, countMax = Infinity, path = '' }: VerbRun): Promise<VerbResult> => {
   const connection = await H2Connection.open(target, verb === 'apply' ? 'application/apply-patch+yaml' : undefined);
   const ask = (i: number, listener: StreamListener) => {
     const name = `verb-${i % objects}`;
@@ -35,7 +37,7 @@ answerParent(async ({ target, verb, measuredMs, path = '' }: VerbRun): Promise<V
     else if (verb === 'update') connection.put(at, bodyOf(name, i), listener);
     else connection.patch(`${at}?fieldManager=bench&force=true`, bodyOf(name, i), listener);
   };
-  const result = await measured(ask, inFlight[verb], measuredMs);
+  const result = await measured(ask, inFlight[verb], measuredMs, countMax);
   connection.close();
   return result;
 });
@@ -44,6 +46,7 @@ async function measured(
   ask: (i: number, listener: StreamListener) => void,
   atOnce: number,
   measuredMs: number,
+  countMax: number,
 ): Promise<VerbResult> {
   const from = performance.now();
   let [count, failed, sent] = [0, 0, 0];
@@ -56,7 +59,7 @@ async function measured(
       },
       end() {
         count++;
-        if (performance.now() < from + measuredMs) one(done);
+        if (sent < countMax && performance.now() < from + measuredMs) one(done);
         else done();
       },
     });
