@@ -1,0 +1,191 @@
+import test from 'ava';
+import {
+  refused,
+  resized,
+  unchanged,
+  withoutTarget,
+} from '../../../../../actors/controllers/autoscaling/able-to-scale.js';
+import {
+  type AutoscalerSpec,
+  byMetrics,
+  type Decision,
+  toleranceOf,
+  withoutMetrics,
+  withoutPods,
+} from '../../../../../actors/controllers/autoscaling/autoscaler-decision.js';
+import { failure, type MetricOutcome } from '../../../../../actors/controllers/autoscaling/metric-outcome.js';
+import { firstMemory, proposedWithin } from '../../../../../actors/controllers/autoscaling/scaling-memory.js';
+import { NOW_MS } from './a-pod.js';
+
+interface Case {
+  readonly is: string;
+  readonly current: number;
+  readonly outcomes: readonly MetricOutcome[];
+  /** Seconds since the size was first seen; longer than any window where absent. */
+  readonly knownSeconds?: number;
+  readonly gives: readonly [replicas: number, why: string];
+  /** The reasons of its conditions. */
+  readonly says: readonly string[];
+  readonly warns?: readonly string[];
+  readonly isFailed?: true;
+}
+
+const spec: AutoscalerSpec = { scaleTargetRef: { kind: 'Deployment', name: 'web' }, minReplicas: 2, maxReplicas: 10 };
+const asks = (name: string, replicas: number): MetricOutcome => ({ name, replicas, status: { type: name } });
+const broken = failure('FailedGetExternalMetric', 'no adapter', 'queue external metric');
+const FREE = ['ReadyForNewScale', 'ValidMetricFound', 'DesiredWithinRange'];
+const BELOW = 'All metrics below target';
+
+const cases: readonly Case[] = [
+  {
+    is: 'a target above its most is cut back, whatever the metrics say',
+    current: 12,
+    outcomes: [asks('cpu', 20)],
+    gives: [10, 'Current number of replicas above Spec.MaxReplicas'],
+    says: [],
+  },
+  {
+    is: 'a target below its least is filled up, also without metrics',
+    current: 1,
+    outcomes: [broken],
+    gives: [2, 'Current number of replicas below Spec.MinReplicas'],
+    says: [],
+  },
+  {
+    is: 'a target that somebody has scaled to zero stays so',
+    current: 0,
+    outcomes: [asks('cpu', 5)],
+    gives: [0, ''],
+    says: ['ScalingDisabled'],
+  },
+  { is: 'a size that fits stays', current: 4, outcomes: [asks('cpu', 4)], gives: [4, ''], says: FREE },
+  {
+    is: 'the metric that asks for most decides',
+    current: 4,
+    outcomes: [asks('cpu', 3), asks('memory', 7), asks('requests', 5)],
+    gives: [7, 'memory above target'],
+    says: FREE,
+  },
+  {
+    is: 'the first of two metrics that ask for the same is named',
+    current: 4,
+    outcomes: [asks('cpu', 6), asks('memory', 6)],
+    gives: [6, 'cpu above target'],
+    says: FREE,
+  },
+  {
+    is: 'a target shrinks only as far as all metrics allow',
+    current: 8,
+    outcomes: [asks('cpu', 3), asks('memory', 5)],
+    gives: [5, BELOW],
+    says: FREE,
+  },
+  {
+    is: 'a target does not shrink right after it was first seen',
+    current: 8,
+    outcomes: [asks('cpu', 3)],
+    knownSeconds: 60,
+    gives: [8, ''],
+    says: ['ScaleDownStabilized', 'ValidMetricFound', 'DesiredWithinRange'],
+  },
+  {
+    is: 'growth ends at the most',
+    current: 8,
+    outcomes: [asks('cpu', 14)],
+    gives: [10, 'cpu above target'],
+    says: ['ReadyForNewScale', 'ValidMetricFound', 'TooManyReplicas'],
+  },
+  {
+    is: 'a target at its most says that it is limited, and stays',
+    current: 10,
+    outcomes: [asks('cpu', 14)],
+    gives: [10, ''],
+    says: ['ReadyForNewScale', 'ValidMetricFound', 'TooManyReplicas'],
+  },
+  {
+    is: 'shrinking ends at the least',
+    current: 4,
+    outcomes: [asks('cpu', 0)],
+    gives: [2, BELOW],
+    says: ['ReadyForNewScale', 'ValidMetricFound', 'TooFewReplicas'],
+  },
+  {
+    is: 'a metric that fails does not hold up growth',
+    current: 4,
+    outcomes: [broken, asks('cpu', 6)],
+    gives: [6, 'cpu above target'],
+    says: FREE,
+    warns: ['FailedGetExternalMetric'],
+  },
+  {
+    is: 'a metric that fails holds up shrinking',
+    current: 4,
+    outcomes: [broken, asks('cpu', 3)],
+    gives: [4, ''],
+    says: ['FailedGetExternalMetric'],
+    warns: ['FailedGetExternalMetric', 'FailedComputeMetricsReplicas'],
+    isFailed: true,
+  },
+  {
+    is: 'nothing changes where all metrics fail',
+    current: 4,
+    outcomes: [broken, broken],
+    gives: [4, ''],
+    says: ['FailedGetExternalMetric'],
+    warns: ['FailedGetExternalMetric', 'FailedGetExternalMetric', 'FailedComputeMetricsReplicas'],
+    isFailed: true,
+  },
+];
+
+function decided(current: number, outcomes: readonly MetricOutcome[], knownSeconds = 1_000): Decision {
+  const memory = firstMemory(current, undefined, NOW_MS - knownSeconds * 1_000);
+  return withoutMetrics(spec, current) ?? byMetrics(spec, current, outcomes, memory, NOW_MS);
+}
+
+const reasonsOf = ({ conditions }: Decision) => conditions.map(({ reason }) => reason);
+const warningsOf = ({ warnings = [] }: Decision) => warnings.map(([reason]) => reason);
+
+for (const { is, current, outcomes, knownSeconds, gives, says, warns = [], isFailed } of cases) {
+  test(is, (t) => {
+    const decision = decided(current, outcomes, knownSeconds);
+    t.deepEqual([decision.replicas, decision.why], [...gives]);
+    t.deepEqual(reasonsOf(decision), says);
+    t.deepEqual(warningsOf(decision), warns);
+    t.is(decision.isFailed, isFailed);
+  });
+}
+
+test('each metric keeps its place in the status, also one that failed', (t) => {
+  t.deepEqual(decided(4, [broken, asks('cpu', 6)]).metrics, [{ type: '' }, { type: 'cpu' }]);
+});
+
+test('what was proposed is remembered, and not what the limits made of it', (t) => {
+  t.deepEqual(proposedWithin(decided(8, [asks('cpu', 14)]).memory!, 1, NOW_MS), [14]);
+  t.is(decided(4, [broken]).memory, undefined);
+});
+
+test('the tolerance is a tenth in each direction that has none of its own', (t) => {
+  t.deepEqual(toleranceOf(spec), { up: 0.1, down: 0.1 });
+  t.deepEqual(toleranceOf({ ...spec, behavior: { scaleUp: { tolerance: '50m' } } }), { up: 0.05, down: 0.1 });
+});
+
+const growth = decided(4, [asks('cpu', 6)]);
+const ends: readonly (readonly [is: string, decision: Decision, says: string[], warns: string[]])[] = [
+  ['a target that is missing', withoutTarget(3, 'not found'), ['FailedGetScale'], ['FailedGetScale']],
+  [
+    'pods that two autoscalers share',
+    unchanged(withoutPods(3, 'AmbiguousSelector', 'two')),
+    ['SucceededGetScale', 'AmbiguousSelector'],
+    ['AmbiguousSelector', 'FailedComputeMetricsReplicas'],
+  ],
+  ['a size that stays', unchanged(decided(4, [asks('cpu', 4)])), FREE, []],
+  ['a new size that was written', resized(growth), ['SucceededRescale', ...FREE.slice(1)], []],
+  ['a new size that was refused', refused(growth, 'no'), ['FailedUpdateScale', ...FREE.slice(1)], ['FailedRescale']],
+];
+
+for (const [is, decision, says, warns] of ends) {
+  test(`${is} is told as ${says[0]}`, (t) => {
+    t.deepEqual(reasonsOf(decision), says);
+    t.deepEqual(warningsOf(decision), warns);
+  });
+}
