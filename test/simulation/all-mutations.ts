@@ -7,13 +7,17 @@ import { keeperMutations } from './keepers/keeper-mutations.js';
 import type { LifeKind } from './life-kinds.js';
 import { mutations, type Mutation } from './mutations.js';
 import { quotaMutations } from './quota-mutations.js';
+import { scalerMutations } from './scaler-mutations.js';
 
 export interface JudgedMutation extends Mutation {
   readonly by: LifeKind;
 }
 
 export const allMutations: readonly JudgedMutation[] = [
-  ...[...mutations, ...jobMutations, ...quotaMutations].map((mutation) => ({ ...mutation, by: 'clusters' as const })),
+  ...[...mutations, ...jobMutations, ...quotaMutations, ...scalerMutations].map((mutation) => ({
+    ...mutation,
+    by: 'clusters' as const,
+  })),
   ...[...hostMutations, ...feedMutations].map((mutation) => ({ ...mutation, by: 'hosts' as const })),
   ...keeperMutations.map((mutation) => ({ ...mutation, by: 'keepers' as const })),
   ...fullMutations.map((mutation) => ({ ...mutation, by: 'full' as const })),

@@ -11,6 +11,7 @@ import {
   type ReplicaSet,
 } from '../../schemas/meta/object.js';
 import { DeploymentJudge, ReplicaJudge } from './rollout-judge.js';
+import { withinBounds } from './scaler-judge.js';
 import { DaemonJudge, StatefulJudge } from './set-judge.js';
 import type { World } from './world/world.js';
 
@@ -28,6 +29,8 @@ interface Judged {
   judge(owner: KubeObject, dependents: readonly KubeObject[], nodes: readonly Node[]): Judge;
 }
 
+const AUTOSCALER = 'horizontal-pod-autoscaler';
+
 const judgedControllers: Readonly<Record<string, Judged>> = {
   'deployment-controller': {
     type: 'deployments.apps',
@@ -36,6 +39,11 @@ const judgedControllers: Readonly<Record<string, Judged>> = {
   },
   'replicaset-controller': {
     type: 'replicasets.apps',
+    dependents: 'pods',
+    judge: (owner: ReplicaSet, pods: readonly Pod[]) => new ReplicaJudge(owner, pods),
+  },
+  'replication-controller': {
+    type: 'replicationcontrollers',
     dependents: 'pods',
     judge: (owner: ReplicaSet, pods: readonly Pod[]) => new ReplicaJudge(owner, pods),
   },
@@ -51,13 +59,15 @@ const judgedControllers: Readonly<Record<string, Judged>> = {
   },
 };
 
+/** The client that judges one look at a key. */
+type Judging = (key: string, client: ResourceClient) => ResourceClient;
+
 /** The same controller, each of whose looks is judged. */
 export function judged(controller: Controller, caches: ResourceCaches, world: World): Controller {
   const { name, component, home, concurrency } = controller;
   const kind = judgedControllers[name];
-  if (!kind) return controller;
-  const { type, dependents } = kind;
-  const all = (of: string) => caches.loaded(of)?.list() ?? [];
+  const judging = name === AUTOSCALER ? ofAutoscalers(caches, world) : kind && ofOwners(kind, caches, world);
+  if (!judging) return controller;
   return {
     name,
     component,
@@ -65,24 +75,37 @@ export function judged(controller: Controller, caches: ResourceCaches, world: Wo
     concurrency,
     start: (context) => controller.start(context),
     stop: () => controller.stop?.(),
-    reconcile(key, client) {
-      const owner = caches.loaded(type)?.get(key)?.object;
-      if (!owner) return controller.reconcile(key, client);
-      const [entries, nodes] = [all(dependents), all('nodes')];
-      // Most looks write nothing, and parsing takes time.
-      const judgement = once(() => {
-        const seen = entries.map(({ object }) => object).filter((object) => isOwnedBy(object, owner));
-        return {
+    reconcile: (key, client) => controller.reconcile(key, judging(key, client)),
+  };
+}
+
+function ofAutoscalers(caches: ResourceCaches, world: World): Judging {
+  return (key, client) => {
+    const autoscaler = caches.loaded('horizontalpodautoscalers.autoscaling')?.get(key)?.object;
+    return autoscaler ? withinBounds(client, autoscaler, world) : client;
+  };
+}
+
+function ofOwners(kind: Judged, caches: ResourceCaches, world: World): Judging {
+  const { type, dependents } = kind;
+  const all = (of: string) => caches.loaded(of)?.list() ?? [];
+  return (key, client) => {
+    const owner = caches.loaded(type)?.get(key)?.object;
+    if (!owner) return client;
+    const [entries, nodes] = [all(dependents), all('nodes')];
+    // Most looks write nothing, and parsing takes time.
+    const judgement = once(() => {
+      const seen = entries.map(({ object }) => object).filter((object) => isOwnedBy(object, owner));
+      return {
+        seen,
+        judge: kind.judge(
+          owner,
           seen,
-          judge: kind.judge(
-            owner,
-            seen,
-            nodes.map(({ object }) => object as Node),
-          ),
-        };
-      });
-      return controller.reconcile(key, watched(client, dependents, judgement, world));
-    },
+          nodes.map(({ object }) => object as Node),
+        ),
+      };
+    });
+    return watched(client, dependents, judgement, world);
   };
 }
 

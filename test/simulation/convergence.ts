@@ -5,6 +5,7 @@ import { type JudgedServices, serviceProblems } from './modelled-services.js';
 import { cpuMillisOf, isFinishedPod, memoryBytesOf, type Room, roomOf } from './pod-room.js';
 import { jobProblems } from './job-convergence.js';
 import { quotaProblems } from './quota-audit.js';
+import { autoscalerProblems } from './scaler-convergence.js';
 import { setProblems } from './set-convergence.js';
 import { unusedReservations } from './service-audit.js';
 
@@ -47,6 +48,7 @@ export class Convergence {
       ...this.#deployments(),
       ...this.#replicaSets(),
       ...setProblems((type) => this.#all(type)),
+      ...autoscalerProblems((type) => this.#all(type)),
       ...jobProblems((type) => this.#all(type), nowMs),
       ...this.#pods(),
       ...this.#feeds(),
@@ -147,9 +149,9 @@ export class Convergence {
   }
 
   *#replicaSets(): Iterable<string> {
-    for (const set of this.#all<ReplicaSet>(REPLICA_SETS)) {
+    for (const set of [REPLICA_SETS, 'replicationcontrollers'].flatMap((type) => this.#all<ReplicaSet>(type))) {
       const { metadata, spec, status } = set;
-      const where = `replica set ${metadata.namespace}/${metadata.name}`;
+      const where = `${set.kind} ${metadata.namespace}/${metadata.name}`;
       const active = this.#all<Pod>('pods').filter((pod) => isOwnedBy(pod, metadata.uid) && !isFinishedPod(pod));
       if (active.length !== (spec?.replicas ?? 1)) yield `${where}: ${spec?.replicas} wanted, ${active.length} there`;
       if (status?.observedGeneration !== metadata.generation)

@@ -6,6 +6,7 @@ import { NodeAgent } from '../../node-agent/agent/node-agent.js';
 // Loaded before a life begins: to read a file takes time that no seed knows.
 import '../../node-agent/care/evictor.js';
 import '../../node-agent/care/image-keeper.js';
+import '../../node-agent/endpoints/agent-endpoints.js';
 import type { MachineGauge } from '../../node-agent/care/machine-gauge.js';
 import { MachineUpkeep } from '../../node-agent/care/machine-upkeep.js';
 import { thresholdsIn } from '../../node-agent/care/thresholds.js';

@@ -6,6 +6,7 @@ import { JobUser } from './job-user.js';
 import { listInPages } from './paged-list.js';
 import { QuotaUser } from './quota-user.js';
 import type { ReadCheck } from './read-check.js';
+import { ScalerUser } from './scaler-user.js';
 import { SetUser } from './set-user.js';
 import type { SeededRandom } from './world/seeded-random.js';
 
@@ -36,6 +37,7 @@ export class Workload {
   readonly #random: SeededRandom;
   readonly #client: ApiClient;
   readonly #sets: SetUser;
+  readonly #scalers: ScalerUser;
   readonly jobs: JobUser;
   readonly quotas: QuotaUser;
   readonly #actions: readonly (readonly [weight: number, action: Action])[] = [
@@ -80,6 +82,7 @@ export class Workload {
       namespaces: ['default', 'default', 'team-a'],
     };
     this.#sets = new SetUser(sets, this.#random);
+    this.#scalers = new ScalerUser(sets, this.#random);
     this.jobs = new JobUser(sets, this.#random);
     this.quotas = new QuotaUser(sets, this.#random);
     this.#sizes = cluster.world.random('sizes').chance(0.3) ? [500, 1_000, 1_900] : [50, 100, 300, 700];
@@ -91,7 +94,8 @@ export class Workload {
       await this.#client.sleep(this.#random.next() * this.#random.pick([20, 200, 800]));
       // Mostly there is somebody to talk to; trying anyway is worth a try, too.
       while (!this.cluster.serving && this.#random.chance(0.9)) await this.#client.sleep(300);
-      const actions = [...this.#actions, ...this.#sets.actions, ...this.jobs.actions, ...this.quotas.actions];
+      const users = [this.#sets, this.#scalers, this.jobs, this.quotas];
+      const actions = [...this.#actions, ...users.flatMap((user) => user.actions)];
       const total = actions.reduce((sum, [weight]) => sum + weight, 0);
       let left = this.#random.next() * total;
       const [, action] = actions.find(([weight]) => (left -= weight) < 0)!;

@@ -4,6 +4,7 @@ import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import type { Answer } from '../api-client.js';
 import { JobUser } from '../job-user.js';
 import { QuotaUser } from '../quota-user.js';
+import { ScalerUser } from '../scaler-user.js';
 import { SetUser } from '../set-user.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
@@ -32,6 +33,7 @@ export class FullUser {
     [2, () => this.#changeRuntimeClass()],
   ];
   readonly #sets: SetUser;
+  readonly #scalers: ScalerUser;
   readonly #jobs: JobUser;
   readonly quotas: QuotaUser;
   #serial = 0;
@@ -52,6 +54,7 @@ export class FullUser {
       namespaces: ['default'],
     };
     this.#sets = new SetUser(sets, this.#random);
+    this.#scalers = new ScalerUser(sets, this.#random);
     this.#jobs = new JobUser(sets, this.#random);
     this.quotas = new QuotaUser(sets, this.#random);
     this.#life = world.life(name);
@@ -61,7 +64,8 @@ export class FullUser {
   async run(isOn: () => boolean): Promise<void> {
     while (isOn()) {
       await sleep(this.#life.clock, this.#random.next() * this.#random.pick([200, 1_500, 5_000]));
-      const actions = [...this.#actions, ...this.#sets.actions, ...this.#jobs.actions, ...this.quotas.actions];
+      const users = [this.#sets, this.#scalers, this.#jobs, this.quotas];
+      const actions = [...this.#actions, ...users.flatMap((user) => user.actions)];
       const total = actions.reduce((sum, [weight]) => sum + weight, 0);
       let left = this.#random.next() * total;
       const [, act] = actions.find(([weight]) => (left -= weight) < 0)!;

@@ -1,0 +1,21 @@
+/** Judges the sizes that an autoscaler gives its target, by the bounds that it had when the look began. */
+import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { World } from './world/world.js';
+
+/** The same client. A size beyond the bounds would be cut back by the next look, so the end of a life can't show it. */
+export function withinBounds(client: ResourceClient, { spec }: KubeObject, world: World): ResourceClient {
+  const { minReplicas, maxReplicas } = spec;
+  const patch: ResourceClient['patch'] = (type, key, write, ...rest) => {
+    const { replicas } = (write.patch as { spec: { replicas: number } }).spec;
+    if (replicas < minReplicas || replicas > maxReplicas)
+      world.broken('an autoscaler keeps its bounds', `${key}: ${replicas}, of ${minReplicas} to ${maxReplicas}`);
+    return client.patch(type, key, write, ...rest);
+  };
+  return new Proxy(client, {
+    get(target, method) {
+      const member = method === 'patch' ? patch : (Reflect.get(target, method, target) as unknown);
+      return typeof member === 'function' ? member.bind(target) : member;
+    },
+  });
+}

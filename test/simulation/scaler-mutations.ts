@@ -1,0 +1,25 @@
+/** Rules of ReplicationControllers and autoscalers that are taken out one at a time; the lives of clusters must notice. */
+import type { Mutation } from './mutations.js';
+
+const AUTOSCALING = 'actors/controllers/autoscaling/';
+
+export const scalerMutations: readonly Mutation[] = [
+  {
+    name: 'a ReplicationController does not follow its size',
+    module: 'actors/controllers/workloads/replication-controller-workload.js',
+    find: 'decide: decideReplicas,',
+    replace: 'decide: (seen) => ({ ...decideReplicas(seen), ...(seen.pods.length > 0 && { steps: [] }) }),',
+  },
+  {
+    name: 'an autoscaler lets its target grow beyond its most',
+    module: `${AUTOSCALING}scaling-rules.js`,
+    find: '[max, TOO_MANY]',
+    replace: '[growth, TOO_MANY]',
+  },
+  {
+    name: 'an autoscaler never forgets what was proposed',
+    module: `${AUTOSCALING}scaling-memory.js`,
+    find: 'atMs > nowMs - seconds * 1000',
+    replace: 'true',
+  },
+];
