@@ -18,7 +18,9 @@ interface Grown {
   readonly pods: number;
   /** From the request until the last has its node. */
   readonly boundMs: number;
-  /** The CPU time that the server took until all pods were bound. */
+  /** Until the Deployment says that all are ready. */
+  readonly readyMs: number;
+  /** The CPU time that the server took until then. */
   readonly cpuMs: number;
 }
 
@@ -51,11 +53,11 @@ async function grow(troupe: TroupeServer, pods: number): Promise<Grown> {
   await bound.until(pods);
   const boundMs = performance.now() - startedAt;
   await running.until(1);
-  const spentMs = cpuMs(troupe.pid) - before;
+  const [readyMs, spentMs] = [performance.now() - startedAt, cpuMs(troupe.pid) - before];
   await remove(connection, `${deployments}/${name}?propagationPolicy=Background`);
   await bound.until(0);
   connection.close();
-  return { pods, boundMs, cpuMs: spentMs };
+  return { pods, boundMs, readyMs, cpuMs: spentMs };
 }
 
 /** The ratio is that of the CPU of a pod to what it costs in the smallest Deployment. */
@@ -70,6 +72,6 @@ function figureOf(pods: number, all: readonly Grown[]): Figure {
       limit: `${ms(median(costs(first)))} a pod of ${first}`,
       ratio: each / median(costs(first)),
     }),
-    note: `${ms(each)} of CPU a pod`,
+    note: `all ready after ${ms(median(own.map(({ readyMs }) => readyMs)))}, with ${ms(each)} of CPU a pod`,
   };
 }

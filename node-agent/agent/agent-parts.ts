@@ -43,6 +43,7 @@ export interface NodeAgentParts {
   readonly turn: Turn;
   readonly logger: Logger;
   readonly dataStore: AgentState;
+  readonly podStarts?: PodServices['podStarts'];
   readonly heartbeats?: HeartbeatSchedule;
   /** Simulated machines only: takes up again what the control plane knows to run, before the first pods begin. */
   readonly resume?: (pods: readonly Pod[]) => {
