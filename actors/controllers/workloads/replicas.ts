@@ -10,6 +10,10 @@ import type { Failure, Seen, Step } from './workload.js';
 
 /** So many pods are created or deleted in one look: the status of a large owner tells of them meanwhile. */
 const BURST_MAX = 500;
+/** A look costs as much as the owner has pods, so a large one grows by half in each: else a pod would cost more the more there are. */
+const LARGE_BURST_MAX = 5_000;
+
+const createsMax = (active: number): number => Math.min(LARGE_BURST_MAX, Math.max(BURST_MAX, active >> 1));
 
 export interface Related {
   /** All pods of the owners that have the same controller, which is mostly a Deployment. */
@@ -36,9 +40,10 @@ export function decideReplicas(seen: Seen<ReplicaOwner> & Related) {
   const missing = replicas - active.length;
   const waitMs = missing > 0 ? refusalWaitMs(pods, replicas, nowMs) : 0;
   if (waitMs > 0) return { status, againAtMs: nowMs + waitMs };
-  const count = Math.min(Math.abs(missing), BURST_MAX);
+  const count = Math.min(Math.abs(missing), missing > 0 ? createsMax(active.length) : BURST_MAX);
   const steps: Step[] = [];
   if (missing > 0) steps.push({ create: Array.from({ length: count }, () => ({ template })) });
   if (missing < 0) steps.push({ remove: podsToDelete(active, related(owner), count, nowMs) });
-  return { steps, status, againAtMs };
+  // What is left to do doesn't wait until changes have been gathered.
+  return { steps, status, againAtMs: count < Math.abs(missing) ? nowMs : againAtMs };
 }

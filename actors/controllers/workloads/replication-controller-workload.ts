@@ -1,5 +1,6 @@
 /** ReplicationControllers, which are ReplicaSets with a plain selector: https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller/. */
 import type { ReplicationController } from '../../../schemas/meta/object.js';
+import { briefGatheringMs } from '../gathered-changes.js';
 import { podsView } from './pod-view.js';
 import { decideReplicas, openRelated, type Related } from './replicas.js';
 import type { Workload } from './workload.js';
@@ -10,6 +11,7 @@ export const replicationControllerWorkload: Workload<ReplicationController, Rela
   owners: workloadsView('replicationcontrollers', 'ReplicationController'),
   selectorOf: ({ spec }) => ({ matchLabels: spec?.selector }),
   pods: podsView,
+  gatheringMs: briefGatheringMs,
   open: openRelated,
   decide: decideReplicas,
 };

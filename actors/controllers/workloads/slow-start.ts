@@ -1,7 +1,10 @@
 /** Slow start: batches of 1, 2, 4, …, so that a refusal (quota, webhook) costs one call and not a thousand. */
 
+/** A larger batch would keep everybody else waiting for its turn. */
+const BATCH_MAX = 256;
+
 /**
- * Calls `make` for 0…count-1, each batch in parallel and twice as large as the last. Stops after the first batch with a failure.
+ * Calls `make` for 0…count-1, each batch in parallel and twice as large as the last, up to 256. Stops after the first batch with a failure.
  * Answers how many succeeded, and the first error.
  */
 export async function slowStart(
@@ -18,7 +21,7 @@ export async function slowStart(
     const failed = results.find((result) => result.status === 'rejected');
     made += results.filter((result) => result.status === 'fulfilled').length;
     if (failed) return { made, error: failed.reason };
-    size *= 2;
+    size = Math.min(2 * size, BATCH_MAX);
   }
   return { made, error: undefined };
 }

@@ -12,7 +12,6 @@ import type { View } from '../../../runtime/views/view.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
-import { gatheringMs } from '../gathered-changes.js';
 import { messageOf } from '../write-errors.js';
 import { writeObjects } from './object-write.js';
 import { type Ownable, ownedBy, ownersOf } from './ownership.js';
@@ -68,7 +67,8 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
 
   /** Those of which no more changes are waited for. */
   #inTime(keys: readonly ObjectKey[]): readonly ObjectKey[] {
-    if (!this.workload.gathersChanges) return keys;
+    const { gatheringMs } = this.workload;
+    if (!gatheringMs) return keys;
     return keys.filter((key) => {
       const pauseMs = gatheringMs(this.#sizes.get(key) ?? 0);
       if (pauseMs > 0) this.#context.enqueue(key, pauseMs);
@@ -107,7 +107,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
       pods = await this.#podsOf(owner, client);
     }
     if (!pods) return again(0);
-    if (this.workload.gathersChanges) this.#sizes.set(key, pods.length);
+    if (this.workload.gatheringMs) this.#sizes.set(key, pods.length);
     const { clock } = this.#context;
     const seen = { owner, pods, revision, nowMs: clock.now() };
     const more = await this.#gather(seen, client);

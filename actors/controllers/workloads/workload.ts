@@ -29,8 +29,8 @@ export interface Workload<O extends KubeObject, M extends object = object, P ext
    * these are looked at once more when the view holds whatever came before the owner.
    */
   readonly countsEnds?: (owner: O, pods: readonly P[]) => boolean;
-  /** Changes of the pods of a large owner are gathered for up to a second, for a kind whose pods end one after the other. What changes its spec acts at once. */
-  readonly gathersChanges?: true;
+  /** How long changes are gathered before the next look at an owner of so many pods; not at all where absent. What changes its spec acts at once. */
+  readonly gatheringMs?: (pods: number) => number;
   /** Its pods have it from their creation or adoption until they are released, so that none goes unseen. */
   readonly finalizer?: string;
   /** How its events tell of pods, where other words than a ReplicaSet's are usual. */

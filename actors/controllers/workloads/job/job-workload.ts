@@ -1,4 +1,5 @@
 /** Jobs: https://kubernetes.io/docs/concepts/workloads/controllers/job/. */
+import { gatheringMs } from '../../gathered-changes.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import type { Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
@@ -20,7 +21,7 @@ export const jobWorkload: Workload<Job, Pick<JobSeen, 'past'>, JobPod> = {
   name: 'job-controller',
   owners: jobsView,
   pods: jobPodsView,
-  gathersChanges: true,
+  gatheringMs,
   countsEnds,
   finalizer: TRACKING,
   isLeftAlone: (job) => isForeign(job) || finishOf(job) !== undefined,

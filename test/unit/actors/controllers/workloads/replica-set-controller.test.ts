@@ -194,3 +194,18 @@ test('pods that every node refuses are not made by the thousand', async (t) => {
   }
   t.is(stage.list('pods').length, 10);
 });
+
+test('what becomes of the pods of a large ReplicaSet is gathered, and a change of its spec acts at once', async (t) => {
+  const { stage, run } = await start();
+  stage.store.put('replicasets.apps', aReplicaSet(200));
+  await run();
+  stage.later.clear();
+  const [pod] = stage.list('pods');
+  stage.store.put('pods', { ...pod, status: { phase: 'Running', ...ready() } });
+  t.deepEqual([stage.queue.size, [...stage.later]], [0, ['default/web']]);
+  const stored = stage.get('replicasets.apps', 'default', 'web');
+  stage.store.put('replicasets.apps', { ...stored, metadata: { ...stored.metadata, generation: 2 } });
+  t.is(stage.queue.size, 1);
+  await run();
+  t.is(stage.get('replicasets.apps', 'default', 'web').status.readyReplicas, 1);
+});

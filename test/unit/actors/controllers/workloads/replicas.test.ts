@@ -28,12 +28,16 @@ const starting = { ready: false, readySinceMs: 0 };
 const refused = Array.from({ length: 11 }, (_, i) =>
   aPod(`r${i}`, { phase: 'Failed', refused: true, createdMs: NOW_MS }),
 );
+const many = (count: number) => Array.from({ length: count }, (_, i) => aPod(`p${i}`));
 const table: readonly [string, ReplicaSet, readonly PodItem[], string, number?][] = [
   ['as many as wanted', aSet({ replicas: 1 }), [aPod('a')], ''],
   ['one where none is said', aSet({}), [], 'create 1'],
   ['a finished pod counts no more', aSet({ replicas: 1 }), [aPod('a', { phase: 'Failed' })], 'create 1'],
   ['nor does one that is being deleted', aSet({ replicas: 1 }), [aPod('a', { terminating: true })], 'create 1'],
-  ['500 at once', aSet({ replicas: 2_000 }), [], 'create 500'],
+  ['500 at once', aSet({ replicas: 2_000 }), [], 'create 500', NOW_MS],
+  ['a large owner grows by half', aSet({ replicas: 9_000 }), many(3_000), 'create 1500', NOW_MS],
+  ['and by 5,000 at most', aSet({ replicas: 50_000 }), many(12_000), 'create 5000', NOW_MS],
+  ['the last of them need no further look', aSet({ replicas: 4_000 }), many(3_000), 'create 1000'],
   ['the unready first', aSet({ replicas: 1 }), [aPod('a'), aPod('b', starting)], 'remove b'],
   ['an owner that is deleted only counts', aSet({ replicas: 5 }, { deletionTimestamp: 'x' }), [], ''],
   ['nodes that refuse are given time', aSet({ replicas: 1 }), refused, '', NOW_MS + 2_000],
