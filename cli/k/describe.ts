@@ -1,8 +1,11 @@
 /** `describe`: an object as text, with what explains its state: conditions, containers, and the events about it. */
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { ageOf } from '../../schemas/meta/human-duration.js';
+import { selectorText } from '../../schemas/meta/label-selector.js';
 import { containerLines } from './describe-containers.js';
 import { fieldLines, indented, titled } from './describe-fields.js';
+import { countedSelector, workloadLines } from './describe-workloads.js';
+import { podsOf } from './pod-choice.js';
 import type { Target } from './resource-types.js';
 import type { ApiObject, Session } from './session.js';
 import { columnsOf } from './table.js';
@@ -65,11 +68,18 @@ async function objectsOf(
 async function linesOf(session: Session, object: ApiObject): Promise<string[]> {
   return [
     ...headLines(object),
+    ...workloadLines(object, await countedPods(session, object)),
     ...(object.kind === 'Secret' ? secretLines(object) : restLines(object)),
     ...containerLines(object),
     ...conditionLines(object),
     ...eventLines(await eventsOf(session, object)),
   ];
+}
+
+/** Who may read a workload and not its pods still gets the rest. */
+async function countedPods(session: Session, object: ApiObject): Promise<readonly ApiObject[] | undefined> {
+  const selector = countedSelector(object);
+  return selector ? podsOf(session, selectorText(selector)).catch(() => undefined) : undefined;
 }
 
 function headLines({ kind, apiVersion, metadata }: ApiObject): string[] {

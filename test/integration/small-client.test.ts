@@ -34,6 +34,8 @@ test.serial('a Deployment is applied, rolled out, shown, scaled and described', 
   t.regex((await k('logs deploy/hello --since 10m')).stderr, /^Found 5 pods, using pod\/hello-\S+\n$/);
   t.regex((await k('logs deploy/hello --since soon')).stderr, /error: --since is a duration such as .* not "soon"\n$/);
   const described = (await k('describe deployment hello')).stdout;
+  t.regex(described, /\nReplicas: +5 desired \| 5 updated \| 5 total \| 5 available \| 0 unavailable\n/);
+  t.regex((await k('describe rs -l app=hello')).stdout, /\nPods Status: +5 Running \/ 0 Waiting \//);
   t.regex(described, /Available +True +MinimumReplicasAvailable/);
   t.regex(described, /ScalingReplicaSet .*Scaled up replica set/);
 });
