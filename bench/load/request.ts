@@ -11,6 +11,11 @@ export function put(connection: H2Connection, path: string, object: unknown): Pr
   return answered((listener) => connection.put(path, Buffer.from(JSON.stringify(object)), listener));
 }
 
+/** The connection's content type says what kind of patch it is. */
+export function patch(connection: H2Connection, path: string, change: unknown): Promise<unknown> {
+  return answered((listener) => connection.patch(path, Buffer.from(JSON.stringify(change)), listener));
+}
+
 export function answerOf(connection: H2Connection, path: string): Promise<unknown> {
   return answered((listener) => connection.get(path, listener));
 }

@@ -1,11 +1,13 @@
-/** What the controllers of workloads are asked most, beside what the commits alone cost. */
+/** What the controllers of workloads are asked most, beside what the commits alone cost, and beside Kubernetes' own where its programs are on the PATH. */
 import type { LmdbResult, LmdbRun } from '../bare/lmdb-commits.js';
 import { commitsOf } from '../harness/commits.js';
 import { median } from '../harness/distribution.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
 import { Program } from '../harness/program.js';
 import { type Figure, ms } from '../harness/report.js';
+import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
+import { KubernetesCluster, missingPrograms } from '../kubernetes/kubernetes-cluster.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { type Workload, workloadsOf } from '../load/workloads.js';
 
@@ -13,9 +15,17 @@ const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const scale = { jobs: 1_000, members: 200, nodes: Number(process.env['BENCH_NODES'] ?? 5_000) };
 const podBytes = 3_000;
 
+/** Troupe or Kubernetes. */
+interface Cluster {
+  readonly target: Target;
+  readonly pids: readonly number[];
+  stop(): Promise<void>;
+}
+
 interface Spent {
   readonly tookMs: number;
   readonly cpuMs: number;
+  /** It means something only of Troupe. */
   readonly commits: number;
 }
 
@@ -27,22 +37,20 @@ interface Life {
 }
 
 export async function workloads(say: (text: string) => void): Promise<readonly Figure[]> {
-  const [lives, bare]: [Life[], number[]] = [[], []];
+  const missing = missingPrograms();
+  if (missing.length > 0) say(`not beside Kubernetes: the PATH has no ${missing.join(', ')}`);
+  const [ours, theirs, bare]: [Life[], Life[], number[]] = [[], [], []];
   for (let round = 1; round <= rounds; round++) {
+    const sayOf = (who: string) => (text: string) => say(`round ${round}, ${who}: ${text}`);
     bare.push(await bareRate());
-    lives.push(await live((text) => say(`round ${round}: ${text}`)));
+    ours.push(await live(await startTroupe(), sayOf('Troupe')));
+    if (missing.length === 0) theirs.push(await live(await KubernetesCluster.start(scale.nodes), sayOf('Kubernetes')));
   }
-  const memoryMb = Math.round(median(lives.map((life) => life.memoryMb)));
-  return [
-    ...workloadsOf(scale).map(({ name }, i) =>
-      figureOf(
-        name,
-        lives.map(({ spent }) => spent[i]!),
-        median(bare),
-      ),
-    ),
-    { name: 'memory after all that (PSS)', value: `${memoryMb} MB` },
-  ];
+  const times = workloadsOf(scale).flatMap(({ name }, i) => [
+    besideCommits(name, medianOf(ours, i), median(bare)),
+    ...(theirs.length > 0 ? [besideKubernetes(medianOf(ours, i), medianOf(theirs, i))] : []),
+  ]);
+  return [...times, memoryFigure(ours, theirs)];
 }
 
 async function bareRate(): Promise<number> {
@@ -53,35 +61,66 @@ async function bareRate(): Promise<number> {
   return perSecond;
 }
 
-async function live(say: (text: string) => void): Promise<Life> {
+async function startTroupe(): Promise<Cluster> {
   const troupe = await TroupeServer.start({ nodes: scale.nodes });
+  return { target: troupe.target, pids: [troupe.pid], stop: () => troupe.stop() };
+}
+
+const sumOf = ({ pids }: Cluster, of: (pid: number) => number): number => pids.reduce((sum, pid) => sum + of(pid), 0);
+
+async function live(cluster: Cluster, say: (text: string) => void): Promise<Life> {
+  const memoryMb = () => Math.round(sumOf(cluster, (pid) => memoryOf(pid).pssMb));
   try {
     const spent: Spent[] = [];
     for (const workload of workloadsOf(scale)) {
-      const one = await measure(troupe, workload);
+      const one = await measure(cluster, workload);
       spent.push(one);
-      say(`${workload.name} after ${ms(one.tookMs)}, ${ms(one.cpuMs)} of CPU`);
+      say(`${workload.name} after ${ms(one.tookMs)}, ${ms(one.cpuMs)} of CPU, ${memoryMb()} MB`);
     }
-    return { spent, memoryMb: memoryOf(troupe.pid).pssMb };
+    return { spent, memoryMb: memoryMb() };
   } finally {
-    await troupe.stop();
+    await cluster.stop();
   }
 }
 
-async function measure({ target, pid }: TroupeServer, workload: Workload): Promise<Spent> {
-  const connection = await H2Connection.open(target);
-  const committed = await commitsOf(connection);
-  const [before, startedAt] = [cpuMs(pid), performance.now()];
-  await workload.run(target);
-  const [tookMs, spentMs] = [performance.now() - startedAt, cpuMs(pid) - before];
-  const commits = (await commitsOf(connection)) - committed;
-  connection.close();
-  return { tookMs, cpuMs: spentMs, commits };
+async function measure(cluster: Cluster, workload: Workload): Promise<Spent> {
+  const committed = await commitsIn(cluster);
+  const [before, startedAt] = [sumOf(cluster, cpuMs), performance.now()];
+  await workload.run(cluster.target);
+  const [tookMs, spentMs] = [performance.now() - startedAt, sumOf(cluster, cpuMs) - before];
+  return { tookMs, cpuMs: spentMs, commits: (await commitsIn(cluster)) - committed };
 }
 
-function figureOf(name: string, all: readonly Spent[], barePerSecond: number): Figure {
-  const [tookMs, commits] = [median(all.map((one) => one.tookMs)), median(all.map((one) => one.commits))];
+/** By a new connection each time, since kube-apiserver closes one that was idle for 90 seconds. */
+async function commitsIn({ target }: Cluster): Promise<number> {
+  const connection = await H2Connection.open(target);
+  return commitsOf(connection).finally(() => connection.close());
+}
+
+function medianOf(lives: readonly Life[], workload: number): Spent {
+  const of = (field: keyof Spent) => median(lives.map(({ spent }) => spent[workload]![field]));
+  return { tookMs: of('tookMs'), cpuMs: of('cpuMs'), commits: of('commits') };
+}
+
+function besideCommits(name: string, { tookMs, cpuMs: spentMs, commits }: Spent, barePerSecond: number): Figure {
   const bareMs = (commits / barePerSecond) * 1_000;
-  const note = `${ms(median(all.map((one) => one.cpuMs)))} of CPU; limit: ${commits} commits`;
+  const note = `${ms(spentMs)} of CPU; limit: ${commits} commits`;
   return { name, value: ms(tookMs), limit: `${ms(bareMs)} LMDB`, ratio: bareMs / tookMs, note };
+}
+
+/** The ratio says how many times as fast Troupe is. */
+function besideKubernetes(ours: Spent, theirs: Spent): Figure {
+  return {
+    name: '  the same',
+    value: ms(ours.tookMs),
+    limit: `${ms(theirs.tookMs)} Kubernetes`,
+    ratio: theirs.tookMs / ours.tookMs,
+    note: `${ms(theirs.cpuMs)} of CPU there, ${(theirs.cpuMs / ours.cpuMs).toFixed(1)} times as much`,
+  };
+}
+
+function memoryFigure(ours: readonly Life[], theirs: readonly Life[]): Figure {
+  const mbOf = (lives: readonly Life[]) => Math.round(median(lives.map(({ memoryMb }) => memoryMb)));
+  const beside = theirs.length > 0 && { limit: `${mbOf(theirs)} MB Kubernetes`, ratio: mbOf(ours) / mbOf(theirs) };
+  return { name: 'memory after all that (PSS)', value: `${mbOf(ours)} MB`, ...beside };
 }

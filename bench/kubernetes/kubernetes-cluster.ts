@@ -1,0 +1,115 @@
+/** Kubernetes' own control plane on 127.0.0.1, from the programs on the PATH, with stand-ins for kubelets and a folder that goes with it. */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Program } from '../harness/program.js';
+import type { Target } from '../harness/target.js';
+import { newDataFolder } from '../harness/troupe-server.js';
+import { H2Connection } from '../load/h2-connection.js';
+import { answerOf } from '../load/request.js';
+import { flagsOf, type KubernetesProgram, kubernetesPrograms, prepareFolder } from './kubernetes-flags.js';
+import type { KubeletsRun } from './stand-in-kubelets.js';
+
+const START_MAX_MS = 300_000;
+const LOOK_MS = 500;
+
+/** Those that are not on the PATH. */
+export function missingPrograms(): readonly string[] {
+  const folders = (process.env['PATH'] ?? '').split(path.delimiter);
+  return kubernetesPrograms.filter((name) => !folders.some((folder) => existsSync(path.join(folder, name))));
+}
+
+export class KubernetesCluster {
+  readonly #children = new Map<KubernetesProgram, ChildProcess>();
+  #kubelets: Program | undefined;
+
+  private constructor(
+    private readonly folder: string,
+    readonly target: Target,
+    private readonly flags: Readonly<Record<KubernetesProgram, readonly string[]>>,
+  ) {}
+
+  /** Resolves once its scheduler has placed a pod, so that it knows the nodes. Rejects, with the end of its log, where a program ends first. */
+  static async start(nodes: number): Promise<KubernetesCluster> {
+    const folder = newDataFolder();
+    const [api = 0, etcd = 0, peer = 0] = await freePorts(3);
+    const cluster = new KubernetesCluster(folder, prepareFolder(folder, api), flagsOf(folder, { api, etcd, peer }));
+    try {
+      await cluster.#start(nodes);
+      return cluster;
+    } catch (error) {
+      await cluster.stop();
+      throw error;
+    }
+  }
+
+  /** The stand-ins are not among them. */
+  get pids(): readonly number[] {
+    return [...this.#children.values()].map(({ pid }) => pid!);
+  }
+
+  async #start(nodes: number): Promise<void> {
+    this.#run('etcd');
+    this.#run('kube-apiserver');
+    await this.#untilThereIs('/api/v1/namespaces/default');
+    this.#run('kube-controller-manager');
+    this.#run('kube-scheduler');
+    await this.#untilThereIs('/api/v1/namespaces/default/serviceaccounts/default');
+    this.#kubelets = Program.start('kubernetes/stand-in-kubelets');
+    const run: KubeletsRun = { target: this.target, nodes };
+    await this.#kubelets.ask(run);
+  }
+
+  #run(name: KubernetesProgram): void {
+    const log = openSync(this.#logOf(name), 'w');
+    const child = spawn(name, this.flags[name], { stdio: ['ignore', log, log] });
+    closeSync(log);
+    const kill = () => child.kill('SIGKILL');
+    process.once('exit', kill);
+    child.once('exit', () => process.off('exit', kill));
+    this.#children.set(name, child);
+  }
+
+  #logOf(name: KubernetesProgram): string {
+    return path.join(this.folder, `${name}.log`);
+  }
+
+  async #untilThereIs(object: string): Promise<void> {
+    const endMs = performance.now() + START_MAX_MS;
+    while (!(await isThere(this.target, object))) {
+      for (const [name, child] of this.#children)
+        if (hasEnded(child)) throw new Error(`${name} ended: ${readFileSync(this.#logOf(name), 'utf8').slice(-600)}`);
+      if (performance.now() > endMs) throw new Error(`Kubernetes has no ${object} after ${START_MAX_MS} ms`);
+      await pause(LOOK_MS);
+    }
+  }
+
+  async stop(): Promise<void> {
+    await this.#kubelets?.stop();
+    const running = [...this.#children.values()].filter((child) => !hasEnded(child));
+    for (const child of running) child.kill('SIGKILL');
+    await Promise.all(running.map((child) => once(child, 'exit')));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+const hasEnded = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
+
+async function isThere(target: Target, object: string): Promise<boolean> {
+  const connection = await H2Connection.open(target).catch(() => undefined);
+  if (!connection) return false;
+  const answer = await answerOf(connection, object).catch(() => undefined);
+  connection.close();
+  return answer !== undefined;
+}
+
+async function freePorts(count: number): Promise<number[]> {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const addresses = servers.map((server) => server.address());
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return addresses.map((address) => (typeof address === 'object' && address ? address.port : 0));
+}

@@ -1,0 +1,72 @@
+/** The least that kubelets do, for any number of nodes: one status for each bound pod, and the last delete of one that is to go. They send no heartbeats and no Events. */
+import { answerParent } from '../harness/program.js';
+import type { Target } from '../harness/target.js';
+import { H2Connection } from '../load/h2-connection.js';
+import { lineSplitter } from '../load/lines.js';
+import { ObjectCounter } from '../load/object-counter.js';
+import { patch, post, remove } from '../load/request.js';
+import { firstPod, nodeOf, type SeenPod, statusOf } from './stand-in-objects.js';
+
+export interface KubeletsRun {
+  readonly target: Target;
+  readonly nodes: number;
+}
+
+const IN_FLIGHT = 64;
+const pods = '/api/v1/namespaces/default/pods';
+
+class Kubelets {
+  /** The uid of each pod that was dealt with, and whether it was going then. */
+  readonly #handled = new Map<string, boolean>();
+  readonly #waiting: (() => Promise<unknown>)[] = [];
+  #inFlight = 0;
+
+  constructor(private readonly patches: H2Connection) {}
+
+  /** The server ends a watch that falls behind, and the next one begins with all that is there. */
+  watch(): void {
+    const data = lineSplitter((line) => this.#event(JSON.parse(line.toString())));
+    this.patches.get(`${pods}?watch=1&fieldSelector=spec.nodeName!%3D`, { data, end: () => this.watch() });
+  }
+
+  #event({ type, object }: { readonly type: string; readonly object: SeenPod }): void {
+    if (type !== 'ADDED' && type !== 'MODIFIED') return;
+    const { name, uid, deletionTimestamp } = object.metadata;
+    const isGoing = deletionTimestamp !== undefined;
+    if (this.#handled.get(uid) === isGoing) return;
+    this.#handled.set(uid, isGoing);
+    this.#waiting.push(() =>
+      isGoing
+        ? remove(this.patches, `${pods}/${name}?gracePeriodSeconds=0`)
+        : patch(this.patches, `${pods}/${name}/status`, { status: statusOf(object) }),
+    );
+    if (this.#inFlight < IN_FLIGHT) void this.#work();
+  }
+
+  /** A failure ends the program, unless the pod has gone meanwhile. */
+  async #work(): Promise<void> {
+    this.#inFlight++;
+    for (let request = this.#waiting.shift(); request; request = this.#waiting.shift())
+      await request().catch((error: Error) => {
+        if (!error.message.includes('"NotFound"')) throw error;
+      });
+    this.#inFlight--;
+  }
+}
+
+/** Resolves when a pod has run on the last node. They work on until the program ends. */
+async function begin({ target, nodes }: KubeletsRun): Promise<void> {
+  const connection = await H2Connection.open(target);
+  let next = 0;
+  const register = async () => {
+    while (next < nodes) await post(connection, '/api/v1/nodes', nodeOf(++next));
+  };
+  await Promise.all(Array.from({ length: IN_FLIGHT }, register));
+  new Kubelets(await H2Connection.open(target, 'application/merge-patch+json')).watch();
+  const running = new ObjectCounter(connection, pods, ['"phase":"Running"']);
+  await post(connection, pods, firstPod(nodes));
+  await running.until(1);
+  connection.close();
+}
+
+answerParent(begin);
