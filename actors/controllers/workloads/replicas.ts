@@ -12,6 +12,8 @@ import type { Failure, Seen, Step } from './workload.js';
 const BURST_MAX = 500;
 /** A look costs as much as the owner has pods, so a large one grows by half in each: else a pod would cost more the more there are. */
 const LARGE_BURST_MAX = 5_000;
+/** What is left to do doesn't wait until changes have been gathered. A burst takes longer than this, unless a namespace that is going refuses it without an error. */
+const NEXT_BURST_MS = 100;
 
 const createsMax = (active: number): number => Math.min(LARGE_BURST_MAX, Math.max(BURST_MAX, active >> 1));
 
@@ -44,6 +46,5 @@ export function decideReplicas(seen: Seen<ReplicaOwner> & Related) {
   const steps: Step[] = [];
   if (missing > 0) steps.push({ create: Array.from({ length: count }, () => ({ template })) });
   if (missing < 0) steps.push({ remove: podsToDelete(active, related(owner), count, nowMs) });
-  // What is left to do doesn't wait until changes have been gathered.
-  return { steps, status, againAtMs: count < Math.abs(missing) ? nowMs : againAtMs };
+  return { steps, status, againAtMs: count < Math.abs(missing) ? nowMs + NEXT_BURST_MS : againAtMs };
 }
