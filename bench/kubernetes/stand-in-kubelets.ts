@@ -2,7 +2,7 @@
 import { answerParent } from '../harness/program.js';
 import type { Target } from '../harness/target.js';
 import { H2Connection } from '../load/h2-connection.js';
-import { lineSplitter } from '../load/lines.js';
+import { watchLines } from '../load/lasting-watch.js';
 import { ObjectCounter } from '../load/object-counter.js';
 import { patch, post, remove } from '../load/request.js';
 import { firstPod, nodeOf, type SeenPod, statusOf } from './stand-in-objects.js';
@@ -23,10 +23,9 @@ class Kubelets {
 
   constructor(private readonly patches: H2Connection) {}
 
-  /** The server ends a watch that falls behind, and the next one begins with all that is there. */
   watch(): void {
-    const data = lineSplitter((line) => this.#event(JSON.parse(line.toString())));
-    this.patches.get(`${pods}?watch=1&fieldSelector=spec.nodeName!%3D`, { data, end: () => this.watch() });
+    const bound = `${pods}?fieldSelector=spec.nodeName!%3D`;
+    watchLines(this.patches, bound, (line) => this.#event(JSON.parse(line.toString())));
   }
 
   #event({ type, object }: { readonly type: string; readonly object: SeenPod }): void {

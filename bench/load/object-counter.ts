@@ -1,6 +1,6 @@
 /** Watches objects, and tells how many of them show what is waited for. Looks at bytes: parsing each event would compete with the server for the machine. */
 import type { H2Connection } from './h2-connection.js';
-import { lineSplitter } from './lines.js';
+import { watchLines } from './lasting-watch.js';
 import { objectName } from './object-name.js';
 
 export class ObjectCounter {
@@ -13,8 +13,7 @@ export class ObjectCounter {
     path: string,
     private readonly marks: readonly string[],
   ) {
-    const split = lineSplitter((line) => this.#event(line));
-    connection.get(`${path}?watch=1&resourceVersion=0`, { data: split, end: () => undefined });
+    watchLines(connection, path, (line) => this.#event(line));
   }
 
   /** Those that are there now and have once shown the marks, with the time at which each first did. */

@@ -29,6 +29,7 @@ export async function autoscaling(say: (text: string) => void): Promise<readonly
     for (let i = 0; i < count; i++) await post(connection, autoscalers, autoscaler(`web-${i}`));
     const after = await sharePercent(troupe);
     say(`with an autoscaler each: ${after.toFixed(2)} %`);
+    if (pods.seen.size !== count) throw new Error(`they were not at rest: there are ${pods.seen.size} pods`);
     const own = after - before;
     const limit = `${aimPercent} % aim`;
     return [{ name: `${count} HPAs at rest`, value: `${own.toFixed(1)} % of a core`, limit, ratio: own / aimPercent }];
@@ -45,13 +46,14 @@ async function sharePercent({ pid }: TroupeServer): Promise<number> {
   return ((cpuMs(pid) - before) / measuredMs) * 100;
 }
 
-/** Its pod uses half of what it requests. */
+/** Its pod uses half of what it requests. Usage is rounded up to whole thousandths of a core, and with a request of a few that alone would exceed the tolerance. */
 function steady(name: string) {
   const made = deployment(name, 1);
   const { template } = made.spec;
-  const annotations = { 'simulated.troupe.dev/cpu-usage': '5m' };
+  const annotations = { 'simulated.troupe.dev/cpu-usage': '50m' };
   const metadata = { ...template.metadata, annotations };
-  return { ...made, spec: { ...made.spec, template: { ...template, metadata } } };
+  const containers = template.spec.containers.map((one) => ({ ...one, resources: { requests: { cpu: '100m' } } }));
+  return { ...made, spec: { ...made.spec, template: { metadata, spec: { ...template.spec, containers } } } };
 }
 
 function autoscaler(name: string) {
