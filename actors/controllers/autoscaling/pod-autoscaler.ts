@@ -19,7 +19,7 @@ import { isRoutine, messageOf } from '../write-errors.js';
 import { refused, resized, unchanged, withoutTarget } from './able-to-scale.js';
 import { byMetrics, type Decision, toleranceOf, withoutMetrics, withoutPods } from './autoscaler-decision.js';
 import { statusAfter } from './autoscaler-status.js';
-import { firstLooks } from './first-looks.js';
+import { firstLooks, untilShared } from './look-times.js';
 import { adapterOutcome } from './adapter-outcome.js';
 import type { MetricAdapters } from './metric-adapters.js';
 import { resourceOutcome } from './metric-outcome.js';
@@ -108,7 +108,8 @@ export class PodAutoscaler implements Controller {
         : await this.#carryOut(key, autoscaler, target, client);
     for (const [reason, message] of decision.warnings ?? []) this.#warnings.tell(autoscaler, reason, message);
     await this.#writeStatus(key, autoscaler, current, decision, client);
-    return again(decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : LOOK_MS);
+    const pauseMs = decision.isFailed && this.#isNew(autoscaler) ? SOON_MS : LOOK_MS;
+    return again(untilShared(pauseMs, this.#context.clock.monotonic()));
   }
 
   #forget(key: ObjectKey): void {
