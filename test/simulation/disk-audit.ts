@@ -38,7 +38,8 @@ export class DiskAudit {
       this.world.broken('nobody is evicted for room that there is', `${name} goes, and ${available} bytes are free`);
     const { uses } = this.disk;
     const exceeds = (pod: Pod) => (uses.get(pod.metadata.uid) ?? 0) > requestOf(pod);
-    const other = actors.find(({ pod }) => pod.metadata.uid !== uid && exceeds(pod));
+    // A pod that waits for a restart has its folders still, but one without a container may also have ended.
+    const other = actors.find((one) => one.uid !== uid && this.disk.hasRunning(one.uid) && exceeds(one.pod));
     if (other && !exceeds(evicted))
       this.world.broken(
         'who keeps to its request stays while another exceeds its own',

@@ -98,9 +98,12 @@ export class SimDisk {
   get uses(): ReadonlyMap<string, number> {
     const uses = new Map<string, number>();
     const running = [...this.#layers.values()].filter(({ isRunning }) => isRunning);
-    for (const { podUid, bytes } of running) uses.set(podUid, (uses.get(podUid) ?? 0) + bytes);
-    for (const { podUid, bytes } of this.#folders.values())
-      if (uses.has(podUid)) uses.set(podUid, uses.get(podUid)! + bytes);
+    for (const { podUid, bytes } of [...running, ...this.#folders.values()])
+      uses.set(podUid, (uses.get(podUid) ?? 0) + bytes);
     return uses;
+  }
+
+  hasRunning(pod: string): boolean {
+    return [...this.#layers.values()].some(({ podUid, isRunning }) => isRunning && podUid === pod);
   }
 }
