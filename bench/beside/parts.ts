@@ -1,6 +1,6 @@
 /** What can be measured beside another build. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { memoryOf } from '../harness/process-facts.js';
+import { unsharedPssKb } from '../../test/harness/unshared-memory.js';
 import { asUser, withWebhook } from './access-loads.js';
 import { idlingPods, startingPods } from './docker-pods.js';
 import { creating, getting, rollingOut } from './loads.js';
@@ -48,10 +48,11 @@ export const besideParts: Readonly<Record<string, BesidePart>> = {
   'pods-idle': idlingPods,
 };
 
+/** Node's own pages count whole: a build that runs on the same file as this benchmark would seem smaller otherwise. */
 async function idleMemory(root: string): Promise<Measured> {
   const server = await ReleasedServer.start(root);
   await pause(settleMs);
-  const { pssMb } = memoryOf(server.serverPid);
+  const pssMb = (unsharedPssKb([server.serverPid]) * 1_024) / 1e6;
   await server.kill();
   return { 'idle memory, MB (PSS)': pssMb };
 }
