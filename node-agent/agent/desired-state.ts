@@ -82,7 +82,7 @@ export class DesiredState {
   }
 
   /**
-   * The control plane has taken this status in: after a restart the pod goes on from what was made of it, and doesn't begin again if it has ended.
+   * The control plane has this status, or is about to get it: after a restart the pod goes on from what was made of it, and doesn't begin again if it has ended.
    * False where it isn't wanted any more.
    */
   told(uid: string, status: PodStatus): boolean {

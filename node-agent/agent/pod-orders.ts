@@ -67,6 +67,8 @@ export class PodOrders {
 
   async report(message: { reports: PodReport[] }): Promise<{ outcomes: ReportOutcome[] }> {
     const { desired, incarnation, link, saver } = this.parts;
+    const ends = message.reports.filter(({ status }) => isTerminalPhase(status.phase));
+    if (ends.length > 0) await this.#saveEnds(ends);
     const serial = { incarnation, number: ++this.#reports };
     const answer = await link.ask('report', { ...message, serial, storeGeneration: this.#heardGeneration });
     for (const [index, { uid, status }] of message.reports.entries()) {
@@ -75,6 +77,14 @@ export class PodOrders {
       else saver.saveLater();
     }
     return answer;
+  }
+
+  /** A pod that is known to have ended is replaced. So its end is saved before it is told, or an agent that starts anew would run it beside its successor. */
+  #saveEnds(ends: readonly PodReport[]): Promise<void> {
+    const { desired, saver } = this.parts;
+    for (const { uid, status } of ends) desired.told(uid, status);
+    saver.saveSoon();
+    return saver.saved();
   }
 
   /** What is reported may bring back pods whose binds the store had lost: only what is desired afterwards is obeyed. */

@@ -39,6 +39,15 @@ test('a pod that was refused is not begun by the next agent, though there is roo
   );
 });
 
+test("a pod's end is saved before anybody hears of it, so that no later agent begins it beside its successor", async (t) => {
+  const stage = await startLinkStage();
+  const big = { containers: [{ name: 'c', image: 'app:1', resources: { requests: { cpu: '2000' } } }] };
+  await stage.createPod('big', 'node-a', big);
+  await stage.until(() => stage.pod('big')?.status?.phase === 'Failed');
+  const saved = await stage.fleet.machines.get('node-a')!.state.load();
+  t.is(saved?.pods[0]?.status?.phase, 'Failed');
+});
+
 test('a pod that runs on keeps its start, its times and what its probes had found', async (t) => {
   const stage = await startLinkStage();
   const readinessProbe = { tcpSocket: { port: 80 }, periodSeconds: 5, successThreshold: 3 };
