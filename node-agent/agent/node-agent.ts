@@ -224,9 +224,16 @@ export class NodeAgent {
   #registered(desired: DesiredPods): void {
     this.#reporter.resume();
     this.#events.resume();
-    const resumed = this.#parts.resume?.(desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid)));
+    this.#replace(desired, true);
+  }
+
+  /** A simulated machine takes its containers up again from whichever list comes first: one that is sent unasked may overtake the answer to its register. */
+  #replace(desired: DesiredPods, isAnswer: boolean): void {
+    const isFirst = isAnswer || !this.#registration.isRegistered;
+    const unknown = () => desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid));
+    const resumed = isFirst ? this.#parts.resume?.(unknown()) : undefined;
     if (resumed) this.#adoption.add(resumed.sandboxes, resumed.containers);
-    this.#orders.replace(desired, true);
+    this.#orders.replace(desired, isAnswer);
   }
 
   #configChanged(message: Parameters<NodeDownProtocol['configChanged']>[0]): void {
@@ -237,7 +244,7 @@ export class NodeAgent {
   #told(message: unknown): void {
     if (this.#stopped) return;
     const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
-    if (down.desired) this.#orders.replace(down.desired);
+    if (down.desired) this.#replace(down.desired, false);
     if (down.changed) this.#orders.change(down.changed);
     if (down.configChanged) this.#configChanged(down.configChanged);
     if (down.feed) this.feeds.told(down.feed);

@@ -1,6 +1,7 @@
 /** Where the cluster's DNS was last, which pods that run on have in their settings. */
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
+import { FileText } from '../care/kept-text.js';
 import { addressFile } from './dns-files.js';
 
 export async function keptPlace(dataFolder: string): Promise<string | undefined> {
@@ -8,6 +9,7 @@ export async function keptPlace(dataFolder: string): Promise<string | undefined>
   return isIPv4(text.trim()) ? text.trim() : undefined;
 }
 
+/** Replaces the file whole: a crash meanwhile would lose the address that running pods ask. */
 export async function keepPlace(dataFolder: string, address: string): Promise<void> {
-  await writeFile(addressFile(dataFolder), `${address}\n`);
+  await new FileText(addressFile(dataFolder)).write(`${address}\n`);
 }

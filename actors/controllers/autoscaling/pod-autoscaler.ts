@@ -151,7 +151,7 @@ export class PodAutoscaler implements Controller {
         return adapterOutcome(metric, measured, await this.adapters.told(metric, { namespace, podSelector: selector }));
       }),
     );
-    const decision = byMetrics(spec!, replicas, outcomes, known.memory, nowMs);
+    const decision = byMetrics(spec!, replicas, outcomes, known.memory, this.#context.clock.monotonic());
     if (decision.memory) known.memory = decision.memory;
     return decision;
   }
@@ -159,8 +159,12 @@ export class PodAutoscaler implements Controller {
   #knownOf(key: ObjectKey, { metadata: { uid }, status }: HorizontalPodAutoscaler, replicas: number): Known {
     const known = this.#known.get(key);
     if (known?.uid === uid) return known;
-    const lastScaleMs = status?.lastScaleTime ? parseTime(status.lastScaleTime) : undefined;
-    const first = { uid, memory: firstMemory(replicas, lastScaleMs, this.#context.clock.now()), writtenMs: 0 };
+    // What it remembers has monotonic times: a clock that is set back would keep a target from shrinking for as long.
+    const { clock } = this.#context;
+    const agoMs = status?.lastScaleTime ? Math.max(0, clock.now() - parseTime(status.lastScaleTime)) : undefined;
+    const nowMs = clock.monotonic();
+    const memory = firstMemory(replicas, agoMs === undefined ? undefined : nowMs - agoMs, nowMs);
+    const first = { uid, memory, writtenMs: Number.NEGATIVE_INFINITY };
     this.#known.set(key, first);
     return first;
   }
@@ -192,7 +196,7 @@ export class PodAutoscaler implements Controller {
     const { events, clock } = this.#context;
     events.record(autoscaler, 'Normal', 'SuccessfulRescale', `New size: ${replicas}; reason: ${why}`);
     const known = this.#known.get(key);
-    if (known) known.memory = withChange(known.memory, replicas - target.replicas, clock.now());
+    if (known) known.memory = withChange(known.memory, replicas - target.replicas, clock.monotonic());
     return resized(decision);
   }
 
@@ -203,8 +207,8 @@ export class PodAutoscaler implements Controller {
     decision: Decision,
     client: ResourceClient,
   ): Promise<void> {
-    const nowMs = this.#context.clock.now();
-    const status = statusAfter(autoscaler.status, current, decision, nowMs);
+    const nowMs = this.#context.clock.monotonic();
+    const status = statusAfter(autoscaler.status, current, decision, this.#context.clock.now());
     const known = this.#known.get(key);
     const isRecent = known !== undefined && nowMs - known.writtenMs < MINOR_MS;
     if (isRecent ? isMinorChange(autoscaler.status, status) : deepEqual(status, autoscaler.status)) return;
