@@ -263,3 +263,17 @@ test('usage that hardly changes is written once a minute, and any other change a
     [true, false, true, false, true],
   );
 });
+
+test('a clock that is set back keeps no target from shrinking', async (t) => {
+  const scaled = await begun();
+  const { clock } = scaled.stage;
+  const now = clock.now.bind(clock);
+  clock.now = () => now() + 3_600_000;
+  scaled.usage.milli = 200;
+  await scaled.look('web');
+  t.is(scaled.replicas, 2);
+  clock.now = now;
+  await clock.advance(301_000);
+  await scaled.look('web');
+  t.is(scaled.replicas, 1);
+});
