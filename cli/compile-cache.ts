@@ -21,9 +21,9 @@ export function keepsCompiledCode(buildFolder: string): void {
 }
 
 /** Beside the program; in the user's own cache where somebody else installed that; undefined where the user has none. */
-export function compileCacheFolder(buildFolder: string, environment = process.env): string | undefined {
+function compileCacheFolder(buildFolder: string): string | undefined {
   if (isWritable(buildFolder)) return path.join(buildFolder, '.compile-cache');
-  const { XDG_CACHE_HOME: cache, HOME: home } = environment;
+  const { XDG_CACHE_HOME: cache, HOME: home } = process.env;
   const own = cache || (home && path.join(home, '.cache'));
   return own ? path.join(own, 'troupe') : undefined;
 }

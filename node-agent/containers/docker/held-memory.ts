@@ -13,9 +13,10 @@ export async function heldMemoryOf(engine: Engine, id: string): Promise<number> 
   const counted = HostConfig.CgroupParent ? await byKernel(containerFolder(HostConfig.CgroupParent, Id)) : undefined;
   if (counted !== undefined) return counted;
   const once = { stream: false, 'one-shot': true } as const;
-  const { memory_stats: memory } = await engine.call((docker) => docker.getContainer(id).stats(once));
-  const { usage = 0, stats }: { usage?: number; stats?: { inactive_file?: number } } = memory;
-  return usage - (stats?.inactive_file ?? 0);
+  const { memory_stats: counters } = await engine.call((docker) => docker.getContainer(id).stats(once));
+  // Docker leaves them out for a container that has ended.
+  const memory: Partial<typeof counters> = counters;
+  return (memory.usage ?? 0) - (memory.stats?.inactive_file ?? 0);
 }
 
 const byKernel = (folder: string): Promise<number | undefined> =>
