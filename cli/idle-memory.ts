@@ -26,7 +26,7 @@ const busyMs = 500;
 const restMs = 200;
 /** In a row, before it is called idle. */
 const idleLooks = 5;
-/** In a row, before one that was busy gives back what it had for its work: its next may come soon. Others collect once more then: a machine's network and images come late. */
+/** In a row, before one that was busy gives back what it had for its work: its next may come soon. Others collect that often. */
 const restedLooks = 60;
 /** A collection of more than that would stop the server for longer than a tenth of a second. */
 const collectedMax = 64 * 1_024 * 1_024;
@@ -78,8 +78,14 @@ export function sparesMemoryWhileIdle(optimizes = optimizesCode): void {
     if (!wasBusy && extraMs > busyMs) {
       optimizes();
       wasBusy = true;
-    } else if (idleFor === restedLooks || (!wasBusy && idleFor === idleLooks)) collectAll(wasBusy);
+    } else if (isTimeToCollect(idleFor, wasBusy)) collectAll(wasBusy);
   }, lookEveryMs).unref();
+}
+
+/** Heartbeats leave a third of a megabyte each minute, which V8 would keep until its heap has doubled. A small heap is quick to collect, so one that never was busy does it again and again. */
+function isTimeToCollect(idleFor: number, wasBusy: boolean): boolean {
+  if (wasBusy) return idleFor === restedLooks;
+  return idleFor === idleLooks || (idleFor > 0 && idleFor % restedLooks === 0);
 }
 
 /** Not the time that passed: where others keep the machine busy, an idle server is slow too. */
