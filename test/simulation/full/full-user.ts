@@ -64,7 +64,8 @@ export class FullUser {
   async run(isOn: () => boolean): Promise<void> {
     while (isOn()) {
       await sleep(this.#life.clock, this.#random.next() * this.#random.pick([200, 1_500, 5_000]));
-      const users = [this.#sets, this.#scalers, this.#jobs, this.quotas];
+      // Jobs count three times: what goes wrong with their pods' ends needs a change of hosts at just that moment.
+      const users = [this.#sets, this.#scalers, this.#jobs, this.#jobs, this.#jobs, this.quotas];
       const actions = [...this.#actions, ...users.flatMap((user) => user.actions)];
       const total = actions.reduce((sum, [weight]) => sum + weight, 0);
       let left = this.#random.next() * total;
