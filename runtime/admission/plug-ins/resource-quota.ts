@@ -122,7 +122,7 @@ class QuotaHold implements Hold {
     return takenFrom(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
   }
 
-  /** Of what can change in a pod beside its resources, only its deadline brings it under other quotas. A status that takes the same as before is never refused. */
+  /** Beside its resources, only a change of its deadline brings a pod under other quotas. A status that takes the same as before is never refused. */
   #isCharged(): boolean {
     const { definition, operation, subresource, object, oldObject } = this.request;
     if (subresource === 'status' && object && oldObject)
