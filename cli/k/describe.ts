@@ -2,6 +2,7 @@
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { ageOf } from '../../schemas/meta/human-duration.js';
 import { selectorText } from '../../schemas/meta/label-selector.js';
+import { ServerError } from './cluster-client.js';
 import { containerLines } from './describe-containers.js';
 import { fieldLines, indented, titled } from './describe-fields.js';
 import { countedSelector, workloadLines } from './describe-workloads.js';
@@ -76,10 +77,14 @@ async function linesOf(session: Session, object: ApiObject): Promise<string[]> {
   ];
 }
 
-/** Who may read a workload and not its pods still gets the rest. */
+/** A user who may read a workload but not its pods gets the description without their counts. */
 async function countedPods(session: Session, object: ApiObject): Promise<readonly ApiObject[] | undefined> {
   const selector = countedSelector(object);
-  return selector ? podsOf(session, selectorText(selector)).catch(() => undefined) : undefined;
+  if (!selector) return undefined;
+  return podsOf(session, selectorText(selector)).catch((error: unknown) => {
+    if (error instanceof ServerError && error.status.code === 403) return undefined;
+    throw error;
+  });
 }
 
 function headLines({ kind, apiVersion, metadata }: ApiObject): string[] {

@@ -60,6 +60,12 @@ export class CgroupUsage implements UsageReader {
     };
   }
 
+  /** `cgroup` is its pod's. Undefined where this machine doesn't count the container. */
+  container(cgroup: string, id: string): Usage | undefined {
+    const folder = containerFolder(cgroup, id);
+    return this.#isHere(folder) ? this.#group(folder, false) : undefined;
+  }
+
   async disk(folder = this.dataFolder): Promise<DiskUsage> {
     const { bsize, blocks, bavail, files, ffree } = await statfs(folder);
     const device = this.#devices.holding(folder);

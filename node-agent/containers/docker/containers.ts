@@ -12,7 +12,6 @@ import {
 import { containerOptions, resourceOptions } from './container-options.js';
 import { createRequest } from './create-request.js';
 import { type Engine, messageOf } from './engine.js';
-import { heldMemoryOf } from './held-memory.js';
 import { type Labels, labels, type Owner, podOf, containerNameOf } from './identity.js';
 import { removeForcibly } from './remove.js';
 import type { DockerSandboxes } from './sandboxes.js';
@@ -110,7 +109,7 @@ export class DockerContainers {
   /** Repeatable. Throws `not-found`, and `invalid` with the engine's words, or where the container uses more memory than it would have: cgroup v2 would kill it at once. */
   async updateResources(id: string, resources: ContainerResources): Promise<void> {
     const { memoryBytes } = resources;
-    const used = memoryBytes === undefined ? 0 : await heldMemoryOf(this.engine, id);
+    const used = memoryBytes === undefined ? 0 : await (await import('./held-memory.js')).heldMemoryOf(this.engine, id);
     if (memoryBytes !== undefined && used >= memoryBytes)
       throw new RuntimeError('invalid', `the memory limit (${memoryBytes}) would be below the current usage (${used})`);
     await this.engine.call((docker) => docker.getContainer(id).update(resourceOptions(resources)));
