@@ -75,6 +75,16 @@ export class Accidents {
     this.cluster.faults.offBus(agentName, forMs);
   }
 
+  agentSlow({ agentName }: FullMachine, byMs: number, forMs: number): void {
+    this.#count('agent slow', `${agentName} by ${Math.round(byMs)} ms`);
+    this.cluster.faults.slow(agentName, byMs, forMs);
+  }
+
+  newsLost(forMs: number): void {
+    this.#count('news of hosts lost', `${Math.round(forMs)} ms`);
+    this.cluster.faults.loseNews(forMs);
+  }
+
   storeRestart(awayMs: number, losesTail: boolean): void {
     if (this.cluster.server.isAway) return;
     this.#count(losesTail ? 'tail lost' : 'store restart', `${Math.round(awayMs)} ms`);

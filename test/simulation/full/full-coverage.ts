@@ -12,6 +12,8 @@ const faults: readonly FullFault[] = [
   'freeze',
   'host off the bus',
   'agent off the bus',
+  'agent slow',
+  'news of hosts lost',
   'agent crash',
   'agent restart',
   'agent freeze',

@@ -11,6 +11,8 @@ export type FullFault =
   | 'freeze'
   | 'host off the bus'
   | 'agent off the bus'
+  | 'agent slow'
+  | 'news of hosts lost'
   | 'agent crash'
   | 'agent restart'
   | 'agent freeze'
@@ -28,6 +30,8 @@ export type FullPhase = 'idle' | 'claim' | 'claimed' | 'sent' | 'committed' | 'a
 
 const LATE_MS = 3_000;
 
+const isHost = (name: string): boolean => name.startsWith('host-');
+
 export class FullFaults extends HostFaults implements LinkFaults {
   /** Nobody reaches anybody, and everybody knows it. */
   isBusAway = false;
@@ -41,6 +45,9 @@ export class FullFaults extends HostFaults implements LinkFaults {
   readonly #twice: number;
   /** Process → until when it reaches nobody over the bus, without knowing it. */
   readonly #offBusUntilMs = new Map<string, number>();
+  /** Process → how late its messages arrive, and until when. */
+  readonly #slow = new Map<string, { readonly byMs: number; readonly untilMs: number }>();
+  #newsLostUntilMs = 0;
 
   constructor(private readonly inWorld: World) {
     super(inWorld);
@@ -60,6 +67,15 @@ export class FullFaults extends HostFaults implements LinkFaults {
     this.#offBusUntilMs.set(name, this.inWorld.elapsedMs + forMs);
   }
 
+  slow(name: string, byMs: number, forMs: number): void {
+    this.#slow.set(name, { byMs, untilMs: this.inWorld.elapsedMs + forMs });
+  }
+
+  /** What a host publishes reaches no other host, as when the server drops it for slow consumers. Asks still arrive. */
+  loseNews(forMs: number): void {
+    this.#newsLostUntilMs = this.inWorld.elapsedMs + forMs;
+  }
+
   isOffBus(name: string): boolean {
     return this.isBusAway || (this.#offBusUntilMs.get(name) ?? 0) > this.inWorld.elapsedMs;
   }
@@ -70,6 +86,8 @@ export class FullFaults extends HostFaults implements LinkFaults {
     this.isQuiet = false;
     this.isBusAway = false;
     this.#offBusUntilMs.clear();
+    this.#slow.clear();
+    this.#newsLostUntilMs = 0;
   }
 
   override isCut(from: string, to: string): boolean {
@@ -97,10 +115,15 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.fateOf();
   }
 
-  override arrivalsMs(from: Life, to: Life): readonly number[] {
+  override arrivalsMs(from: Life, to: Life, isTold = false): readonly number[] {
     const random = this.#dice;
     const quickMs = 0.1 + random.next();
-    if (this.isCut(hostNameOf(from), hostNameOf(to))) return [];
+    const [sender, receiver] = [hostNameOf(from), hostNameOf(to)];
+    const nowMs = this.inWorld.elapsedMs;
+    if (this.isCut(sender, receiver)) return [];
+    if (isTold && nowMs < this.#newsLostUntilMs && isHost(sender) && isHost(receiver)) return [];
+    const slow = this.#slow.get(sender);
+    if (slow && nowMs < slow.untilMs) return [slow.byMs];
     if (!this.isStorm || this.isQuiet) return [quickMs];
     const where = `${from.name} → ${to.name}`;
     const dice = random.next();

@@ -195,13 +195,14 @@ export class FullUser {
     await this.request('POST', `${PODS}/${name}/binding`, body);
   }
 
-  /** Small pods at once; answers their names. */
-  burst(count: number): string[] {
+  /** Small pods at once; answers their names as soon as the first is acknowledged. */
+  async burst(count: number): Promise<string[]> {
     const names = Array.from({ length: count }, () => `burst-${++this.#serial}`);
     const resources = { requests: { cpu: '20m', memory: '16Mi' } };
     const spec = { containers: [{ name: 'main', image: 'demo:1', resources }], terminationGracePeriodSeconds: 0 };
-    for (const name of names)
-      void this.#write('pods', 'POST', PODS, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+    const create = (name: string) =>
+      this.#write('pods', 'POST', PODS, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+    await Promise.race(names.map(create));
     return names;
   }
 

@@ -1,5 +1,4 @@
 /** One life of several whole control planes from a seed: they come up, scenes of faults follow while users work, and afterwards everything is as it was asked. */
-import { backupEveryMs } from '../hosts/store-server.js';
 import { Convergence } from '../convergence.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import { World } from '../world/world.js';
@@ -20,9 +19,18 @@ export interface FullLifeReport {
   readonly lastLines: readonly string[];
 }
 
-type Scene = 'accidents' | 'silence' | 'deaf host' | 'loss' | 'bus away' | 'store away';
+type Scene = 'accidents' | 'silence' | 'deaf host' | 'no news' | 'loss' | 'bus away' | 'store away';
 
-const SCENES: readonly Scene[] = ['accidents', 'silence', 'deaf host', 'loss', 'loss', 'bus away', 'store away'];
+const SCENES: readonly Scene[] = [
+  'accidents',
+  'silence',
+  'deaf host',
+  'no news',
+  'loss',
+  'loss',
+  'bus away',
+  'store away',
+];
 const USERS = 2;
 const UP_MAX_MS = 60_000;
 const CALM_MAX_MS = 200_000;
@@ -146,6 +154,10 @@ class FullLifeRun {
         this.#mend();
         this.#accidents.hostOffBus(chance.pick([...cluster.hosts.values()]), 20_000 + chance.next() * 20_000);
         return cluster.sleep(42_000);
+      case 'no news':
+        this.#mend();
+        this.#accidents.newsLost(22_000 + chance.next() * 8_000);
+        return cluster.sleep(32_000);
       case 'loss':
         return this.#loss();
       case 'bus away':
@@ -167,6 +179,9 @@ class FullLifeRun {
     await this.#cluster.sleep(12_000);
     faults.isCleanLoss = true;
     const pods = await this.#bindsAroundBackups();
+    // Agents on slow lines report what they run only after the auctioneer could have given it to others.
+    for (const machine of this.#cluster.machines.values())
+      if (this.#chance.chance(0.8)) this.#accidents.agentSlow(machine, 300 + this.#chance.next() * 600, 12_000);
     this.#accidents.storeRestart(this.#chance.next() * this.#chance.pick([100, 1_500]), true);
     await this.#liesFor(18_000);
     await this.#users[0]!.delete(pods);
@@ -178,10 +193,8 @@ class FullLifeRun {
   async #bindsAroundBackups(): Promise<string[]> {
     const pods: string[] = [];
     for (let i = 0; i < 3; i++) {
-      const leadMs = 2 + this.#chance.next() * 5;
-      const nextMs = Math.ceil((this.world.elapsedMs + leadMs) / backupEveryMs) * backupEveryMs;
-      await this.#cluster.sleep(nextMs - leadMs - this.world.elapsedMs);
-      pods.push(...this.#users[0]!.burst(3));
+      pods.push(...(await this.#users[0]!.burst(3)));
+      this.#cluster.server.backUp();
     }
     await this.#cluster.sleep(RUNNING_MS);
     return pods;

@@ -43,7 +43,7 @@ const writes = new Set(['commitAll', 'claim', 'release', 'raise', 'begin', 'setG
 
 /** How long a client waits for a server that says nothing. */
 const giveUpMs = 600;
-export const backupEveryMs = 250;
+const backupEveryMs = 250;
 /** How long a server that lost its place to another may go on answering whoever is still connected to it. */
 const pastMaxMs = 2_500;
 
@@ -81,6 +81,8 @@ export class StoreServer {
   #past: PastServer | undefined;
   readonly #readers: Life[] = [];
   readonly #pastAnswers = new Map<Life, number>();
+  /** The lease that each process has asked for last. */
+  readonly #newestLeases = new Map<Life, string>();
 
   constructor(
     private readonly world: World,
@@ -199,11 +201,15 @@ export class StoreServer {
   #keepBackups(): void {
     this.#life.clock.after(backupEveryMs, () => {
       this.#keepBackups();
-      // A loss that takes a raise with it, told to nobody who lives, may repeat its generation within a minute: more than the protocol promises to survive.
-      if (this.#isAway || !this.faults.isStorm || this.#raised !== this.#servers) return;
-      const kept = { atMs: this.world.elapsedMs, backup: this.#store.backup(), mark: this.audit.mark() };
-      this.#backups = [...this.#backups.slice(-3), kept];
+      this.backUp();
     });
+  }
+
+  backUp(): void {
+    // A loss that takes a raise with it, told to nobody who lives, may repeat its generation within a minute: more than the protocol promises to survive.
+    if (this.#isAway || !this.faults.isStorm || this.#raised !== this.#servers) return;
+    const kept = { atMs: this.world.elapsedMs, backup: this.#store.backup(), mark: this.audit.mark() };
+    this.#backups = [...this.#backups.slice(-3), kept];
   }
 
   /** The truth, with no faults on the way. */
@@ -234,10 +240,12 @@ export class StoreServer {
       if (past) this.#pastAnswers.set(life, this.answersFromPast(life) + 1);
       return past?.store ?? this.#store;
     };
-    const commitAll = (batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> =>
-      connection
+    const commitAll = (batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> => {
+      this.#judgeLeases(life, batches);
+      return connection
         .call('commitAll', () => this.#commit(batches))
         .catch((error: Error) => new Map([...batches.keys()].map((type) => [type, error])));
+    };
     const claim: SnapshotStore['claim'] = (type, slots, incarnation, ...seen) =>
       connection.call('claim', async () => {
         const granted = this.#store.claim(type, slots, incarnation, ...seen);
@@ -289,13 +297,25 @@ export class StoreServer {
     const connection = this.#connection(life);
     const { leases } = this;
     return life.scoped<HostLeases>({
-      begin: (incarnation, ttlMs) => connection.call('begin', () => leases.begin(incarnation, ttlMs)),
+      begin: (incarnation, ttlMs) => {
+        this.#newestLeases.set(life, incarnation);
+        return connection.call('begin', () => leases.begin(incarnation, ttlMs));
+      },
       renew: (incarnation, ttlMs) => connection.call('renew', () => leases.renew(incarnation, ttlMs)),
       end: (incarnation) => connection.call('end', () => leases.end(incarnation)),
       living: () => connection.call('living', () => leases.living()),
       noteDeaf: (incarnation, forMs) => connection.call('noteDeaf', () => leases.noteDeaf(incarnation, forMs)),
       deaf: () => connection.call('deaf', () => leases.deaf()),
     });
+  }
+
+  /** A host that asks for a new lease knows that its last one has ended, and that others may have its shards. */
+  #judgeLeases(life: Life, batches: ReadonlyMap<string, readonly CommitEntry[]>): void {
+    const newest = this.#newestLeases.get(life);
+    for (const [type, entries] of batches)
+      for (const { slot, token } of entries)
+        if (token.incarnation !== newest)
+          this.world.broken('nothing is written under an ended lease', `${type}#${slot}: ${token.incarnation}`);
   }
 
   async #commit(batches: ReadonlyMap<string, readonly CommitEntry[]>): Promise<Outcomes> {
