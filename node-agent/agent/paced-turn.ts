@@ -1,10 +1,11 @@
 /**
- * A `Turn` for work that gives way to whoever brings it: while more keeps coming, each turn does a little of what waits, and with each turn that brings nothing it does
- * more. The oldest comes first, and it never rests while something waits.
+ * A `Turn` for work that gives way to whoever brings it: while more keeps coming, each turn does one piece of what waits, and the more turns bring nothing the
+ * more it does. The oldest comes first, and it never rests while something waits.
  */
 import type { Turn } from '../../runtime/process/turn.js';
 
-const PER_TURN_MIN = 4;
+/** Turns follow each other quickly while the thread waits for the disk. If each raised the pace, the work that they cause would hold up others long after the wait. */
+const QUIET_TURNS_PER_PIECE = 16;
 /** Enough to share a commit's fixed cost, and few enough for a turn of some tens of milliseconds. */
 const PER_TURN_MAX = 128;
 
@@ -12,14 +13,14 @@ export class PacedTurn implements Turn {
   #waiting: (() => void)[] = [];
   /** The oldest of those that wait, in reverse: taking from the front of a long list would move all others. */
   #due: (() => void)[] = [];
-  #perTurn = PER_TURN_MIN;
+  #quietTurns = 0;
   #isScheduled = false;
 
   constructor(private readonly turn: Turn) {}
 
   afterThisTurn(fn: () => void): void {
     this.#waiting.push(fn);
-    this.#perTurn = PER_TURN_MIN;
+    this.#quietTurns = 0;
     this.#schedule();
   }
 
@@ -31,8 +32,8 @@ export class PacedTurn implements Turn {
 
   #takeTurn(): void {
     if (this.#due.length === 0) [this.#due, this.#waiting] = [this.#waiting.toReversed(), []];
-    const taken = this.#due.splice(-this.#perTurn).toReversed();
-    this.#perTurn = Math.min(PER_TURN_MAX, this.#perTurn + 1);
+    const count = Math.min(PER_TURN_MAX, Math.ceil(++this.#quietTurns / QUIET_TURNS_PER_PIECE));
+    const taken = this.#due.splice(-count).toReversed();
     this.#isScheduled = false;
     this.#schedule();
     for (const fn of taken) fn();
