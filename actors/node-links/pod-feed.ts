@@ -10,6 +10,7 @@ import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
 import type { DesiredPods, NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import { agentsConcern } from '../../schemas/messages/pod-status-merge.js';
 import { keyOf, type Pod } from '../../schemas/meta/object.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ConfigWatch } from './config-watch.js';
 import { FeedPosition } from './feeds/feed-position.js';
 import { MentionedConfig } from './mentioned-config.js';
@@ -33,7 +34,7 @@ export class PodFeed {
   #generation = 0;
   /** By pod key. */
   readonly #sent = new Map<string, SentPod>();
-  readonly #lately = new Set<string>();
+  readonly #lately = new SparseSet<string>();
   #stopped = false;
 
   constructor(

@@ -1,5 +1,6 @@
 /** What was on the machine before this agent: handed to the pods that want it; the rest is removed once a fresh answer has said that nobody does. */
 import type { Logger } from '../../runtime/process/logger.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 
@@ -21,7 +22,7 @@ const ORPHAN_GRACE_SECONDS = 30;
 export class Adoption {
   #found = new Map<string, Found>();
   /** Pods whose events came while nobody looked after them. */
-  readonly #missed = new Set<string>();
+  readonly #missed = new SparseSet<string>();
   #answered = false;
 
   constructor(

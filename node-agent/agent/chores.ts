@@ -1,5 +1,6 @@
 /** What is being done for one pod: one thing at a time per key, tried again with back-off when it failed, and a wake-up when it is time. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
+import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from './agent-limits.js';
 import { RestartBackOff } from './restart-back-off.js';
 
@@ -12,11 +13,11 @@ export interface ChoresHost {
 
 export class Chores {
   readonly #backOff = new RestartBackOff(agentLimits.setupRetryMs, agentLimits.setupRetryMaxMs);
-  readonly #busy = new Set<string>();
+  readonly #busy = new SparseSet<string>();
   /** Asked for while the same was under way, which may have looked too early. */
-  readonly #again = new Map<string, () => Promise<void>>();
+  readonly #again = new SparseMap<string, () => Promise<void>>();
   /** Not to be tried before this monotonic time. */
-  readonly #holds = new Map<string, number>();
+  readonly #holds = new SparseMap<string, number>();
   #wake: { atMs: number; timer: Timer } | undefined;
 
   constructor(private readonly host: ChoresHost) {}

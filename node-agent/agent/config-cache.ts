@@ -4,6 +4,7 @@ import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import { agentLimits } from './agent-limits.js';
 import { heardOnce } from './feeds/heard-once.js';
 import type { HeardFeeds } from './feeds/heard-feeds.js';
@@ -16,7 +17,7 @@ interface Kept {
 }
 
 export class ConfigCache implements ConfigSource {
-  readonly #kept = new Map<string, Kept>();
+  readonly #kept = new SparseMap<string, Kept>();
   #knowsServices: Promise<void> | undefined;
 
   constructor(

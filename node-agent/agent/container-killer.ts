@@ -1,6 +1,7 @@
 /** Stops containers: the preStop hook first, counted in the grace period, then TERM, then KILL. The grace may be shortened while it runs. */
 import { sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { agentLimits } from './agent-limits.js';
 import { type HookServices, runHook } from './hooks.js';
@@ -29,7 +30,7 @@ interface Killing {
 }
 
 export class ContainerKiller {
-  readonly #underWay = new Map<string, Killing>();
+  readonly #underWay = new SparseMap<string, Killing>();
 
   constructor(private readonly services: KillerServices) {}
 

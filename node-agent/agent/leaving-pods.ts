@@ -1,5 +1,6 @@
 /** Pods that nobody wants any more and that still end: what they hold until then, and who has to wait for it. Room and ports are the ledger's to count. */
 import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { Found } from './adoption.js';
 import { foldersOf, type Holding, overlaps, parsedHolding } from './pod-holding.js';
 import type { ResourceLedger } from './resource-ledger.js';
@@ -13,7 +14,7 @@ interface Leaving {
 }
 
 export class LeavingPods {
-  readonly #pods = new Map<string, Leaving>();
+  readonly #pods = new SparseMap<string, Leaving>();
 
   constructor(private readonly ledger: ResourceLedger) {}
 

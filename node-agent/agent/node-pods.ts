@@ -6,6 +6,7 @@ import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { Adoption } from './adoption.js';
 import { agentLimits } from './agent-limits.js';
 import type { ConfigCache } from './config-cache.js';
@@ -40,7 +41,7 @@ export class NodePods {
   readonly #ledger = new ResourceLedger({});
   readonly #leaving = new LeavingPods(this.#ledger);
   /** Uids of pods that wait for room: to begin, or to have what they ask for since. */
-  readonly #waiting = new Set<string>();
+  readonly #waiting = new SparseSet<string>();
   #stopped = false;
 
   constructor(private readonly parts: NodePodsParts) {}

@@ -1,5 +1,6 @@
 /** The containers of one pod: how one is started, watched, told dead and stopped. What is to be done when is the pod actor's to say. */
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
+import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { type EarlierFindings, PodProbes } from '../probes/pod-probes.js';
 import type { ProbeCount } from '../probes/probe-counts.js';
@@ -38,9 +39,9 @@ export class PodContainers {
   readonly #killer: ContainerKiller;
   readonly #host: ContainersHost;
   readonly #chores: Chores;
-  readonly #toldBackOff = new Map<string, number>();
+  readonly #toldBackOff = new SparseMap<string, number>();
   /** Starts that still wait for their image: the pod's end doesn't wait for them. */
-  readonly #pulling = new Set<string>();
+  readonly #pulling = new SparseSet<string>();
   readonly #hooks = new AbortController();
 
   constructor(

@@ -1,5 +1,6 @@
 /** The agent's picture of one pod's containers: kept up to date from what the runtime says. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState, Sandbox } from '../containers/container-runtime.js';
 import {
   type Doom,
@@ -14,11 +15,11 @@ import {
 export class PodRecord implements PodObservation {
   sandbox: Sandbox | undefined;
   volumesReady = false;
-  volumePaths: ReadonlyMap<string, string> = new Map();
+  volumePaths: ReadonlyMap<string, string> = new SparseMap();
   readonly containers = new Map<string, ObservedContainer>();
-  readonly waiting = new Map<string, WaitingReason>();
-  readonly doomed = new Map<string, Doom>();
-  readonly #starting = new Set<string>();
+  readonly waiting = new SparseMap<string, WaitingReason>();
+  readonly doomed = new SparseMap<string, Doom>();
+  readonly #starting = new SparseSet<string>();
 
   constructor(
     private readonly clock: Clock,

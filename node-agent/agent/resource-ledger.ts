@@ -2,6 +2,7 @@
 import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import { type Holding, holdingOf, portsOf } from './pod-holding.js';
 import type { PodVerdict } from './pod-status.js';
 import type { Lack } from './preemption.js';
@@ -19,7 +20,7 @@ const textOf = ({ name, requested, used, capacity }: Shortage): string =>
 export class ResourceLedger {
   readonly #holdings = new Map<string, Pick<Holding, 'amounts' | 'ports'>>();
   readonly #used: Record<string, number> = {};
-  readonly #ports = new Map<string, number>();
+  readonly #ports = new SparseMap<string, number>();
 
   constructor(private allocatable: Amounts) {}
 

@@ -1,6 +1,7 @@
 /** How long something that keeps failing waits: 10 s doubling to 5 min, forgotten after 10 min of quiet. As the kubelet's flowcontrol.Backoff. */
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Container } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import { agentLimits } from './agent-limits.js';
 
 interface Entry {
@@ -10,7 +11,7 @@ interface Entry {
 
 /** Keyed by container or image; all times are monotonic milliseconds. One per pod, so it is bounded by the pod's spec. */
 export class RestartBackOff {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new SparseMap<string, Entry>();
 
   constructor(
     private readonly firstMs: number = agentLimits.backOffMs,

@@ -22,10 +22,16 @@ export function linkVariables(
   return variables;
 }
 
+/** They are the same for all containers, which then share their texts. */
+const apiVariablesMade = new WeakMap<ApiService, ReadonlyMap<string, string>>();
+
 /** What every pod is told of the API's own Service. */
-export function apiVariables(service: ApiService | undefined): Map<string, string> {
+export function apiVariables(service: ApiService | undefined): ReadonlyMap<string, string> {
+  const made = service && apiVariablesMade.get(service);
+  if (made) return made;
   const variables = new Map<string, string>();
   if (!service) return variables;
+  apiVariablesMade.set(service, variables);
   const { host, port } = service;
   addVariables(variables, 'kubernetes', { clusterIPs: [host], ports: [{ name: 'https', protocol: 'TCP', port }] });
   return variables;

@@ -6,6 +6,7 @@ import type { NodeUpProtocol, PodReport, ReportOutcome } from '../../schemas/mes
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { PodStatus } from '../../schemas/meta/object.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from './agent-limits.js';
 import type { PodActor } from './pod-actor.js';
 
@@ -27,7 +28,7 @@ export class StatusReporter {
   readonly #dirty = new Set<PodActor>();
   readonly #told = new WeakMap<PodActor, PodStatus>();
   /** Those that are told again in a while. */
-  readonly #refused = new Set<PodActor>();
+  readonly #refused = new SparseSet<PodActor>();
   #whenQuiet: ((allTold: boolean) => void)[] = [];
   #scheduled = false;
   #underWay = false;

@@ -2,6 +2,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import type { ProbeFindings } from '../agent/pod-observation.js';
 import { type ProbeCount, ProbeCounts } from './probe-counts.js';
@@ -34,7 +35,7 @@ export interface EarlierFindings {
 }
 
 export class PodProbes implements ProbeFindings {
-  readonly #probed = new Map<string, Probed>();
+  readonly #probed = new SparseMap<string, Probed>();
   /** Most pods have no probes. */
   #counts: ProbeCounts | undefined;
   #podIP = '';

@@ -1,4 +1,5 @@
 /** How often a pod's containers were probed, and how that ended. */
+import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ProbeType } from './probe-worker.js';
 import type { ProbeResult } from './run-probe.js';
 
@@ -10,7 +11,7 @@ export interface ProbeCount {
 }
 
 export class ProbeCounts {
-  readonly #counts = new Map<string, ProbeCount>();
+  readonly #counts = new SparseMap<string, ProbeCount>();
 
   add(container: string, type: ProbeType, result: ProbeResult['kind']): void {
     const key = `${type} ${result} ${container}`;

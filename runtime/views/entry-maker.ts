@@ -27,7 +27,7 @@ import {
 import type { ChangeEvent } from './change.js';
 import { DetachedEntry } from './detached-entry.js';
 import type { CacheEntry } from './resource-cache.js';
-import { SharedTexts } from './shared-texts.js';
+import { RecentTexts, SharedTexts } from './shared-texts.js';
 import type { SlabArena } from './slab-arena.js';
 
 /** One state of one object. `object`, if given, is what `bytes` say, parsed; so are `uid` and `selectables`, which together spare to parse them. */
@@ -47,7 +47,7 @@ interface Loaded {
   readonly fields?: Readonly<Record<string, string>> | undefined;
 }
 
-/** How many sets of texts are remembered for one type: enough for the labels of as many workloads. */
+/** How many sets of labels are remembered for one type: enough for the labels of as many workloads. */
 const textSetsMax = 1_024;
 
 export class EntryMaker {
@@ -56,7 +56,7 @@ export class EntryMaker {
   readonly #hasFields: boolean;
   #namespace: string | undefined;
   readonly #labels = new SharedTexts(textSetsMax);
-  readonly #fields = new SharedTexts(textSetsMax);
+  readonly #fields = new RecentTexts();
   readonly #metadata = new LikeMetadata();
 
   constructor(

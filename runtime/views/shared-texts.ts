@@ -26,6 +26,22 @@ export class SharedTexts {
   }
 }
 
+const RECENT_MAX = 8;
+
+/** The same for sets that are either one of a few, as the type of a Secret, or nearly all different, as the node and address of a pod: to index those would be in vain. */
+export class RecentTexts {
+  readonly #recent: Texts[] = [];
+  #next = 0;
+
+  shared(texts: Texts | undefined): Texts | undefined {
+    if (!texts) return undefined;
+    for (const held of this.#recent) if (areEqual(texts, held)) return held;
+    this.#recent[this.#next] = texts;
+    this.#next = (this.#next + 1) % RECENT_MAX;
+    return texts;
+  }
+}
+
 function areEqual(one: Texts, other: Texts): boolean {
   let count = 0;
   for (const name in one) {

@@ -3,6 +3,7 @@
  * `release`, or by the pod being seen (docs/protocol.md, Controllers, scheduler, nodes).
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
+import { SparseMap } from '../../../schemas/meta/sparse.js';
 import type { NodeUse } from '../filters/unfit.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
@@ -19,8 +20,8 @@ class Use implements NodeUse {
   pods = 0;
   scoredCpuMillis = 0;
   scoredMemoryBytes = 0;
-  readonly others = new Map<string, number>();
-  readonly ports = new Map<string, Map<string, number>>();
+  readonly others = new SparseMap<string, number>();
+  readonly ports = new SparseMap<string, Map<string, number>>();
 
   change(request: PodRequest, sign: 1 | -1): void {
     this.cpuMillis += sign * request.cpuMillis;

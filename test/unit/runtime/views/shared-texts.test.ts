@@ -1,6 +1,6 @@
 import test from 'ava';
 import fc from 'fast-check';
-import { SharedTexts } from '../../../../runtime/views/shared-texts.js';
+import { RecentTexts, SharedTexts } from '../../../../runtime/views/shared-texts.js';
 
 test('whatever was asked before, the answer is equal to what is asked', (t) => {
   const texts = fc.dictionary(
@@ -27,4 +27,13 @@ test('of equal sets the first is held, until there are too many sets', (t) => {
 
 test('no labels stay no labels', (t) => {
   t.is(new SharedTexts(2).shared(undefined), undefined);
+});
+
+test('of recent sets the last eight that differ are held once', (t) => {
+  const texts = new RecentTexts();
+  const opaque = texts.shared({ type: 'Opaque' });
+  for (let i = 0; i < 7; i++) t.deepEqual(texts.shared({ type: `${i}` }), { type: `${i}` });
+  t.is(texts.shared({ type: 'Opaque' }), opaque);
+  t.deepEqual(texts.shared({ type: 'Opaque', more: 'x' }), { type: 'Opaque', more: 'x' });
+  t.not(texts.shared({ type: 'Opaque' }), opaque);
 });
