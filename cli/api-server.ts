@@ -1,5 +1,6 @@
 /** The API of a process: its gateway, put together from the parts that the composition root makes. */
 import { ResourceActor } from '../actors/resources/resource-actor.js';
+import { AccessLease } from '../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../gateway/access/authorizer.js';
 import { BootstrapTokens } from '../gateway/access/bootstrap-tokens.js';
 import type { ClusterCertificates } from '../gateway/access/certificates.js';
@@ -50,6 +51,7 @@ export function apiOptions(wiring: Wiring): GatewayOptions {
     turn,
     logger,
     caches,
+    accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock),
     client: wiring.clientFor('gateway'),
     version: versionInfo(troupeVersion, platform(), process.versions.node),
     podBinder: awards,

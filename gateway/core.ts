@@ -54,6 +54,9 @@ export class ApiServer implements RequestHandler {
     const visit = this.parts.fairness?.visit();
     try {
       const { path, query } = splitTarget(request.target);
+      const { accessLease } = this.parts;
+      const renewal = accessLease && !isPublic(request.method, path) ? accessLease.held() : undefined;
+      if (renewal) await renewal;
       const remote = this.aggregator?.apiOf(request.target);
       if (remote) return leave(visit, await this.#passOn(remote, request, startedMs, visit));
       const resource = parseResourcePath(path);
@@ -77,6 +80,7 @@ export class ApiServer implements RequestHandler {
 
   /** Hands an Upgrade request's socket over. Throws the StatusError to answer with while nothing has been written to the socket. */
   async upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void> {
+    await this.parts.accessLease?.held();
     const { path, query } = splitTarget(request.target);
     const remote = this.aggregator?.apiOf(request.target);
     if (remote) {

@@ -13,6 +13,7 @@ import type { AnonymousRules } from '../schemas/access/read-authentication.js';
 import type { About } from '../schemas/errors.js';
 import type { KindDefinition } from '../schemas/kinds/kind.js';
 import { keyOf, type ObjectKey } from '../schemas/meta/object.js';
+import type { AccessLease } from './access/access-lease.js';
 import type { Authorizer } from './access/authorizer.js';
 import type { User } from './access/user.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
@@ -32,6 +33,8 @@ export interface GatewayParts {
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
   readonly authorizer: Authorizer;
+  /** Absent where this process is the only one that writes. */
+  readonly accessLease?: AccessLease | undefined;
   /** Requests without a user, where somebody has said what is to become of them. Otherwise they see health and version alone. */
   readonly anonymous?: AnonymousRules | undefined;
   /** Types that are defined when somebody asks for them. */

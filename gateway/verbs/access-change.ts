@@ -1,4 +1,4 @@
-/** A write that changes who may do what is answered only once this gateway judges by it. With several processes its event may be late or lost, and the next request must not get through meanwhile. */
+/** A write that changes who may do what is answered only once this gateway judges by it, and one that may take rights away once all gateways do. With several processes its event may be late or lost, and the next request must not get through meanwhile. */
 import { PEOPLE } from '../../schemas/kinds/access/people.js';
 import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -13,13 +13,15 @@ export function changesAccess({ group, type }: KindDefinition, verb: string, pat
 }
 
 export const inEffect =
-  (write: Verb): Verb =>
+  (write: Verb, verb: string): Verb =>
   async (call) => {
     const response = await write(call);
+    const elsewhere = verb === 'create' ? undefined : call.parts.accessLease?.outlasted();
     // The write has happened, so its answer stands also where the store has gone away since.
     await call.parts.caches
       .loaded(call.definition.type)
       ?.fresh()
       .catch(() => {});
+    await elsewhere;
     return response;
   };

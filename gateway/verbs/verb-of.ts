@@ -151,7 +151,7 @@ export function actionOf(definition: KindDefinition, method: string, path: Resou
   }
   if (path.subresource !== undefined) return subresourceAction(definition, name, path);
   if (!definition.verbs.includes(name)) throw new MethodNotAllowedError();
-  if (definition.stored && changesAccess(definition, name, path)) return { name, run: inEffect(MAIN[name].run) };
+  if (definition.stored && changesAccess(definition, name, path)) return { name, run: inEffect(MAIN[name].run, name) };
   if (definition.stored) return MAIN[name];
   const run = UNSTORED[definition.type]?.[name] ?? reviewVerb(definition.kind);
   if (!run) throw new MethodNotAllowedError();

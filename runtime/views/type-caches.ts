@@ -48,6 +48,10 @@ export class TypeCaches implements ResourceCaches {
     };
   }
 
+  get isSoleWriter(): boolean {
+    return !this.options.feeds;
+  }
+
   of(type: string): Promise<TypeCache> {
     let cache = this.#caches.get(type);
     if (!cache) {

@@ -54,7 +54,7 @@ async function grant(api: RawApi, name: string, { collection }: Revocation) {
   return async (at: RawApi) => (await at('GET', `/api/v1/${HOME}/pods`, undefined, options)).status;
 }
 
-check('a revoked right is over at once at the gateway that was told, and at another once that shows it', async (t) => {
+check('a revoked right is over with the next request, at the gateway that was told and at another', async (t) => {
   t.timeout(240_000);
   const cluster = await ClusterProcesses.start({ flags: ['--allow-chaos'] });
   t.teardown(() => cluster.stop());
@@ -73,11 +73,9 @@ check('a revoked right is over at once at the gateway that was told, and at anot
     await runTroupe(['chaos', 'drop', subject, '--rate', '1', '--for', '4m', '--bus', cluster.nats.url]);
   for (const [i, { method, collection, patch, status = 403 }] of REVOCATIONS.entries()) {
     const [lists, what] = [granted[i]!, `${method} ${collection}`];
-    t.is(await lists(here), 200, `before ${what}`);
+    t.deepEqual([await lists(here), await lists(there)], [200, 200], `before ${what}`);
     await ok(here, method, `${collection}/ci-${i}`, patch);
-    t.is(await lists(here), status, what);
-    await ok(there, 'GET', collection);
-    t.is(await lists(there), status, `${what}, at the other gateway`);
+    t.deepEqual(await Promise.all([lists(here), lists(there)]), [status, status], what);
   }
   await runTroupe(['chaos', 'calm', '--bus', cluster.nats.url]);
 });
