@@ -2,9 +2,11 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
 import type { Front } from '../../schemas/network/fronts.js';
-import { generatedCluster, OUTSIDER } from '../harness/service-model/generated-services.js';
-import { KernelNode, NOBODY, POD, whyNoKernel } from '../harness/service-model/kernel-node.js';
+import { generatedPolicies } from '../harness/service-model/generated-policies.js';
+import { generatedCluster, OUTSIDER, POD } from '../harness/service-model/generated-services.js';
+import { KernelNode, NOBODY, whyNoKernel } from '../harness/service-model/kernel-node.js';
 import { productFronts } from '../harness/service-model/product-fronts.js';
+import { type Guarded, guardedQuestions } from '../harness/service-model/guarded-model.js';
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
@@ -45,6 +47,34 @@ withKernel(title(`connections go where Kubernetes leads them, in ${CLUSTERS} gen
     );
   }
   t.true(asked > 5 * CLUSTERS, `${asked} connections`);
+});
+
+/** The kernel picks the end, so a Service with forbidden ones may be silent, but none of these may answer. */
+const isAsGuarded = (said: string, { open, closed }: Guarded): boolean =>
+  said === 'dropped' ? closed.length > 0 : open.includes(said);
+
+withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} generated clusters`), async (t) => {
+  const node = await KernelNode.open();
+  t.teardown(() => node.end());
+  const counts = { 'answered by a Service': 0, 'dropped behind a Service': 0, answered: 0, dropped: 0 };
+  for (let seed = 1; seed <= CLUSTERS; seed++) {
+    const [cluster, policies] = [generatedCluster(new SeededRandom(seed)), generatedPolicies(seed)];
+    const inFamily = seed % 3 === 0 && !isIpvs ? withIpv6 : <Told>(told: Told) => told;
+    await node.load(inFamily(productFronts(cluster)));
+    await node.guard({ ...policies, pods: inFamily(policies.pods), policies: inFamily(policies.policies) });
+    await Promise.all(
+      guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {
+        const { from, address, port } = question;
+        const said = await node.dial(from, inFamily(address), port, wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
+        if (said === 'dropped') counts[isOfService ? 'dropped behind a Service' : 'dropped']++;
+        else counts[isOfService ? 'answered by a Service' : 'answered']++;
+        if (!isAsGuarded(said, inFamily(wanted)))
+          t.fail(`seed ${seed}: ${JSON.stringify({ question, wanted, said, cluster, policies })}`);
+      }),
+    );
+  }
+  t.log(counts);
+  for (const [what, count] of Object.entries(counts)) t.true(count > 0, `none was ${what}`);
 });
 
 withKernel(title('a UDP client whose pod has gone is led to the one that is there'), async (t) => {

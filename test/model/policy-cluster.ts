@@ -1,5 +1,6 @@
 /** Small clusters with NetworkPolicies, made at random: everything is from few names, so that policies and pods often meet. */
 import { isDeepStrictEqual } from 'node:util';
+import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import type { NetworkPolicy } from '../../schemas/network/policies/passages.js';
 import type { PolicyPod } from '../../schemas/network/policies/pod-sets.js';
 import type { ModelCluster, ModelPod, ModelSide, ModelTarget } from './policy-model.js';
@@ -16,14 +17,28 @@ export interface PolicyCluster extends ModelCluster {
 
 const NAMESPACES = ['a', 'b', 'c'];
 const NODES = ['node-1', 'node-2'];
-const PORTS = [80, 81, 443, 8_080];
 const PORT_NAMES = ['http', 'admin'];
-const PROTOCOLS = ['TCP', 'TCP', 'UDP', 'SCTP'] as const;
-const CIDRS = ['10.0.0.0/8', '10.1.0.0/28', '10.1.0.4/30', '10.1.0.5/32', '192.0.2.0/24', '0.0.0.0/0'];
-const EXCEPTIONS: Readonly<Record<string, readonly string[]>> = {
-  '10.0.0.0/8': ['10.1.0.0/29', '10.1.0.9/32'],
-  '10.1.0.0/28': ['10.1.0.2/31', '10.1.0.4/32'],
-  '0.0.0.0/0': ['10.1.0.0/16', '192.0.2.0/25'],
+
+/** What pods and policies are made of. */
+export interface PolicyWords {
+  /** Those of the pods. Where they are absent, chance says how many there are. */
+  readonly addresses?: readonly string[];
+  readonly ports: readonly number[];
+  readonly protocols: readonly Protocol[];
+  readonly cidrs: readonly string[];
+  /** What may be cut out of some of the `cidrs`. */
+  readonly exceptions: Readonly<Record<string, readonly string[]>>;
+}
+
+const USUAL: PolicyWords = {
+  ports: [80, 81, 443, 8_080],
+  protocols: ['TCP', 'TCP', 'UDP', 'SCTP'],
+  cidrs: ['10.0.0.0/8', '10.1.0.0/28', '10.1.0.4/30', '10.1.0.5/32', '192.0.2.0/24', '0.0.0.0/0'],
+  exceptions: {
+    '10.0.0.0/8': ['10.1.0.0/29', '10.1.0.9/32'],
+    '10.1.0.0/28': ['10.1.0.2/31', '10.1.0.4/32'],
+    '0.0.0.0/0': ['10.1.0.0/16', '192.0.2.0/25'],
+  },
 };
 
 const one = <T>(below: Below, list: readonly T[]): T => list[below(list.length)]!;
@@ -43,11 +58,11 @@ function selectorOf(below: Below): NonNullable<Spec['podSelector']> {
   return { matchExpressions: [{ key, operator, ...(operator.endsWith('In') && { values: [one(below, values)] }) }] };
 }
 
-function peerOf(below: Below): Peer {
+function peerOf(below: Below, { cidrs, exceptions }: PolicyWords): Peer {
   const kind = below(4);
   if (kind === 0) {
-    const cidr = one(below, CIDRS);
-    const except = EXCEPTIONS[cidr];
+    const cidr = one(below, cidrs);
+    const except = exceptions[cidr];
     return { ipBlock: { cidr, ...(except && below(2) > 0 && { except: [...except] }) } };
   }
   return {
@@ -56,19 +71,19 @@ function peerOf(below: Below): Peer {
   };
 }
 
-function portOf(below: Below): Port {
-  const protocol = { protocol: one(below, PROTOCOLS) };
+function portOf(below: Below, { ports, protocols }: PolicyWords): Port {
+  const protocol = { protocol: one(below, protocols) };
   const kind = below(5);
   if (kind === 0) return protocol;
   if (kind === 1) return { ...protocol, port: one(below, PORT_NAMES) };
-  const port = one(below, PORTS);
+  const port = one(below, ports);
   return { ...protocol, port, ...(kind === 2 && { endPort: port + below(400) }) };
 }
 
-function policyOf(below: Below, name: string): NetworkPolicy {
+function policyOf(below: Below, name: string, words: PolicyWords): NetworkPolicy {
   const ruleOf = (side: 'from' | 'to') => () => ({
-    ...(below(4) > 0 && { [side]: some(below, 2, () => peerOf(below)) }),
-    ...(below(2) > 0 && { ports: some(below, 3, () => portOf(below)) }),
+    ...(below(4) > 0 && { [side]: some(below, 2, () => peerOf(below, words)) }),
+    ...(below(2) > 0 && { ports: some(below, 3, () => portOf(below, words)) }),
   });
   const policyTypes = one<Spec['policyTypes']>(below, [undefined, ['Ingress'], ['Egress'], ['Ingress', 'Egress']]);
   const spec: Spec = {
@@ -82,13 +97,13 @@ function policyOf(below: Below, name: string): NetworkPolicy {
 }
 
 /** `below`: whole numbers below its argument. */
-export function aPolicyCluster(below: Below): PolicyCluster {
-  const pods = Array.from({ length: 3 + below(8) }, (_, i) => {
-    const address = `10.1.0.${i + 1}`;
+export function aPolicyCluster(below: Below, words = USUAL): PolicyCluster {
+  const addresses = words.addresses ?? Array.from({ length: 3 + below(8) }, (_, i) => `10.1.0.${i + 1}`);
+  const pods = addresses.map((address, i) => {
     const ports = some(below, 2, () => ({
       name: one(below, PORT_NAMES),
-      protocol: one(below, PROTOCOLS),
-      port: one(below, PORTS),
+      protocol: one(below, words.protocols),
+      port: one(below, words.ports),
     }));
     const place = { namespace: one(below, NAMESPACES), node: one(below, NODES) };
     return { uid: `pod-${i}`, ...place, labels: labelsOf(below), address, addresses: [address], ports };
@@ -96,7 +111,7 @@ export function aPolicyCluster(below: Below): PolicyCluster {
   return {
     pods,
     namespaces: new Map(NAMESPACES.map((name) => [name, labelsOf(below)])),
-    policies: Array.from({ length: 1 + below(5) }, (_, i) => policyOf(below, `policy-${i}`)),
+    policies: Array.from({ length: 1 + below(5) }, (_, i) => policyOf(below, `policy-${i}`, words)),
   };
 }
 
@@ -110,7 +125,7 @@ export interface Attempt {
 export function anAttempt(below: Below, { pods }: PolicyCluster): Attempt {
   const stranger = { address: one(below, ['192.0.2.7', '192.0.2.200', '10.9.0.1']) };
   const [from, to] = [one(below, pods), one(below, pods)];
-  const target = { protocol: one(below, PROTOCOLS), port: one(below, [...PORTS, 82, 200]) };
+  const target = { protocol: one(below, USUAL.protocols), port: one(below, [...USUAL.ports, 82, 200]) };
   const kind = below(6);
   if (kind === 0) return { from: stranger, to, target };
   if (kind === 1) return { from, to: stranger, target };

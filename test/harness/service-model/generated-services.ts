@@ -50,6 +50,12 @@ export const NODE_ADDRESS = '192.0.2.1';
 export const OTHER_ADDRESS = '192.0.2.2';
 export const EXTERNAL_ADDRESS = '198.51.100.7';
 export const OUTSIDER = '192.0.2.100';
+/** The client inside the cluster. */
+export const POD = '10.200.1.250';
+/** The last end is on the node's own network, and the others are pods. */
+export const POD_ENDS = Array.from({ length: 5 }, (_, i) => `10.200.0.${10 + i}`);
+export const MACHINE_END = '10.200.0.15';
+export const END_PORTS = [9_001, 9_002];
 const RANGES = ['192.0.2.0/24', '192.0.2.64/26', '10.200.0.0/16', '203.0.113.0/24'];
 
 export function generatedCluster(random: Random): GeneratedCluster {

@@ -1,18 +1,25 @@
-/** A node with the product's rules in a real kernel, a pod and somebody outside: three network namespaces that end with the test. */
+/** A node with the product's rules in a real kernel, a pod, the ends of Services and somebody outside: four network namespaces that end with the test. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { programPath } from '../../../node-agent/network/machine-program.js';
 import type { Front } from '../../../schemas/network/fronts.js';
-import { EXTERNAL_ADDRESS, NODE_ADDRESS, OUTSIDER } from './generated-services.js';
+import type { PolicyCluster } from '../../model/policy-cluster.js';
+import {
+  END_PORTS,
+  EXTERNAL_ADDRESS,
+  MACHINE_END,
+  NODE_ADDRESS,
+  OUTSIDER,
+  POD,
+  POD_ENDS,
+} from './generated-services.js';
 import type { Order } from './peer.js';
+import { productPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 
-export const POD = '10.200.1.250';
-const ENDS = Array.from({ length: 6 }, (_, i) => `10.200.0.${10 + i}`);
 /** What is sent there gets lost on the way. */
 export const NOBODY = '192.0.2.77';
-const END_PORTS = [9_001, 9_002];
 
 /** Undefined where the machine can. */
 export function whyNoKernel(): string | undefined {
@@ -65,6 +72,7 @@ const withBoth = (lines: readonly string[]): string[] =>
 
 export class KernelNode {
   readonly #node = new Peer();
+  readonly #ends = new Peer();
   readonly #clients = { inside: new Peer(), outside: new Peer() };
 
   static async open(): Promise<KernelNode> {
@@ -75,16 +83,19 @@ export class KernelNode {
 
   async #join(): Promise<void> {
     const { inside, outside } = this.#clients;
-    const client = (address: string, gateway: string) => [
+    const client = (addresses: readonly string[], gateway: string) => [
       'link set lo up',
-      `addr add ${address}/24 dev eth0`,
+      ...addresses.map((address) => `addr add ${address}/24 dev eth0`),
       'link set eth0 up',
       `route add default via ${gateway}`,
     ];
-    await Promise.all([inside, outside].map((peer) => peer.tell({ do: 'ip', lines: ['link set lo up'] })));
+    await Promise.all([inside, outside, this.#ends].map((peer) => peer.tell({ do: 'ip', lines: ['link set lo up'] })));
     const lines = [
       'link set lo up',
-      ...ENDS.map((address) => `addr add ${address}/32 dev lo`),
+      `addr add ${MACHINE_END}/32 dev lo`,
+      `link add name ends type veth peer name eth0 netns ${this.#ends.pid}`,
+      'addr add 10.200.0.1/24 dev ends',
+      'link set ends up',
       `link add name outer type veth peer name eth0 netns ${outside.pid}`,
       `addr add ${NODE_ADDRESS}/24 dev outer`,
       'link set outer up',
@@ -97,13 +108,22 @@ export class KernelNode {
       `route add ${EXTERNAL_ADDRESS.replace(/\d+$/, '0/24')} dev lo`,
     ];
     await this.#node.tell({ do: 'ip', lines: withBoth(lines) });
-    await outside.tell({ do: 'ip', lines: withBoth(client(OUTSIDER, NODE_ADDRESS)) });
-    await inside.tell({ do: 'ip', lines: withBoth(client(POD, '10.200.1.1')) });
-    await this.#node.tell({ do: 'listen', addresses: ENDS, ports: END_PORTS });
+    await outside.tell({ do: 'ip', lines: withBoth(client([OUTSIDER], NODE_ADDRESS)) });
+    await inside.tell({ do: 'ip', lines: withBoth(client([POD], '10.200.1.1')) });
+    await this.#ends.tell({ do: 'ip', lines: withBoth(client(POD_ENDS, '10.200.0.1')) });
+    await this.#node.tell({ do: 'forward' });
+    await this.#node.tell({ do: 'listen', addresses: [MACHINE_END], ports: END_PORTS });
+    await this.#ends.tell({ do: 'listen', addresses: POD_ENDS, ports: END_PORTS });
+    await outside.tell({ do: 'listen', addresses: [], ports: END_PORTS });
   }
 
   load(fronts: readonly Front[]): Promise<void> {
     return this.#node.tell({ do: 'load', fronts });
+  }
+
+  /** The first ones are loaded whole, and later ones as differences. */
+  guard(cluster: PolicyCluster): Promise<void> {
+    return this.#node.tell({ do: 'guard', ...productPolicies(cluster) });
   }
 
   /** `left`: ends such as `10.200.0.10:9001`. */
@@ -121,6 +141,6 @@ export class KernelNode {
   }
 
   end(): void {
-    for (const peer of [this.#node, this.#clients.inside, this.#clients.outside]) peer.end();
+    for (const peer of [this.#node, this.#ends, this.#clients.inside, this.#clients.outside]) peer.end();
   }
 }

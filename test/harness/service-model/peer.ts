@@ -4,6 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import net from 'node:net';
 import { createInterface } from 'node:readline';
 import { runProgram } from '../../../node-agent/network/machine-program.js';
+import { NftPolicyRules } from '../../../node-agent/network/policies/nft-policy-rules.js';
 import { openIpvs } from '../../../node-agent/network/services/ipvs/open-ipvs.js';
 import { NftServiceRules } from '../../../node-agent/network/services/nft-service-rules.js';
 import type { PodsPlace, TablePlace } from '../../../node-agent/network/services/rule-table.js';
@@ -13,10 +14,13 @@ import { endStaleFlows } from '../../../node-agent/network/services/stale-flows.
 import { silentLogger } from '../../../runtime/process/logger.js';
 import type { Front } from '../../../schemas/network/fronts.js';
 import { ManualClock } from '../manual-clock.js';
+import type { ProductPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';
 
 export type Order =
   | { readonly do: 'ip'; readonly lines: readonly string[] }
+  | { readonly do: 'forward' }
+  | ({ readonly do: 'guard' } & ProductPolicies)
   | { readonly do: 'listen'; readonly addresses: readonly string[]; readonly ports: readonly number[] }
   | { readonly do: 'load'; readonly fronts: readonly Front[] }
   | { readonly do: 'end flows'; readonly fronts: readonly Front[]; readonly left: readonly string[] }
@@ -43,10 +47,28 @@ let opened: Promise<ServiceRules> | undefined;
 const rules = (): Promise<ServiceRules> =>
   (opened ??= driver === 'ipvs' ? openIpvs(place.table, nftables) : Promise.resolve(nftables));
 
+/** A difference that the kernel refuses would else be hidden by a whole load. */
+const warn = (fields: object, message: string): never => {
+  throw new Error(`${message}: ${JSON.stringify(fields)}`);
+};
+const policies = new NftPolicyRules('troupe-model-policies', new ManualClock(), { ...silentLogger, warn });
+let keysBefore: readonly string[] | undefined;
+
+async function guard({ items, held }: ProductPolicies): Promise<void> {
+  const keys = items.map(([key]) => key);
+  if (keysBefore) await policies.change(new Map(items), new Set([...keysBefore, ...keys]), held);
+  else await policies.load(new Map(items), held);
+  keysBefore = keys;
+}
+
 async function obey(order: Order): Promise<unknown> {
   switch (order.do) {
     case 'ip':
       return runProgram('ip', ['-batch', '-'], `${order.lines.join('\n')}\n`);
+    case 'forward':
+      return forward();
+    case 'guard':
+      return guard(order);
     case 'listen':
       return listen(order.addresses, order.ports);
     case 'load':
@@ -60,10 +82,14 @@ async function obey(order: Order): Promise<unknown> {
   }
 }
 
-/** Each says where it was reached. The node also passes on what is for others, as the product has it do. */
-async function listen(addresses: readonly string[], ports: readonly number[]): Promise<void> {
+/** The node passes on what is for others, as the product has it do. */
+async function forward(): Promise<void> {
   for (const setting of ['ipv4/ip_forward', 'ipv6/conf/all/forwarding'])
     await writeFile(`/proc/sys/net/${setting}`, '1');
+}
+
+/** Each says where it was reached. TCP is heard at all addresses, and UDP at these. */
+async function listen(addresses: readonly string[], ports: readonly number[]): Promise<void> {
   for (const port of ports) {
     const server = net.createServer((socket) =>
       socket.on('error', () => {}).end(`${socket.localAddress?.replace('::ffff:', '')}:${port}`),

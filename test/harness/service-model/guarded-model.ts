@@ -1,0 +1,54 @@
+/** The slow models of Services and of NetworkPolicies together: a policy judges a connection by the end that it is led to, never by the Service's address. */
+import type { Attempt, PolicyCluster } from '../../model/policy-cluster.js';
+import { mayConnect } from '../../model/policy-model.js';
+import { END_PORTS, type GeneratedCluster, MACHINE_END, OUTSIDER, POD, POD_ENDS } from './generated-services.js';
+import { expected, type Question, questionsOf } from './slow-model.js';
+
+/** The ends that a connection may be led to, such as `10.200.0.10:9001`, by what policies do with it there. */
+export interface Guarded {
+  readonly open: readonly string[];
+  readonly closed: readonly string[];
+}
+
+interface GuardedQuestion {
+  readonly question: Question;
+  readonly wanted: Guarded;
+  readonly isOfService: boolean;
+}
+
+const SOURCES = { inside: POD, outside: OUTSIDER };
+
+/** Each has one end, so these have one right answer, whatever end a Service would pick. */
+const STRAIGHT: readonly Question[] = END_PORTS.flatMap((port): Question[] => [
+  ...[...POD_ENDS, MACHINE_END, OUTSIDER].map((address): Question => ({ address, port, from: 'inside', source: POD })),
+  ...POD_ENDS.map((address): Question => ({ address, port, from: 'outside', source: OUTSIDER })),
+]);
+
+/** Undefined where no policy has a say: the way from a pod to its own machine is always open. */
+export function attemptOf({ pods }: PolicyCluster, source: string, end: string): Attempt | undefined {
+  const [address = '', port] = end.split(':');
+  if (address === MACHINE_END) return undefined;
+  const sideAt = (place: string) => pods.find((pod) => pod.address === place) ?? { address: place };
+  return { from: sideAt(source), to: sideAt(address), target: { protocol: 'TCP', port: Number(port) } };
+}
+
+/** All connections that have an end, by a Service or straight. */
+export function guardedQuestions(cluster: GeneratedCluster, policies: PolicyCluster): readonly GuardedQuestion[] {
+  const judged = ({ source }: Question, ends: readonly string[]): Guarded => {
+    const open = ends.filter((end) => {
+      const attempt = attemptOf(policies, source, end);
+      return !attempt || mayConnect(policies, attempt.from, attempt.to, attempt.target);
+    });
+    return { open, closed: ends.filter((end) => !open.includes(end)) };
+  };
+  const ofServices = questionsOf(cluster, SOURCES).flatMap((question) => {
+    const ends = expected(cluster, question);
+    return typeof ends === 'string' ? [] : { question, wanted: judged(question, ends), isOfService: true };
+  });
+  const straight = STRAIGHT.map((question) => ({
+    question,
+    wanted: judged(question, [`${question.address}:${question.port}`]),
+    isOfService: false,
+  }));
+  return [...ofServices, ...straight];
+}

@@ -1,0 +1,20 @@
+/** What the product tells a node of generated policies. One kernel stands for the nodes of all pods. */
+import type { HeldAddress } from '../../../node-agent/network/policies/policy-rules.js';
+import { memberItem, type PolicyItem, ruleItems } from '../../../schemas/messages/policy-feed.js';
+import { membersOf, nodeRules } from '../../../schemas/network/policies/node-rules.js';
+import { passagesOf } from '../../../schemas/network/policies/passages.js';
+import type { PolicyCluster } from '../../model/policy-cluster.js';
+
+export interface ProductPolicies {
+  readonly items: readonly (readonly [key: string, item: PolicyItem])[];
+  readonly held: readonly HeldAddress[];
+}
+
+export function productPolicies({ pods, policies, namespaces }: PolicyCluster): ProductPolicies {
+  const compiled = policies.map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, passagesOf(one)] as const);
+  const rules = nodeRules(pods, new Map(compiled));
+  const members = [...rules.sets].flatMap(([name, set]) =>
+    [...membersOf(set, pods, namespaces)].map((element) => [memberItem(name, element), true] as const),
+  );
+  return { items: [...ruleItems(rules), ...members], held: pods.map(({ uid, address }) => ({ uid, address })) };
+}
