@@ -65,9 +65,11 @@ export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.fla
 export const stepLines = ({
   about,
   says,
+  rules = [],
   remedy,
   isOpen,
 }: Omit<Step, 'about'> & { readonly about: string }): string[] => [
   `${remedy ? '✗' : isOpen ? '?' : '✓'} ${about.padEnd(9)}${says}`,
+  ...rules.map((rule) => `  ${''.padEnd(9)}· ${rule}`),
   ...(remedy ? [`  ${''.padEnd(9)}→ ${remedy}`] : []),
 ];

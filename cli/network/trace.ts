@@ -1,12 +1,16 @@
 /** Follows a connection from a pod to a Service, step by step, up to where it ends. Pure. */
 import type { Service } from '../../schemas/meta/object.js';
+import type { End } from '../../schemas/network/chosen-ends.js';
 import type { Front } from '../../schemas/network/fronts.js';
 import { whyNobodyServes } from './missing-ends.js';
-import type { TraceFacts } from './trace-facts.js';
+import { type PolicySteps, policySteps } from './policy-steps.js';
+import { endText, type TraceFacts } from './trace-facts.js';
 
 export interface Step {
-  readonly about: 'name' | 'port' | 'pods' | 'rule' | 'answer' | 'policies';
+  readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer';
   readonly says: string;
+  /** What each rule of the NetworkPolicies that apply says of it. */
+  readonly rules?: readonly string[];
   /** The connection gets no further, and what changes that. */
   readonly remedy?: string;
   /** Nobody has looked whether it gets further. */
@@ -69,7 +73,29 @@ function traceHeadless(facts: TraceFacts): Trace {
     about: 'pods',
     says: 'a client goes to the port of the pod that it asks for, not to one of the Service',
   };
-  return ended('may connect', step, ...policySteps(facts));
+  const target = headlessTarget(facts);
+  if (target)
+    return left(
+      [step],
+      tracePolicies(facts, target, () => ended('may connect')),
+    );
+  const open: Step = { about: 'port', says: 'NetworkPolicies are judged for a port: write NAME:NUMBER', isOpen: true };
+  return ended('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
+}
+
+/** The ready pods at the number that was asked for, or at the one that the name means. Undefined where there is no such port. */
+function headlessTarget({ slices, asked }: TraceFacts) {
+  const isNumber = /^\d+$/.test(asked.port ?? '');
+  const portOf = ({ ports = [] }: TraceFacts['slices'][number]) =>
+    isNumber
+      ? (ports.find(({ port }) => String(port) === asked.port) ?? { port: Number(asked.port), protocol: 'TCP' })
+      : ports.find(({ name }) => asked.port === undefined || name === asked.port);
+  const ends = slices.flatMap((slice) => {
+    const { port, protocol = 'TCP' } = portOf(slice) ?? {};
+    const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+    return port ? ready.flatMap(({ addresses: [address] }) => (address ? { address, port, protocol } : [])) : [];
+  });
+  return ends[0] && { ends, protocol: ends[0].protocol };
 }
 
 function tracePort(facts: TraceFacts, service: Service): Trace {
@@ -108,9 +134,12 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
     });
   }
   if (front.ends.length === 0) return ended(...unserved(front, where));
-  const ends = front.ends.map((end) => podAt(facts, end.address, end.port));
+  const ends = front.ends.map((end) => endText(facts, end));
   const says = `${where} leads ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
-  return left([{ about: 'rule', says }], traceAnswers(facts, front));
+  return left(
+    [{ about: 'rule', says }],
+    tracePolicies(facts, front, (judged) => traceAnswers(facts, front, judged)),
+  );
 }
 
 function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step] {
@@ -123,42 +152,39 @@ function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step]
   ];
 }
 
-function traceAnswers(facts: TraceFacts, front: Front): Trace {
-  const tried = facts.node?.tried ?? [];
-  const own = tried.filter((one) =>
-    front.ends.some(({ address, port }) => address === one.address && port === one.port),
-  );
+/** What policies drop gets no answer, whatever the pod would say. `next` is given the ends that remain. */
+function tracePolicies(
+  facts: TraceFacts,
+  { ends, protocol }: { readonly ends: readonly End[]; readonly protocol: string },
+  next: (judged: PolicySteps) => Trace,
+): Trace {
+  const judged = policySteps(facts, ends, protocol);
+  if (judged.open.length === 0) return ended('no answer', ...judged.steps);
+  const trace = left(judged.steps, next(judged));
+  return judged.open.length < ends.length && trace.outcome === 'connects'
+    ? { ...trace, outcome: 'may connect' }
+    : trace;
+}
+
+function traceAnswers(facts: TraceFacts, { protocol }: Front, { open, closedToNode }: PolicySteps): Trace {
+  const isAmong = (ends: readonly End[], one: End) =>
+    ends.some(({ address, port }) => address === one.address && port === one.port);
+  const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
+  const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
   const bad = own.filter(({ outcome }) => outcome !== 'answers');
-  if (bad.length === 0) {
-    const says =
-      own.length > 0 ? 'every pod answers its own node' : `nobody can tell whether ${front.protocol} is heard`;
-    return ended(
-      facts.policies.ofClient.length + facts.policies.ofPods.length > 0 || own.length === 0
-        ? 'may connect'
-        : 'connects',
-      { about: 'answer', says },
-      ...policySteps(facts),
-    );
+  if (tried.length === 0)
+    return ended('may connect', { about: 'answer', says: `nobody can tell whether ${protocol} is heard` });
+  if (bad.length === 0 && own.length < tried.length) {
+    const says = 'pods of other nodes are silent to this node, which their policies may not let in';
+    return ended('may connect', { about: 'answer', says, isOpen: true });
   }
+  if (bad.length === 0) return ended('connects', { about: 'answer', says: 'every pod answers its own node' });
   const isRefused = bad.every(({ outcome }) => outcome === 'refuses');
-  const names = bad.map(({ address, port }) => podAt(facts, address, port)).join(', ');
+  const names = bad.map((end) => endText(facts, end)).join(', ');
   const says = `${names}: ${isRefused ? 'no program listens there' : 'no answer'}`;
   const remedy = isRefused
     ? 'targetPort must be the port where the container listens, on all addresses and not on 127.0.0.1 alone'
     : 'the container may hang, or a firewall of the machine drops it';
-  const outcome = bad.length < own.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
+  const outcome = bad.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
   return ended(outcome, { about: 'answer', says, remedy });
-}
-
-function policySteps({ policies: { ofClient, ofPods } }: TraceFacts): Step[] {
-  const step = (who: string, names: readonly string[]): Step[] =>
-    names.length > 0
-      ? [{ about: 'policies', says: `${who} is limited by NetworkPolicy ${names.join(', ')}`, isOpen: true }]
-      : [];
-  return [...step('what the client sends', ofClient), ...step('what the pods may hear', ofPods)];
-}
-
-function podAt({ pods }: TraceFacts, address: string, port: number): string {
-  const pod = pods.find(({ status }) => status?.podIP === address && status.phase === 'Running');
-  return pod ? `${pod.metadata.name} (${address}:${port})` : `${address}:${port}`;
 }

@@ -3,6 +3,7 @@ import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
+import { runTroupe } from '../harness/troupe-process.js';
 
 const check = await onCluster({ runtime: 'docker' });
 
@@ -90,6 +91,28 @@ check('what may not go out ends at the pod, though names and probes still work',
     aPod('probed', { ...serve, container: { readinessProbe: probe } }),
   );
   await k.ok('wait --for=condition=Ready pod/probed --timeout=60s');
+});
+
+check('a trace names the rule that lets one pod in and not the other, as they find it', async (t, place) => {
+  const { k, namespace, troupe } = place;
+  const spec = { selector: { app: 'web' }, ports: [{ port: 80, targetPort: 8_080 }] };
+  const from = [{ podSelector: { matchLabels: { app: 'friend' } }, namespaceSelector: {} }];
+  const httpd = { ...serve, command: ['sh', '-c', 'exec nc -ll -p 8080 -e hostname'] };
+  await k.apply(aPod('web', httpd), aPod('friend', idle), aPod('other', idle));
+  await k.apply(
+    { apiVersion: 'v1', kind: 'Service', metadata: { name: 'web' }, spec },
+    aPolicy('web', { ...web, ingress: [{ from, ports: [{ port: 'http' }] }] }),
+  );
+  await ready(k);
+  const address: string = (await k.get('service web')).spec.clusterIP;
+  await becomes(true, () => reaches(k, 'friend', address, 80));
+  await becomes(false, () => reaches(k, 'other', address, 80));
+  const trace = (pod: string) =>
+    runTroupe(['network', 'trace', pod, 'web', '-n', namespace, '--kubeconfig', troupe.kubeconfig]);
+  t.regex((await trace('friend')).stdout, /\/web ingress\[0\]: lets it pass .*\n.*\nIt connects\.\n$/);
+  const failed = await t.throwsAsync<Error & { stdout: string }>(trace('other'), { code: 1 });
+  t.regex(failed.stdout, /\/web ingress\[0\]: other is not among pods with app=friend of any namespace\n/);
+  t.regex(failed.stdout, /It fails: no answer\.\n$/);
 });
 
 check('a connection that a new policy forbids is cut', async (t, { k }) => {

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { traceLines } from '../../../../cli/network/network-view.js';
 import { type Trace, traceConnection } from '../../../../cli/network/trace.js';
 import type { TraceFacts } from '../../../../cli/network/trace-facts.js';
 import type { Front } from '../../../../schemas/network/fronts.js';
@@ -7,7 +8,12 @@ import type { NetworkTold, TriedEnd } from '../../../../schemas/network/network-
 const aPod = (name: string, ip: string, { labels = { app: 'web' }, isReady = true, ports = [] as object[] } = {}) => ({
   metadata: { name, namespace: 'shop', labels },
   spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', containers: [{ name: 'main', ports }] },
-  status: { phase: 'Running', podIP: ip, conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }] },
+  status: {
+    phase: 'Running',
+    podIP: ip,
+    podIPs: [{ ip }],
+    conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }],
+  },
 });
 
 const service = {
@@ -31,6 +37,7 @@ const front: Front = {
 };
 
 const told = (one: Front | undefined, outcome: TriedEnd['outcome'] = 'answers'): Partial<NetworkTold> => ({
+  pods: '10.200.0.0/22',
   fronts: one ? [{ service: 'shop/web', front: one }] : [],
   tried: (one?.ends ?? []).map((end) => ({ ...end, outcome })),
 });
@@ -45,11 +52,23 @@ const traced = (changes: object) =>
     slices: [slice],
     pods: [aPod('web-1', '10.200.0.2')],
     node: told(front),
-    policies: { ofClient: [], ofPods: [] },
+    policies: { policies: [], namespaces: new Map(), ignoredAt: [] },
     ...changes,
   } as unknown as TraceFacts);
 
 const withSpec = (spec: object) => ({ service: { ...service, spec: { ...service.spec, ...spec } } });
+
+const withPolicies = (specs: Readonly<Record<string, object>>, ignoredAt: readonly string[] = []) => ({
+  policies: {
+    policies: Object.entries(specs).map(([name, spec]) => ({ metadata: { name, namespace: 'shop' }, spec })),
+    namespaces: new Map([['shop', { team: 'a' }]]),
+    ignoredAt,
+  },
+});
+const ofWeb = { podSelector: { matchLabels: { app: 'web' } } };
+const silentClient = { podSelector: { matchLabels: { app: 'client' } }, policyTypes: ['Egress'] };
+const headless = withSpec({ clusterIP: 'None', clusterIPs: ['None'] });
+const farWeb = { ...aPod('web-1', '10.200.0.2'), spec: { nodeName: 'b', containers: [] } };
 
 interface Case {
   readonly title: string;
@@ -136,10 +155,58 @@ const cases: readonly Case[] = [
     remedy: /tried again/,
   },
   {
-    title: 'a policy that may refuse it',
-    changes: { policies: { ofClient: [], ofPods: ['shop/deny'] } },
+    title: 'a policy that drops it before a port where nobody listens',
+    changes: { ...withPolicies({ deny: ofWeb }), node: told(front, 'refuses') },
+    outcome: 'no answer',
+    says: /^to web-1 \(10\.200\.0\.2:8080\): no rule lets it pass$/,
+    remedy: /an ingress rule from client for port 8080\/TCP/,
+  },
+  {
+    title: "a client that may send to the Service's address and port alone",
+    changes: withPolicies({
+      out: { ...silentClient, egress: [{ to: [{ ipBlock: { cidr: '10.96.0.0/12' } }] }, { ports: [{ port: 80 }] }] },
+    }),
+    outcome: 'no answer',
+    says: /no rule lets it pass/,
+    remedy: /an egress rule to the pods, not to the Service's address, for port 8080\/TCP/,
+  },
+  {
+    title: 'a policy at a node that holds nothing back',
+    changes: withPolicies({ deny: ofWeb }, ['a']),
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a pod with policies that asks itself',
+    changes: { ...withPolicies({ deny: ofWeb }), client: aPod('web-1', '10.200.0.2') },
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a client that may send nothing, and the API on its own machine',
+    changes: {
+      ...withPolicies({ silentclient: silentClient }),
+      node: told({ ...front, ends: [{ address: '10.200.0.1', port: 6_443 }] }),
+    },
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a pod of another node that lets the client in, but not its node',
+    changes: {
+      ...withPolicies({ web: { ...ofWeb, ingress: [{ from: [{ podSelector: {} }] }] } }),
+      pods: [farWeb],
+      node: told(front, 'is silent'),
+    },
     outcome: 'may connect',
-    says: /limited by NetworkPolicy shop\/deny/,
+    says: /silent to this node, which their policies may not let in/,
+  },
+  {
+    title: 'a headless Service whose pods hear nobody',
+    changes: { ...withPolicies({ deny: ofWeb }), ...headless },
+    outcome: 'no answer',
+    says: /web-1 \(10\.200\.0\.2:8080\): no rule/,
+    remedy: /ingress rule/,
   },
   {
     title: 'another name for something outside',
@@ -149,7 +216,7 @@ const cases: readonly Case[] = [
   },
   {
     title: 'a headless Service',
-    changes: withSpec({ clusterIP: 'None', clusterIPs: ['None'] }),
+    changes: headless,
     outcome: 'may connect',
     says: /the port of the pod/,
   },
@@ -164,3 +231,37 @@ for (const { title, changes, outcome, says, remedy } of cases)
     if (remedy) t.regex(last.remedy ?? '', remedy);
     else t.is(last.remedy, undefined);
   });
+
+test('each rule of each policy says why it lets the connection pass or not, and ends that are alike share a step', (t) => {
+  const ends = ['10.200.0.2', '10.200.0.3', '10.200.0.4'].map((address) => ({ address, port: 8_080 }));
+  const canary = { labels: { app: 'web', track: 'canary' }, ports: [{ name: 'http', containerPort: 8_080 }] };
+  const trace = traced({
+    node: told({ ...front, ends }),
+    pods: [aPod('web-1', '10.200.0.2'), aPod('web-2', '10.200.0.3'), aPod('web-3', '10.200.0.4', canary)],
+    ...withPolicies({
+      deny: { podSelector: {} },
+      web: {
+        ...ofWeb,
+        ingress: [
+          { from: [ofWeb, { ipBlock: { cidr: '10.0.0.0/8', except: ['10.200.0.0/24'] } }] },
+          { from: [{ namespaceSelector: { matchLabels: { team: 'a' } } }], ports: [{ port: 'http' }] },
+        ],
+      },
+    }),
+  });
+  const first = [
+    '           · shop/deny has no ingress rule, so it lets nothing pass',
+    '           · shop/web ingress[0]: client is not among pods with app=web of namespace shop or 10.0.0.0/8 except 10.200.0.0/24',
+  ];
+  t.deepEqual(traceLines(trace).slice(3), [
+    '✗ ingress  to web-1 (10.200.0.2:8080), web-2 (10.200.0.3:8080): no rule lets it pass',
+    ...first,
+    '           · shop/web ingress[1]: it is for http/TCP, not for 8080/TCP',
+    '           → one of these policies, or a new one, needs an ingress rule from client for port 8080/TCP',
+    '✓ ingress  to web-3 (10.200.0.4:8080): a rule lets it pass',
+    ...first,
+    '           · shop/web ingress[1]: lets it pass (pods of namespaces with team=a; http/TCP)',
+    '✓ answer   every pod answers its own node',
+    'It may connect.',
+  ]);
+});
