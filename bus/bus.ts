@@ -58,6 +58,8 @@ export class MessageTooLargeError extends Error {
 export interface Subscription {
   /** Repeatable. */
   end(): void;
+  /** The server doesn't let this process hear the events at present. Absent where a bus has no rights. */
+  isRefused?(): boolean;
 }
 
 export type EventHandler = (message: unknown, subject: string) => void;

@@ -91,6 +91,7 @@ export class LateBus implements Bus {
         this.#waiting.delete(join);
         begun?.end();
       },
+      isRefused: () => begun?.isRefused?.() ?? false,
     };
   }
 }

@@ -194,5 +194,6 @@ function both(one: Subscription, other: Subscription): Subscription {
       one.end();
       other.end();
     },
+    isRefused: () => other.isRefused?.() ?? false,
   };
 }

@@ -90,6 +90,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     this.#subscription?.end();
     this.#pods.stop();
     this.#reports.stop();
+    this.parts.feeds.forget(this.self.name);
     this.parts.policies.forget(this.self.name);
   }
 
@@ -114,13 +115,14 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     desiredRevision,
     status,
     feeds,
+    refusedFeeds,
   }: Message<'heartbeat'>): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }> {
     this.parts.heartbeats.seen(this.self.name);
     const wantStatus = await this.#node.beat(status);
     const { storeGeneration } = await this.parts.pods.cache();
     const resend = this.#pods.isMissedBy(desiredRevision, storeGeneration);
     if (resend) await this.#pods.resend();
-    const followed = feeds && (await this.parts.feeds.heard(this.self.name, feeds));
+    const followed = feeds && (await this.parts.feeds.heard(this.self.name, feeds, refusedFeeds));
     const policies = feeds?.[policyFeed.name];
     if (policies !== undefined) await this.parts.policies.heard(this.self.name, policies);
     return { resend, ...(wantStatus ? { wantStatus } : {}), ...(followed ? { feeds: followed } : {}) };

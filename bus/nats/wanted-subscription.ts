@@ -11,6 +11,7 @@ export interface WantedParts {
 export class WantedSubscription implements RefusedSubscription {
   #current: Subscription;
   #isReported = false;
+  #isRefused = false;
 
   constructor(
     readonly wire: string,
@@ -21,7 +22,12 @@ export class WantedSubscription implements RefusedSubscription {
     this.#current = this.#subscribe();
   }
 
+  isRefused(): boolean {
+    return this.#isRefused;
+  }
+
   begin(): void {
+    this.#isRefused = false;
     if (!this.parts.nats.isClosed()) this.#current = this.#subscribe();
   }
 
@@ -49,6 +55,7 @@ export class WantedSubscription implements RefusedSubscription {
   #refuse(error: Error): void {
     if (!this.#isReported) this.parts.trouble(`NATS refused the subscription to ${this.wire}: ${error.message}`);
     this.#isReported = true;
+    this.#isRefused = true;
     this.parts.refused.add(this);
   }
 }

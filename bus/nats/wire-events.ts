@@ -27,6 +27,7 @@ export class WireEvents {
         this.#subscriptions.delete(subject);
         subscribed.subscription.end();
       },
+      isRefused: () => subscribed.subscription.isRefused?.() ?? false,
     };
   }
 

@@ -14,7 +14,7 @@ export function busTrouble(
   let isSaid = false;
   return (message) => {
     if (message.startsWith(`${REFUSED}${cluster}.${nodesSubject('')}`)) {
-      const why = 'the rights of this node are of an older release, so it learns of such changes seconds late';
+      const why = 'the rights of this node are of an older release, so hosts send it such changes one by one';
       logger.warn({}, `${message}: ${why}; run troupe rights again`);
       return;
     }

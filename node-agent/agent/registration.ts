@@ -121,9 +121,14 @@ export class Registration {
     }
   }
 
-  #copies(): { incarnation: string; desiredRevision: number; feeds?: Record<string, string> } {
+  #copies(): { incarnation: string; desiredRevision: number; feeds?: Record<string, string>; refusedFeeds?: string[] } {
     const { incarnation, desired, feeds } = this.parts;
-    const { positions } = feeds;
-    return { incarnation, desiredRevision: desired.revision, ...(positions ? { feeds: positions } : {}) };
+    const { positions, refused } = feeds;
+    return {
+      incarnation,
+      desiredRevision: desired.revision,
+      ...(positions ? { feeds: positions } : {}),
+      ...(refused.length > 0 ? { refusedFeeds: refused } : {}),
+    };
   }
 }

@@ -156,6 +156,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     desiredRevision: whole,
     status: optional(nodeStatus),
     feeds: optional(textMap),
+    refusedFeeds: optional(list(name, labelsMax)),
   }),
   report: object({
     reports: list(object({ ...named, uid, status: podStatus }), reportsMax),

@@ -50,12 +50,14 @@ export interface NodeUpProtocol {
   /**
    * Every `heartbeatMs`. Costs no commit when `status` is absent or unchanged. `resend`: drift was found, a `down.desired` follows. `wantStatus`: the next one should carry it.
    * `feeds`: the positions of the agent's copies of shared feeds, by name; the answer names those that this host follows. Hosts of releases without feeds answer none.
+   * `refusedFeeds`: those that the agent may not hear on their own subjects; their changes are sent to it alone.
    */
   heartbeat(message: {
     incarnation: string;
     desiredRevision: number;
     status?: Node['status'];
     feeds?: Record<string, string>;
+    refusedFeeds?: string[];
   }): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }>;
   /**
    * Batched per turn: all status changes of the node, one batch at a time. One outcome per report, in order; what a later batch has overtaken is not committed.

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
+import { LateBus } from '../../bus/late-bus.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { nodeDownSubject, nodesSubject } from '../../bus/subjects.js';
 import { openBus } from '../../cli/cluster/connections.js';
@@ -51,16 +52,23 @@ realTest(
     const speaker = await open({ role: 'host', name: 'h' });
     const hearer = await open({ role: 'agent', name: 'node.a' });
     const heard: unknown[] = [];
-    hearer.subscribe(nodesSubject('runtime-handlers'), (message) => heard.push(message));
-    hearer.subscribe(nodeDownSubject('node.a'), (message) => heard.push(message));
+    const late = new LateBus();
+    const subscriptions = [nodesSubject('runtime-handlers'), nodeDownSubject('node.a')].map((subject) =>
+      late.subscribe(subject, (message) => heard.push(message)),
+    );
+    late.arrived(hearer);
     await settled(speaker, hearer);
     speaker.publish(nodesSubject('runtime-handlers'), 'for all');
     speaker.publish(nodeDownSubject('node.a'), 'for this node');
     await settled(speaker, hearer);
     t.deepEqual(heard, ['for this node']);
+    t.deepEqual(
+      subscriptions.map((one) => one.isRefused?.()),
+      [true, false],
+    );
     t.deepEqual(lines, [
       'NATS refused the subscription to prod.nodes.runtime-handlers: Permissions Violation for Subscription to "prod.nodes.runtime-handlers": ' +
-        'the rights of this node are of an older release, so it learns of such changes seconds late; run troupe rights again',
+        'the rights of this node are of an older release, so hosts send it such changes one by one; run troupe rights again',
     ]);
   },
 );

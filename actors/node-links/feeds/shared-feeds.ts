@@ -5,11 +5,13 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
 import { FeedContent } from './feed-content.js';
+import { FeedRelay } from './feed-relay.js';
 import { FeedRepair } from './feed-repair.js';
 
 interface SharedFeed {
   readonly content: FeedContent;
   readonly repair: FeedRepair;
+  readonly relay: FeedRelay;
 }
 
 export class SharedFeeds {
@@ -23,7 +25,8 @@ export class SharedFeeds {
   ) {
     const feeds = declared.map((feed) => {
       const content = new FeedContent(feed, caches, clock);
-      return [feed.name, { content, repair: new FeedRepair(content, bus, clock) }] as const;
+      const [repair, relay] = [new FeedRepair(content, bus, clock), new FeedRelay(content, bus)];
+      return [feed.name, { content, repair, relay }] as const;
     });
     this.#feeds = new Map(feeds);
   }
@@ -42,13 +45,20 @@ export class SharedFeeds {
 
   /**
    * A node's heartbeat has named the positions of its copies (`[feed, position]`). Answers the feeds that are followed here; others are those of a newer agent.
+   * `refused`: the feeds whose subjects it may not hear.
    * Never rejects: while the store is away nothing is found, and the next heartbeat tries again.
    */
-  async heard(node: string, positions: Readonly<Record<string, string>>): Promise<string[]> {
+  async heard(
+    node: string,
+    positions: Readonly<Record<string, string>>,
+    refused: readonly string[] = [],
+  ): Promise<string[]> {
     const followed: string[] = [];
     for (const [name, position] of Object.entries(positions)) {
       const feed = this.#feeds.get(name);
       if (!feed) continue;
+      if (refused.includes(name)) feed.relay.add(node);
+      else feed.relay.remove(node);
       try {
         await feed.content.load();
         feed.repair.heard(node, position);
@@ -58,5 +68,10 @@ export class SharedFeeds {
       }
     }
     return followed;
+  }
+
+  /** The node's link has left this process. */
+  forget(node: string): void {
+    for (const { relay } of this.#feeds.values()) relay.remove(node);
   }
 }

@@ -20,7 +20,7 @@ export interface HeardFeedsParts {
 
 export class HeardFeeds {
   readonly #heard = new Map<string, HeardFeed<unknown>>();
-  readonly #subscriptions: Subscription[] = [];
+  readonly #subscriptions = new Map<string, Subscription>();
   readonly #onAnswered = new Set<(sentMs: number) => void>();
   #beatSoon: Timer | undefined;
 
@@ -39,7 +39,7 @@ export class HeardFeeds {
     const subscription = this.parts.bus.subscribe(nodesSubject(feed.name), (message) => {
       if (!heard.hear(message as FeedDifference<Item> | FeedSnapshot<Item>)) this.#missed();
     });
-    this.#subscriptions.push(subscription);
+    this.#subscriptions.set(feed.name, subscription);
     return heard;
   }
 
@@ -47,6 +47,11 @@ export class HeardFeeds {
   get positions(): Record<string, string> | undefined {
     if (this.#heard.size === 0) return undefined;
     return Object.fromEntries([...this.#heard].map(([name, { position }]) => [name, position]));
+  }
+
+  /** The feeds whose subjects the bus doesn't let this agent hear, for a heartbeat. */
+  get refused(): string[] {
+    return [...this.#subscriptions].flatMap(([name, subscription]) => (subscription.isRefused?.() ? [name] : []));
   }
 
   /** One of them has nothing yet: a heartbeat brings it. */
@@ -75,7 +80,8 @@ export class HeardFeeds {
 
   stop(): void {
     this.#beatSoon?.cancel();
-    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+    for (const subscription of this.#subscriptions.values()) subscription.end();
+    this.#subscriptions.clear();
   }
 
   /** A heartbeat says where the copies are. One is enough for all that was missed. */

@@ -13,6 +13,8 @@ interface FeedStage extends LinkStage {
   published(): string[];
   /** Nodes whose agents hear nothing on the shared subject. */
   readonly deaf: Set<string>;
+  /** Nodes that the bus refuses the shared subject, and tells so. */
+  readonly refused: Set<string>;
   createClass(name: string, handler: string): Promise<void>;
   handlerAt(node: string, name: string): string | undefined;
   /** How many agents know the class by this handler. */
@@ -23,7 +25,7 @@ interface FeedStage extends LinkStage {
 async function startFeedStage(): Promise<FeedStage> {
   const stage = await startLinkStage({ nodes: names });
   const { bus, clock, controlPlane, fleet } = stage;
-  const deaf = new Set<string>();
+  const [deaf, refused] = [new Set<string>(), new Set<string>()];
   const seen: string[] = [];
   const publish = bus.publish.bind(bus);
   bus.publish = (to, message) => {
@@ -34,8 +36,10 @@ async function startFeedStage(): Promise<FeedStage> {
   };
   const subscribe = bus.subscribe.bind(bus);
   for (const name of names) {
-    bus.subscribe = (to: string, handler: EventHandler) =>
-      subscribe(to, (message, at) => deaf.has(name) || handler(message, at));
+    bus.subscribe = (to: string, handler: EventHandler) => {
+      const subscription = subscribe(to, (message, at) => deaf.has(name) || refused.has(name) || handler(message, at));
+      return { end: () => subscription.end(), isRefused: () => refused.has(name) };
+    };
     fleet.machines.get(name)!.agent.feeds.hear(runtimeHandlers);
   }
   bus.subscribe = subscribe;
@@ -46,6 +50,7 @@ async function startFeedStage(): Promise<FeedStage> {
   return {
     ...stage,
     deaf,
+    refused,
     published: () => seen.splice(0),
     async createClass(name, handler) {
       await client.create('runtimeclasses.node.k8s.io', {
@@ -121,6 +126,26 @@ test('agents that may not hear the shared subject learn of a change all the same
   t.true(stage.published().filter((one) => one.startsWith('down.')).length <= 5 * 8);
   await stage.clock.advance(15_000);
   t.is(stage.count('sandboxed', 'runsc'), 100);
+});
+
+test('agents with older rights get each change at once on their own subjects, until the rights are made anew', async (t) => {
+  const stage = await startFeedStage();
+  const old = names.slice(0, 20);
+  for (const name of old) stage.refused.add(name);
+  await stage.clock.advance(12_000);
+  stage.published();
+  await stage.createClass('one', 'a');
+  await stage.clock.advance(100);
+  t.is(stage.count('one', 'a'), 100);
+  await stage.clock.advance(12_000);
+  const own = old.map((name) => `down.${name}.told difference`);
+  t.deepEqual(stage.published().sort(), [...own, `${subject} difference`].sort());
+  stage.refused.clear();
+  await stage.clock.advance(12_000);
+  await stage.createClass('two', 'b');
+  await stage.clock.advance(100);
+  t.is(stage.count('two', 'b'), 100);
+  t.deepEqual(stage.published(), [`${subject} difference`]);
 });
 
 test('an agent asks its node-link for a handler only where it has not heard of it', async (t) => {
