@@ -156,9 +156,11 @@ export async function startDocker(
   guarded?.follow(agent.feeds);
   edge.follow(agent, parts.edge?.isOff);
   await plugins?.resume();
+  const isUndecided = parts.network === 'undecided';
+  const tellOfSwitch = isUndecided && (await import('./switching-on.js')).listenForSwitch(agent.feeds, parts);
   return {
     nodeNames: [nodeName],
-    registered: agent.start(),
+    registered: tellOfSwitch ? agent.start().then(tellOfSwitch) : agent.start(),
     async stop() {
       await agent.stop();
       await edge.stop();
