@@ -9,6 +9,7 @@ import type { EdgePortsFlag } from './commands/edge-flags.js';
 import { ensureEngine } from './docker-engine.js';
 import { type KeptMachine, keptMachine, withKept } from './kept-machine.js';
 import type { MachineOptions } from './machine.js';
+import type { DnsChoice } from './node-dns.js';
 import { reservedIn } from './reserved-resources.js';
 import type { Progress } from './progress.js';
 
@@ -30,6 +31,7 @@ export interface MachineChoice extends EdgePortsFlag {
   readonly shutdownGracePeriod?: string;
   /** Which servers pods' DNS asks for names outside the cluster; by commas. */
   readonly dnsUpstream?: string;
+  readonly dns?: DnsChoice;
   readonly serviceDriver?: ServiceDriver;
   /** Installs what is missing without asking. */
   readonly yes: boolean;
@@ -58,10 +60,10 @@ export async function chooseMachine(
     sayWhere(engine.docker, kept, progress);
     if (nodes > 1) progress.say(`Docker runs one node, not ${nodes}. More are only simulated: --runtime simulated`);
     const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
-    const { seccompDefault, serviceDriver, edgePorts, yes } = options;
+    const { seccompDefault, serviceDriver, dns, edgePorts, yes } = options;
     const edge = { edgePorts, yes };
     const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
-    return { runtime: 'docker', docker: engine.docker, providers, ...own };
+    return { runtime: 'docker', docker: engine.docker, providers, dns, ...own };
   }
   if (options.runtime === 'docker')
     throw new Error(

@@ -21,7 +21,7 @@ import { careOf, defaultThresholds } from './machine-care.js';
 import { openEdge } from './machine-edge.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
 import { type MachineNetwork, openNetwork } from './machine-network.js';
-import { CLUSTER_DOMAIN, openNodeDns } from './node-dns.js';
+import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 
 type DockerOptions = Extract<MachineOptions, { runtime: 'docker' }>;
@@ -97,10 +97,12 @@ export async function startDocker(
   });
   const addresses = addressesOf(nodeName);
   const capacity = { 'ephemeral-storage': diskOf(parts.dataFolder) };
-  const dns = await openNodeDns(docker, parts, upstream);
+  const isDnsExternal = machine.dns === 'external';
+  const dns = isDnsExternal ? undefined : await openNodeDns(docker, parts, upstream);
+  const dnsServer = isDnsExternal ? await externalDnsAddress(parts, network !== undefined) : dns?.address;
   const options: NodeAgentOptions = {
     ...agents,
-    clusterDns: dns && { servers: [dns.address], domain: CLUSTER_DOMAIN },
+    clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
     serviceLinks: true,
     ...machineIds(),
     addresses,
@@ -151,6 +153,7 @@ export async function startDocker(
       node: nodeName,
       addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
       api: await apiEndOf(gateway, parts, door),
+      isDnsExternal,
     };
   });
   guarded?.follow(agent.feeds);

@@ -16,6 +16,7 @@ import { STANDS_IN_FOR } from '../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../schemas/meta/names.js';
 import type { EdgePortsFlag } from './commands/edge-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
+import type { DnsChoice } from './node-dns.js';
 import type { OpenNodePort } from './node-port.js';
 import type { OpenPodsApi } from './pods-api.js';
 import type { Progress } from './progress.js';
@@ -32,6 +33,7 @@ export type MachineOptions =
       readonly thresholds?: readonly Threshold[] | undefined;
       readonly shutdownSeconds?: number | undefined;
       readonly upstream?: UpstreamChoice | undefined;
+      readonly dns?: DnsChoice | undefined;
       readonly serviceDriver?: ServiceDriver | undefined;
       /** `yes`: what it lacks is installed without asking. */
       readonly edge?: EdgePortsFlag & { readonly yes?: boolean };

@@ -41,6 +41,8 @@ const evictionHelp = (byDefault: string) =>
   `how little may be left before pods are evicted, as a kubelet's: other signals aren't watched then (default: ${byDefault})`;
 const shutdownHelp =
   "how long this machine's shutdown waits until its pods have ended, e.g. 30s; takes root and systemd (default: not at all)";
+const dnsHelp =
+  "who answers pods' names: the node, or only the pods behind kube-system/kube-dns, such as CoreDNS (default: node)";
 const dnsUpstreamHelp =
   "whom pods' DNS asks for names outside the cluster: ADDRESS, or DOMAIN=ADDRESS for one domain (default: whom the machine asks)";
 
@@ -144,6 +146,7 @@ function addUp(program: Command): void {
     .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
+    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
     .option('--dns-upstream <list>', dnsUpstreamHelp)
     .option('--demo', 'runs deploy/examples/hello.yaml and prints a URL whose page shows which pod answered', false)
     .option('--yes', 'installs what is missing without asking', false)
@@ -264,6 +267,7 @@ function addRoles(program: Command): void {
     .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
+    .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
     .option('--dns-upstream <list>', dnsUpstreamHelp)
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))

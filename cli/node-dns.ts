@@ -7,6 +7,21 @@ import type { MachineParts } from './machine.js';
 
 export const CLUSTER_DOMAIN = 'cluster.local';
 
+/** `external`: the node has no server, and the pods behind kube-system/kube-dns answer. */
+export type DnsChoice = 'node' | 'external';
+
+/** What pods are told where others answer: the Service's address. Undefined where it leads nowhere; then one line has said so. */
+export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolean): Promise<string | undefined> {
+  if (!hasNetwork) {
+    parts.progress.say(
+      "Pods don't find Services by name: --dns external takes addresses of Services that lead to pods.",
+    );
+    return undefined;
+  }
+  await (await import('../node-agent/dns/left-address.js')).removeLeftAddress(parts.dataFolder);
+  return dnsAddress(parts.apiService.host);
+}
+
 /** An engine that is reached by the network may have its pods on another machine, and an agent that isn't root may add no address. */
 export async function openNodeDns(
   docker: DockerAddress,

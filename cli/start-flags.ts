@@ -23,6 +23,7 @@ function flagsOf(options: UpOptions): Flags {
     '--image-credential-provider-bin-dir': options.imageCredentialProviderBinDir,
     '--eviction-hard': options.evictionHard,
     '--shutdown-grace-period': options.shutdownGracePeriod,
+    '--dns': options.dns,
     '--dns-upstream': options.dnsUpstream,
     '--bus': options.bus,
     '--store': options.store,

@@ -32,6 +32,8 @@ export interface NodePlace extends Place {
   readonly listening?: ReadonlySet<string> | undefined;
   /** Where this node's pods reach the API, in place of its Service's endpoints. */
   readonly api?: ApiPlace | undefined;
+  /** The node has no DNS of its own, so only pods serve that Service. */
+  readonly isDnsExternal?: boolean;
 }
 
 export interface ApiPlace {
@@ -107,7 +109,7 @@ const frontAt = (
   whenEmpty: isElsewhere ? ('drop' as const) : ('refuse' as const),
 });
 
-function chosen(slices: readonly EndsItem[], port: Port, address: string, place: Place): ChosenEnds {
+function chosen(slices: readonly EndsItem[], port: Port, address: string, place: NodePlace): ChosenEnds {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
   // While an end moves from one slice to another it may be in both, and a pod that ends may have left its address to another one.
@@ -120,7 +122,7 @@ function chosen(slices: readonly EndsItem[], port: Port, address: string, place:
   // The cluster's DNS names its own address: each node answers there itself, until pods do.
   const others = all.filter((end) => end.address !== address);
   const ends = chosenEnds(others, place);
-  return ends.isServed || others.length === all.length ? ends : chosenEnds(all, place);
+  return ends.isServed || place.isDnsExternal || others.length === all.length ? ends : chosenEnds(all, place);
 }
 
 function candidatesOf({ ports, ends }: EndsItem, { name, protocol }: Port): Candidate[] {

@@ -182,6 +182,16 @@ test("the cluster's DNS is the node's own until pods take its place, and again w
   t.deepEqual(ledTo(unready, {}), ['10.1.0.2']);
 });
 
+test('a node without a DNS of its own leads to the pods that serve it, and refuses while there are none', (t) => {
+  const own = { ...ends({}), ends: [{ addresses: ['10.96.0.5'], ready: true }] };
+  const ledTo = (...states: readonly State[]) => {
+    const [front] = frontsOf(plain, [own, ends(...states)], { ...place, isDnsExternal: true });
+    return [front?.ends.map(({ address }) => address), front?.whenEmpty];
+  };
+  t.deepEqual(ledTo(unready), [[], 'refuse']);
+  t.deepEqual(ledTo(unready, {}), [['10.1.0.2'], 'refuse']);
+});
+
 test("a load balancer is served at this node's own address, and others' are left to them", (t) => {
   const fronts = frontsOf({ ...balanced, balancerIPs: ['198.51.100.7'] }, [ends({})], place);
   t.deepEqual(

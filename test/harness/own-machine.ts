@@ -1,0 +1,38 @@
+/** Tests that change a machine's network, or must have it to themselves: each gets a network namespace with a Docker Engine of its own. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import test, { type ExecutionContext } from 'ava';
+import Docker from 'dockerode';
+import { startTestEngine } from '../../cli/test-engine.js';
+import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { ensureTestImage } from './images.js';
+import { whyNot } from './on-cluster.js';
+import { whyNoKernel } from './service-model/kernel-node.js';
+import { type ProcessOwner, startTroupe, type TroupeOptions, type TroupeProcess } from './troupe-process.js';
+
+export interface OwnMachine {
+  readonly owner: ProcessOwner;
+  /** Runs `ip` there, and answers what it prints. */
+  ip(line: string): Promise<string>;
+  /** With Docker, unless the options say otherwise. It is removed after the test. */
+  start(options?: TroupeOptions): Promise<TroupeProcess>;
+}
+
+const why = whyNoKernel() ?? (await whyNot({ runtime: 'docker' }));
+
+export function onOwnMachine(title: string, body: (t: ExecutionContext, machine: OwnMachine) => Promise<void>): void {
+  if (why) return test.skip(`${title} (skipped: ${why})`, () => {});
+  test.serial(title, async (t) => {
+    const { engine, entering, end } = await startTestEngine();
+    t.teardown(end);
+    if (engine.kind === 'absent') return t.fail(engine.why);
+    await ensureTestImage(new Docker(dockerOptions(engine.docker)));
+    const owner = { entering, env: { DOCKER_HOST: dockerHostOf(engine.docker) } };
+    const [enter = '', ...args] = entering;
+    await body(t, {
+      owner,
+      ip: async (line) => (await promisify(execFile)(enter, [...args, 'ip', ...line.split(' ')])).stdout,
+      start: (options) => startTroupe(t, { runtime: 'docker', ...options, as: owner }),
+    });
+  });
+}
