@@ -27,7 +27,7 @@ import type { Draft } from '../runtime/admission/resource-client.js';
 import { PEOPLE } from '../schemas/kinds/access/people.js';
 import type { ApiGates } from './access/api-gates.js';
 import { bootstrapObjects } from '../schemas/kinds/core/bootstrap-objects.js';
-import { apiService } from './api-service.js';
+import { apiServiceOf } from '../schemas/network/service-ranges.js';
 import { keepApiService } from './api-service-keeper.js';
 import type { Authorization } from './authorization.js';
 import { keepFlowControl } from './flow-control-keeper.js';
@@ -97,6 +97,7 @@ export interface ApiFacts extends ApiAccess {
   readonly host: string;
   /** Tried in order; 0 picks a free one. */
   readonly ports: readonly number[];
+  readonly serviceRange: string;
   readonly serviceRange6?: string | undefined;
   /** Creates those that are missing. */
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
@@ -108,7 +109,7 @@ export async function serveApi(
   facts: ApiFacts,
   ends: Ends,
 ): Promise<ServedApi & { server: GatewayServer; port: number }> {
-  const { certificates, host, ports, ensure, authorization } = facts;
+  const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
   const server = apiServer(wiring, facts);
   await wiring.get(RemoteApis).start();
   await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
@@ -116,8 +117,13 @@ export async function serveApi(
   const port = await listen(server, host, ports);
   ends.push(() => server.stop());
   const caCertificatePem = certificates.ca.certificatePem;
-  const place = { apiHost: host, apiPort: port, machineAddress: addressForPods(), serviceAddress: apiService.host };
-  const known = { caCertificatePem, serviceRange6: facts.serviceRange6, ...place };
+  const place = {
+    apiHost: host,
+    apiPort: port,
+    machineAddress: addressForPods(),
+    serviceAddress: apiServiceOf(serviceRange).host,
+  };
+  const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
   await ensure(bootstrapObjects(known));
   const keeping = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
   ends.push(await keepApiService(keeping, known), await keepFlowControl(keeping));

@@ -21,6 +21,8 @@ export interface ClusterFacts {
   readonly authority: CertificateAuthority;
   readonly frontProxy: FrontProxy;
   readonly scheduler?: SchedulerConfiguration | undefined;
+  /** The usual one where absent. */
+  readonly serviceRange?: string;
   readonly podRanges?: PodRanges | undefined;
   readonly balancerPool?: readonly PoolSpan[] | undefined;
   /** How long nothing is awarded while agents report what they run, once the store may have lost its tail. Absent where it loses nothing. */
@@ -34,6 +36,6 @@ export function clusterActors(wiring: Wiring, facts: ClusterFacts): readonly Act
   const podsGeneration = async () => (await caches.of('pods')).storeGeneration;
   return [
     ...schedulerDefinitions({ holdMs, podsGeneration }, scheduler),
-    ...nodeLinkDefinitions({ caches, heartbeats, tokens }),
+    ...nodeLinkDefinitions({ caches, heartbeats, tokens, serviceRange: facts.serviceRange }),
   ];
 }

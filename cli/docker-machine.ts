@@ -13,6 +13,7 @@ import type { Random } from '../runtime/process/random.js';
 import type { ApiPlace } from '../schemas/network/fronts.js';
 import { networkSaid } from '../schemas/network/node-network-condition.js';
 import { policyAnnotation } from '../schemas/network/policies/enforcement.js';
+import { apiServiceOf } from '../schemas/network/service-ranges.js';
 import { valueOf } from '../schemas/meta/quantity.js';
 import { loginFiles } from './chosen-docker.js';
 import type { Machine, MachineOptions, MachineParts } from './machine.js';
@@ -204,7 +205,7 @@ async function apiDoor(random: Random, agent: () => NodeAgent): Promise<ApiDoor>
 
 async function apiEndOf(
   gateway: string,
-  { apiService, openPodsApi, logger }: MachineParts,
+  { serviceRange, openPodsApi, logger }: MachineParts,
   door: ApiDoor | undefined,
 ): Promise<ApiPlace | undefined> {
   const port = await (openPodsApi?.(gateway) ??
@@ -213,7 +214,7 @@ async function apiEndOf(
       return undefined;
     }));
   if (port === undefined) return undefined;
-  return { ...apiService, end: { address: gateway, port }, ...(door && { isSpare: true }) };
+  return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(door && { isSpare: true }) };
 }
 
 /** For an agent that isn't root itself. */

@@ -8,14 +8,16 @@ export interface EdgeFlag {
   readonly edge?: EdgeSwitch;
 }
 
-const FOUNDED = 'certificates/ca';
+/** A cluster without an authority is new. */
+export const isFounded = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
+  (await store.getRecord('certificates/ca')) !== undefined;
 
-/** Call before the cluster has its authority: a cluster without one is new. `asked`: the `--edge` of this start. */
+/** Call before the cluster has its authority. `asked`: the `--edge` of this start. */
 export async function keepEdgeSwitch(
   store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
   asked: EdgeSwitch | undefined,
 ): Promise<void> {
-  const edge = asked ?? ((await store.getRecord(FOUNDED)) ? undefined : 'on');
+  const edge = asked ?? ((await isFounded(store)) ? undefined : 'on');
   if (edge) await store.putRecord(EDGE_RECORD, Buffer.from(edge));
 }
 

@@ -14,10 +14,10 @@ import { LmdbStore } from '../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { EdgeSwitch } from '../schemas/edge/edge-record.js';
 import type { PoolSpan } from '../schemas/network/balancer-pool.js';
+import { apiServiceOf, type ServiceRanges } from '../schemas/network/service-ranges.js';
 import type { AccessFlags } from './access/access-flags.js';
 import { openGates } from './access/api-gates.js';
 import { serveApi } from './api-server.js';
-import { apiService } from './api-service.js';
 import { type AuthorizationMode, authorizationOf, openNotice } from './authorization.js';
 import { boundObjects } from './bound-objects.js';
 import { embeddedChecks } from './cluster/health-checks.js';
@@ -31,7 +31,7 @@ import { optimizesForObjects } from './idle-memory.js';
 import { loadMachine, type MachineOptions, startMachine } from './machine.js';
 import { type NetworkSwitch, networkSwitch } from './machine-network.js';
 import { nodePortsOf } from './node-port.js';
-import { keptServiceRange6 } from './service-ranges.js';
+import { foundServiceRange, keptServiceRange6 } from './service-ranges.js';
 import { podTokens } from './pod-tokens.js';
 import { podsApiOf } from './pods-api.js';
 import { endAll, type Life, processPorts } from './process-ports.js';
@@ -57,8 +57,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: EdgeSwitch | undefined;
   readonly balancerPool?: readonly PoolSpan[] | undefined;
-  /** The range of IPv6 that Services get addresses from besides the usual one. */
-  readonly serviceRange6?: string | undefined;
+  readonly serviceRanges?: ServiceRanges | undefined;
   /** See writes after the cluster's own. */
   readonly plugIns?: readonly AdmissionPlugIn[];
 }
@@ -95,7 +94,11 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const store = await openStore(options, life, incarnation);
   loadMachine(options.machine).catch(() => undefined); // What fails is said by startMachine.
   await keepEdgeSwitch(store, options.edge);
-  const certificates = await new Certificates(store, clock, random).ensure(serverNames(host, apiService.host));
+  const { range: asked, range6: serviceRange6 } = options.serviceRanges ?? {};
+  const serviceRange = await foundServiceRange({ store, asked, progress: options.progress });
+  const certificates = await new Certificates(store, clock, random).ensure(
+    serverNames(host, apiServiceOf(serviceRange).host),
+  );
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
   const { plugInChoice, auditedClient } = gates;
@@ -106,8 +109,8 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   const healthChecks = embeddedChecks(caches, store);
   const access = { tokens, certificates, healthChecks, authorization, gates };
-  const served = await serveApi(wiring, { ...access, host, ports, serviceRange6: options.serviceRange6, ensure }, ends);
-  const services6 = await keptServiceRange6(caches, options.serviceRange6);
+  const served = await serveApi(wiring, { ...access, host, ports, serviceRange, serviceRange6, ensure }, ends);
+  const services6 = await keptServiceRange6(caches, serviceRange6);
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
     tokens: podTokens(tokens, caches),
@@ -115,6 +118,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
+    serviceRange,
   };
   await controlPlane.run(clusterActors(wiring, facts), []);
   const { clusterId, isNew } = await keptClusterId(store, random.uuid(), life.dataFolder);
@@ -129,7 +133,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const edge = { host, isOff: await edgeIsOff(store) };
   const place = {
     clusterId,
-    apiService,
+    serviceRange,
     openPort,
     openPodsApi,
     isControlPlane: true,
@@ -141,7 +145,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const machine = await startMachine(options.machine, { ...life, bus, ...place });
   ends.push(() => machine.stop());
   await forgetSimulated(controlPlane, machine.nodeNames);
-  ensureDefaults(life, ensure, authorization);
+  ensureDefaults(life, ensure, authorization, serviceRange);
   life.turn.afterThisTurn(() => void control(controlPlane, facts).catch(options.onFatal));
   const kubeconfigPath = keepCertificates({ ...served, cluster: options.cluster }, life);
   const notice = openNotice(authorization);

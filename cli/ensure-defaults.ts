@@ -14,9 +14,10 @@ export function ensureDefaults(
   { turn, logger }: { readonly turn: Turn; readonly logger: Logger },
   ensure: (objects: readonly Draft[]) => Promise<void>,
   authorization: Pick<Authorization, 'rolesMade'> | undefined,
+  serviceRange: string,
 ): void {
   turn.afterThisTurn(() => {
-    void ensureDnsService(logger, ensure);
+    void ensureDnsService(logger, ensure, serviceRange);
     ensure([...defaultRoles(), ...flowControlObjects, ...localApiServices(groupVersions())]).then(
       () => authorization?.rolesMade(true),
       (error: Error) => {

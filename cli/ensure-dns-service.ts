@@ -2,10 +2,14 @@
 import type { Draft } from '../runtime/admission/resource-client.js';
 import type { Logger } from '../runtime/process/logger.js';
 import { dnsServiceObjects } from '../schemas/kinds/core/dns-service-objects.js';
-import { apiService } from './api-service.js';
+import { apiServiceOf } from '../schemas/network/service-ranges.js';
 
-export async function ensureDnsService(logger: Logger, ensure: (objects: readonly Draft[]) => Promise<void>) {
-  await ensure(dnsServiceObjects(apiService.host)).catch((error: Error) =>
+export async function ensureDnsService(
+  logger: Logger,
+  ensure: (objects: readonly Draft[]) => Promise<void>,
+  serviceRange: string,
+) {
+  await ensure(dnsServiceObjects(apiServiceOf(serviceRange).host)).catch((error: Error) =>
     logger.warn({ error: error.message }, 'the Service kube-system/kube-dns is missing'),
   );
 }

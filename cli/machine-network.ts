@@ -11,9 +11,9 @@ import type { ServiceDriver } from '../node-agent/network/services/service-drive
 import type { Clock } from '../runtime/process/clock.js';
 import type { Logger } from '../runtime/process/logger.js';
 import type { NodePlace } from '../schemas/network/fronts.js';
+import { USUAL_SERVICE_RANGE } from '../schemas/network/service-ranges.js';
 import { machineAddress, machineAddress6 } from './machine-address.js';
 import type { Progress } from './progress.js';
-import { serviceRange as services } from './service-ranges.js';
 
 export type NetworkSwitch = 'on' | 'off';
 
@@ -21,6 +21,8 @@ interface KeptFile {
   readonly network: NetworkSwitch;
   /** The range of this machine's pods, once they have had one. */
   readonly pods?: string;
+  /** The range of Services; an earlier version had the usual one, and kept none. */
+  readonly services?: string;
   /** nftables where absent. */
   readonly driver?: ServiceDriver;
   /** The range of Services with IPv6, and that of pods where the control plane has said it. */
@@ -33,6 +35,7 @@ interface NetworkParts {
   readonly network?: NetworkSwitch | 'undecided';
   /** The cluster may have other machines, so its control plane says which addresses pods have here. */
   readonly isOneOfMany?: boolean;
+  readonly serviceRange: string;
   readonly services6?: string | undefined;
   readonly dataFolder: string;
   readonly clusterId: string;
@@ -80,7 +83,7 @@ export async function openNetwork(
   parts: NetworkParts,
   askedDriver?: ServiceDriver,
 ): Promise<MachineNetwork | undefined> {
-  const { network, dataFolder, progress } = parts;
+  const { network, dataFolder, progress, serviceRange: services } = parts;
   const kept = keptFile(dataFolder);
   const driver = askedDriver ?? kept?.driver ?? 'nftables';
   // Where it was on once, pods that run need what leads them out, but Services must not lead to pods that are gone.
@@ -100,7 +103,7 @@ export async function openNetwork(
     const opened = await Network.open(options);
     const { pods } = opened;
     if (pods !== kept?.pods || driver !== kept?.driver || services6 !== kept?.services6)
-      keep(dataFolder, { network, pods, pods6, driver, services6 });
+      keep(dataFolder, { network, pods, pods6, driver, services, services6 });
     if (network === 'on') return alone(opened);
     await opened.leadNowhere();
     return undefined;
@@ -129,7 +132,8 @@ async function openBesideOthers(
     ...options,
     machine: machineAddress(),
     machine6: machineAddress6(),
-    onRanges: (ranges) => keep(dataFolder, { network: 'on', ...ranges, driver: options.driver }),
+    onRanges: (ranges) =>
+      keep(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
     say: (line) => progress.say(line),
   });
 }
@@ -139,7 +143,15 @@ export async function removeNetworkOf(dataFolder: string, clusterId: string): Pr
   const kept = keptFile(dataFolder);
   if (kept?.pods === undefined || process.geteuid?.() !== 0) return;
   const { removeNetwork } = await import('../node-agent/network/network-removal.js');
-  await removeNetwork(clusterId, { ...kept, pods: kept.pods, services });
+  await removeNetwork(clusterId, { ...kept, pods: kept.pods, services: kept.services ?? USUAL_SERVICE_RANGE });
+}
+
+export const serviceRangeIn = (dataFolder: string): string | undefined => keptFile(dataFolder)?.services;
+
+/** For the next start. Nothing is kept while the network is undecided: such a cluster has the usual range. */
+export function keepServiceRange(dataFolder: string, services: string): void {
+  const kept = keptFile(dataFolder);
+  if (kept) keep(dataFolder, { ...kept, services });
 }
 
 function keptFile(dataFolder: string): KeptFile | undefined {

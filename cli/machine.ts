@@ -16,6 +16,7 @@ import { STANDS_IN_FOR } from '../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../schemas/meta/names.js';
 import type { EdgePortsFlag } from './commands/edge-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
+import { apiServiceOf } from '../schemas/network/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
 import type { OpenNodePort } from './node-port.js';
 import type { OpenPodsApi } from './pods-api.js';
@@ -60,8 +61,8 @@ export interface MachineParts {
   /** Of the node, or what simulated ones are called after; the machine's where absent. */
   readonly name?: string;
   readonly clusterId: string;
-  /** What pods are told of the API. */
-  readonly apiService: { readonly host: string; readonly port: number };
+  /** The addresses of IPv4 that Services have, among them those of the API and of the DNS. */
+  readonly serviceRange: string;
   /** This process is the control plane, too: its machine's Node says so. */
   readonly isControlPlane?: boolean;
   /** Absent where its pods have Docker's network alone. */
@@ -91,7 +92,8 @@ export interface Machine {
 /** Resolves when its nodes are registered, or it has said why they are not yet: they go on trying, and nothing else has to wait. Throws where a name can't be a node's. */
 export async function startMachine(options: MachineOptions, parts: MachineParts): Promise<Machine> {
   const nodeNames = nodeNamesOf(options, parts.name);
-  const { apiService, bus, progress } = parts;
+  const { bus, progress } = parts;
+  const apiService = apiServiceOf(parts.serviceRange);
   const refusal = Promise.withResolvers<Error>();
   // Who connects the bus says itself that it is away.
   const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
@@ -105,7 +107,7 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
         })
       : await startSimulated(options, nodeNames, parts, agents);
   const error = await Promise.race([machine.registered, refusal.promise]);
-  if (error) progress.say(`Waiting: the node can't register: ${whyOf(error)}`);
+  if (error) progress.say(`Waiting: the node can't register: ${whyNotRegistered(error)}`);
   return machine;
 }
 
@@ -121,7 +123,8 @@ function labelsOf(options: MachineOptions, nodeNames: readonly string[], parts: 
   };
 }
 
-const whyOf = (error: Error): string => (error instanceof NoResponderError ? 'no host answers' : error.message);
+export const whyNotRegistered = (error: Error): string =>
+  error instanceof NoResponderError ? 'no host answers' : error.message;
 
 /** One, or as many as are simulated. Throws where one can't be a node's name. */
 export function nodeNamesOf(options: MachineOptions, name?: string): readonly string[] {

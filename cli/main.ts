@@ -49,7 +49,9 @@ const dnsUpstreamHelp =
 const wholeNumber = upTo(10_000);
 const schedulerConfigHelp = 'scheduling profiles: a KubeSchedulerConfiguration (docs/scheduling.md)';
 
-const serviceRangesHelp = 'adds IPv6: 10.96.0.0/12,fd00:10:96::/112 gives Services and pods addresses of both families';
+const serviceRangeHelp =
+  'the addresses of Services in a new cluster (default: 10.96.0.0/12, or others where this machine has a network there)';
+const secondRangeHelp = '10.96.0.0/12,fd00:10:96::/112 gives Services and pods addresses of IPv6, too';
 const networkHelp =
   'whether addresses of Services lead to their pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
@@ -163,7 +165,7 @@ function addUp(program: Command): void {
     .option('--rebalance', rebalanceHelp)
     .addOption(authorizationOption())
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
-    .option('--service-cidr <ranges>', serviceRangesHelp)
+    .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`)
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
     .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
     .option('-d, --detach', 'ends when the cluster is ready, which runs on in the background')
@@ -229,6 +231,7 @@ function addRoles(program: Command): void {
     .option('--data <dir>', 'where its log goes', folderName, './.troupe/host')
     .option('--scheduler-config <file>', `${schedulerConfigHelp}; the same for all hosts`)
     .option('--rebalance', `${rebalanceHelp}; the same for all hosts`)
+    .option('--service-cidr <range>', serviceRangeHelp)
     .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
     .addHelpText(
       'after',
@@ -239,7 +242,10 @@ function addRoles(program: Command): void {
     .description('Serves the Kubernetes API; start as many as you like.')
     .option('--data <dir>', 'where its log and the kubeconfig go', folderName, './.troupe/gateway')
     .option('--api <host:port>', 'where the API listens (default 127.0.0.1:6443)', hostAndPort)
-    .option('--service-cidr <ranges>', `${serviceRangesHelp}; the same for all gateways`)
+    .option(
+      '--service-cidr <ranges>',
+      `${secondRangeHelp}; the first range is the cluster's own; the same for all gateways`,
+    )
     .option(
       '--apiserver-cert-extra-sans <list>',
       'more names and addresses by which clients reach it, such as those of a load balancer',

@@ -3,6 +3,7 @@ import type { NodeDns } from '../node-agent/dns/node-dns.js';
 import type { UpstreamChoice } from '../node-agent/dns/upstream-servers.js';
 import type { DockerAddress } from '../node-agent/containers/docker-address.js';
 import { dnsAddress } from '../schemas/kinds/core/dns-service-objects.js';
+import { apiServiceOf } from '../schemas/network/service-ranges.js';
 import type { MachineParts } from './machine.js';
 
 export const CLUSTER_DOMAIN = 'cluster.local';
@@ -19,7 +20,7 @@ export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolea
     return undefined;
   }
   await (await import('../node-agent/dns/left-address.js')).removeLeftAddress(parts.dataFolder);
-  return dnsAddress(parts.apiService.host);
+  return dnsAddress(apiServiceOf(parts.serviceRange).host);
 }
 
 /** An engine that is reached by the network may have its pods on another machine, and an agent that isn't root may add no address. */
@@ -34,7 +35,7 @@ export async function openNodeDns(
     return await NodeDns.open({
       ...parts,
       domain: CLUSTER_DOMAIN,
-      address: dnsAddress(parts.apiService.host),
+      address: dnsAddress(apiServiceOf(parts.serviceRange).host),
       upstream,
     });
   } catch (error) {

@@ -19,7 +19,7 @@ import { Progress } from './progress.js';
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../actors/scheduler/profiles/default-profile.js';
 import { removeRunFile, runningCluster, writeRunFile } from './run-file.js';
-import { askedServiceRange6 } from './service-ranges.js';
+import { askedServiceRanges } from './service-ranges.js';
 import { flagsInForce } from './start-flags.js';
 import { onStopSignal } from './stop-signals.js';
 import { runningTwin } from './twin-cluster.js';
@@ -146,7 +146,7 @@ async function startCluster(
         authorizationMode,
         access: options,
         network: options.network,
-        serviceRange6: askedServiceRange6(options.serviceCidr),
+        ...(options.serviceCidr !== undefined && { serviceCidr: options.serviceCidr }),
         ...(options.edge && { edge: options.edge }),
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         ...(encryptionConfig !== undefined && { encryptionConfig }),
@@ -174,7 +174,7 @@ async function startCluster(
     network: options.network,
     edge: options.edge,
     balancerPool: balancerPoolIn(options),
-    serviceRange6: askedServiceRange6(options.serviceCidr),
+    serviceRanges: askedServiceRanges(options.serviceCidr),
     apiHost,
     apiPorts,
     logger,

@@ -3,6 +3,7 @@ import type { ActorContext, ActorDefinition } from '../../runtime/actor/actor.js
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { nodeFeeds } from '../../schemas/messages/node-link-feeds.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
 import { ConfigWatch } from './config-watch.js';
 import { EdgeSecrets } from './edge-secrets.js';
 import { SharedFeeds } from './feeds/shared-feeds.js';
@@ -18,10 +19,13 @@ export interface NodeLinkDependencies {
   readonly heartbeats: Heartbeats;
   /** Without it volumes with service account tokens can't be made. */
   readonly tokens?: TokenIssuer;
+  /** The usual one where absent. */
+  readonly serviceRange?: string | undefined;
 }
 
 /** `node-link` (one per node) and its keeper, which is resident. Serve them in this order. */
-export function nodeLinkDefinitions({ caches, heartbeats, tokens }: NodeLinkDependencies): ActorDefinition[] {
+export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDefinition[] {
+  const { caches, heartbeats, tokens, serviceRange = USUAL_SERVICE_RANGE } = dependencies;
   let shared: SharedFeeds | undefined;
   const feedsOf = ({ bus, clock }: ActorContext) => (shared ??= new SharedFeeds(nodeFeeds, caches, bus, clock));
   let policies: PolicyFeeds | undefined;
@@ -31,6 +35,7 @@ export function nodeLinkDefinitions({ caches, heartbeats, tokens }: NodeLinkDepe
   const parts = {
     caches,
     heartbeats,
+    serviceRange,
     pods: new PodsByNode(caches),
     configs: new ConfigWatch(caches),
     edge: new EdgeSecrets(views),

@@ -33,6 +33,7 @@ export interface NodeLinkParts extends PodReadsParts {
   readonly heartbeats: Heartbeats;
   readonly feeds: SharedFeeds;
   readonly policies: PolicyFeeds;
+  readonly serviceRange: string;
 }
 
 type Message<M extends keyof NodeLinkProtocol> = Parameters<NodeLinkProtocol[M]>[0];
@@ -178,6 +179,10 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
 
   async serviceAccountToken(message: Message<'serviceAccountToken'>): Promise<{ token: string; expiresAtMs: number }> {
     return this.#reads.serviceAccountToken(message);
+  }
+
+  async serviceRange(): Promise<string> {
+    return this.parts.serviceRange;
   }
 
   async connectApi({ id }: Message<'connectApi'>): Promise<void> {

@@ -4,7 +4,6 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import type { AccessFlags } from '../access/access-flags.js';
 import { openGates } from '../access/api-gates.js';
-import { apiService } from '../api-service.js';
 import { type AuthorizationMode, authorizationOf, openNotice } from '../authorization.js';
 import { knownClusterId } from '../cluster-id.js';
 import type { EdgeFlag } from '../edge-switch.js';
@@ -14,21 +13,20 @@ import { type MachineOptions, startMachine } from '../machine.js';
 import { type NetworkSwitch, networkSwitch } from '../machine-network.js';
 import { nodePortsOf } from '../node-port.js';
 import { podsApiOf } from '../pods-api.js';
+import { askedServiceRanges } from '../service-ranges.js';
 import { keptAgentId } from './agent-id.js';
 import { startApi } from './gateway.js';
-import { startHostProcess } from './host.js';
+import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { newLife } from './process-life.js';
 import { type ClusterOptions, processName } from './settings.js';
 
-export interface AllInOneOptions extends ClusterOptions, BalancerPoolFlag, EdgeFlag {
+export interface AllInOneOptions extends ClusterOptions, BalancerPoolFlag, EdgeFlag, ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
-  /** The range of Services' IPv6 addresses. */
-  readonly serviceRange6?: string | undefined;
 }
 
 export interface AllInOne {
@@ -56,7 +54,8 @@ async function started(options: AllInOneOptions, life: Life): Promise<Omit<AllIn
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
   const { plugInChoice, tokenRules, auditedClient } = gates;
   const hosting = { ...life, plugIns: authorization?.plugIns, plugInChoice, tokenRules, auditedClient };
-  const { scheduler, serviceRange6, cluster } = options;
+  const { scheduler, cluster } = options;
+  const serviceRange6 = askedServiceRanges(options.serviceCidr)?.range6;
   const { wiring, ...authority } = await startHostProcess(options, processName(options), hosting, scheduler, true);
   const { server, ...served } = await startApi(
     wiring,
@@ -71,7 +70,7 @@ async function started(options: AllInOneOptions, life: Life): Promise<Omit<AllIn
   const edge = { host: options.api.host };
   const place = {
     clusterId,
-    apiService,
+    serviceRange: authority.serviceRange,
     openPort,
     openPodsApi,
     isControlPlane: true,

@@ -8,9 +8,10 @@ import {
 } from '../../gateway/access/certificates.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
-import { apiService } from '../api-service.js';
+import { apiServiceOf } from '../../schemas/network/service-ranges.js';
 import { boundObjects } from '../bound-objects.js';
 import type { ProcessPorts } from '../process-ports.js';
+import { keptServiceRange } from '../service-ranges.js';
 import type { Wiring } from '../wiring.js';
 import { untilThere } from './connections.js';
 
@@ -32,7 +33,8 @@ export async function gatewayAuthority(
   await untilThere(ports, async () => {
     for (const name of recordsOfHosts) if (!(await records.getRecord(name))) throw new NoAuthorityError();
   });
-  const own = serverNames(listen, apiService.host);
+  const serviceRange = await untilThere(ports, () => keptServiceRange(records));
+  const own = serverNames(listen, apiServiceOf(serviceRange).host);
   const names = {
     dnsNames: [...own.dnsNames, ...moreNames.filter((name) => isIP(name) === 0)],
     addresses: [...own.addresses, ...moreNames.filter((name) => isIP(name) > 0)],

@@ -18,7 +18,7 @@ import { ensureDefaults } from '../ensure-defaults.js';
 import { ensureObjects } from '../ensure-objects.js';
 import { serveFarPods } from '../far-pods-api.js';
 import type { Life } from '../process-ports.js';
-import { askedServiceRange6, assertNoOtherRange6 } from '../service-ranges.js';
+import { askedServiceRanges, assertNoOtherRange6, keptServiceRange } from '../service-ranges.js';
 import { keepCertificates } from '../served-certificates.js';
 import { Wiring } from '../wiring.js';
 import type { WiringPorts } from '../wiring-ports.js';
@@ -54,7 +54,7 @@ export async function startGateway(
   options: GatewayOptions,
   life: Life & Pick<WiringPorts, 'plugIns'>,
 ): Promise<ServedApi> {
-  const serviceRange6 = askedServiceRange6(options.serviceCidr);
+  const { range: asked, range6: serviceRange6 } = askedServiceRanges(options.serviceCidr) ?? {};
   const gates = await openGates(options, life);
   const name = processName(options);
   const identity = { role: 'gateway', name } as const;
@@ -67,6 +67,7 @@ export async function startGateway(
   const { host, port } = options.api ?? defaultApi;
   const moreNames = options.apiserverCertExtraSans?.split(',').flatMap((name) => name.trim() || []);
   const certificates = await gatewayAuthority(store, host, life, moreNames, options.certificateYears);
+  const serviceRange = await untilThere(life, () => keptServiceRange(store, asked));
   await untilThere(life, () => checkChaos(store, options));
   chaos?.openGateway();
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
@@ -79,7 +80,7 @@ export async function startGateway(
   const tokens = await tokensOf(store, wiring, life, gates.tokenRules);
   const { cluster } = options;
   const access = { tokens, certificates, authorization, gates };
-  return startApi(wiring, { ...access, store, host, ports: [port], cluster, serviceRange6 }, life);
+  return startApi(wiring, { ...access, store, host, ports: [port], cluster, serviceRange, serviceRange6 }, life);
 }
 
 export interface ClusterApi extends Omit<ApiFacts, 'ensure' | 'healthChecks'> {
@@ -111,7 +112,7 @@ export async function startApi(
     untilThere(life, () => ensureObjects(caches, client, objects).catch(laterIfBusy));
   const healthChecks = gatewayChecks({ bus: wiring.ports.bus, store, caches });
   const served = await serveApi(wiring, { ...facts, healthChecks, ensure }, life.ends);
-  ensureDefaults(life, ensure, facts.authorization);
+  ensureDefaults(life, ensure, facts.authorization, facts.serviceRange);
   const { server, url, port } = served;
   // Where whoever is authenticated may do everything, no pod gets there unless the user has opened a way.
   if (facts.authorization?.isClosed) {

@@ -18,6 +18,7 @@ import type { Life } from '../process-ports.js';
 import { Wiring } from '../wiring.js';
 import type { WiringPorts } from '../wiring-ports.js';
 import { followCertificates } from '../served-certificates.js';
+import { askedServiceRanges, foundServiceRange } from '../service-ranges.js';
 import { schedulingOf, type SchedulingOptions } from '../scheduler-config.js';
 import { type BalancerPoolFlag, balancerPoolIn } from '../commands/balancer-pool-flag.js';
 import { type PodRangeFlags, podRangesIn } from '../commands/pod-range-flags.js';
@@ -30,8 +31,13 @@ import { livesUntilSignal, sinceStart } from './process-life.js';
 import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
 
+export interface ServiceRangeFlag {
+  readonly serviceCidr?: string;
+}
+
 export interface HostOptions
   extends ClusterOptions,
+    ServiceRangeFlag,
     SchedulingOptions,
     PodRangeFlags,
     AdmissionFlags,
@@ -54,7 +60,7 @@ export function host(options: HostOptions): Promise<void> {
 
 /** Connects and takes part in the cluster. Answers what a gateway in the same process can share; `isWatched` says that there is one. */
 export async function startHostProcess(
-  options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & EdgeFlag,
+  options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & EdgeFlag & ServiceRangeFlag,
   name: string,
   life: Life &
     Pick<WiringPorts, 'plugIns' | 'plugInChoice' | 'auditedClient'> & { readonly tokenRules?: TokenRules | undefined },
@@ -63,6 +69,7 @@ export async function startHostProcess(
 ) {
   optimizesForObjects();
   const [podRanges, balancerPool] = [podRangesIn(options), balancerPoolIn(options)];
+  const asked = askedServiceRanges(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;
   const nats = await openBus(options, identity, life);
   life.ends.push(() => nats.close());
@@ -75,6 +82,8 @@ export async function startHostProcess(
   const leases = await openLeases(options, life);
   life.ends.push(() => leases.close());
   await untilThere(life, () => keepEdgeSwitch(store, options.edge));
+  const founding = { store, asked, pods: podRanges?.cluster, progress: life.progress };
+  const serviceRange = await untilThere(life, () => foundServiceRange(founding));
   const certificates = await hostAuthority(store, life, options.certificateYears);
   followCertificates(certificates, life); // Gateways can't write what they renew.
   const ports = { ...life, bus, store, incarnation };
@@ -89,6 +98,7 @@ export async function startHostProcess(
     authority: certificateAuthority(wiring, certificates.ca),
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
+    serviceRange,
     podRanges,
     balancerPool,
   });
@@ -98,5 +108,5 @@ export async function startHostProcess(
   life.ends.push(() => admin.stop());
   chaos?.openHost(new AdminFaults(clusterHost.running));
   life.ends.push(() => clusterHost.leave());
-  return { wiring, store, tokens, certificates };
+  return { wiring, store, tokens, certificates, serviceRange };
 }

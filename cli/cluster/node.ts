@@ -1,5 +1,6 @@
 /** `troupe node`: the agent of this machine, or of simulated ones. It dials out to NATS, and nothing dials in. */
-import { apiService } from '../api-service.js';
+import { UpLink } from '../../node-agent/agent/up-link.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../choose-machine.js';
 import { knownClusterId } from '../cluster-id.js';
 import { keepMachine } from '../kept-machine.js';
@@ -12,6 +13,7 @@ import { LateBus } from '../../bus/late-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { Life } from '../process-ports.js';
 import { removeRunFile, writeRunFile } from '../run-file.js';
+import { nodeServiceRange, tellOfOtherRange } from './node-service-range.js';
 import { livesUntilSignal, sinceStart } from './process-life.js';
 import { type ClusterOptions, processName } from './settings.js';
 
@@ -42,18 +44,22 @@ export function node(options: NodeOptions): Promise<void> {
       return chaos;
     });
     await soonOrLater(arriving, life);
+    // Simulated pods connect to nothing, so their nodes needn't wait for the range.
+    const link = machineOptions.runtime === 'docker' ? new UpLink(late, name, life.random) : undefined;
+    const serviceRange = link ? await nodeServiceRange(link, arriving, life) : USUAL_SERVICE_RANGE;
     const machine = await startMachine(machineOptions, {
       ...life,
       bus: late,
       name,
       clusterId,
-      apiService,
+      serviceRange,
       network,
       isOneOfMany: true,
     });
     life.ends.push(() => machine.stop());
     (await arriving)?.openAgent(machine.nodeNames);
     await machine.registered;
+    if (link) void tellOfOtherRange(link, serviceRange, life);
     const nodes =
       machine.nodeNames.length === 1 ? `Node ${machine.nodeNames[0]}` : `${machine.nodeNames.length} simulated nodes`;
     life.progress.say(`${nodes} of cluster ${options.cluster} ready after ${sinceStart()}.`);

@@ -7,7 +7,9 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import { namespaceFeed } from '../../schemas/messages/namespace-feed.js';
 import { endsFeed, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { parseIpRange } from '../../schemas/meta/ip-address.js';
 import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
+import { machineRoutes, networkInTheWay } from '../network/machine-routes.js';
 import { recordsFile } from './dns-files.js';
 import { FeedRecords } from './feed-records.js';
 import { Forwarder } from './forwarder.js';
@@ -30,7 +32,7 @@ export interface NodeDnsParts {
   readonly upstream?: UpstreamChoice;
 }
 
-/** For further clusters of one machine: addresses that no network leads to. */
+/** For further clusters of one machine, and where a network has the Service's: addresses that no network leads to. */
 const OTHERS = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
 
 export class NodeDns {
@@ -51,8 +53,11 @@ export class NodeDns {
   static async open(parts: NodeDnsParts): Promise<NodeDns> {
     const { dataFolder, address } = parts;
     const before = await keptPlace(dataFolder); // Pods that run have it in their settings.
+    const routes = await machineRoutes();
+    // The machine would no longer reach whoever has the address in that network.
+    const isFree = (one: string) => one !== address || !networkInTheWay(parseIpRange(`${one}/32`)!, routes);
     let failure: unknown;
-    for (const candidate of new Set([...(before ? [before] : []), address, ...OTHERS])) {
+    for (const candidate of new Set([...(before ? [before] : []), address, ...OTHERS].filter(isFree))) {
       const dns = new NodeDns(parts, candidate);
       try {
         dns.#server = await OwnServer.start(candidate, (message, overTcp) => dns.#reply(message, overTcp));

@@ -1,12 +1,27 @@
-/** The networks that a machine knows, as the kernel lists them: in `/proc/net/route`, with addresses as little-endian hexadecimal numbers, and in `/proc/net/ipv6_route`. Pure. */
-import type { IpRange } from '../../schemas/meta/ip-address.js';
+/** The networks that a machine knows, as the kernel lists them: in `/proc/net/route`, with addresses as little-endian hexadecimal numbers, and in `/proc/net/ipv6_route`. */
+import { readFile } from 'node:fs/promises';
+import { type IpRange, ipRangeText, overlaps } from '../../schemas/meta/ip-address.js';
 
 export interface MachineRoute {
   readonly device: string;
   readonly range: IpRange;
 }
 
-/** Without default routes: these lead everywhere, and so say nothing about a network. */
+/** Those of IPv4. A system that has no such file has none. */
+export const machineRoutes = async (): Promise<MachineRoute[]> =>
+  routesOf(await readFile('/proc/net/route', 'utf8').catch(() => ''));
+
+/** Routes to `lo` are those of clusters' Services, and several clusters may have the same. */
+export const ownNetworks = (routes: readonly MachineRoute[]): readonly MachineRoute[] =>
+  routes.filter(({ device }) => device !== 'lo');
+
+/** `10.100.0.0/16 at eth1`: a network that has addresses of this range. */
+export function networkInTheWay(range: IpRange, routes: readonly MachineRoute[]): string | undefined {
+  const other = ownNetworks(routes).find((route) => overlaps(route.range, range));
+  return other && `${ipRangeText(other.range)} at ${other.device}`;
+}
+
+/** Without default routes, also those that a VPN sets as two halves: these lead everywhere, and so say nothing about a network. */
 export function routesOf(table: string): MachineRoute[] {
   return table
     .split('\n')
@@ -15,7 +30,7 @@ export function routesOf(table: string): MachineRoute[] {
       const [device, destination, , , , , , mask] = line.split('\t');
       if (!device || !destination || !mask) return [];
       const [base, bits] = [numberOf(destination), bitsOf(numberOf(mask))];
-      return bits === 0 ? [] : [{ device, range: rangeOf(base, bits) }];
+      return bits <= 1 ? [] : [{ device, range: rangeOf(base, bits) }];
     });
 }
 

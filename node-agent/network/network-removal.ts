@@ -23,8 +23,17 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
   await removeTunnels(clusterId);
   // Another cluster may need the routes.
   const tables = await runProgram('nft', ['list', 'tables']).catch(() => '');
-  if (/^table inet troupe-/m.test(tables)) return;
-  await runProgram('ip', ['route', 'del', services, 'dev', 'lo']).catch(ignored);
-  if (services6 !== undefined)
+  const others = await Promise.all(
+    [...tables.matchAll(/^table inet (troupe-\S+)/gm)].map(([, name]) => rangesIn(name!)),
+  );
+  const isNeeded = (range: string) => others.some((words) => words.includes(range));
+  if (!isNeeded(services)) await runProgram('ip', ['route', 'del', services, 'dev', 'lo']).catch(ignored);
+  if (services6 !== undefined && !isNeeded(services6))
     await runProgram('ip', ['-6', 'route', 'del', 'local', services6, 'dev', 'lo']).catch(ignored);
+}
+
+/** The words of a table's sets of Services' addresses; a table of policies has none. */
+async function rangesIn(table: string): Promise<readonly string[]> {
+  const listed = (set: string) => runProgram('nft', ['list', 'set', 'inet', table, set]).catch(() => '');
+  return (await Promise.all(['services4', 'services6'].map(listed))).join(' ').split(/\s+/);
 }

@@ -14,11 +14,11 @@ import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
 import { letPodsPass } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
 import { programPath, runProgram } from './machine-program.js';
-import { type MachineRoute, routesOf } from './machine-routes.js';
+import { type MachineRoute, machineRoutes, networkInTheWay } from './machine-routes.js';
 import { announceWhenAsked } from './balancers/announce-when-asked.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks } from './pod-links.js';
-import { choosePodRange, gatewayOf, overlaps } from './pod-range.js';
+import { choosePodRange, gatewayOf } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodsPlace, TablePlace } from './services/rule-table.js';
 import { SERVERS_FILE, type ServiceDriver } from './services/service-driver.js';
@@ -187,16 +187,13 @@ async function serviceRules(place: TablePlace, { clock, logger }: NodeNetworkOpt
 export async function assertMachineFits(services: string): Promise<readonly MachineRoute[]> {
   const missing = PROGRAMS.filter((name) => programPath(name) === undefined);
   if (missing.length > 0) throw new NoNetworkError(`${missing.join(' and ')} missing (Debian: nftables, iproute2)`);
-  const routes = routesOf(await readFile('/proc/net/route', 'utf8'));
-  refuseCollision(parseIpRange(services)!, routes);
-  return routes;
-}
-
-function refuseCollision(services: IpRange, routes: readonly MachineRoute[]): void {
-  const other = routes.find(({ device, range }) => device !== 'lo' && overlaps(range, services));
-  if (!other) return;
-  const [range, where] = [ipRangeText(services), `${ipRangeText(other.range)} at ${other.device}`];
-  throw new NoNetworkError(`Services have addresses in ${range}, and so has a network of this machine (${where})`);
+  const routes = await machineRoutes();
+  const other = networkInTheWay(parseIpRange(services)!, routes);
+  if (other === undefined) return routes;
+  const remedy = 'Give that network other addresses, or found a new cluster, whose --service-cidr is free here';
+  throw new NoNetworkError(
+    `Services have addresses in ${services}, and so has a network of this machine (${other}). ${remedy}`,
+  );
 }
 
 /** Pods keep their range although a network came that has the same: they would all have to be made anew. */

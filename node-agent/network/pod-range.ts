@@ -1,14 +1,11 @@
 /** The addresses of a machine's pods: a range that no network of the machine has, and another one for each cluster. Pure. */
 import { hash } from 'node:crypto';
-import { type IpRange, ipText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { type IpRange, ipText, overlaps, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
 
 /** Where ranges are looked for: seldom used by others, and apart from the usual ranges of Docker, of Services and of home routers. */
 const POOL = parseIpRange('10.200.0.0/13')!;
 /** Room for the 500 pods that a node may have, and for those that are being removed. */
 const BITS = 22;
-
-export const overlaps = (a: IpRange, b: IpRange): boolean =>
-  a.family === b.family && a.base < b.base + sizeOf(b) && b.base < a.base + sizeOf(a);
 
 /** The same for the same cluster while the machine's networks are the same; undefined where all is taken. */
 export function choosePodRange(clusterId: string, taken: readonly IpRange[]): IpRange | undefined {

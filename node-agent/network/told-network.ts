@@ -1,12 +1,11 @@
 /** A node's answer to `troupe network`: what its rules are made of, and where the machine's own routes lead. */
 import { readFile } from 'node:fs/promises';
-import { ipRangeText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { FrontClaims } from '../../schemas/network/front-claims.js';
 import type { NodePlace } from '../../schemas/network/fronts.js';
 import { frontsToldMax, type NetworkQuestion, type NetworkTold } from '../../schemas/network/network-told.js';
 import { type MachineRoute, routes6Of, routesOf } from './machine-routes.js';
-import { overlaps } from './pod-range.js';
 import type { ServiceDriver } from './services/service-driver.js';
 import { triedEnds } from './tried-ends.js';
 

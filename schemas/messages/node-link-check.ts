@@ -185,6 +185,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
     audiences: list(anyText, audiencesMax),
     expirationSeconds: whole,
   }),
+  serviceRange: object({}),
   connectApi: object({ id: uid }),
 };
 

@@ -96,6 +96,8 @@ export interface NodeUpProtocol {
     audiences: string[];
     expirationSeconds: number;
   }): Promise<{ token: string; expiresAtMs: number }>;
+  /** The addresses of IPv4 that Services have, such as `10.96.0.0/12`. A new agent asks before it registers. */
+  serviceRange(message: Record<string, never>): Promise<string>;
   /** A pod wants the API: some gateway opens a stream of this id. Fails where none does so. */
   connectApi(message: { id: string }): Promise<void>;
 }

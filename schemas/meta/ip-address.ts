@@ -125,3 +125,6 @@ export function sizeOf({ family, bits }: IpRange): bigint {
 export function containsIp(range: IpRange, { family, value }: Pick<IpAddress, 'family' | 'value'>): boolean {
   return family === range.family && value >= range.base && value < range.base + sizeOf(range);
 }
+
+export const overlaps = (a: IpRange, b: IpRange): boolean =>
+  a.family === b.family && a.base < b.base + sizeOf(b) && b.base < a.base + sizeOf(a);

@@ -1,29 +1,56 @@
 /** The ranges that Services of a cluster get their addresses from, one of each family. Pure. */
-import { ipRangeText, parseIpRange } from '../meta/ip-address.js';
+import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../meta/ip-address.js';
 
 /** The ServiceCIDR that the cluster began with: which families it has is which families Services can have. */
 export const DEFAULT_SERVICE_CIDR = 'kubernetes';
 
-/** Fewer bits leave more addresses than anybody looks through, more leave none. */
-const BITS = { min: 64, max: 120 };
+/** As in most clusters, and in all that an earlier version founded. */
+export const USUAL_SERVICE_RANGE = '10.96.0.0/12';
+/** Tried in order. The last is reserved for benchmarks, so that it is free where all of 10.0.0.0/8 is somebody's. */
+const CHOICES = [USUAL_SERVICE_RANGE, '10.112.0.0/12', '10.176.0.0/12', '10.240.0.0/12', '198.18.0.0/16'];
+/** Pods have addresses there, on one machine and on several. */
+const OF_PODS = ['10.200.0.0/13', '10.208.0.0/12'];
+/** No packet for these is led anywhere. */
+const UNROUTED = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
 
-export interface SecondRange {
+/** Fewer bits leave more addresses than anybody looks through, more leave too few. */
+const BITS = { IPv4: { min: 12, max: 24 }, IPv6: { min: 64, max: 120 } };
+
+export interface ServiceRanges {
   readonly range: string;
+  readonly range6?: string;
 }
 
-/** `text`: both ranges by a comma, as kube-apiserver takes them; `first`: the one of IPv4, which every cluster has. Answers what is wrong in one line otherwise. */
-export function secondServiceRange(text: string, first: string): SecondRange | string {
+/** `text`: a range of IPv4, or both by a comma, as kube-apiserver takes them. Answers what is wrong in one line otherwise. */
+export function serviceRangesOf(text: string): ServiceRanges | string {
   const parts = text.split(',').map((part) => part.trim());
-  const ranges = parts.map(parseIpRange);
-  const wrong = parts.find((_, i) => ranges[i] === undefined);
+  const ranges = parts.flatMap((part) => parseIpRange(part) ?? []);
+  const [four, six] = ranges;
+  const wrong = parts.find((part) => parseIpRange(part) === undefined);
   if (wrong !== undefined)
-    return `--service-cidr: ${JSON.stringify(wrong)} is no range of addresses such as fd00:10:96::/112`;
-  const [four, six] = [ranges[0]!, ranges[1]];
-  const example = `write ${first},fd00:10:96::/112`;
-  if (ipRangeText(four) !== first)
-    return `--service-cidr: Services have addresses of ${first}, which comes first: ${example}`;
-  if (six?.family !== 'IPv6' || ranges.length > 2) return `--service-cidr: one range of IPv6 can be added: ${example}`;
-  if (six.bits < BITS.min || six.bits > BITS.max)
-    return `--service-cidr: the range of IPv6 has from /${BITS.min} to /${BITS.max}: ${example}`;
-  return { range: ipRangeText(six) };
+    return `--service-cidr: ${JSON.stringify(wrong)} is no range of addresses such as ${USUAL_SERVICE_RANGE}`;
+  const example = `write ${USUAL_SERVICE_RANGE},fd00:10:96::/112`;
+  if (four?.family !== 'IPv4') return `--service-cidr: the range of IPv4 comes first: ${example}`;
+  if (six?.family === 'IPv4' || ranges.length > 2) return `--service-cidr: one range of IPv6 can be added: ${example}`;
+  for (const { family, bits } of ranges) {
+    const { min, max } = BITS[family];
+    if (bits < min || bits > max)
+      return `--service-cidr: the range of ${family} has from /${min} to /${max}: ${example}`;
+  }
+  const [ofPods, unrouted] = [OF_PODS, UNROUTED].map((list) => list.find((other) => meets(other, four)));
+  if (ofPods) return `--service-cidr: pods have addresses of ${ofPods}: choose others`;
+  if (unrouted) return `--service-cidr: addresses of ${unrouted} lead nowhere: choose others`;
+  return { range: ipRangeText(four), ...(six && { range6: ipRangeText(six) }) };
+}
+
+/** The first that none of these has an address of; undefined where all are taken. */
+export const freeServiceRange = (taken: readonly IpRange[]): string | undefined =>
+  CHOICES.find((choice) => !taken.some((other) => meets(choice, other)));
+
+const meets = (text: string, other: IpRange): boolean => overlaps(parseIpRange(text)!, other);
+
+/** Where pods find the API: the Service default/kubernetes has the first address of the range. */
+export function apiServiceOf(range: string): { readonly host: string; readonly port: number } {
+  const { family, base } = parseIpRange(range)!;
+  return { host: ipText({ family, value: base + 1n }), port: 443 };
 }

@@ -13,14 +13,14 @@ const program = `
 `;
 
 /** The status, or the error's words. The caller is the default service account of the session's namespace. */
-export async function askApiFromPod(k: KubectlSession, pod: string, path: string): Promise<string> {
+export async function askApiFromPod(k: KubectlSession, pod: string, path: string, host = '10.96.0.1'): Promise<string> {
   const [{ containerID }] = (await k.get(`pod ${pod}`)).status.containerStatuses;
   const { State } = await new Docker().getContainer(containerID.replace('docker://', '')).inspect();
   const ca = await k.ok("config view --raw -o jsonpath='{.clusters[0].cluster.certificate-authority-data}'");
   const env = {
     CA: Buffer.from(ca, 'base64').toString(),
     TOKEN: (await k.ok('create token default')).trim(),
-    URL: `https://10.96.0.1${path}`,
+    URL: `https://${host}${path}`,
   };
   const inPod = ['-t', String(State.Pid), '-n', process.execPath, '-e', program];
   const { stdout } = await promisify(execFile)('nsenter', inPod, { env: { ...process.env, ...env } });

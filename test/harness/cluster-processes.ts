@@ -100,6 +100,8 @@ export class RoleProcess {
 
 export interface ClusterOptions extends TroupeOptions {
   readonly hosts?: number;
+  /** More of the hosts' command line. */
+  readonly hostFlags?: readonly string[];
   /** More of the gateway's command line. */
   readonly gatewayFlags?: readonly string[];
   /** More of the agent's. */
@@ -145,7 +147,7 @@ export class ClusterProcesses {
 
   async #begin(options: ClusterOptions): Promise<void> {
     const { runtime = 'simulated', nodes = 1, hosts = 2, gatewayFlags = [], nodeFlags = [] } = options;
-    for (let i = 1; i <= hosts; i++) this.hosts.push(this.role('host', `host-${i}`));
+    for (let i = 1; i <= hosts; i++) this.hosts.push(this.role('host', `host-${i}`, options.hostFlags));
     this.gateway = this.role('gateway', 'gateway', ['--api', `127.0.0.1:${await freePort()}`, ...gatewayFlags]);
     this.nodes.push(
       this.role('node', 'node', ['--runtime', runtime, '--nodes', String(nodes), ...noUpstream, ...nodeFlags]),

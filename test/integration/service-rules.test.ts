@@ -9,6 +9,7 @@ import { productFronts } from '../harness/service-model/product-fronts.js';
 import { type Guarded, guardedQuestions } from '../harness/service-model/guarded-model.js';
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';
+import { slowness } from '../harness/slowness.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 
 const isIpvs = process.env['TROUPE_SERVICE_DRIVER'] === 'ipvs';
@@ -65,7 +66,9 @@ withKernel(title(`policies let pass what Kubernetes lets pass, in ${CLUSTERS} ge
     await Promise.all(
       guardedQuestions(cluster, policies).map(async ({ question, wanted, isOfService }) => {
         const { from, address, port } = question;
-        const said = await node.dial(from, inFamily(address), port, wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
+        // On a slow machine, an answer that should not come would else be too late to be seen.
+        const waitMs = slowness * (wanted.closed.length > 0 ? DROPPED_MS : ANSWER_MS);
+        const said = await node.dial(from, inFamily(address), port, waitMs);
         if (said === 'dropped') counts[isOfService ? 'dropped behind a Service' : 'dropped']++;
         else counts[isOfService ? 'answered by a Service' : 'answered']++;
         if (!isAsGuarded(said, inFamily(wanted)))

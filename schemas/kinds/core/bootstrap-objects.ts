@@ -1,9 +1,8 @@
 /** The objects that every cluster has from its first start, as pure data. */
-import { ipRangeText, parseIpRange } from '../../meta/ip-address.js';
 import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
-import { DEFAULT_SERVICE_CIDR } from '../../network/service-ranges.js';
+import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../network/service-ranges.js';
 
 export interface BootstrapFacts {
   /** The cluster's CA, PEM. */
@@ -15,6 +14,8 @@ export interface BootstrapFacts {
   readonly machineAddress?: string | undefined;
   /** The first address of the service range: that of the Service default/kubernetes. */
   readonly serviceAddress: string;
+  /** The usual one where absent. */
+  readonly serviceRange?: string;
   /** Of IPv6, where Services have both families. */
   readonly serviceRange6?: string | undefined;
 }
@@ -39,9 +40,6 @@ export const PROTECTED_NAMESPACES: readonly string[] = ['default', 'kube-system'
 
 export const ROOT_CA_CONFIG_MAP = 'kube-root-ca.crt';
 export const DEFAULT_SERVICE_ACCOUNT = 'default';
-
-/** The length of the prefix of the range that Services get addresses from. It leaves room for a million addresses, as in most clusters. */
-export const SERVICE_RANGE_BITS = 12;
 
 const ROOT_CA_DESCRIPTION =
   'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.';
@@ -88,8 +86,7 @@ function priorityClassObject(name: string): NewObject {
   };
 }
 
-function serviceCidrObject({ serviceAddress, serviceRange6 }: BootstrapFacts): NewObject {
-  const own = ipRangeText(parseIpRange(`${serviceAddress}/${SERVICE_RANGE_BITS}`)!);
+function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRange6 }: BootstrapFacts): NewObject {
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'ServiceCIDR',

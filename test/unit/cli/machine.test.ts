@@ -20,7 +20,7 @@ const partsOn = (bus: Bus, clock: ManualClock): MachineParts => ({
   progress: { say: () => {} },
   dataFolder: '',
   clusterId: 'test',
-  apiService: { host: '10.96.0.1', port: 443 },
+  serviceRange: '10.96.0.0/12',
 });
 
 test("a machine's name is one that a node can have, whatever its host name is", (t) => {

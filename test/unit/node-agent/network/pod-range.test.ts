@@ -1,8 +1,8 @@
 import test from 'ava';
 import { routes6Of, routesOf } from '../../../../node-agent/network/machine-routes.js';
 import { PodAddresses } from '../../../../node-agent/network/pod-addresses.js';
-import { choosePodRange, gatewayOf, overlaps } from '../../../../node-agent/network/pod-range.js';
-import { ipRangeText, parseIpRange } from '../../../../schemas/meta/ip-address.js';
+import { choosePodRange, gatewayOf } from '../../../../node-agent/network/pod-range.js';
+import { ipRangeText, overlaps, parseIpRange } from '../../../../schemas/meta/ip-address.js';
 
 const range = (text: string) => parseIpRange(text)!;
 
@@ -35,10 +35,11 @@ test('an address that a pod had before is not given out, nor is the one of the m
   t.is(addresses.indexOf('172.17.0.2'), undefined);
 });
 
-test('the networks of a machine are read as the kernel writes them, without the way to everywhere', (t) => {
+test('the networks of a machine are read as the kernel writes them, without the way to everywhere or its halves', (t) => {
   const table = [
     'Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT',
     'eth0\t00000000\t01004D0A\t0003\t0\t0\t0\t00000000\t0\t0\t0',
+    'tun0\t00000000\t0100080A\t0003\t0\t0\t0\t00000080\t0\t0\t0',
     'eth0\t00004D0A\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0',
     'lo\t0000600A\t00000000\t0001\t0\t0\t0\t0000F0FF\t0\t0\t0',
     '',

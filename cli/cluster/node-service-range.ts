@@ -1,0 +1,63 @@
+/** The range of Services, for an agent that is a process of its own: pods are told addresses of it, so it must be known before the first of them. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { UpLink } from '../../node-agent/agent/up-link.js';
+import { sleep } from '../../runtime/process/clock.js';
+import { StatusError } from '../../schemas/errors.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import { commandLine, dataFlag } from '../command-line.js';
+import { type MachineParts, whyNotRegistered } from '../machine.js';
+import { keepServiceRange, serviceRangeIn } from '../machine-network.js';
+
+type Link = Pick<UpLink, 'ask'>;
+type Parts = Pick<MachineParts, 'clock' | 'progress' | 'dataFolder'>;
+
+/** The first question wakes the node's link, which then is there within milliseconds. */
+const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
+
+/** An agent that has run here knows it without anybody. A new one has no pods yet, and waits for a host. `connected` resolves when the bus is there. */
+export async function nodeServiceRange(link: Link, connected: Promise<unknown>, parts: Parts): Promise<string> {
+  const { dataFolder } = parts;
+  const kept = serviceRangeIn(dataFolder);
+  if (kept !== undefined) return kept;
+  if (existsSync(path.join(dataFolder, 'agent.json'))) return USUAL_SERVICE_RANGE;
+  await connected;
+  const range = await untilAnswered(link, parts);
+  keepServiceRange(dataFolder, range);
+  return range;
+}
+
+/** The cluster may have been founded anew under the same name. Never rejects. */
+export async function tellOfOtherRange(link: Link, own: string, { progress, dataFolder }: Parts): Promise<void> {
+  const range = await askedOnce(link).catch(() => own);
+  if (range === own) return;
+  const down = commandLine('down', ['--purge', ...dataFlag(dataFolder)]);
+  progress.say(
+    `Addresses of Services lead nowhere: this node was of a cluster that has them in ${own}, and this one has ${range}. Make it anew: ${down}`,
+  );
+}
+
+async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<string> {
+  let isSaid = false;
+  for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+    try {
+      return await askedOnce(link);
+    } catch (error) {
+      const isDue = pauseMs >= PAUSE_MS.toSay;
+      if (isDue && !isSaid && error instanceof Error)
+        progress.say(`Waiting: the node can't register: ${whyNotRegistered(error)}`);
+      isSaid = isDue;
+    }
+    await sleep(clock, pauseMs);
+  }
+}
+
+/** Hosts of an earlier release don't know the question, and their clusters have the usual range. */
+async function askedOnce(link: Link): Promise<string> {
+  try {
+    return await link.ask('serviceRange', {});
+  } catch (error) {
+    if (error instanceof StatusError && error.code === 400) return USUAL_SERVICE_RANGE;
+    throw error;
+  }
+}
