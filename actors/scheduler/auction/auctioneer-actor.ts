@@ -15,7 +15,7 @@ import type { Guard } from '../../../schemas/messages/resource.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
-import { AWARD_BUDGET_MS, Awards, type Won } from './awards.js';
+import { Awards, type Won } from './awards.js';
 import { noteAwarded } from './bid-round.js';
 import { AuctionMemory } from '../explaining/auction-memory.js';
 import { Explainer } from '../explaining/explainer.js';
@@ -410,9 +410,9 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     await this.#pools.waitForAssignments([pool]);
     const award = { request, pods: [{ key, uid, node, binding }], guard: this.#guard, areRunning };
     this.#neighbourhood.award({ uid, identity, request }, node);
-    const [outcome] = await this.#pools.bidder(pool).award(award, AWARD_BUDGET_MS);
-    if (outcome!.kind !== 'bound') this.#neighbourhood.release({ uid, identity, request });
-    return outcome!;
+    const outcome = await this.#awards.giveWithoutBid(pool, award);
+    if (outcome.kind !== 'bound') this.#neighbourhood.release({ uid, identity, request });
+    return outcome;
   }
 
   async #decline(pods: readonly UnboundPod[], decline: Decline, isSocial: boolean): Promise<void> {

@@ -8,7 +8,7 @@ import type { PoolKeeper } from './pool-keeper.js';
 import type { Pool } from './pools.js';
 
 /** How long an award may go unanswered before it is repeated: the bidder answers when the fate of all is known. */
-export const AWARD_BUDGET_MS = 60_000;
+const AWARD_BUDGET_MS = 60_000;
 const PAUSE_MS = 200;
 
 export interface Won {
@@ -42,6 +42,16 @@ export class Awards {
     for (const won of Map.groupBy(all, ({ pool }) => pool).values()) {
       for (const alike of Map.groupBy(won, ({ pod }) => pod.request).values()) void this.#give(alike);
     }
+  }
+
+  /** An award of one pod. No bid has shown that the bidder still knows its nodes, and one that has started anew refuses: it is told them, and asked once more. */
+  async giveWithoutBid(pool: Pool, award: Award): Promise<AwardOutcome> {
+    const ask = async () => (await this.keeper.bidder(pool).award(award, AWARD_BUDGET_MS))[0]!;
+    const outcome = await ask();
+    if (outcome.kind !== 'refused') return outcome;
+    this.keeper.lost(pool);
+    await Promise.all([this.keeper.waitForAssignments([pool]), this.takeGuard().catch(() => {})]);
+    return ask();
   }
 
   async #give(won: readonly Won[]): Promise<void> {

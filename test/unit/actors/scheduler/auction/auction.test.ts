@@ -229,6 +229,10 @@ test('a place that another scheduler chose is awarded once, where there is room,
   t.deepEqual(await bind('more', 'a'), { kind: 'refused', why: 'a: Insufficient cpu' });
   t.deepEqual(await bind('more', 'c'), { kind: 'refused', why: 'node "c" not found' });
   t.is(hall.pod('more').spec.nodeName, undefined);
+  // A bidder that has started anew knows no nodes, and no call for bids may ever show that.
+  for (const bidder of hall.bidders.values()) bidder.stop();
+  hall.bidders.clear();
+  t.deepEqual(await bind('more', 'b'), { kind: 'bound' });
 });
 
 test('what runs on a node already needs room there, and is not asked whether it is welcome', async (t) => {
