@@ -22,6 +22,7 @@ const faults: readonly FullFault[] = [
   'store restart',
   'tail lost',
   'clock jump',
+  'lease ends early',
   'message lost',
   'message late',
   'message twice',

@@ -1,4 +1,5 @@
 /** What may go wrong for whole control planes: the faults of hosts, and processes that lose the bus, for a while or all at once. */
+import { changesSubject } from '../../../bus/subjects.js';
 import type { BatchFate } from '../../../runtime/snapshots/store-faults.js';
 import { HostFaults, hostNameOf } from '../hosts/host-faults.js';
 import type { LinkFaults } from '../world/faulty-bus.js';
@@ -21,6 +22,7 @@ export type FullFault =
   | 'store restart'
   | 'tail lost'
   | 'clock jump'
+  | 'lease ends early'
   | 'message lost'
   | 'message late'
   | 'message twice';
@@ -48,6 +50,7 @@ export class FullFaults extends HostFaults implements LinkFaults {
   /** Process → how late its messages arrive, and until when. */
   readonly #slow = new Map<string, { readonly byMs: number; readonly untilMs: number }>();
   #newsLostUntilMs = 0;
+  #deceived = { host: '', untilMs: 0, podsLateMs: 0 };
 
   constructor(private readonly inWorld: World) {
     super(inWorld);
@@ -74,6 +77,15 @@ export class FullFaults extends HostFaults implements LinkFaults {
   /** What a host publishes reaches no other host, as when the server drops it for slow consumers. Asks still arrive. */
   loseNews(forMs: number): void {
     this.#newsLostUntilMs = this.inWorld.elapsedMs + forMs;
+  }
+
+  /** The host's renewals are lost, and changes of pods reach it late. */
+  deceive(host: string, forMs: number, podsLateMs: number): void {
+    this.#deceived = { host, untilMs: this.inWorld.elapsedMs + forMs, podsLateMs };
+  }
+
+  override losesRenewals(host: string): boolean {
+    return host === this.#deceived.host && this.inWorld.elapsedMs < this.#deceived.untilMs;
   }
 
   isOffBus(name: string): boolean {
@@ -115,13 +127,14 @@ export class FullFaults extends HostFaults implements LinkFaults {
     return this.isQuiet ? { kind: 'flushed', afterMs: this.#dice.next() } : super.fateOf();
   }
 
-  override arrivalsMs(from: Life, to: Life, isTold = false): readonly number[] {
+  override arrivalsMs(from: Life, to: Life, told?: string): readonly number[] {
     const random = this.#dice;
     const quickMs = 0.1 + random.next();
     const [sender, receiver] = [hostNameOf(from), hostNameOf(to)];
     const nowMs = this.inWorld.elapsedMs;
     if (this.isCut(sender, receiver)) return [];
-    if (isTold && nowMs < this.#newsLostUntilMs && isHost(sender) && isHost(receiver)) return [];
+    if (told && nowMs < this.#newsLostUntilMs && isHost(sender) && isHost(receiver)) return [];
+    if (told === changesSubject('pods') && this.losesRenewals(receiver)) return [this.#deceived.podsLateMs];
     const slow = this.#slow.get(sender);
     if (slow && nowMs < slow.untilMs) return [slow.byMs];
     if (!this.isStorm || this.isQuiet) return [quickMs];

@@ -6,6 +6,7 @@ import { Accidents } from './accidents.js';
 import { Forger } from './forger.js';
 import { FullUser } from './full-user.js';
 import { FullWorld } from './full-world.js';
+import { rivalControllers } from './rival-controllers.js';
 
 export interface FullLifeReport {
   readonly seed: number;
@@ -103,6 +104,7 @@ class FullLifeRun {
     await this.#users[0]!.createDeployment('api', 4);
     await this.#storm();
     await this.#calm();
+    await rivalControllers(cluster, this.#users[0]!, this.#chance);
     await this.#users[0]!.makeRoom();
     await this.#calm();
     const { commits } = cluster.audit;

@@ -91,11 +91,11 @@ export class HostFaults implements StoreFaults, LinkFaults {
     return this.isStorm && (this.#cutUntilMs.get(`${from}>${to}`) ?? 0) > this.world.elapsedMs;
   }
 
-  arrivalsMs(from: Life, to: Life, isTold = false): readonly number[] {
+  arrivalsMs(from: Life, to: Life, told?: string): readonly number[] {
     const random = this.#random;
     const quickMs = 0.1 + random.next();
     if (!this.isStorm) return [quickMs];
-    const phase = isTold ? 'told' : 'idle';
+    const phase = told ? 'told' : 'idle';
     const where = `${from.name} → ${to.name}`;
     const [sender, receiver] = [hostNameOf(from), hostNameOf(to)];
     if (this.isCut(sender, receiver) || this.isCut(sender, BUS) || this.isCut(BUS, receiver)) return [];
@@ -113,6 +113,11 @@ export class HostFaults implements StoreFaults, LinkFaults {
       return [random.next() * 3_000];
     }
     return [quickMs];
+  }
+
+  /** What the host sends to renew its lease doesn't arrive, while all else does. */
+  losesRenewals(_host: string): boolean {
+    return false;
   }
 
   hearsItself(life: Life): boolean {

@@ -379,7 +379,8 @@ class Connection {
         ? new UnknownOutcomeError(`${name}: the store did not answer`)
         : new StoreAwayError(`${name}: no answer`);
     const server = this.server();
-    const isCut = faults.isCut(hostNameOf(life), 'store');
+    const host = hostNameOf(life);
+    const isCut = faults.isCut(host, 'store') || (name === 'renew' && faults.losesRenewals(host));
     if (server === 0 || isCut) {
       if (isCut) await this.#on(giveUpMs);
       throw new StoreAwayError(`${name}: the store is away`);

@@ -20,8 +20,8 @@ import { sleep } from '../../../runtime/process/clock.js';
 import type { Life } from './life.js';
 
 export interface LinkFaults {
-  /** When each copy of a message arrives; none: it is lost. `isTold`: it is one that is told to all. */
-  arrivalsMs(from: Life, to: Life, isTold?: boolean): readonly number[];
+  /** When each copy of a message arrives; none: it is lost. `told`: the subject of one that is told to all. */
+  arrivalsMs(from: Life, to: Life, told?: string): readonly number[];
   /** How long a new subscription is unknown to others. */
   unseenMs(): number;
   /** False where the process knows that it has no connection: nothing is sent then. Absent: always true. */
@@ -165,14 +165,14 @@ export class FaultyBus {
     for (const { life, handler, pattern, seenFromMs } of Array.from(this.#subscribers)) {
       if (!matchesSubject(pattern, subject)) continue;
       if (life === from) handler(message, subject);
-      else if (seenFromMs <= nowMs) this.#send(from, life, () => handler(message, subject), true);
+      else if (seenFromMs <= nowMs) this.#send(from, life, () => handler(message, subject), subject);
     }
   }
 
-  #send(from: Life, to: Life, fn: () => void, isTold = false): void {
+  #send(from: Life, to: Life, fn: () => void, told?: string): void {
     if (from === to) return void to.clock.after(0, fn);
     const nowMs = to.world.elapsedMs;
-    for (const delayMs of this.faults.arrivalsMs(from, to, isTold)) {
+    for (const delayMs of this.faults.arrivalsMs(from, to, told)) {
       const isLate = delayMs > 100;
       const arrivals = this.#lastArrival.get(from) ?? new WeakMap<Life, number>();
       this.#lastArrival.set(from, arrivals);

@@ -1,0 +1,42 @@
+/**
+ * Two hosts run one controller at once: the store ends a lease before its time, as when its clock jumps, and the host hears of that only when its own clock says so.
+ * Meanwhile pods of a Job end, and that host learns late what becomes of them.
+ */
+import { controllerType } from '../../../runtime/shards/slots.js';
+import { hostOf } from '../../../runtime/shards/host-leases.js';
+import { hosts as limits } from '../../../schemas/limits.js';
+import type { SeededRandom } from '../world/seeded-random.js';
+import type { FullUser } from './full-user.js';
+import type { FullWorld } from './full-world.js';
+
+const JOBS = '/apis/batch/v1/namespaces/default/jobs';
+const NAME = 'sum-of-rivals';
+const PODS = 8;
+const APART_MS = 300;
+/** The first pod ends after the last one has begun: a Job without completions gets no more pods from then on, from either controller. */
+const LASTS_MS = (PODS + 1) * APART_MS;
+
+export async function rivalControllers(cluster: FullWorld, user: FullUser, chance: SeededRandom): Promise<void> {
+  await user.request('POST', JOBS, job());
+  for (let parallelism = 2; parallelism <= PODS; parallelism++) {
+    await cluster.sleep(APART_MS);
+    await user.request('PATCH', `${JOBS}/${NAME}`, { spec: { parallelism } }, 'application/merge-patch+json');
+  }
+  await cluster.sleep(APART_MS * (2 + chance.next()));
+  const { token } = await cluster.server.truth.owner(controllerType('job-controller'), 0);
+  if (!token) return;
+  const host = hostOf(token.incarnation);
+  cluster.faults.count('lease ends early', 'idle', host);
+  cluster.faults.deceive(host, limits.leaseTtlMs, (1 + chance.next()) * APART_MS);
+  await cluster.server.leases.end(token.incarnation);
+  await cluster.sleep(LASTS_MS);
+}
+
+function job() {
+  const containers = [{ name: 'main', image: 'demo:1', resources: { requests: { cpu: '1m', memory: '1Mi' } } }];
+  const template = {
+    metadata: { annotations: { 'simulated.troupe.dev/exit-after': `${LASTS_MS}ms` } },
+    spec: { containers, restartPolicy: 'Never', terminationGracePeriodSeconds: 1 },
+  };
+  return { apiVersion: 'batch/v1', kind: 'Job', metadata: { name: NAME }, spec: { parallelism: 1, template } };
+}
