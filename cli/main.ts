@@ -24,6 +24,7 @@ import { helpAsFlag } from './help-word.js';
 import { shownExample } from './installation.js';
 import { withBalancerPool } from './commands/balancer-pool-flag.js';
 import { withPodRangeFlags } from './commands/pod-range-flags.js';
+import { trustsUsualAuthoritiesWhenNeeded } from './late-authorities.js';
 import { outlivesItsReader } from './left-reader.js';
 import { leavesOutLmdbsEncoder } from './lmdb-imports.js';
 import { findsOwnFilesQuickly } from './quick-imports.js';
@@ -65,6 +66,7 @@ await main(process.argv);
 async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
   leavesOutLmdbsEncoder();
+  trustsUsualAuthoritiesWhenNeeded(process.env);
   findsOwnFilesQuickly(new URL('.', import.meta.url).href);
   keepsCompiledCode(buildFolder);
   setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
