@@ -36,6 +36,29 @@ const withRequire = (code) =>
 const inAscii = (code) =>
   code.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
+/** It captures the names that are imported, if any, and the file. */
+const chunkImport = /(?<=^|[;}\n])import([^;"'()]*?)"\.\/(chunk-\w+\.js)";/g;
+
+/** Adds the files that have run once `name` has. */
+function reachedFrom(name, imports, reached) {
+  if (reached.has(name)) return;
+  reached.add(name);
+  for (const other of imports.get(name)) reachedFrom(other, imports, reached);
+}
+
+/**
+ * esbuild names in each file that may be loaded on demand all others that it needs in the end, thousands in a start, and Node resolves and remembers each. Those
+ * that an earlier import of the same file has run already are left out, so the order stays.
+ */
+function withoutRepeatedImports(code, imports) {
+  const reached = new Set();
+  return code.replace(chunkImport, (statement, names, file) => {
+    if (names === '' && reached.has(file)) return '';
+    reachedFrom(file, imports, reached);
+    return statement;
+  });
+}
+
 /** What dockerode loads to build images and to reach Docker over ssh. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;
 
@@ -78,7 +101,10 @@ const { outputFiles } = await build({
 
 const folder = path.join(compiled, 'bundle');
 mkdirSync(folder, { recursive: true });
-for (const { path: file, text } of outputFiles) writeFileSync(file, inAscii(withRequire(requireBuiltins(text))));
+const importsOf = (code) => Array.from(code.matchAll(chunkImport), ([, , file]) => file);
+const imports = new Map(outputFiles.map(({ path: file, text }) => [path.basename(file), importsOf(text)]));
+for (const { path: file, text } of outputFiles)
+  writeFileSync(file, inAscii(withRequire(requireBuiltins(withoutRepeatedImports(text, imports)))));
 
 // Servers that run load parts of earlier bundles yet, but a package takes the whole folder.
 if (process.env.npm_lifecycle_event === 'prepare') {
