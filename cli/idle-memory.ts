@@ -10,8 +10,11 @@ import { setFlagsFromString } from 'node:v8';
  */
 const compilerFilters = ['turbo-filter', 'maglev-filter'] as const;
 
-/** Flags of V8 that make the next collection drop all bytecode and unoptimized machine code that isn't running. It compiles a function again when it is called. */
-const dropsCode = { 'stress-flush-code': true, 'flush-baseline-code': true };
+/**
+ * Flags of V8 that make the next collection drop all bytecode and unoptimized machine code that isn't running, and close the gaps between what lives on. It compiles a function
+ * again when it is called.
+ */
+const dropsCode = { 'stress-flush-code': true, 'flush-baseline-code': true, 'compact-on-every-full-gc': true };
 const keepsCode = { 'flush-bytecode': false };
 
 const lookEveryMs = 1_000;
