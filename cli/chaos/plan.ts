@@ -105,6 +105,8 @@ function duration(value: unknown, where: string, mostMs: number): number {
 }
 
 function number(value: unknown, where: string, most: number): number {
+  if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
+    throw new ChaosError(`${where} is a number, which is written without quotes: ${value}`);
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
     throw new ChaosError(`${where} is a number from 0 to ${most}`);
   return value;

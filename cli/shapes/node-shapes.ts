@@ -157,6 +157,8 @@ function oneDelay(text: string, path: string): number {
 }
 
 function number(value: unknown, path: string, most: number): number {
+  if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
+    throw new ShapesError(`${path} is a number, which is written without quotes: ${value}`);
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
     throw new ShapesError(`${path} is a number from 0 to ${most}`);
   return value;

@@ -85,6 +85,7 @@ const refusals: readonly [string, RegExp][] = [
   ['rates: [{ every: 5s, do: kill host h1 }]', /for is missing/],
   ['for: 5s\nsteps: [{ after: 6s, do: kill host h1 }]', /the steps take longer/],
   ['for: 3000m\nsteps: [{ do: kill host h1 }]', /for is at most 60 minutes/],
+  ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond is a number, .* without quotes/],
   ['for: [', /the plan is no YAML/],
   ['- 1', /the plan must have fields/],
 ];

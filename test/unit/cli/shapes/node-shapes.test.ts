@@ -95,6 +95,7 @@ const refusals: readonly [string, RegExp][] = [
   ['shapes: [{ name: a, cpu: 1, resources: { cpu: 2 } }]', /resources\[cpu\] is given twice/],
   ['shapes: [{ name: a, count: 1, weight: 1 }]', /a count or a weight, not both/],
   ['shapes: [{ name: a, count: 1.5 }]', /shapes\[0\]\.count is a whole number/],
+  ['shapes: [{ name: a, weight: "8" }]', /shapes\[0\]\.weight is a number, which is written without quotes: 8/],
   ['shapes: [{ name: a, failureRate: 2 }]', /failureRate is a number from 0 to 1/],
   ['shapes: [{ name: a, startDelay: soon }]', /shapes\[0\]\.startDelay: "soon" is no duration/],
   ['shapes: [{ name: a, startDelay: 2s-1s }]', /ends before it begins/],
