@@ -10,6 +10,7 @@ import type { DeleteOptions } from './delete.js';
 import type { ExecOptions } from './exec.js';
 import type { GetOptions } from './get.js';
 import type { LogsOptions } from './logs.js';
+import { whyFlagsAreLost } from './lost-flags.js';
 import type { RolloutOptions } from './rollout.js';
 import type { CommonOptions, Session } from './session.js';
 import type { WaitOptions } from './wait.js';
@@ -28,6 +29,9 @@ export async function k(args: readonly string[]): Promise<number> {
     const names = program.commands.map((command) => command.name());
     const unknown = whyUnknown(words, names);
     if (unknown) throw new Error(unknown);
+    const chosen = program.commands.find((command) => command.name() === words[0]);
+    const lost = whyFlagsAreLost(chosen, process.env);
+    if (lost) throw new Error(lost);
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode;

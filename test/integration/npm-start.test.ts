@@ -1,7 +1,7 @@
 /** `npm start` as a terminal runs it: what stays in memory, and how it ends. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { linkSync, mkdtempSync, readFileSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
+import { linkSync, mkdtempSync, readFileSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -9,7 +9,8 @@ import { root } from '../harness/source-rules.js';
 import { newDataFolder } from '../harness/troupe-process.js';
 import { unsharedPssKb } from '../harness/unshared-memory.js';
 
-const pssMaxKb = 130_000;
+/** The kernel's kB are 1,024 bytes. */
+const pssMaxKb = 130_000_000 / 1_024;
 /** Until npm and the server have given back what only their starts needed. */
 const idleWithinMs = 60_000;
 const lookEveryMs = 5_000;
@@ -106,4 +107,36 @@ test.serial('npm asks for no newer npm while it runs the cluster, since what tha
   const env = { ...process.env, PATH: usersPath() };
   const setting = execFileSync('npm', ['config', 'get', 'update-notifier'], { cwd: root, env, encoding: 'utf8' });
   t.is(setting.trim(), 'false');
+});
+
+const npmRun = (words: string, more: NodeJS.ProcessEnv = {}) =>
+  spawnSync('npm', words.split(' '), {
+    cwd: root,
+    env: { ...process.env, PATH: usersPath(), ...more },
+    encoding: 'utf8',
+  });
+
+test.serial('`npm stop` ends what `npm start` began', async (t) => {
+  const { npm, data } = await npmStart(t);
+  const ended = once(npm, 'exit');
+  t.is(npmRun(`stop -- --data ${data}`).status, 0);
+  t.deepEqual(await ended, [0, null]);
+});
+
+test.serial('the small client does nothing where npm took a flag that says where or whether', async (t) => {
+  const { data } = await npmStart(t);
+  const settings = path.join(data, 'npmrc');
+  const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), npm_config_userconfig: settings };
+  t.is(npmRun('run k -- create job kept --image=busybox:1', env).status, 0);
+  for (const [flag, value] of [
+    ['-n', ' shop'],
+    ['--namespace', '=shop'],
+  ])
+    t.regex(npmRun(`run k delete job kept ${flag}${value}`, env).stderr, new RegExp(`npm took ${flag} for itself`));
+  t.regex(npmRun('run k apply --dry-run -- -f deploy/examples/hello.yaml', env).stderr, /npm took --dry-run for/);
+  t.regex(npmRun('run k get pods -A', env).stderr, /npm took -A for itself/);
+  writeFileSync(settings, 'yes=false\nforce=true\n');
+  const listed = npmRun('run k get jobs,deployments', env);
+  t.regex(listed.stdout, /kept/, "npm's configuration is no lost flag");
+  t.notRegex(listed.stdout, /hello/);
 });
