@@ -1,8 +1,9 @@
 /** What runs here, in which version. */
 import { versionInfo } from '../gateway/discovery/version.js';
+import { release } from '../schemas/release.js';
 
 /** Troupe's own version, as package.json has it. */
-export const troupeVersion = '0.1.0';
+export const troupeVersion = release.version;
 
 /** `troupe version` */
 export function printVersions(): void {

@@ -14,6 +14,7 @@ import type { ApiCall, DesiredPods, NodeLinkProtocol, ReportOutcome } from '../.
 import { ownAgent } from '../../schemas/messages/own-agent.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
 import type { ConfigMap, PersistentVolume, Secret } from '../../schemas/meta/object.js';
+import { whyNoAgent } from '../../schemas/release.js';
 import { aboutObject } from './agent-bounds.js';
 import { recordAgentEvent } from './agent-events.js';
 import type { ConfigWatch } from './config-watch.js';
@@ -101,10 +102,12 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     return this.#usages.read();
   }
 
-  async register({ node }: Message<'register'>): Promise<{ desired: DesiredPods }> {
+  async register({ node, format }: Message<'register'>): Promise<{ desired: DesiredPods }> {
     const { name } = node.metadata;
     if (name !== this.self.name)
       throw new ForbiddenError(aboutObject('nodes', name), 'an agent may register only its own node');
+    const why = whyNoAgent(format);
+    if (why !== undefined) throw new ForbiddenError(aboutObject('nodes', name), why);
     this.parts.heartbeats.seen(name);
     await this.#node.register(node);
     const cache = await this.parts.pods.cache();

@@ -14,6 +14,8 @@ export interface BackupFacts {
   readonly made: string;
   /** Of Troupe. */
   readonly version: string;
+  /** That of the cluster (schemas/release.ts); absent where it is the first. */
+  readonly format?: number;
   /** As the machine knew it that made the backup. */
   readonly fleet: Fleet;
   readonly machines: readonly MachineRecord[];

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { ownControl, storeHost } from '../../schemas/fleet/machines.js';
 import { askStore } from '../fleet/ask-store.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
+import { storeAccess, withFormat } from '../fleet/store-access.js';
 import { Progress } from '../progress.js';
 import { troupeVersion } from '../version.js';
 import { writeBackup } from './backup-file.js';
@@ -32,7 +33,8 @@ export async function backup(name: string, options: BackupOptions): Promise<void
       redisAdmin: folder.secret('redisAdmin'),
       redisReplica: folder.secret('redisReplica'),
     };
-    const facts = { made, version: troupeVersion, fleet, machines: folder.readMachines(), secrets };
+    const format = await withFormat(storeAccess(options), (store) => store.inUse());
+    const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
     await writeBackup(path.join(own, 'whole'), facts, copy);
     renameSync(path.join(own, 'whole'), file);
   } finally {

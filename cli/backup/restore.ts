@@ -8,6 +8,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
+import { UNSAID_FORMAT, whyOtherFormat } from '../../schemas/release.js';
 import { commandLine } from '../command-line.js';
 import { prepareMachine, startMachine } from '../fleet/begin-machine.js';
 import { keepCertificates } from '../fleet/fleet-authority.js';
@@ -33,6 +34,8 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   const file = path.resolve(name);
   const backup = await progress.step(`Reading ${file}`, () => checkedBackup(file));
   const { facts } = backup;
+  const why = whyOtherFormat(facts.format ?? UNSAID_FORMAT);
+  if (why !== undefined) throw new Error(`the cluster in ${file} ${why}`);
   const fleet = fleetAfter(facts, options);
   const folder = new FleetFolder(options.fleet);
   const plan = await planMachine({

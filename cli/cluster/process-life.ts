@@ -1,5 +1,6 @@
 /** What the processes of a cluster have in common: a log file, an orderly end, and a timer that keeps them alive while they wait for NATS or Redis. */
 import path from 'node:path';
+import { release } from '../../schemas/release.js';
 import { makeDataFolder } from '../data-folder.js';
 import { fileLogger } from '../file-logger.js';
 import { Progress } from '../progress.js';
@@ -31,6 +32,7 @@ export async function livesUntilSignal(
   command: (life: Life) => Promise<void>,
 ): Promise<void> {
   const { life, end } = newLife(role, data);
+  life.logger.info({ version: release.version, format: release.format }, `the ${role} begins`);
   endOnSignals(role, life.progress, end);
   try {
     await command(life);

@@ -85,7 +85,7 @@ export function busSettings(options: ClusterOptions): BusSettings {
 }
 
 /** Throws SettingsError. */
-export function storeSettings(options: ClusterOptions): StoreSettings {
+export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
   const { store, storePasswordFile, storeCaFile, durability = 'fsync', replicas } = options;
   if (!store) throw new SettingsError('--store is missing: write --store redis://HOST:6379');
   const { protocol, host, pathname, username } = parsed(store, '--store', '--store-password-file');

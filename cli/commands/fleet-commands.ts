@@ -1,7 +1,7 @@
 /** The command lines of machines and of what they show each other. */
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { examples } from '../command-line.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';
@@ -30,11 +30,7 @@ export function addFleet(program: Command): void {
     .action(async (options) => (await import('../fleet/reset.js')).reset(options));
   addMachines(program);
   addBackup(program);
-  onMachine(program.command('upgrade'))
-    .description("Lets this machine's programs go over to the version that is installed, while pods run on.")
-    .argument('[back]', 'the word back: to the version before', backOnly)
-    .addHelpText('after', examples('upgrade', ['', 'back']))
-    .action(async (back, options) => (await import('../fleet/upgrade.js')).upgrade(back !== undefined, options));
+  addUpgrade(program);
   const store = program
     .command('store')
     .description("The cluster's store, when most of its machines are lost.")
@@ -46,6 +42,27 @@ export function addFleet(program: Command): void {
     .option('--yes', 'without asking', false)
     .action(async (options) => (await import('../fleet/recover-store.js')).recoverStore(options));
 }
+
+function addUpgrade(program: Command): void {
+  const steps =
+    'back: to the version before; status: the versions of all hosts and gateways; finish: once all have the new one, the cluster takes its format, and the way back ends';
+  atStore(program.command('upgrade'))
+    .description("Lets this machine's programs go over to the version that is installed, while pods run on.")
+    .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
+    .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
+    .action(async (step, options) => {
+      if (step === 'status') return (await import('../fleet/finish-upgrade.js')).upgradeStatus(options);
+      if (step === 'finish') return (await import('../fleet/finish-upgrade.js')).finishUpgrade(options);
+      return (await import('../fleet/upgrade.js')).upgrade(step === 'back', options);
+    });
+}
+
+const atStore = (command: Command): Command =>
+  onMachine(command)
+    .option('--store <url>', 'the Redis of a cluster that was set up by hand: redis://troupe.admin@HOST:6379')
+    .option('--store-password-file <file>', "the password of Redis' user; or set TROUPE_STORE_PASSWORD")
+    .option('--store-ca-file <file>', 'the CA of a Redis with TLS (rediss://…)')
+    .option('--cluster <name>', 'which cluster on that Redis (default: troupe)');
 
 function addBackup(program: Command): void {
   onMachine(program.command('backup'))
@@ -132,11 +149,6 @@ const beginning = (command: Command): Command =>
     .option('--data <dir>', 'where its programs keep what they have', wholeName, dataFolder)
     .addOption(runtimeOption().default('docker'))
     .option('--dry-run', 'shows what would be made, and touches nothing', false);
-
-function backOnly(text: string): string {
-  if (text !== 'back') throw new InvalidArgumentError('It is: troupe upgrade, or troupe upgrade back.');
-  return text;
-}
 
 /** `reset` removes it later, from wherever it is typed. */
 const wholeName = (text: string): string => path.resolve(folderName(text));

@@ -16,8 +16,8 @@ import {
   rmSync,
 } from 'node:fs';
 import path from 'node:path';
+import { type Release, release, UNSAID_FORMAT } from '../../schemas/release.js';
 import { replaceFile } from '../rights/secret-files.js';
-import { troupeVersion } from '../version.js';
 
 const bundle = path.join('build', 'bundle');
 /** What starts, and what it starts as a process of its own. */
@@ -56,7 +56,7 @@ export class KeptPrograms {
 
   /** Keeps the version that runs this code, and answers its name. */
   keepOwn(main = process.argv[1]!): string {
-    const name = `${troupeVersion}-${hash('sha256', readFileSync(main)).slice(0, 12)}`;
+    const name = `${release.version}-${hash('sha256', readFileSync(main)).slice(0, 12)}`;
     const own = path.join(this.#folder, name);
     if (!existsSync(own)) {
       const unfinished = `${own}.new`;
@@ -64,11 +64,19 @@ export class KeptPrograms {
       mkdirSync(path.join(unfinished, bundle), { recursive: true });
       copyProgram(path.dirname(main), unfinished);
       replaceFile(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
+      replaceFile(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
       renameSync(unfinished, own);
     }
     chmodSync(this.#folder, 0o755);
     openToAll(own);
     return name;
+  }
+
+  /** Which formats a kept version knows. */
+  releaseOf(name: string): Release {
+    const file = path.join(this.#folder, name, 'release.json');
+    if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
+    return { version: name, format: UNSAID_FORMAT, formatOldest: UNSAID_FORMAT };
   }
 
   /** Node, its flags, and the program. Undefined where it isn't there. */

@@ -25,8 +25,8 @@ export async function listMachines(options: MachinesOptions): Promise<void> {
     const { items: nodes } = await client.get<{ items: readonly ApiObject[] }>('/api/v1/nodes');
     const rows = machines.map((machine) => rowOf(machine, nodes));
     if (options.output === 'json') return [JSON.stringify(rows, undefined, 2)];
-    const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'SINCE'];
-    return columnsOf([head, ...rows.map(({ name, role, address, node, since }) => [name, role, address, node, since])]);
+    const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
+    return columnsOf([head, ...rows.map((row) => [row.name, row.role, row.address, row.node, row.version, row.since])]);
   });
   process.stdout.write(`${lines.join('\n')}\n`);
 }
@@ -41,6 +41,7 @@ function rowOf({ name, address, since, simulated }: MachineRecord, nodes: readon
     role: address === undefined ? 'pods' : 'control',
     address: address ?? internal ?? '<unknown>',
     node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
+    version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
     since,
   };
 }

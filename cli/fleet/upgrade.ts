@@ -1,5 +1,6 @@
 /** `troupe upgrade`: this machine's programs go over to the version that is installed, or back to the one before. Pods run on. */
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { type Release, whyOtherFormat } from '../../schemas/release.js';
 import { commandLine } from '../command-line.js';
 import { Progress } from '../progress.js';
 import { allReady, restartMachine } from './begin-machine.js';
@@ -7,13 +8,17 @@ import { FleetFolder } from './fleet-folder.js';
 import { handOver, hasWholeStore, setLeaving } from './hand-over.js';
 import { KeptPrograms } from './kept-programs.js';
 import { withCluster } from './machines.js';
+import { storeAccess, withFormat } from './store-access.js';
 
 export interface UpgradeOptions {
   readonly fleet: string;
+  readonly store?: string;
 }
 
 /** Repeatable. Where the new version doesn't become ready, the machine goes back by itself. */
 export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise<void> {
+  if (options.store !== undefined)
+    throw new Error('--store is for `finish` and `status`: where a cluster was set up by hand, restart its processes');
   const progress = new Progress();
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
@@ -24,6 +29,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`${fleet.machine} has run no other version: there is no way back`);
   const from = chosen.current;
   if (to === from) return progress.say(`${fleet.machine} runs ${from} already.`);
+  if (ownControl(fleet)) await assertKnowsFormat(to, programs.releaseOf(to), options);
   if (ownControl(fleet) && hasKeepers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
     await restartMachine(folder, progress, choose);
@@ -36,7 +42,18 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`${fleet.machine} runs ${from} again, since ${to} did not begin: ${(error as Error).message}`);
   }
   progress.say(`${fleet.machine} runs ${to}. Next: the same on another machine, until all have it.
-\`${commandLine('upgrade', ['back'])}\` leads back to ${from}.`);
+\`${commandLine('upgrade', ['back'])}\` leads back to ${from}, until \`${commandLine('upgrade', ['finish'])}\` gives the cluster a newer format.`);
+}
+
+/** A store that is away stops nothing, since the other version may be what brings it back. Its processes look at the format themselves. */
+async function assertKnowsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
+  const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
+  if (format === undefined) return;
+  const why =
+    format > its.format
+      ? `has format ${format}, and version ${name} knows formats up to ${its.format}: only \`${commandLine('restore')}\` of an earlier backup leads back to it`
+      : whyOtherFormat(format, its);
+  if (why !== undefined) throw new Error(`nothing was touched: the cluster ${why}`);
 }
 
 /** The next machine may go when this one has the whole store again. */

@@ -8,6 +8,7 @@ import { formatTime } from '../../schemas/meta/time.js';
 import { type NodeNetworkSaid, NETWORK_CONDITION } from '../../schemas/network/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
+import { release } from '../../schemas/release.js';
 import { agentLimits } from './agent-limits.js';
 import { type Pressure, pressureConditions, type Said } from './pressure.js';
 
@@ -123,7 +124,7 @@ export function nodeStatus(
       kernelVersion: info?.kernelVersion ?? '',
       osImage: info?.osImage ?? '',
       containerRuntimeVersion: info ? `${info.name}://${info.version}` : '',
-      kubeletVersion: options.version ?? 'v1.36.0+troupe.0.1.0',
+      kubeletVersion: options.version ?? `v1.36.0+troupe.${release.version}`,
       kubeProxyVersion: '',
       operatingSystem: 'linux',
       architecture: architectureName,

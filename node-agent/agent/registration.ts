@@ -4,6 +4,7 @@ import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import type { Node } from '../../schemas/meta/object.js';
+import { release } from '../../schemas/release.js';
 import { agentLimits } from './agent-limits.js';
 import type { DesiredState } from './desired-state.js';
 import type { HeardFeeds } from './feeds/heard-feeds.js';
@@ -64,7 +65,7 @@ export class Registration {
     try {
       const status = await machine.status();
       const node = machine.object(nodeName, status);
-      const { desired } = await link.ask('register', { node, incarnation });
+      const { desired } = await link.ask('register', { node, incarnation, format: release.format });
       this.#isRegistering = false;
       this.parts.sent(status);
       this.#accept(desired);

@@ -150,6 +150,7 @@ const messages: Readonly<Record<UpMethod, Check>> = {
       status: nodeStatus,
     }),
     incarnation: uid,
+    format: optional(whole),
   }),
   heartbeat: object({
     incarnation: uid,

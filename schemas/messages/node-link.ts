@@ -45,8 +45,11 @@ export interface PodVolume {
 
 /** Asks from agent to node-link. All may be repeated. */
 export interface NodeUpProtocol {
-  /** At start and after a reconnect: creates or updates the Node object (labels and addresses are the agent's own), answers with the desired pods. */
-  register(message: { node: Node; incarnation: string }): Promise<{ desired: DesiredPods }>;
+  /**
+   * At start and after a reconnect: creates or updates the Node object (labels and addresses are the agent's own), answers with the desired pods. `format`: the newest that the agent
+   * knows (schemas/release.ts). One that is too far from the host's is refused.
+   */
+  register(message: { node: Node; incarnation: string; format?: number }): Promise<{ desired: DesiredPods }>;
   /**
    * Every `heartbeatMs`. Costs no commit when `status` is absent or unchanged. `resend`: drift was found, a `down.desired` follows. `wantStatus`: the next one should carry it.
    * `feeds`: the positions of the agent's copies of shared feeds, by name; the answer names those that this host follows. Hosts of releases without feeds answer none.

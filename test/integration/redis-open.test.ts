@@ -243,7 +243,7 @@ real('slots that differ from those recorded, a newer format and foreign data are
     /was founded with slots .*"pods":64.* configured with .*"pods":128/,
   );
   await server.control.hset('{newer/}:cluster', { format: '7', slots: '{}', birth: 'x' });
-  await refused(t, server.url, { cluster: 'newer' }, /has format 7, and this version of Troupe knows formats up to 1/);
+  await refused(t, server.url, { cluster: 'newer' }, /has format 7, and this version of Troupe knows formats up to 2/);
   await server.control.set('{other/apps/things}', 'theirs');
   await refused(t, server.url, { cluster: 'other' }, /holds \{other\/apps\/things\}, which Troupe didn't write/);
   await server.control.set('{string/}:cluster', 'theirs');

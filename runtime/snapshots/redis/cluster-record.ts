@@ -1,11 +1,10 @@
-/** What the cluster says of itself in Redis: the format of its keys, the slots of its types, and the server process on which it was born. Written once. */
+/** What the cluster says of itself in Redis: the format of its keys, the slots of its types, and the server process on which it was born. Only the format ever changes. */
+import { release, whyOtherFormat } from '../../../schemas/release.js';
 import { StoreAwayError, StoreUnusableError } from '../snapshot-store.js';
 import { clusterPattern, clusterTag } from './redis-keys.js';
 import type { RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
 
-/** The layout of keys and rows that this version writes. */
-const FORMAT = 1;
 const SCAN_COUNT = 1_000;
 const SCANS_MAX = 2_000;
 
@@ -30,7 +29,7 @@ export interface ClusterRecord {
 /** Slots per type, `*` for all that are not named. */
 export type SlotsOfTypes = Readonly<Record<string, number>>;
 
-/** Reads or founds the cluster. Throws StoreUnusableError if it has other slots, a newer format, or keys that are not ours. */
+/** Reads or founds the cluster. Throws StoreUnusableError if it has other slots, a format that this version doesn't know, or keys that are not ours. */
 export async function clusterRecord(
   link: RedisLink,
   cluster: string,
@@ -50,7 +49,7 @@ export async function clusterRecord(
   // Another host may have founded it meanwhile.
   if (foreign !== undefined && !(await read(link, cluster)))
     throw /}:(hosts|lease:.*)$/.test(foreign) ? lostCluster(link, cluster) : foreignData(link, foreign);
-  await link.run(FOUND_CLUSTER, clusterTag(cluster), [FORMAT, wanted, link.runId]);
+  await link.run(FOUND_CLUSTER, clusterTag(cluster), [release.format, wanted, link.runId]);
   return checked(link, cluster, (await read(link, cluster)) ?? [], wanted);
 }
 
@@ -79,11 +78,8 @@ async function read(link: RedisLink, cluster: string): Promise<Fields | undefine
 function checked(link: RedisLink, cluster: string, fields: Fields, wanted: string): ClusterRecord {
   const [format, slots, birth] = fields;
   if (!/^\d+$/.test(format ?? '') || !slots || !birth) throw foreignData(link, `${clusterTag(cluster)}:cluster`);
-  if (Number(format) > FORMAT) {
-    throw new StoreUnusableError(
-      `${link.where}: cluster ${cluster} has format ${format}, and this version of Troupe knows formats up to ${FORMAT}: start the newer version that wrote it`,
-    );
-  }
+  const why = whyOtherFormat(Number(format));
+  if (why !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${why}`);
   if (slots !== wanted) {
     throw new StoreUnusableError(
       `${link.where}: cluster ${cluster} was founded with slots ${slots}, and this host is configured with ${wanted}: they never change, so start the version with the former`,

@@ -1,4 +1,5 @@
 /** Opens a Redis server as a cluster's store, or says in one line why it can't be that. */
+import { release } from '../../../schemas/release.js';
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
@@ -7,6 +8,7 @@ import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snap
 import type { StoreLimits } from '../store-limits.js';
 import { type ClusterRecord, clusterRecord, FOUND_CLUSTER, type SlotsOfTypes } from './cluster-record.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from './commit-script.js';
+import { connectionName } from './connection-names.js';
 import type { Durability } from './durability.js';
 import { CLAIM, RAISE, RELEASE, SET_GUARDS, SWAP_GUARDS } from './ownership-scripts.js';
 import { PAGE, READ_ASKS, READ_LOG, READ_PAST } from './read-scripts.js';
@@ -76,7 +78,7 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
     const link = await RedisLink.open({
       ...options,
       scripts,
-      name: `troupe-${cluster}-${name}-${options.incarnation}`,
+      name: connectionName(cluster, name, options.incarnation, release),
     });
     links.push(link);
     return link;

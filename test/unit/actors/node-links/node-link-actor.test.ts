@@ -4,6 +4,7 @@ import { mergedNodeStatus } from '../../../../actors/node-links/node-merge.js';
 import { nodeAskSubject, nodeDownSubject, nodeUpSubject } from '../../../../bus/subjects.js';
 import type { NodePong, PodReport } from '../../../../schemas/messages/node-link.js';
 import type { Node, Pod, Secret } from '../../../../schemas/meta/object.js';
+import { release } from '../../../../schemas/release.js';
 import { namespaces } from '../../../harness/stage.js';
 import { startLinkStage } from './link-stage.js';
 
@@ -403,4 +404,25 @@ test('an agent reads the certificate that an Ingress names, nothing else of its 
   const configChanged = { kind: 'Secret', namespace: 'default', name: 'own' };
   await stage.until(() => told.some((message) => isDeepStrictEqual(message, { configChanged })));
   t.pass();
+});
+
+test('an agent says its format, and one that is too new for the host is told what to do and changes nothing', async (t) => {
+  const stage = await startLinkStage();
+  const said: unknown[] = [];
+  const ask = stage.bus.ask.bind(stage.bus);
+  const node = stage.node('node-a')!;
+  const register = (format: number) => {
+    const labelled = { ...node, metadata: { name: 'node-a', labels: { format: String(format) } } };
+    const message = { node: labelled, incarnation: 'next', format };
+    const about = { address: 'node-link/node-a', method: 'register', budgetMs: 5_000, from: 'system' } as const;
+    return ask(nodeUpSubject('node-a'), { id: `register-${format}`, message, ...about });
+  };
+  await t.throwsAsync(register(release.format + 2), { message: /upgrade the control machines first$/ });
+  t.is(stage.node('node-a')!.metadata.labels?.['format'], undefined);
+  stage.bus.ask = (subject, message) => {
+    if (message.method === 'register') said.push(message.message);
+    return message.method === 'heartbeat' ? Promise.reject(new Error('lost')) : ask(subject, message);
+  };
+  await stage.until(() => said.length > 0, 60_000);
+  t.like(said[0], { format: release.format });
 });

@@ -1,0 +1,57 @@
+/** How a command reaches a cluster's Redis as its administrator: by the files of a control machine, or by `--store` where the cluster was set up by hand. */
+import { silentLogger } from '../../runtime/process/logger.js';
+import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
+import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
+import { type Fleet, ownControl, storeHost } from '../../schemas/fleet/machines.js';
+import { assertClusterName, storeSettings } from '../cluster/settings.js';
+import { processPorts } from '../process-ports.js';
+import { Progress } from '../progress.js';
+import { FleetFolder } from './fleet-folder.js';
+import { hostIn } from './server-files.js';
+
+export interface StoreOptions {
+  readonly fleet: string;
+  readonly store?: string;
+  readonly storePasswordFile?: string;
+  readonly storeCaFile?: string;
+  readonly cluster?: string;
+}
+
+export interface StoreAccess extends RedisAccess {
+  readonly cluster: string;
+  /** Absent where the cluster was set up by hand. */
+  readonly fleet?: Fleet;
+}
+
+/** Throws one line where the options lead to no store. */
+export function storeAccess(options: StoreOptions): StoreAccess {
+  const { store, cluster = 'troupe' } = options;
+  if (store !== undefined) {
+    assertClusterName(cluster);
+    return { ...storeSettings(options), cluster };
+  }
+  const folder = new FleetFolder(options.fleet);
+  if (!folder.exists)
+    throw new Error(
+      'this is no machine of `troupe init`: --store redis://troupe.admin@HOST names the store of a cluster',
+    );
+  const fleet = folder.read();
+  if (!ownControl(fleet)) throw new Error(`${fleet.machine} runs pods alone: type this on a control machine`);
+  return {
+    url: `rediss://${hostIn(storeHost(fleet))}:${fleet.ports.redis}`,
+    username: 'troupe.admin',
+    password: folder.secret('redisAdmin'),
+    ca: folder.secret('ca'),
+    cluster: fleet.cluster,
+    fleet,
+  };
+}
+
+export async function withFormat<T>(access: StoreAccess, work: (format: ClusterFormat) => Promise<T>): Promise<T> {
+  const format = await ClusterFormat.open({ ...access, ...processPorts(silentLogger, new Progress()) });
+  try {
+    return await work(format);
+  } finally {
+    await format.close();
+  }
+}

@@ -1,0 +1,57 @@
+/** A cluster's format as Redis' administrator sees and changes it. */
+import { StoreUnusableError } from '../snapshot-store.js';
+import { type StoreUser, storeUsersIn } from './connection-names.js';
+import { clusterTag } from './redis-keys.js';
+import { type LinkOptions, RedisLink } from './redis-link.js';
+import { redisScript } from './redis-script.js';
+
+/** KEYS[1]: the cluster's tag. ARGV: format. A format never becomes an older one. */
+const RAISE_FORMAT = redisScript(
+  'raise-format',
+  'frees',
+  `
+local cluster = KEYS[1] .. ':cluster'
+if tonumber(redis.call('HGET', cluster, 'format')) < tonumber(ARGV[1]) then redis.call('HSET', cluster, 'format', ARGV[1]) end
+return 0
+`,
+);
+
+export class ClusterFormat {
+  private constructor(
+    private readonly link: RedisLink,
+    readonly cluster: string,
+  ) {}
+
+  /** Throws StoreUnusableError. */
+  static async open(options: Omit<LinkOptions, 'scripts' | 'name'>): Promise<ClusterFormat> {
+    const link = await RedisLink.open({ ...options, scripts: [RAISE_FORMAT], name: 'troupe.format' });
+    return new ClusterFormat(link, options.cluster);
+  }
+
+  /** Throws StoreUnusableError where the server has no such cluster. */
+  async inUse(): Promise<number> {
+    const format = await this.link.call('HGET', `${clusterTag(this.cluster)}:cluster`, 'format');
+    if (format !== null) return Number(format);
+    throw new StoreUnusableError(`${this.link.where} holds no cluster ${this.cluster}: check --cluster`);
+  }
+
+  /** Those that are connected now. Throws StoreUnusableError for a user who may not see them. */
+  async users(): Promise<readonly StoreUser[]> {
+    const ask = async (what: string) => String(await this.link.call('CLIENT', what));
+    const [own, all] = await Promise.all([ask('INFO'), ask('LIST')]).catch((error: Error) => {
+      throw new StoreUnusableError(
+        `${this.link.where} doesn't list its clients (${error.message}): name its administrator, as in --store redis://troupe.admin@HOST`,
+      );
+    });
+    return storeUsersIn(all, this.cluster, / db=(\d+) /.exec(own)?.[1] ?? '0');
+  }
+
+  /** Repeatable. */
+  async raiseTo(format: number): Promise<void> {
+    await this.link.run(RAISE_FORMAT, clusterTag(this.cluster), [format]);
+  }
+
+  close(): Promise<void> {
+    return this.link.end();
+  }
+}

@@ -1,0 +1,54 @@
+/** The store of the first release keeps its format under today's processes, until somebody finishes the upgrade. */
+import test from 'ava';
+import { Redis } from 'ioredis';
+import { release } from '../../schemas/release.js';
+import { openRedisStore } from '../contract/redis-stage.js';
+import { until } from '../harness/kubectl-session.js';
+import { whyNoRedis } from '../harness/redis-server.js';
+import { runTroupe } from '../harness/troupe-process.js';
+import { releasedRedis } from './stores.js';
+
+const why = whyNoRedis();
+const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
+
+check(
+  'a format changes at `upgrade finish` alone, and not while a process of the first release is there',
+  async (t) => {
+    const server = await releasedRedis('531b6ce');
+    t.teardown(() => server.end());
+    const upgrade = (...words: string[]) => runTroupe(['upgrade', ...words, '--store', server.url]);
+    const format = () => server.control.hget('{troupe/}:cluster', 'format');
+    const host = await openRedisStore(server, { incarnation: 'new~1', cluster: 'troupe' });
+    t.teardown(() => host.close());
+    await host.raise(await host.types(), 0);
+    // This is what a gateway of that release calls its connection. The one in another database is of another cluster.
+    const connect = (name: string, db: number) => new Redis(server.url, { connectionName: name, db, protocol: 2 });
+    const [old, stranger] = [connect('troupe-troupe-reads-old', 0), connect('troupe-troupe-reads-stranger', 1)];
+    t.teardown(() => [old, stranger].forEach((one) => one.disconnect()));
+    await Promise.all([old.ping(), stranger.ping()]);
+
+    const { stdout } = await upgrade('status');
+    t.deepEqual(
+      stdout
+        .split('\n', 4)
+        .slice(1)
+        .map((line) => line.replaceAll(/ +/g, ' ').trim()),
+      [`host new ${release.version} ${release.format}`, 'gateway old <unsaid> 1', ''],
+    );
+    t.regex(stdout, /has format 1\. The way back is open/);
+    await t.throwsAsync(upgrade('finish'), { message: /troupe: the cluster keeps format 1, .* gateway old: .*\n$/ });
+    t.is(await format(), '1');
+
+    await old.quit();
+    await until(
+      async () => String(await server.control.client('LIST')),
+      (list) => !list.includes('reads-old'),
+    );
+    t.regex((await upgrade('finish')).stdout, /only a backup leads back/);
+    t.is(await format(), String(release.format));
+    await t.throwsAsync(upgrade('finish', '--cluster', 'other'), {
+      message: /holds no cluster other: check --cluster/,
+    });
+    t.deepEqual(await server.control.keys('{other/*'), []);
+  },
+);
