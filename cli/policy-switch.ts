@@ -3,7 +3,7 @@ import type { SnapshotStore } from '../runtime/snapshots/snapshot-store.js';
 import type { NetworkSwitch } from './machine-network.js';
 import type { Progress } from './progress.js';
 
-const RECORD = 'cluster/network-policies';
+export const POLICIES_RECORD = 'cluster/network-policies';
 const NAMES_MAX = 10;
 
 export interface PolicySwitchParts {
@@ -16,10 +16,10 @@ export interface PolicySwitchParts {
 }
 
 export async function policiesAreOn({ store, asked, stored, progress }: PolicySwitchParts): Promise<boolean> {
-  if (await store.getRecord(RECORD)) return true;
+  if (await store.getRecord(POLICIES_RECORD)) return true;
   const names = asked === 'on' ? [] : await stored();
   if (names.length === 0) {
-    await store.putRecord(RECORD, Buffer.from('on'));
+    await store.putRecord(POLICIES_RECORD, Buffer.from('on'));
     return true;
   }
   progress.say(

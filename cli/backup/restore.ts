@@ -66,7 +66,8 @@ function fleetAfter({ fleet: before }: BackupFacts, options: RestoreOptions): Fl
     apiAddress: options.apiAddress ?? before.apiAddress?.address,
   };
   const fleet = fleetOf({ ...options, ...shared, cluster: before.cluster });
-  return { ...fleet, ports: before.ports, certificateYears: before.certificateYears, era: eraOf(before) + 1 };
+  const { ports, certificateYears, authorizationMode } = before;
+  return { ...fleet, ports, certificateYears, authorizationMode, era: eraOf(before) + 1 };
 }
 
 function writeFolder(folder: FleetFolder, facts: BackupFacts, fleet: Fleet, runtime: string): void {

@@ -14,8 +14,13 @@ export function addFleet(program: Command): void {
   withCertificateYears(withSharedAddresses(beginning(program.command('init'))))
     .description('Makes this machine the first one of a cluster, and prints the line by which others join.')
     .option('--cluster <name>', "the cluster's name", 'troupe')
-    .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1']))
-    .action(async (options) => (await import('../fleet/init.js')).init(options));
+    .option('--from <dir>', 'the data folder of a stopped cluster of `troupe up`, which moves in whole', wholeName)
+    .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1', '--from ./.troupe']))
+    .action(async (options) =>
+      options.from === undefined
+        ? (await import('../fleet/init.js')).init(options)
+        : (await import('../move-in/move-in.js')).moveIn(options.from, options),
+    );
   beginning(program.command('join'))
     .description('Makes this machine one of a cluster; it dials out, and nothing dials in.')
     .argument('<token>', 'what `troupe init` or `troupe machines token` has printed')

@@ -48,10 +48,21 @@ export const fleetPorts: FleetPorts = {
 const agentToken = { isControl: false, uses: 100, hours: 1 };
 const passwordBytes = 32;
 
-export async function init(options: InitOptions): Promise<void> {
+/** What a cluster has before its first start. */
+export interface Contents {
+  /** Each one line, with its remedy. */
+  readonly problems: readonly string[];
+  /** It is said with the plan. */
+  readonly notice: string;
+  /** Fills the data folder, once packages and users are there. Leaves none where it rejects. */
+  write(progress: Progress): Promise<void>;
+}
+
+export const init = (options: InitOptions): Promise<void> => beginFleet(fleetOf(options), options);
+
+export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: Contents): Promise<void> {
   const progress = new Progress();
   assertClusterName(options.cluster);
-  const fleet = fleetOf(options);
   const folder = new FleetFolder(options.fleet);
   const plan = await planMachine({
     ...options,
@@ -61,15 +72,17 @@ export async function init(options: InitOptions): Promise<void> {
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
-  refuse(plan.problems);
+  refuse([...plan.problems, ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
   progress.say(
     `${fleet.machine} (${address}) becomes the first machine of the cluster ${fleet.cluster}:\n${summaryOf(plan)}`,
   );
+  if (contents) progress.say(contents.notice);
   if ((options.certificateYears ?? 1) > 1)
     progress.say(`Whoever steals a key of this cluster can use it for up to ${options.certificateYears} years.`);
   if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
   await prepareMachine(plan, folder.folder, progress);
+  await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   folder.write(fleet);
   for (const name of ['redisAdmin', 'redisReplica'] as const)

@@ -33,7 +33,8 @@ export function programsOf(
   const agent = troupeProgram(folder, fleet, 'agent', [...(runtime ? ['--runtime', runtime] : []), '--yes']);
   if (!ownControl(fleet)) return [agent];
   const names = fleet.apiAddress ? ['--apiserver-cert-extra-sans', fleet.apiAddress.address] : [];
-  const api = ['--api', `0.0.0.0:${fleet.ports.api}`, ...names];
+  const mode = fleet.authorizationMode ? ['--authorization-mode', fleet.authorizationMode] : [];
+  const api = ['--api', `0.0.0.0:${fleet.ports.api}`, ...names, ...mode];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
   const durability = hasKeepers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   return [

@@ -59,6 +59,7 @@ export const logKey = (typeId: number, firstRevision: number) => typedRevision(L
 export const asksKey = (typeId: number, firstRevision: number) => typedRevision(ASKS, typeId, firstRevision);
 
 export const LIVES = all(LIFE);
+export const RECORDS = all(RECORD);
 export const TYPES = all(TYPE);
 export const ALL_GUARDS = all(GUARD);
 export const snapshotsOf = (typeId: number) => allOfType(SNAPSHOT, typeId);

@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 import { DiskRoom } from './disk-room.js';
-import { claimsKey, guardKey, recordKey, typeKey } from './lmdb-keys.js';
+import { claimsKey, guardKey, RECORDS, recordKey, typeKey } from './lmdb-keys.js';
 import { type OpenedFile, type OpenOptions, openFile } from './lmdb-open.js';
 import { LmdbType } from './lmdb-type.js';
 import { LmdbWriter } from './lmdb-writer.js';
@@ -376,6 +376,11 @@ export class LmdbStore implements SnapshotStore {
   async getRecord(name: string): Promise<Uint8Array | undefined> {
     if (name === 'clean') return this.#file.clean ? Buffer.from('true') : undefined;
     return this.#file.db.get(recordKey(name));
+  }
+
+  /** For whoever copies the store. */
+  recordNames(): readonly string[] {
+    return Array.from(this.#file.db.getRange(RECORDS), ({ key }) => key.toString('utf8', 1));
   }
 
   putRecord(name: string, bytes: Uint8Array): Promise<void> {

@@ -54,6 +54,8 @@ export interface Fleet {
   readonly apiAddress?: SharedAddress;
   /** How long certificates are good; one year where it is absent. */
   readonly certificateYears?: number | undefined;
+  /** As gateways take it, where a cluster that moved in had one; the cluster itself says whether roles count where it is absent. */
+  readonly authorizationMode?: string | undefined;
   /** How often somebody has gone on without the other control machines (`troupe store recover`, `troupe restore`): those of an earlier era may not come back. */
   readonly era?: number | undefined;
   /** The voters of the other machines were there before this one's, and have let it in. */

@@ -7,11 +7,19 @@ import { ensureServer } from '../../cli/test-servers.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
 import { machines } from './machines.js';
+import { movingIn } from './moving-in.js';
 import { recovery } from './recovery.js';
 import type { Story } from './story.js';
 import { upgrades } from './upgrades.js';
 
-const stories: Readonly<Record<string, Story>> = { backups, clocks, machines, recovery, upgrades };
+const stories: Readonly<Record<string, Story>> = {
+  backups,
+  clocks,
+  machines,
+  'moving-in': movingIn,
+  recovery,
+  upgrades,
+};
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
 async function main(names: readonly string[]): Promise<void> {

@@ -1,0 +1,23 @@
+/** Which cluster of `npm start` can become the one of a fleet as it is. Pure. */
+import { isMachineName } from '../../schemas/fleet/machine-record.js';
+import { commandLine, dataFlag } from '../command-line.js';
+import type { OldFacts } from './old-cluster.js';
+
+/** Each is one line with its remedy. `nodes` are those that the fleet's first machine will have. */
+export function inTheWayOfMoving(old: OldFacts, nodes: readonly string[]): readonly string[] {
+  const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.folder), ...flags]);
+  return [
+    old.isEncrypted
+      ? 'its store is encrypted, which that of a fleet is not: write it in clear text first (docs/access.md)'
+      : undefined,
+    old.hasIdlePolicies
+      ? `its network policies hold nothing back, and would in a fleet: try them first, by \`${start('--network', 'on')}\``
+      : undefined,
+    old.node === undefined || nodes.includes(old.node) ? undefined : whyOtherNode(old.node),
+  ].flatMap((problem) => problem ?? []);
+}
+
+const whyOtherNode = (node: string): string =>
+  isMachineName(node)
+    ? `its pods and volumes are on the node ${node}, which this machine has to be: leave out --name and --runtime`
+    : `its pods and volumes are on the node ${node}, and a machine's name has no dots: \`kubectl delete node ${node}\` there gives them up`;

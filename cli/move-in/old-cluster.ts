@@ -1,0 +1,85 @@
+/** A stopped cluster of `npm start`, as a fleet that takes it over sees it. It is read from a copy of its store, since opening a store writes to it. */
+import { constants, copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { SystemTurn } from '../../runtime/process/turn.js';
+import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js';
+import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { commandLine, dataFlag, shownPath } from '../command-line.js';
+import { type KeptMachine, keptMachine } from '../kept-machine.js';
+import { machineName } from '../machine.js';
+import { POLICIES_RECORD } from '../policy-switch.js';
+import { runningCluster } from '../run-file.js';
+import { isSimulated } from './moved-objects.js';
+
+export interface OldFacts extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {
+  readonly folder: string;
+  /** The node that ran its containers; absent where all were simulated. */
+  readonly node?: string | undefined;
+  readonly isEncrypted: boolean;
+  /** Network policies that were only stored, and would begin to cut. */
+  readonly hasIdlePolicies: boolean;
+  /** Whoever is authenticated may do everything. */
+  readonly isOpen: boolean;
+}
+
+export interface OldCluster {
+  readonly facts: OldFacts;
+  readonly store: LmdbStore;
+}
+
+/** Changes nothing in the folder. Throws one line where it has no stopped cluster. */
+export async function withOldCluster<T>(folder: string, work: (old: OldCluster) => Promise<T>): Promise<T> {
+  const file = path.join(folder, 'store', 'data.mdb');
+  if (!existsSync(file))
+    throw new Error(
+      `${shownPath(folder)} has no store that this user can read: --from names the data folder of \`${commandLine('up')}\``,
+    );
+  if (runningCluster(folder))
+    throw new Error(`the cluster in ${shownPath(folder)} runs: \`${commandLine('down', dataFlag(folder))}\` stops it`);
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-move-'));
+  try {
+    copyFileSync(file, path.join(directory, 'data.mdb'), constants.COPYFILE_FICLONE);
+    const ports = { clock: new SystemClock(), turn: new SystemTurn() };
+    const store = await LmdbStore.open({ ...ports, directory, incarnation: 'move-in' }).catch((error: Error) => {
+      throw new Error(error.message.replace(directory, path.dirname(file)));
+    });
+    try {
+      return await work({ store, facts: await factsOf(folder, store) });
+    } finally {
+      await store.close();
+    }
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+async function factsOf(folder: string, store: LmdbStore): Promise<OldFacts> {
+  const { apiPort, authorizationMode } = keptMachine(folder) ?? {};
+  const kept = { folder, apiPort, authorizationMode };
+  if (await isEncrypted(store)) return { ...kept, isEncrypted: true, hasIdlePolicies: false, isOpen: false };
+  const real = (await objectsOf(store, 'nodes')).filter((node) => !isSimulated(node)).map(({ metadata }) => metadata);
+  const own =
+    real.find(({ name }) => name === machineName()) ??
+    real.find(({ labels }) => labels?.['node-role.kubernetes.io/control-plane'] !== undefined);
+  const policies = await objectsOf(store, 'networkpolicies.networking.k8s.io');
+  const system = (await objectsOf(store, 'namespaces')).find(({ metadata }) => metadata.name === ENFORCED.namespace);
+  const isEnforced = system?.metadata.annotations?.[ENFORCED.annotation] === 'true';
+  return {
+    ...kept,
+    node: own?.name,
+    isEncrypted: false,
+    hasIdlePolicies: policies.length > 0 && !(await store.getRecord(POLICIES_RECORD)),
+    isOpen: authorizationMode === undefined ? !isEnforced : authorizationMode === 'AlwaysAllow',
+  };
+}
+
+async function objectsOf(store: LmdbStore, type: string): Promise<readonly KubeObject[]> {
+  const objects: KubeObject[] = [];
+  for await (const page of store.load(type))
+    for (const { bytes } of page) objects.push(JSON.parse(Buffer.from(bytes).toString()));
+  return objects;
+}

@@ -1,0 +1,59 @@
+/** Copies the objects of one store into another, empty one, while no process works on either. Logs, claims and guards stay behind: their owners make them anew. */
+import { slotOf, slotsOf } from '../shards/slots.js';
+import type { CommitEntry, SnapshotStore, StoredSnapshot, StoreType } from './snapshot-store.js';
+import { STORE_LIMITS } from './store-limits.js';
+
+/** Answers the bytes that an object has in the copy; undefined where it stays behind. */
+export type Rewrite = (type: StoreType, snapshot: StoredSnapshot) => Uint8Array | undefined;
+
+type Source = Pick<SnapshotStore, 'types' | 'newest' | 'load'>;
+type Target = Pick<SnapshotStore, 'claim' | 'commit' | 'release'>;
+
+const INCARNATION = 'copy~1';
+
+/**
+ * Resolves with the number of objects. Where `to` may have lost commits, as a Redis that was restarted, they get a later store generation than any of `from`: then no resourceVersion that
+ * a client has seen comes again.
+ */
+export async function copyStore(from: Source, to: Target, rewrite: Rewrite): Promise<number> {
+  const newest = await from.newest(await from.types());
+  const seenGeneration = Math.max(0, ...[...newest.values()].map(({ storeGeneration }) => storeGeneration));
+  let count = 0;
+  for (const type of newest.keys()) {
+    const slots = Array.from({ length: slotsOf(type) }, (_, slot) => slot);
+    const tokens = await to.claim(type, slots, INCARNATION, undefined, seenGeneration);
+    const entryOf = (snapshot: StoredSnapshot): readonly SizedEntry[] => {
+      const { key } = snapshot;
+      const slot = slotOf(type, key);
+      const [bytes, token] = [rewrite(type, snapshot), tokens.get(slot)];
+      if (!token) throw new Error(`the store refuses ${type}#${slot}`);
+      return bytes ? [{ slot, token, key, expected: 0, write: { kind: 'put', bytes } }] : [];
+    };
+    for await (const page of from.load(type))
+      for (const batch of batchesOf(page.flatMap(entryOf))) {
+        const refused = (await to.commit(type, batch)).find(({ kind }) => kind !== 'committed');
+        if (refused) throw new Error(`the store refuses ${type}: ${refused.kind}`);
+        count += batch.length;
+      }
+    await to.release(type, slots, INCARNATION);
+  }
+  return count;
+}
+
+type SizedEntry = CommitEntry & { readonly write: { readonly bytes: Uint8Array } };
+
+function* batchesOf(entries: readonly SizedEntry[]): Iterable<readonly CommitEntry[]> {
+  const { batchEntriesMax, batchBytesMax } = STORE_LIMITS;
+  let batch: CommitEntry[] = [];
+  let bytes = 0;
+  for (const entry of entries) {
+    const size = entry.write.bytes.byteLength;
+    if (batch.length === batchEntriesMax || (batch.length > 0 && bytes + size > batchBytesMax)) {
+      yield batch;
+      [batch, bytes] = [[], 0];
+    }
+    batch.push(entry);
+    bytes += size;
+  }
+  if (batch.length > 0) yield batch;
+}

@@ -1,0 +1,47 @@
+/** A cluster of `troupe up` moves into a fleet, which another machine then joins. Whoever had a kubeconfig or a token notices nothing. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { sees, simulated, type Story } from './story.js';
+
+const old = 'var/lib/old';
+const secret = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  type: 'kubernetes.io/service-account-token',
+  metadata: { name: 'robot', annotations: { 'kubernetes.io/service-account.name': 'robot' } },
+};
+const account = { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'robot' } };
+
+export const movingIn: Story = async (lab, progress) => {
+  const [m1, m2] = lab.machines as [LabMachine, LabMachine];
+  const data = ['--data', `/${old}`];
+  const asAdmin = (...words: string[]) => okIn(m1, 'k', '--kubeconfig', `/${old}/admin.kubeconfig`, ...words);
+  const robot = async () => JSON.parse(await asAdmin('get', 'secret', 'robot', '-o', 'json'));
+  await okIn(m1, 'up', '--detach', '--api', '127.0.0.1:7443', ...data, ...simulated);
+  writeFileSync(m1.fileIn('var/lib/robot.yaml'), [account, secret].map((one) => JSON.stringify(one)).join('\n---\n'));
+  await asAdmin('create', '-f', '/var/lib/robot.yaml');
+  let before = await robot();
+  for (let tries = 0; !before.data?.token && tries < 20; tries++) before = await robot();
+  const token = Buffer.from(before.data.token, 'base64').toString();
+  const admins = readFileSync(m1.fileIn(`${old}/admin.kubeconfig`), 'utf8');
+  const robots = admins.replace(/client-certificate-data: \S+\s+client-key-data: \S+/, `token: ${token}`);
+  writeFileSync(m1.fileIn('var/lib/robot.kubeconfig'), robots);
+
+  const init = ['init', '--from', `/${old}`, ...simulated];
+  assert.match((await typedIn(m1, ...init)).stderr, /^troupe: the cluster in \S+ runs: `.*down.*` stops it\n$/);
+  assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
+  await okIn(m1, 'down', ...data);
+  const printed = await progress.step('init --from', () => okIn(m1, ...init));
+  await okIn(m2, 'join', tokenIn(printed), ...simulated);
+  await sees(m1, ['m1 control', 'm2 pods']);
+
+  const after = await robot();
+  assert.deepEqual([after.metadata.uid, after.data], [before.metadata.uid, before.data]);
+  assert.ok(BigInt(after.metadata.resourceVersion) > BigInt(before.metadata.resourceVersion));
+  assert.equal(await asAdmin('get', 'nodes', '-o', 'name'), 'node/m1-1\nnode/m2-1\n');
+  // A refusal that names the account shows that its token is believed, and that roles still count.
+  const { stderr } = await typedIn(m1, 'k', '--kubeconfig', '/var/lib/robot.kubeconfig', 'get', 'secrets');
+  assert.match(stderr, /"system:serviceaccount:default:robot" cannot list/);
+};

@@ -1,0 +1,65 @@
+/** What the first release stored under `npm start`, as a fleet's Redis has it after the move. */
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { fillRedis } from '../../cli/move-in/fill-redis.js';
+import { withOldCluster } from '../../cli/move-in/old-cluster.js';
+import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import { openRedisStore } from '../contract/redis-stage.js';
+import { findServer } from '../harness/debian-binary.js';
+import { freePort } from '../harness/nats-server.js';
+import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
+import { unpack } from './release.js';
+
+const why = whyNoRedis();
+const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
+
+async function contentsOf(store: SnapshotStore) {
+  const [objects, generations] = [new Map<string, string>(), new Set<number>()];
+  for (const type of await store.types())
+    for await (const page of store.load(type))
+      for (const { key, bytes, storeGeneration } of page) {
+        objects.set(`${type} ${key}`, Buffer.from(bytes).toString());
+        generations.add(storeGeneration);
+      }
+  const keys = ['certificates/ca', 'certificates/admin', 'keys/service-accounts'].map(async (name) =>
+    Buffer.from((await store.getRecord(name))!).toString(),
+  );
+  return { objects: Object.fromEntries(objects), generations, keys: await Promise.all(keys) };
+}
+
+check(
+  'every object and key moves in byte for byte, with later versions, and the old folder stays as it is',
+  async (t) => {
+    const unpacked = unpack('531b6ce', 'embedded');
+    t.teardown(() => rmSync(unpacked, { recursive: true }));
+    const [data, folder] = [path.join(unpacked, 'data'), path.join(unpacked, 'redis')];
+    const traces = () => [
+      readdirSync(data, { recursive: true }),
+      readFileSync(path.join(data, 'store', 'data.mdb'), 'hex'),
+    ];
+    const untouched = traces();
+    mkdirSync(folder);
+    const redis = { program: findServer('redis-server').binary!, folder, port: await freePort(), cluster: 'test' };
+    const before = await withOldCluster(data, async ({ store, facts }) => {
+      t.like(facts, { node: undefined, isEncrypted: false, isOpen: true });
+      await fillRedis(redis, store, (_, { bytes }) => bytes);
+      return contentsOf(store);
+    });
+    t.deepEqual(traces(), untouched);
+
+    const server = await RedisServer.start();
+    t.teardown(() => server.end());
+    await server.kill();
+    server.restore(path.join(folder, 'appendonlydir'));
+    await server.start();
+    await server.control.ping();
+    const store = await openRedisStore(server);
+    t.teardown(() => store.close());
+    const after = await contentsOf(store);
+    t.true(Object.keys(before.objects).length > 100);
+    t.deepEqual(after.objects, before.objects);
+    t.deepEqual(after.keys, before.keys);
+    t.true(Math.min(...after.generations) > Math.max(...before.generations));
+  },
+);

@@ -1,0 +1,39 @@
+import test from 'ava';
+import { inTheWayOfMoving } from '../../../cli/move-in/move-rules.js';
+import { movedTo } from '../../../cli/move-in/moved-objects.js';
+import { FOLDER_NODES, FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
+import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
+
+const old = { folder: '/old', node: 'shed', isEncrypted: false, hasIdlePolicies: false, isOpen: false };
+const rewrite = movedTo({ nodes: ['m1-1'], volumesFolder: '/new/volumes', volumes: new Set(['shop_db_pvc-1']) });
+
+function moved(type: string, key: string, object: object) {
+  const snapshot = { key, slot: 0, revision: 2, storeGeneration: 0, bytes: Buffer.from(JSON.stringify(object)) };
+  const bytes = rewrite(type, snapshot);
+  return bytes && JSON.parse(Buffer.from(bytes).toString());
+}
+
+test('a cluster moves in only where its node, its secrets and its network stay what they are', (t) => {
+  t.deepEqual(inTheWayOfMoving(old, ['shed']), []);
+  t.deepEqual(inTheWayOfMoving({ ...old, node: undefined }, ['m1']), []);
+  t.regex(inTheWayOfMoving(old, ['m1']).join(), /on the node shed, .*leave out --name/);
+  t.regex(inTheWayOfMoving({ ...old, node: 'shed.example' }, ['shed']).join(), /has no dots/);
+  t.is(inTheWayOfMoving({ ...old, isEncrypted: true, hasIdlePolicies: true }, ['shed']).length, 2);
+});
+
+test('volumes of the provisioner follow their folders, and those of users stay where they are', (t) => {
+  const annotations = { [PROVISIONED_BY]: FOLDER_PROVISIONER, [FOLDER_NODES]: 'shed' };
+  const spec = { local: { path: '/old/claimed-volumes/shop_db_pvc-1' } };
+  const volume = { metadata: { name: 'pvc-1', annotations }, spec };
+  const after = { ...volume, spec: { local: { path: '/new/volumes/shop_db_pvc-1' } } };
+  t.deepEqual(moved('persistentvolumes', 'pvc-1', volume), after);
+  const users = { metadata: { name: 'own' }, spec };
+  t.deepEqual(moved('persistentvolumes', 'own', users), users);
+});
+
+test('only simulated nodes that no agent will have stay behind', (t) => {
+  const simulated = { metadata: { labels: { 'node.troupe.dev/simulated': 'true' } } };
+  t.is(moved('nodes', 'node-1', simulated), undefined);
+  t.deepEqual(moved('nodes', 'm1-1', simulated), simulated);
+  t.deepEqual(moved('nodes', 'shed', { metadata: {} }), { metadata: {} });
+});
