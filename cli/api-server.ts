@@ -4,6 +4,7 @@ import { AccessLease } from '../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../gateway/access/authorizer.js';
 import { BootstrapTokens } from '../gateway/access/bootstrap-tokens.js';
 import type { ClusterCertificates } from '../gateway/access/certificates.js';
+import { trustedPem } from '../gateway/access/kept-authority.js';
 import type { ServiceAccountTokens } from '../gateway/access/service-account-tokens.js';
 import { TokenChain } from '../gateway/access/token-chain.js';
 import type { HealthCheck } from '../gateway/discovery/health.js';
@@ -116,7 +117,7 @@ export async function serveApi(
   await wiring.get(TypeCaches).of(PEOPLE.type); // Whose certificates are refused must be known before the first request.
   const port = await listen(server, host, ports);
   ends.push(() => server.stop());
-  const caCertificatePem = certificates.ca.certificatePem;
+  const caCertificatePem = trustedPem(certificates.ca);
   const place = {
     apiHost: host,
     apiPort: port,

@@ -12,10 +12,8 @@ import { UsageReader } from '../runtime/usage/usage-reader.js';
 import type { ClusterFacts } from './cluster-parts.js';
 import type { Wiring } from './wiring.js';
 
-export function clusterControllers(
-  wiring: Wiring,
-  { caCertificatePem, tokens, authority, frontProxy, podRanges, balancerPool }: ClusterFacts,
-): readonly ControllerShard[] {
+export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonly ControllerShard[] {
+  const { rangesSeed, tokens, authority, frontProxy, podRanges, balancerPool } = facts;
   return controllerShards({
     kinds: wiring.get(KindCatalog),
     heartbeats: wiring.get(Heartbeats),
@@ -27,7 +25,10 @@ export function clusterControllers(
     apis: wiring.get(RemoteApis),
     servers: wiring.get(RemoteServers),
     frontProxy,
-    caCertificatePem,
+    get caCertificatePem() {
+      return facts.caCertificatePem;
+    },
+    rangesSeed,
     podRanges,
     balancerPool,
     namespaceGuards: new StoreNamespaceGuards(wiring.ports.store),

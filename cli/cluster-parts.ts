@@ -16,7 +16,10 @@ import type { Wiring } from './wiring.js';
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
 
 export interface ClusterFacts {
+  /** All authorities that count. It is read whenever a controller is made. */
   readonly caCertificatePem: string;
+  /** From which nodes' ranges follow, where the cluster has had another certificate before. */
+  readonly rangesSeed?: string | undefined;
   readonly tokens: TokenIssuer & SecretTokens;
   readonly authority: CertificateAuthority;
   readonly frontProxy: FrontProxy;

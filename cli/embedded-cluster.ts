@@ -113,8 +113,9 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const services6 = await keptServiceRange6(caches, serviceRange6);
   const facts = {
     caCertificatePem: certificates.ca.certificatePem,
+    rangesSeed: certificates.ca.firstPem,
     tokens: podTokens(tokens, caches),
-    authority: certificateAuthority(wiring, certificates.ca),
+    authority: certificateAuthority(wiring, () => certificates.ca),
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,

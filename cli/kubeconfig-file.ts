@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterCertificates } from '../gateway/access/certificates.js';
+import { trustedPem } from '../gateway/access/kept-authority.js';
 import { kubeconfig, leadsTo } from '../gateway/access/kubeconfig.js';
 
 /** Of the cluster in ./.troupe, and of one on NATS and Redis that nobody named. */
@@ -22,7 +23,7 @@ export function writeKubeconfig(
 ): string {
   const file = path.join(dataFolder, 'admin.kubeconfig');
   const server = url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
-  const facts = { server, caPem: ca.certificatePem, user: admin, name: cluster ?? nameOfFolder(dataFolder) };
+  const facts = { server, caPem: trustedPem(ca), user: admin, name: cluster ?? nameOfFolder(dataFolder) };
   if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts)) {
     writeFileSync(`${file}.new`, kubeconfig(facts), { mode: 0o600 });
     renameSync(`${file}.new`, file);

@@ -1,5 +1,6 @@
 /** What a running API and its administrator show each other: replaced in time, because a process may live longer than its certificates. */
 import type { ClusterCertificates } from '../gateway/access/certificates.js';
+import { trustedPem } from '../gateway/access/kept-authority.js';
 import type { GatewayServer } from '../gateway/gateway-server.js';
 import type { TlsFiles } from '../gateway/http/https-server.js';
 import type { Clock } from '../runtime/process/clock.js';
@@ -20,36 +21,47 @@ interface Process {
 }
 
 export function tlsOf({ server, ca }: ClusterCertificates): TlsFiles {
-  return { certificatePem: server.certificatePem, keyPem: server.keyPem, caPem: ca.certificatePem };
+  return { certificatePem: server.certificatePem, keyPem: server.keyPem, caPem: trustedPem(ca) };
 }
+
+/** Is given a look at the certificates, to be taken at other times than the daily one. */
+type AlsoWhen = (look: () => Promise<void>) => void;
 
 /** Looks every day, so that what ends soon is renewed while the process runs. `changed` is told of others than before. */
 export function followCertificates(
   certificates: ClusterCertificates,
   { clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>,
-  changed: (next: ClusterCertificates) => void = () => {},
+  changed: (next: ClusterCertificates) => unknown = () => {},
+  alsoWhen?: AlsoWhen,
 ): void {
   let current = certificates;
   const look = async () => {
     const next = await current.renewed();
-    if (!isSame(next, current)) changed(next);
+    if (!isSame(next, current)) await changed(next);
     current = next;
   };
   const end = eachDay(clock, () => {
     look().catch((error: Error) => logger.warn({ error: error.message }, 'certificates could not be looked at'));
   });
   ends.push(end);
+  alsoWhen?.(look);
 }
 
 /** Writes the kubeconfig, and again whenever there are other certificates, which the server shows from then on. Returns its path. */
-export function keepCertificates(served: ServedApi, process: Process): string {
+export function keepCertificates(served: ServedApi, process: Process, alsoWhen?: AlsoWhen): string {
   const { server, certificates } = served;
-  followCertificates(certificates, process, (next) => {
-    server.renewCertificates(tlsOf(next));
-    writeKubeconfig(process.dataFolder, served, next);
-  });
+  followCertificates(
+    certificates,
+    process,
+    (next) => {
+      server.renewCertificates(tlsOf(next));
+      writeKubeconfig(process.dataFolder, served, next);
+    },
+    alsoWhen,
+  );
   return writeKubeconfig(process.dataFolder, served, certificates);
 }
 
 const isSame = (a: ClusterCertificates, b: ClusterCertificates): boolean =>
-  (['ca', 'server', 'admin'] as const).every((name) => a[name].certificatePem === b[name].certificatePem);
+  trustedPem(a.ca) === trustedPem(b.ca) &&
+  (['server', 'admin'] as const).every((name) => a[name].certificatePem === b[name].certificatePem);

@@ -81,8 +81,10 @@ export interface ControllerDependencies {
   readonly apis: Pick<RemoteApis, 'start' | 'all' | 'of'>;
   readonly servers: Pick<RemoteServers, 'ask'>;
   readonly frontProxy: FrontProxy;
-  /** PEM. */
+  /** All authorities that count, as PEM. It is read whenever a controller is made. */
   readonly caCertificatePem: string;
+  /** From which nodes' ranges follow; that certificate where it is absent. */
+  readonly rangesSeed?: string | undefined;
   /** Where nodes' ranges come from; the usual where absent. */
   readonly podRanges?: PodRanges | undefined;
   /** Addresses for load balancers; they have those of nodes where absent. */
@@ -93,8 +95,15 @@ export interface ControllerDependencies {
 
 /** Each has a shard of its own, but for those that share what one of them finds out. */
 export function controllerShards(dependencies: ControllerDependencies): readonly ControllerShard[] {
-  const { namespaceGuards, heartbeats, folders, usage, records, tokens, caCertificatePem, nodeGraceMs } = dependencies;
-  const { apis, servers, frontProxy, authority, balancerPool } = dependencies;
+  const { namespaceGuards, heartbeats, folders, usage, records, tokens, nodeGraceMs } = dependencies;
+  const {
+    apis,
+    servers,
+    frontProxy,
+    authority,
+    balancerPool,
+    rangesSeed = dependencies.caCertificatePem,
+  } = dependencies;
   const { kinds = new KindCatalog(builtInKinds, hiddenKinds) } = dependencies;
   return [
     new ControllerShard(() => [new WorkloadController(replicaSetWorkload)]),
@@ -107,14 +116,14 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new DeploymentController()]),
     new ControllerShard(() => [new NamespaceController(namespaceGuards, kinds, new RemoteContent(apis, servers))]),
     new ControllerShard(() => [new NamespaceDefaultsController(defaultServiceAccounts)]),
-    new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(caCertificatePem))]),
+    new ControllerShard(() => [new NamespaceDefaultsController(rootCaConfigMaps(dependencies.caCertificatePem))]),
     new ControllerShard(() => [new GarbageCollector(kinds)]),
     new ControllerShard(() => [new PodGarbageCollector()]),
     new ControllerShard(() => {
       const silence = new Silence();
       return [new NodeLifecycleController(heartbeats, silence, nodeGraceMs), new TaintEvictionController(silence)];
     }),
-    new ControllerShard(() => [new NodeIpamController(caCertificatePem, dependencies.podRanges)]),
+    new ControllerShard(() => [new NodeIpamController(rangesSeed, dependencies.podRanges)]),
     new ControllerShard(() => [new DisruptionController(kinds)]),
     new ControllerShard(() => [new PodAutoscaler(kinds, usage, new MetricAdapters(apis, servers, kinds))]),
     new ControllerShard(() => [new CustomNamesController()]),
@@ -135,12 +144,12 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new EndpointsController()]),
     new ControllerShard(() => [new MirroringController()]),
     new ControllerShard(() => [new QuotaController(kinds)]),
-    new ControllerShard(() => [new SecretTokensController(tokens, caCertificatePem)]),
+    new ControllerShard(() => [new SecretTokensController(tokens, dependencies.caCertificatePem)]),
     new ControllerShard(() => [new UnusedTokensController()]),
     new ControllerShard(() => [new AggregationController()]),
     new ControllerShard(() => [new CertificateController(authority)]),
     new ControllerShard(() => [new BootstrapTokensController()]),
-    new ControllerShard(() => [new ClusterAuthenticationController(caCertificatePem, frontProxy)]),
+    new ControllerShard(() => [new ClusterAuthenticationController(dependencies.caCertificatePem, frontProxy)]),
     new ControllerShard(() => [new AvailabilityController(servers)]),
     new ControllerShard(() => [new PolicyStatusController(kinds)]),
   ];

@@ -24,6 +24,7 @@ import { Wiring } from '../wiring.js';
 import type { WiringPorts } from '../wiring-ports.js';
 import { gatewayAuthority, tokensOf } from './authority.js';
 import { openBus, openStore, untilThere } from './connections.js';
+import { whenAuthorityChanges } from './follow-authority.js';
 import { gatewayChecks } from './health-checks.js';
 import { livesUntilSignal, sinceStart } from './process-life.js';
 import { type ClusterOptions, processName } from './settings.js';
@@ -123,7 +124,7 @@ export async function startApi(
     server,
     url,
     port,
-    kubeconfigPath: keepCertificates({ ...served, cluster }, life),
+    kubeconfigPath: keepCertificates({ ...served, cluster }, life, whenAuthorityChanges(store, life)),
     notice: openNotice(facts.authorization),
   };
 }

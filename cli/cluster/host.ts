@@ -1,5 +1,7 @@
 /** `troupe host`: one process that runs actors. Any number of them share the work; each more is one more process to start. */
+import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
+import { firstPemOf, signerOfClients, trustedPem } from '../../gateway/access/kept-authority.js';
 import { HostAdmin } from '../../runtime/host/admin.js';
 import { AdminFaults } from '../../runtime/host/admin-faults.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
@@ -27,6 +29,7 @@ import { recordChaos } from '../chaos/permission.js';
 import { hostAuthority, tokensOf } from './authority.js';
 import { startClusterHost } from './cluster-host.js';
 import { openBus, openLeases, openStore, untilThere } from './connections.js';
+import { tellOfAuthority, whenAuthorityChanges } from './follow-authority.js';
 import { livesUntilSignal, sinceStart } from './process-life.js';
 import { hostSharing, stopFollowing } from './sharing.js';
 import { type ClusterOptions, processName } from './settings.js';
@@ -85,7 +88,7 @@ export async function startHostProcess(
   const founding = { store, asked, pods: podRanges?.cluster, progress: life.progress };
   const serviceRange = await untilThere(life, () => foundServiceRange(founding));
   const certificates = await hostAuthority(store, life, options.certificateYears);
-  followCertificates(certificates, life); // Gateways can't write what they renew.
+  let { ca } = certificates;
   const ports = { ...life, bus, store, incarnation };
   const sharing = hostSharing(ports, { host: name, leases, isWatched });
   const wiring = new Wiring(ports, sharing);
@@ -93,15 +96,23 @@ export async function startHostProcess(
   const caches = wiring.get(TypeCaches);
   const tokens = await tokensOf(store, wiring, life, life.tokenRules);
   const clusterHost = await startClusterHost(wiring, sharing, {
-    caCertificatePem: certificates.ca.certificatePem,
+    get caCertificatePem() {
+      return trustedPem(ca);
+    },
+    rangesSeed: firstPemOf(ca),
     tokens: podTokens(tokens, caches),
-    authority: certificateAuthority(wiring, certificates.ca),
+    authority: certificateAuthority(wiring, () => signerOfClients(ca)),
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
     serviceRange,
     podRanges,
     balancerPool,
   });
+  const changed = (next: ClusterCertificates) => {
+    ({ ca } = next);
+    return tellOfAuthority(next, clusterHost.running.controllers, wiring.clientFor('gateway'));
+  };
+  followCertificates(certificates, life, changed, whenAuthorityChanges(store, life)); // Gateways can't write what they renew.
   const resourceTypes = () => wiring.get(KindCatalog).stored.map(({ type }) => type);
   const admin = new HostAdmin({ bus, clock: life.clock, host: clusterHost.running, resourceTypes, pid: process.pid });
   admin.start();

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { examples } from '../command-line.js';
+import { addEncryptionFlag } from './encryption-flag.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';
 
 const dataFolder = '/var/lib/troupe-machine';
@@ -164,8 +165,9 @@ function ipAddress(text: string): string {
 }
 
 export function addCerts(program: Command): void {
-  program
+  const certs = program
     .command('certs')
+    .helpCommand(false)
     .description('Shows when certificates end, as servers show them now, and what renews them; fails below 30 days.')
     .option('--kubeconfig <file>', 'the kubeconfig (default: KUBECONFIG, else the data folder has one)')
     .option('--data <dir>', 'the data folder whose kubeconfig is meant (default: ./.troupe)')
@@ -173,4 +175,12 @@ export function addCerts(program: Command): void {
     .option('-o, --output <format>', 'json', jsonOnly)
     .addHelpText('after', examples('certs', ['', '-o json']))
     .action(async (options) => (await import('../certs/main.js')).certs(options));
+  const steps = 'begin: a second one is trusted; switch: servers show it; finish: the old one counts no more';
+  addEncryptionFlag(atStore(certs.command('rotate-ca')), '; that of the hosts')
+    .description("Gives the API's authority another key, in three steps; without one, says which is next.")
+    .addArgument(new Argument('[step]', steps).choices(['begin', 'switch', 'finish']))
+    .addHelpText('after', examples('certs', ['rotate-ca', 'rotate-ca begin']))
+    .action(async (step, _, command) =>
+      (await import('../certs/rotate-ca.js')).rotateCa(step, command.optsWithGlobals()),
+    );
 }

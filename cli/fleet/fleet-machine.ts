@@ -6,6 +6,7 @@ import { sleep } from '../../runtime/process/clock.js';
 import { eachDay } from '../../runtime/process/each-day.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, isSameMachine, ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import type { Life } from '../process-ports.js';
 import { replaceFile } from '../rights/secret-files.js';
@@ -68,6 +69,7 @@ export class FleetMachine {
     await this.#desk.start();
     life.ends.push(() => this.#desk?.stop());
     void this.#follow();
+    void this.#followKubeconfig();
   }
 
   /** Brings files and programs in line with what is known. */
@@ -126,6 +128,19 @@ export class FleetMachine {
       } catch (error) {
         this.life.logger.debug({ error: (error as Error).message }, 'the records of the machines are not read');
         await sleep(this.life.clock, retryMs);
+      }
+    }
+  }
+
+  /** The gateway writes another one at each step of `troupe certs rotate-ca`, after which the last one may be refused. */
+  async #followKubeconfig(): Promise<void> {
+    const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
+    while (!this.#isEnding) {
+      await sleep(this.life.clock, AUTHORITY_LOOK_MS / 2);
+      try {
+        if (servesApi(this.#fleet) && existsSync(own)) this.#handOut(own);
+      } catch (error) {
+        this.life.logger.debug({ error: String(error) }, 'the kubeconfig is not handed out');
       }
     }
   }

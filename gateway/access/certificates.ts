@@ -8,12 +8,13 @@ import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { FRONT_PROXY_USER } from '../../schemas/kinds/core/extension-authentication.js';
 import type { CertificateAndKey, CertificateRequest } from './certificate.js';
 import { datedCertificate, type Lifetimes, lifetimesOf } from './dated-certificate.js';
+import { firstPemOf, type KeptAuthority, signerOfClients } from './kept-authority.js';
 
 /** The records of a SnapshotStore. */
 export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
 
 export interface ClusterCertificates {
-  readonly ca: CertificateAndKey;
+  readonly ca: KeptAuthority;
   readonly server: CertificateAndKey;
   readonly admin: CertificateAndKey;
   /** The same, but for those that end soon by now. */
@@ -61,7 +62,7 @@ const isWildcard = (address: string) => address === '0.0.0.0' || address === '::
 
 /** One per process: `ensure` first, then `issue` as often as you like. */
 export class Certificates {
-  #ca: CertificateAndKey | undefined;
+  #ca: KeptAuthority | undefined;
   readonly #days: Lifetimes;
 
   constructor(
@@ -85,7 +86,7 @@ export class Certificates {
     const admin = await this.#kept('admin', {
       renewDays: this.#days.renewLeaf,
       make: () => this.issueClient('kubernetes-admin', ['system:masters']),
-      fits: (certificate) => isBy(certificate, ca),
+      fits: (certificate) => isBy(certificate, signerOfClients(ca)),
     });
     return { ca, server, admin, renewed: () => this.ensure(names) };
   }
@@ -106,7 +107,7 @@ export class Certificates {
     request: Pick<CertificateRequest, 'commonName' | 'organizations' | 'dnsNames' | 'addresses' | 'use'>,
   ): CertificateAndKey {
     if (!this.#ca) throw new Error('the CA is not there yet: call ensure first');
-    return this.#make(request, this.#days.leaf, this.#ca);
+    return this.#make(request, this.#days.leaf, request.use === 'client' ? signerOfClients(this.#ca) : this.#ca);
   }
 
   /** For a user (common name) in groups (organizations). */
@@ -124,10 +125,13 @@ export class Certificates {
   }
 
   /** Keeps its key when it is renewed, so that nobody who trusts it notices. */
-  #authority(name: string, commonName: string): Promise<CertificateAndKey> {
+  #authority(name: string, commonName: string): Promise<KeptAuthority> {
     return this.#kept(name, {
       renewDays: this.#days.renewAuthority,
-      make: (kept) => this.#make({ commonName, use: 'ca', keyPem: kept?.keyPem }, this.#days.authority),
+      make: (kept) => ({
+        ...(kept && { ...kept, firstPem: firstPemOf(kept) }),
+        ...this.#make({ commonName, use: 'ca', keyPem: kept?.keyPem }, this.#days.authority),
+      }),
     });
   }
 

@@ -42,7 +42,7 @@ export class TrustedProxies {
 
   /** Whoever has shown a certificate that is valid by one of all authorities; undefined where that for users (PEM) has signed it. */
   clientOf(certificate: X509Certificate, commonName: string, userCaPem: string): ProxyClient | undefined {
-    if (isSignedBy(certificate, new X509Certificate(userCaPem))) return undefined;
+    if (certificatesIn(userCaPem).some((one) => isSignedBy(certificate, new X509Certificate(one)))) return undefined;
     return new ProxyClient(this, certificate, commonName);
   }
 

@@ -9,6 +9,7 @@ import {
 } from 'node:http2';
 import type { AddressInfo, Socket } from 'node:net';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
+import { isSignedByOneOf, losesAuthority } from '../access/kept-authority.js';
 import type { ProxyClient, TrustedProxies } from '../access/trusted-proxies.js';
 import type { User } from '../access/user.js';
 import type { RequestHandler } from '../api-request.js';
@@ -21,7 +22,7 @@ import { withOwnLines } from './header-lines.js';
 export interface TlsFiles {
   readonly certificatePem: string;
   readonly keyPem: string;
-  /** The certificate of the authority whose client certificates are accepted. */
+  /** The certificates of the authorities whose client certificates are accepted. */
   readonly caPem: string;
   /** These proxies may name users in headers; nobody may where it is absent. */
   readonly proxies?: TrustedProxies | undefined;
@@ -138,10 +139,15 @@ export class HttpsServer {
     this.#server.emit('connection', socket);
   }
 
-  /** New certificates for connections from now on. */
+  /** New certificates for connections from now on. Where an authority counts no more, connections end that may rest on it: its key may be a thief's. */
   renew(tls: TlsFiles): void {
+    const isNarrower = losesAuthority(this.#tls.caPem, tls.caPem);
     this.#tls = tls;
     this.#server.setSecureContext(contextOf(tls));
+    for (const socket of isNarrower ? this.#sockets : []) {
+      const shown = socket.getPeerX509Certificate();
+      if (shown && !isSignedByOneOf(shown, tls.caPem)) socket.destroy();
+    }
   }
 
   /** Takes no more connections and sends clients elsewhere. Requests under way are answered, within bounds; answers without an end are ended after a second. */

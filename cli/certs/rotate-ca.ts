@@ -1,0 +1,86 @@
+/** `troupe certs rotate-ca`: another key for the API's authority, while the cluster runs. The command changes the store's record, which hosts and gateways follow. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { datedCertificate, lifetimesOf } from '../../gateway/access/dated-certificate.js';
+import type { KeptAuthority } from '../../gateway/access/kept-authority.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+import type { Durability } from '../../runtime/snapshots/redis/durability.js';
+import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { hasKeepers } from '../../schemas/fleet/machines.js';
+import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../cluster/follow-authority.js';
+import { commandLine } from '../command-line.js';
+import { type EncryptionOptions, encryptionOf } from '../encryption.js';
+import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../fleet/store-access.js';
+import { type ProcessPorts, processPorts } from '../process-ports.js';
+import { Progress } from '../progress.js';
+import { afterStep, dueStep, type RotationStep, rotationStatus } from './rotation-steps.js';
+
+/** The first format in which all processes trust two authorities. */
+const ROTATION_FORMAT = 2;
+/** A host signs for the administrator, a gateway writes that into its kubeconfig, and its machine hands that out. */
+const followMs = 3.5 * AUTHORITY_LOOK_MS;
+
+/** The last two are those of `troupe certs`. */
+export interface RotateOptions extends StoreOptions, EncryptionOptions {
+  readonly data?: string;
+  readonly kubeconfig?: string;
+}
+
+/** Without a step it says where the rotation stands. Throws one line, and changes nothing, for a step that isn't due. */
+export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<void> {
+  if (options.data !== undefined || options.kubeconfig !== undefined)
+    throw new Error(
+      `this changes the store of a fleet or of --store: \`${commandLine('init', ['--from', 'DIR'])}\` makes a fleet of a data folder`,
+    );
+  const access = storeAccess(options);
+  await assertFollowed(access, step);
+  const ports = processPorts(silentLogger, new Progress());
+  const after = await withRecords(access, options, ports, async (store) => {
+    const bytes = await store.getRecord(AUTHORITY_RECORD);
+    if (!bytes) throw new Error(`the cluster ${access.cluster} has no authority yet: start a host`);
+    const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
+    if (step === undefined) return kept;
+    if (step !== dueStep(kept))
+      throw new Error(
+        `${step} is not the next step, but ${dueStep(kept)}: \`${commandLine('certs', ['rotate-ca'])}\` says what comes before it`,
+      );
+    const days = lifetimesOf(access.fleet?.certificateYears).authority;
+    const changed = afterStep(kept, () => datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports));
+    await store.putRecord(AUTHORITY_RECORD, Buffer.from(JSON.stringify(changed)));
+    await ports.progress.step('Hosts and gateways follow', () => pause(followMs));
+    return changed;
+  });
+  process.stdout.write(`${rotationStatus(after)}\n`);
+}
+
+function assertFollowed(access: StoreAccess, step: RotationStep | undefined): Promise<void> {
+  return withFormat(access, async (store) => {
+    const format = await store.inUse();
+    if (step === undefined) return;
+    if (format < ROTATION_FORMAT)
+      throw new Error(
+        `the cluster has format ${format}, in which processes trust one authority alone: \`${commandLine('upgrade', ['finish'])}\` comes first`,
+      );
+    if (!(await store.users()).some(({ role }) => role === 'host'))
+      throw new Error('no host runs, so pods would not hear of it: start one first');
+  });
+}
+
+async function withRecords<T>(
+  access: StoreAccess,
+  options: EncryptionOptions,
+  ports: ProcessPorts,
+  work: (store: RedisStore) => Promise<T>,
+): Promise<T> {
+  const encryption = await encryptionOf(options);
+  // A step that the next master lacked would take the new key from those who have certificates of it.
+  const durability: Durability =
+    access.fleet && hasKeepers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
+  const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });
+  let store = clear;
+  try {
+    store = await encryption.before(clear, ports);
+    return await work(store);
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,65 @@
+/** Hosts and gateways notice within seconds that `troupe certs rotate-ca` has changed the API's authority, and need no restart for it. */
+import type { ClusterCertificates, RecordStore } from '../../gateway/access/certificates.js';
+import { trustedPem } from '../../gateway/access/kept-authority.js';
+import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ControllerHost } from '../../runtime/host/controller-host.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { controllerType } from '../../runtime/shards/slots.js';
+import type { Ends } from '../process-ports.js';
+
+export const AUTHORITY_RECORD = 'certificates/ca';
+export const AUTHORITY_LOOK_MS = 2_000;
+
+interface Process {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly ends: Ends;
+}
+
+/** Calls `look` whenever the record is another one, and again while that fails: a gateway waits for a host that signs for the administrator. */
+export function whenAuthorityChanges(
+  records: Pick<RecordStore, 'getRecord'>,
+  { clock, logger, ends }: Process,
+): (look: () => Promise<void>) => void {
+  return (look) => {
+    let followed = '';
+    let timer: Timer | undefined;
+    const compare = async () => {
+      const kept = Buffer.from((await records.getRecord(AUTHORITY_RECORD)) ?? []).toString();
+      if (kept !== followed) await look();
+      followed = kept;
+    };
+    const turn = async () => {
+      await compare().catch((error: Error) => logger.debug({ error: error.message }, 'the authority is not followed'));
+      if (timer) timer = later();
+    };
+    const later = (): Timer => clock.after(AUTHORITY_LOOK_MS, () => void turn());
+    timer = later();
+    ends.push(() => {
+      timer?.cancel();
+      timer = undefined;
+    });
+  };
+}
+
+/** These are given the authority when they are made. */
+const tellers = ['root-ca-cert-publisher', 'tokens-controller', 'cluster-authentication-trust-controller'];
+const CLUSTER_INFO = 'kube-public/cluster-info';
+
+/** Brings the objects up to date from which pods, other API servers and joining kubelets know whom to trust. Repeatable. */
+export async function tellOfAuthority(
+  { ca }: ClusterCertificates,
+  controllers: ControllerHost,
+  client: ResourceClient,
+): Promise<void> {
+  for (const name of tellers) if (controllers.running.includes(name)) await controllers.open(controllerType(name));
+  const info = await client.read('configmaps', CLUSTER_INFO);
+  if (!info) return;
+  const line = `certificate-authority-data: ${Buffer.from(trustedPem(ca)).toString('base64')}`;
+  await client.update('configmaps', CLUSTER_INFO, info.object.metadata.uid, (object) => {
+    const before: string | undefined = object['data']?.kubeconfig;
+    const kubeconfig = before?.replace(/certificate-authority-data: \S+/, line);
+    return kubeconfig === before ? undefined : { ...object, data: { ...object['data'], kubeconfig } };
+  });
+}

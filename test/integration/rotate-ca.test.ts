@@ -1,0 +1,84 @@
+/** The API's authority gets another key while a cluster of processes runs. */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { copyFileSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { connect } from 'node:tls';
+import test from 'ava';
+import { parse } from 'yaml';
+import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
+import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { until } from '../harness/kubectl-session.js';
+import { rawApi } from '../harness/raw-api.js';
+import { runTroupe } from '../harness/troupe-process.js';
+
+const why = whyNoCluster();
+const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
+
+const decoded = (data: string): string => Buffer.from(data, 'base64').toString();
+const trustIn = (kubeconfig: string): string => decoded(/certificate-authority-data: (\S+)/.exec(kubeconfig)![1]!);
+const answerTo = (kubeconfig: string) =>
+  rawApi(kubeconfig)('GET', '/apis').then(
+    ({ status }) => status,
+    () => 'no trust',
+  );
+
+check(
+  'who gets one new kubeconfig is served at every step, and the old key opens nothing after the last',
+  async (t) => {
+    t.timeout(240_000);
+    const cluster = await ClusterProcesses.start({ hosts: 1 });
+    t.teardown(() => cluster.stop());
+    const rotate = (...step: string[]) => runTroupe(['certs', 'rotate-ca', ...step, '--store', cluster.redis.url]);
+    const [first, hers] = [path.join(cluster.dataFolder, 'first'), path.join(cluster.dataFolder, 'hers')];
+    copyFileSync(cluster.kubeconfig, first);
+    const oldPem = trustIn(readFileSync(first, 'utf8'));
+    const told = async () => {
+      const data = async (key: string) =>
+        (await rawApi(cluster.kubeconfig)('GET', `/api/v1/namespaces/${key}`)).body.data;
+      return [
+        (await data('default/configmaps/kube-root-ca.crt'))?.['ca.crt'],
+        (await data('kube-system/configmaps/extension-apiserver-authentication'))?.['client-ca-file'],
+        trustIn((await data('kube-public/configmaps/cluster-info')).kubeconfig),
+      ];
+    };
+    const ownTrust = async () => trustIn(readFileSync(cluster.kubeconfig, 'utf8'));
+    const allTrust = async (isWanted: (pem: string) => boolean) => {
+      const pem = await until(ownTrust, isWanted);
+      await until(told, (all) => all.every((one) => one === pem));
+      return certificatesIn(pem);
+    };
+
+    await t.throwsAsync(rotate('finish'), { message: /troupe: finish is not the next step, but begin: .*\n$/ });
+    await cluster.redis.control.hset('{troupe/}:cluster', 'format', '1');
+    await t.throwsAsync(rotate('begin'), { message: /has format 1, .*upgrade finish` comes first\n$/ });
+    await cluster.redis.control.hset('{troupe/}:cluster', 'format', '2');
+
+    t.regex((await rotate('begin')).stdout, /servers still show the old one/);
+    const [, newPem] = await allTrust((pem) => certificatesIn(pem).length === 2);
+    t.false(new X509Certificate(newPem!).verify(new X509Certificate(oldPem).publicKey));
+    await runTroupe(['user', 'add', 'ann', '--kubeconfig', cluster.kubeconfig, '--out', hers]);
+    t.deepEqual([await answerTo(first), await answerTo(hers)], [200, 200]);
+
+    await rotate('switch');
+    await allTrust((pem) => pem.startsWith(newPem!));
+    t.deepEqual([await answerTo(first), await answerTo(hers)], ['no trust', 200]);
+
+    const { user } = parse(readFileSync(first, 'utf8')).users[0];
+    const old = { cert: decoded(user['client-certificate-data']), key: decoded(user['client-key-data']), ca: newPem };
+    const place = { host: '127.0.0.1', port: Number(new URL(cluster.url).port) };
+    const asOld = async () => {
+      const socket = connect({ ...place, ...old }).on('error', () => {});
+      t.teardown(() => void socket.destroy());
+      socket.write('GET /api/v1/namespaces?watch=1 HTTP/1.1\r\nHost: localhost\r\n\r\n');
+      const [answer] = await once(socket, 'data');
+      return { socket: socket.resume(), status: String(answer).split(' ')[1] };
+    };
+    const watch = await asOld();
+    t.is(watch.status, '200');
+    await rotate('finish');
+    t.deepEqual(await allTrust((pem) => certificatesIn(pem).length === 1), [newPem]);
+    await until(async () => watch.socket.destroyed, Boolean);
+    t.deepEqual([(await asOld()).status, await answerTo(hers)], ['401', 200]);
+  },
+);
