@@ -24,11 +24,15 @@ export const policyOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string |
 
 /** Empty where no log is kept. Throws an Error of a line, or of one for each problem. */
 export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
-  const { auditLogPath, auditWebhookConfigFile } = flags;
   const policy = policyOf(flags);
   if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, life);
+  assertNoAuditPlace(flags);
+  return {};
+}
+
+/** For flags without a policy. Throws one line. */
+export function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
   const place =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
   if (place) throw new Error(`${place} says where, but not what to log: add --audit-policy FILE (docs/access.md)`);
-  return {};
 }

@@ -10,7 +10,8 @@ import { postsTo } from './posted-reviews.js';
 /** Kubernetes' own. */
 const [WAIT, EVENTS_MAX, BUFFER_MAX] = ['30s', 400, 10_000];
 
-function waitMsIn(wait: string): number {
+/** Throws one line for what is no duration. */
+export function waitMsIn(wait: string): number {
   const duration = parseDuration(wait);
   if (duration && duration.nanos > 0n) return Number(duration.nanos / 1_000_000n);
   throw new Error(`--audit-webhook-batch-max-wait ${wait}: it must be a duration, such as 5s or 1m`);

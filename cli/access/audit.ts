@@ -12,7 +12,7 @@ import { openAuditLog } from './audit-log.js';
 import { AuditLosses } from './audit-losses.js';
 
 /** Throws an Error that names the file, with one line for each problem. */
-function readPolicy(file: string): AuditPolicy {
+export function readPolicy(file: string): AuditPolicy {
   try {
     return auditPolicy(readSettings(readFileSync(file)));
   } catch (error) {

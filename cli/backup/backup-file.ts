@@ -5,6 +5,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { AuditFiles } from '../fleet/fleet-folder.js';
 
 /** Those that a new first machine needs, so that whoever trusted the old one trusts it. */
 export const keptSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
@@ -20,6 +21,7 @@ export interface BackupFacts {
   readonly fleet: Fleet;
   readonly machines: readonly MachineRecord[];
   readonly secrets: Readonly<Record<(typeof keptSecrets)[number], string>>;
+  readonly audit?: AuditFiles;
 }
 
 export interface Backup {

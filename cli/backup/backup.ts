@@ -35,7 +35,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     };
     const format = await withFormat(storeAccess(options), (store) => store.inUse());
     const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
-    await writeBackup(path.join(own, 'whole'), facts, copy);
+    await writeBackup(path.join(own, 'whole'), { ...facts, audit: folder.readAudit() }, copy);
     renameSync(path.join(own, 'whole'), file);
   } finally {
     rmSync(own, { recursive: true });

@@ -73,6 +73,7 @@ function fleetAfter({ fleet: before }: BackupFacts, options: RestoreOptions): Fl
 function writeFolder(folder: FleetFolder, facts: BackupFacts, fleet: Fleet, runtime: string): void {
   const clock = new SystemClock();
   for (const name of keptSecrets) folder.writeSecret(name, facts.secrets[name]);
+  folder.writeAudit(facts.audit);
   keepCertificates(folder, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
   const own = { ...fleet.controlMachines[0]!, since, ...ownProcesses(folder.folder, true, runtime) };

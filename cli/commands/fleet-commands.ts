@@ -4,6 +4,7 @@ import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { examples } from '../command-line.js';
+import { withAuditFlags } from './access-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';
 
@@ -12,7 +13,7 @@ const hoursMax = 24 * 7;
 const usesMax = 1_000;
 
 export function addFleet(program: Command): void {
-  withCertificateYears(withSharedAddresses(beginning(program.command('init'))))
+  withAuditFlags(withCertificateYears(withSharedAddresses(beginning(program.command('init')))))
     .description('Makes this machine the first one of a cluster, and prints the line by which others join.')
     .option('--cluster <name>', "the cluster's name", 'troupe')
     .option('--from <dir>', 'the data folder of a stopped cluster of `troupe up`, which moves in whole', wholeName)

@@ -7,6 +7,16 @@ import { type Fleet, fleetIn, secretsBeside } from '../../schemas/fleet/machines
 import { commandLine } from '../command-line.js';
 import { replaceFile } from '../rights/secret-files.js';
 
+/** What control machines have where an audit log is kept. The first has the flags of hosts and gateways, one in each line. */
+export const auditFiles = {
+  flags: 'audit.flags',
+  policy: 'audit-policy.yaml',
+  webhook: 'audit-webhook.kubeconfig',
+} as const;
+
+/** Texts by these names. */
+export type AuditFiles = Readonly<Record<string, string>>;
+
 export class FleetFolder {
   readonly folder: string;
 
@@ -53,6 +63,18 @@ export class FleetFolder {
   writeSecret(name: keyof typeof secretsBeside, text: string): void {
     makeFolder(path.dirname(this.path(name)), 0o700);
     replaceFile(this.path(name), `${text.trim()}\n`, 0o600);
+  }
+
+  readAudit(): AuditFiles {
+    const names = Object.values(auditFiles).filter((name) => existsSync(path.join(this.folder, name)));
+    return Object.fromEntries(names.map((name) => [name, readFileSync(path.join(this.folder, name), 'utf8')]));
+  }
+
+  writeAudit(files: AuditFiles = {}): void {
+    for (const name of Object.values(auditFiles)) {
+      const text = files[name];
+      if (text !== undefined) replaceFile(path.join(this.folder, name), text, 0o600);
+    }
   }
 
   /** All machines, as they were when the store was last read: servers start before it can be. */

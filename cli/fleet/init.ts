@@ -5,11 +5,13 @@ import { hostname } from 'node:os';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
+import type { AuditFlags } from '../access/audit-flags.js';
 import { assertClusterName } from '../cluster/settings.js';
 import { commandLine } from '../command-line.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import { Progress } from '../progress.js';
 import { prepareMachine, startMachine } from './begin-machine.js';
+import { auditFilesOf } from './fleet-audit.js';
 import { authorityHash, keepCertificates } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
@@ -27,7 +29,7 @@ export interface BeginOptions {
   readonly dryRun?: boolean;
 }
 
-export interface InitOptions extends BeginOptions {
+export interface InitOptions extends BeginOptions, AuditFlags {
   readonly cluster: string;
   readonly storeAddress?: string;
   readonly apiAddress?: string;
@@ -63,6 +65,7 @@ export const init = (options: InitOptions): Promise<void> => beginFleet(fleetOf(
 export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: Contents): Promise<void> {
   const progress = new Progress();
   assertClusterName(options.cluster);
+  const audit = auditFilesOf(options);
   const folder = new FleetFolder(options.fleet);
   const plan = await planMachine({
     ...options,
@@ -85,6 +88,7 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   folder.write(fleet);
+  folder.writeAudit(audit);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
     folder.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
   keepCertificates(folder, fleet, ports);

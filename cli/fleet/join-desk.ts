@@ -107,6 +107,7 @@ export class JoinDesk {
       redisAdmin: folder.secret('redisAdmin'),
       redisReplica: folder.secret('redisReplica'),
       machines: folder.readMachines(),
+      audit: folder.readAudit(),
     };
     return { ...this.#facts(), joinsVoters, secrets };
   }

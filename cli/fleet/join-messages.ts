@@ -1,6 +1,7 @@
 /** What a machine that joins and a control machine tell each other, over HTTPS. */
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { AuditFiles } from './fleet-folder.js';
 
 /** What every machine of the cluster knows, whoever asks. */
 export interface FleetFacts {
@@ -22,6 +23,7 @@ export interface ControlSecrets {
   readonly redisAdmin: string;
   readonly redisReplica: string;
   readonly machines: readonly MachineRecord[];
+  readonly audit?: AuditFiles;
 }
 
 export interface JoinAnswer extends FleetFacts {

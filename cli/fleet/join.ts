@@ -60,8 +60,9 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
   folder.write(fleet);
   folder.writeSecret('ca', answer.authorityPem);
   if (answer.secrets) {
-    const { machines, ...secrets } = answer.secrets;
+    const { machines, audit, ...secrets } = answer.secrets;
     folder.writeMachines(machines);
+    folder.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) folder.writeSecret(name, secrets[name]);
   }
   await startMachine({ ...options, progress }, isControl);

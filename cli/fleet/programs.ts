@@ -6,7 +6,7 @@ import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../
 import { programOnPath } from '../docker-engine.js';
 import { readFileSync } from 'node:fs';
 import { redisSettings, voterConfig } from '../keeper/server-settings.js';
-import type { FleetFolder } from './fleet-folder.js';
+import { auditFiles, type FleetFolder } from './fleet-folder.js';
 import { keyFilesOf } from './own-keys.js';
 import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { Program } from './supervisor.js';
@@ -153,16 +153,19 @@ function troupeProgram(folder: FleetFolder, fleet: Fleet, role: TroupeRole, more
     'ca-file': file(tlsFiles.ca),
     ...(isAgent ? {} : toStore),
   };
+  // Its own folder is where it runs, so the flags name these files as they are called here.
+  const { [auditFiles.flags]: auditFlags = '', ...audit } = isAgent ? {} : folder.readAudit();
   const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
   return {
     name,
     command: process.execPath,
-    args: [...process.execArgv, process.argv[1]!, name, ...words, ...more],
+    args: [...process.execArgv, process.argv[1]!, name, ...words, ...more, ...auditFlags.split('\n').filter(Boolean)],
     ...(isAgent ? {} : { user: programUsers[role] }),
     files: {
       [tlsFiles.ca]: `${folder.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
+      ...audit,
     },
   };
 }

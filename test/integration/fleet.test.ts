@@ -40,7 +40,8 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   t.regex(plan.stderr, /m1 \(10\.250\.0\.1\).*6443 \(Kubernetes API\).*Nothing was touched/s);
   t.false(existsSync(m1.fileIn('etc/troupe')));
 
-  const token = tokenIn(await okIn(m1, 'init', ...simulated));
+  const audit = ['--audit-policy', path.join(root, 'deploy', 'examples', 'audit-policy.yaml')];
+  const token = tokenIn(await okIn(m1, 'init', ...audit, ...simulated));
   t.regex((await typedIn(m2, 'join', token.slice(0, -3))).stderr, /the token is not whole/);
   await okIn(m2, 'join', token, ...simulated);
 
@@ -52,6 +53,7 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
     rows.map(({ name, role }) => `${name} ${role}`),
     ['m1 control', 'm2 pods'],
   );
+  t.regex(readFileSync(m1.fileIn('var/lib/troupe-machine/gateway/audit.log'), 'utf8'), /"name":"machine\.m2"/);
   const ends: readonly { what: string }[] = JSON.parse(await okIn(m1, 'certs', '-o', 'json'));
   t.true(ends.some(({ what }) => what === 'NATS on m1'));
 
