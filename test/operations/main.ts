@@ -4,8 +4,10 @@ import path from 'node:path';
 import { BareLab } from '../../cli/lab/bare-lab.js';
 import { Progress } from '../../cli/progress.js';
 import { ensureServer } from '../../cli/test-servers.js';
+import { authority } from './authority.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
+import { formats } from './formats.js';
 import { machines } from './machines.js';
 import { movingIn } from './moving-in.js';
 import { recovery } from './recovery.js';
@@ -13,8 +15,10 @@ import type { Story } from './story.js';
 import { upgrades } from './upgrades.js';
 
 const stories: Readonly<Record<string, Story>> = {
+  authority,
   backups,
   clocks,
+  formats,
   machines,
   'moving-in': movingIn,
   recovery,

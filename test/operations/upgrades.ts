@@ -1,23 +1,9 @@
 /** Three control machines go over to another version and one of them back, while somebody writes. */
 import assert from 'node:assert/strict';
-import { appendFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
+import { anotherVersion } from '../harness/another-version.js';
 import { okIn, typedOf } from '../harness/typed-in-machine.js';
 import { Writer } from '../life/writer.js';
 import { clientOf, sees, type Story, threeControlMachines } from './story.js';
-
-const root = path.resolve(import.meta.dirname, '..', '..', '..');
-
-/** The same program with another content, and so with another name. */
-function anotherVersion(): string {
-  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-next-'));
-  process.once('exit', () => rmSync(folder, { recursive: true }));
-  for (const name of ['build/bundle', 'build/schemas/openapi/generated', 'cli/node-flags'])
-    cpSync(path.join(root, name), path.join(folder, name), { recursive: true });
-  appendFileSync(path.join(folder, 'build', 'bundle', 'main.js'), '\n// The next version.\n');
-  return folder;
-}
 
 export const upgrades: Story = async (lab, progress) => {
   const next = anotherVersion();
