@@ -13,7 +13,8 @@ export function freeze(pid: number): void {
 
 function runs(thread: string): boolean {
   try {
-    return !/\) T [^)]*$/.test(readFileSync(`${thread}/stat`, 'utf8'));
+    // The child of a frozen process may have ended, and is not buried.
+    return !/\) [TZ] [^)]*$/.test(readFileSync(`${thread}/stat`, 'utf8'));
   } catch {
     return false; // It has just ended.
   }

@@ -1,6 +1,7 @@
 /** Clients of the API outside of the machines and on each of them, and whether the cluster keeps its word to them. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../../cli/k/cluster-client.js';
 
@@ -30,6 +31,7 @@ export interface Place {
 
 export interface StepVerdict {
   readonly written: number;
+  /** Writes of all steps so far count, and each is named once. */
   readonly lost: readonly string[];
   /** Reads that did not show what their reader had been told of. */
   readonly stale: number;
@@ -45,13 +47,17 @@ const OUTSIDE = 'outside';
 const OUTSIDE_EVERY_MS = 100;
 const INSIDE_EVERY_MS = 400;
 const PATIENCE_MS = 60_000;
+/** Nobody tells a client that waits for an answer that the address has gone to another machine. */
+const SILENCE_MAX_MS = 15_000;
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 
 export class LifeClients {
   readonly #living = new Map<string, ChildProcess>();
   #asked: Asked[] = [];
   #told: Told = { step: 0 };
-  #lastMs = Number.POSITIVE_INFINITY;
+  /** All that was acknowledged, and has to be there. */
+  #expected = new Set<string>();
+  #lastMs: number | undefined;
   #isEnding = false;
 
   /** `outside` is the way to the network that the machines share. */
@@ -85,7 +91,21 @@ export class LifeClients {
 
   #hear(asked: Asked): void {
     this.#asked.push(asked);
-    if (asked.kind === 'write' && asked.answer === '201') this.#tell({ ...this.#told, name: asked.name });
+    if (asked.kind !== 'write' || asked.answer !== '201') return;
+    this.#expected.add(asked.name);
+    this.#tell({ ...this.#told, name: asked.name });
+  }
+
+  acknowledged(): ReadonlySet<string> {
+    return new Set(this.#expected);
+  }
+
+  /** A restore loses what came after its backup. The time until the next write is no pause that anybody promised to keep short. */
+  expectOnly(names: ReadonlySet<string>): void {
+    this.#expected = new Set(names);
+    this.#asked = [];
+    this.#lastMs = undefined;
+    this.#tell({ step: this.#told.step });
   }
 
   #tell(told: Told): void {
@@ -106,15 +126,21 @@ export class LifeClients {
     await this.#acknowledged();
     const asked = this.#asked;
     const written = asked.filter(({ kind, answer }) => kind === 'write' && answer === '201');
-    const there = await this.#there(client, new Set(written.map(({ step }) => step)));
+    const expected = [...this.#expected];
+    const there = await this.#there(client);
+    const lost = expected.filter((name) => !there.has(name));
+    for (const name of lost) this.#expected.delete(name);
     const outside = this.#outside();
-    const times = [this.#lastMs, ...outside.map(({ toMs }) => toMs)].toSorted((a, b) => a - b);
+    const times = [this.#lastMs ?? [], outside.map(({ toMs }) => toMs)].flat().toSorted((a, b) => a - b);
     const failed = asked.filter(({ kind, by, answer }) => kind === 'write' && by === OUTSIDE && answer !== '201');
     return {
       written: written.length,
-      lost: written.filter(({ name }) => !there.has(name)).map(({ name }) => name),
-      stale: asked.filter(({ kind, answer }) => kind === 'read' && answer === '404').length,
-      pauseMs: Math.max(...times.slice(1).map((toMs, i) => toMs - times[i]!)),
+      lost,
+      stale: asked.filter(
+        ({ kind, name, answer }) =>
+          kind === 'read' && answer === '404' && (this.#expected.has(name) || lost.includes(name)),
+      ).length,
+      pauseMs: Math.max(0, ...times.slice(1).map((toMs, i) => toMs - times[i]!)),
       slowestMs: Math.max(...outside.map(({ fromMs, toMs }) => toMs - fromMs)),
       failed: new Map([...Map.groupBy(failed, ({ answer }) => answer)].map(([answer, all]) => [answer, all.length])),
     };
@@ -137,15 +163,14 @@ export class LifeClients {
       else await pause(50);
   }
 
-  async #there(client: ClusterClient, steps: ReadonlySet<number>): Promise<ReadonlySet<string>> {
-    const labelSelector = `step in (${[...steps].join()})`;
+  async #there(client: ClusterClient): Promise<ReadonlySet<string>> {
+    const list = async (): Promise<readonly { metadata: { name: string } }[]> => {
+      const answer = await client.open('GET', CONFIG_MAPS, { query: { labelSelector: 'step' } }, SILENCE_MAX_MS);
+      return JSON.parse(await text(answer)).items;
+    };
     // The last connection may have led to a machine that died, and the address may just be on its way.
     for (const endMs = Date.now() + PATIENCE_MS; ; await pause(500)) {
-      const list = client.get<{ items: readonly { metadata: { name: string } }[] }>(CONFIG_MAPS, { labelSelector });
-      const items = await list.then(
-        (answer) => answer.items,
-        (error: Error) => error,
-      );
+      const items = await list().catch((error: Error) => error);
       if (!(items instanceof Error)) return new Set(items.map(({ metadata }) => metadata.name));
       if (Date.now() > endMs) throw items;
     }

@@ -82,15 +82,18 @@ own=/var/lib/troupe-machine/redis
 REDISCLI_AUTH=$(cat /etc/troupe/redis-admin.password) redis-cli --no-auth-warning --user troupe.admin \
   --tls --cacert $own/ca.crt -p 16379 info replication`;
 
-/** Until the store's master is copied by both others: whoever loses a machine before has lost two. */
-export async function wellAgain(machines: readonly LabMachine[]): Promise<void> {
+/** Until the store's master is copied by both others: whoever loses a machine before has lost two. Answers the machine that has it. */
+export async function wellAgain(machines: readonly LabMachine[]): Promise<LabMachine> {
   for (const endMs = Date.now() + WELL_WITHIN_MS; Date.now() < endMs; await pause(500)) {
     const reports = machines.map(({ pid }) => {
       const line = ['-a', '-t', pid ?? '', 'sh', '-c', COPIES];
       return pid === undefined ? '' : spawnSync('nsenter', line, { encoding: 'utf8', timeout: 5_000 }).stdout;
     });
     const copies = (report: string) => report.match(/^slave\d+:.*state=online,offset=[1-9]\d*,lag=[01]\r?$/gm) ?? [];
-    if (reports.some((report) => /role:master/.test(report) && copies(report).length === machines.length - 1)) return;
+    const at = reports.findIndex(
+      (report) => /role:master/.test(report) && copies(report).length === machines.length - 1,
+    );
+    if (at >= 0) return machines[at]!;
   }
   throw new Error(`the store has not its copies after ${WELL_WITHIN_MS / 1_000} s`);
 }

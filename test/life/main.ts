@@ -1,6 +1,6 @@
 /**
- * `npm run check:life -- 3`: the life of a cluster on three machines of a lab, under writes: `init`, two `join`s of control machines, machines that die, freeze and are cut off in so
- * many orders, and `reset`. After each step every acknowledged write must be there, and all nodes ready.
+ * `npm run check:life -- 3`: the life of a cluster on four machines of a lab, under writes: `init`, two `join`s of control machines and one by the line that `init` printed, the steps of
+ * life-steps.ts in so many orders, and `reset`. After each step every acknowledged write must be there, and all nodes ready.
  */
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,21 +13,25 @@ import type { LabMachine } from '../../cli/lab/lab-machine.js';
 import { ClusterClient } from '../../cli/k/cluster-client.js';
 import { Progress } from '../../cli/progress.js';
 import { ensureServer } from '../../cli/test-servers.js';
+import { anotherVersion } from '../harness/another-version.js';
+import { until } from '../harness/kubectl-session.js';
 import { okIn, tokenIn } from '../harness/typed-in-machine.js';
-import { strikeInOrders } from './fault-orders.js';
+import { liveInOrders } from './life-orders.js';
+import { tracesOn } from './machine-traces.js';
 import { Writer } from './writer.js';
 
 const READY_MS = 120_000;
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 const command = new Command('npm run check:life --')
-  .description('Lives the life of a cluster on three machines of a lab.')
-  .argument('[orders]', 'in how many orders machines die, freeze and are cut off', Number, 3)
+  .description('Lives the life of a cluster on four machines of a lab.')
+  .argument('[orders]', 'in how many orders its steps are taken', Number, 3)
   .option('--seed <number>', 'of the first order', Number, 1)
+  .option('--only <pattern>', 'steps whose names it matches, such as upgrade|restore', '')
   .option('--simulated', "runs no containers, which saves the machines' engines")
   .parse();
 const [orders] = command.processedArgs as [number];
-const { seed, simulated } = command.opts<{ seed: number; simulated?: true }>();
+const { seed, only, simulated } = command.opts<{ seed: number; only: string; simulated?: true }>();
 
 interface NodeList {
   readonly items: readonly { readonly status: { readonly conditions: readonly { type: string; status: string }[] } }[];
@@ -38,9 +42,9 @@ async function main(): Promise<boolean> {
   const etcd = await ensureServer('etcd', path.join(buildFolder, 'etcd'), progress, 'etcd-server');
   if (etcd.kind === 'absent') throw new Error(etcd.why);
   const programFolders = [path.dirname(etcd.binary)];
-  const lab = await BareLab.start({ machines: 3, hasEngine: !simulated, programFolders, onTurn: () => {} });
+  const lab = await BareLab.start({ machines: 4, hasEngine: !simulated, programFolders, onTurn: () => {} });
   try {
-    await progress.step('Starting three machines', () => lab.ready());
+    await progress.step('Starting four machines', () => lab.ready());
     return await live(lab);
   } catch (error) {
     keepLogs(lab);
@@ -51,10 +55,11 @@ async function main(): Promise<boolean> {
 }
 
 async function live(lab: BareLab): Promise<boolean> {
-  const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
+  const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
+  const before = new Map(lab.machines.map((machine) => [machine, tracesOn(machine)]));
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
-  await progress.step('init on m1', () => okIn(m1, 'init', ...addresses, ...runtime));
+  const printed = await progress.step('init on m1', () => okIn(m1, 'init', ...addresses, ...runtime));
   const client = await ClusterClient.connect({ kubeconfig: outside(lab, m1) });
   const writer = new Writer(client);
   const results: boolean[] = [];
@@ -70,15 +75,23 @@ async function live(lab: BareLab): Promise<boolean> {
   const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
   await step('join on m2', () => okIn(m2, 'join', token, ...runtime), 2);
   await step('join on m3', () => okIn(m3, 'join', token, ...runtime), 3);
+  await step('join on m4, by the line that init printed', () => okIn(m4, 'join', tokenIn(printed), ...runtime), 4);
   await writer.end();
-  const kubeconfig = await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig'));
-  const story = { lab, client, kubeconfig, progress, orders, seed, onLongPause: () => keepLogs(lab) };
-  results.push(await strikeInOrders(story));
-  await allReady(client, 3);
+  const kubeconfig = path.join(lab.folder, 'shared.kubeconfig');
+  cpSync(await namingShared(m1.fileIn('etc/troupe/admin.kubeconfig')), kubeconfig);
+  const cluster = { lab, control: [m1, m2, m3], agent: m4, runtime, next: anotherVersion() };
+  const story = { cluster, client, kubeconfig, progress, orders, seed, only: new RegExp(only) };
+  results.push(
+    await liveInOrders({ ...story, nodesReady: () => allReady(client, 4), onLongPause: () => keepLogs(lab) }),
+  );
   client.close();
-  for (const machine of [m2, m3, m1]) {
+  for (const machine of [m4, m2, m3, m1]) {
     await progress.step(`reset on ${machine.plan.name}`, () => okIn(machine, 'reset', '--yes'));
-    results.push(!['etc/troupe', 'var/lib/troupe-machine'].some((left) => existsSync(machine.fileIn(left))));
+    // Shared addresses end by themselves, a moment after their keeper.
+    await until(
+      async () => tracesOn(machine),
+      (traces) => traces === before.get(machine),
+    );
   }
   return results.every(Boolean);
 }

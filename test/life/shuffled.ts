@@ -1,0 +1,9 @@
+/** An order that a seed gives. */
+import type { SeededRandom } from '../simulation/world/seeded-random.js';
+
+export function shuffled<T>(all: readonly T[], random: SeededRandom): readonly T[] {
+  return all
+    .map((one) => [random.next(), one] as const)
+    .toSorted(([a], [b]) => a - b)
+    .map(([, one]) => one);
+}
