@@ -9,6 +9,8 @@ import { faultsOfStore } from './story.js';
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 const progress = new Progress();
 const INSIDE = 'TROUPE_STORE_FAULTS';
+/** A Redis that wakes just after it was given up serves old data while it still has the address. About one of five freezes ends in that moment. */
+const WITHOUT_A_RULE = ['40', '--without', 'gives up keeps its address', '--only', 'Redis is frozen'];
 
 export interface StoreFaultsOptions {
   readonly without?: string;
@@ -20,7 +22,7 @@ export interface StoreFaultsOptions {
 const command = new Command('npm run check:store --')
   .description("Strikes the store's master of three machines, and looks for writes that are lost.")
   .argument('[faults]', 'how many', faultCount, 20)
-  .option('--without <text>', 'takes a rule of the keepers out')
+  .option('--without <text>', 'takes a rule of the keepers out, which the check then has to notice')
   .option('--only <text>', 'faults with this in their name', '')
   .option('--troupe', 'also hosts and a gateway, and ConfigMaps written through them')
   .option('--keep', 'leaves logs and data where they are')
@@ -48,8 +50,15 @@ async function outside(): Promise<number> {
     await server('etcd', 'etcd-server'),
     await server('nats-server'),
   ].join(' ');
+  const code = await inNamespaces(binaries, process.argv.slice(2));
+  const { without, only } = command.opts<StoreFaultsOptions>();
+  // A check that notices nothing would pass, too.
+  return code === 0 && without === undefined && only === '' ? inNamespaces(binaries, WITHOUT_A_RULE) : code;
+}
+
+function inNamespaces(binaries: string, words: readonly string[]): Promise<number> {
   const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
-  const child = spawn('unshare', [...namespaces, process.execPath, ...process.argv.slice(1)], {
+  const child = spawn('unshare', [...namespaces, process.execPath, process.argv[1]!, ...words], {
     env: { ...process.env, [INSIDE]: binaries },
     stdio: 'inherit',
   });

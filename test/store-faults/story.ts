@@ -37,7 +37,7 @@ const BEFORE_MS = 300;
 /** Clients report late. */
 const AFTER_MS = 250;
 
-/** Answers whether nothing was lost. */
+/** Answers whether nothing was lost; without a rule, whether that was noticed. */
 export async function faultsOfStore(options: StoreFaults): Promise<boolean> {
   const folder = mkdtempSync('/var/tmp/troupe-store-');
   try {
@@ -84,10 +84,19 @@ class Story {
     if (this.options.troupe)
       this.#troupe = await TroupeClient.start(this.folder, this.options.nats, `redis://${storeAddress}:${PORTS.redis}`);
     const faults = storeFaults.filter(({ name }) => name.includes(this.options.only));
-    for (let round = 1; round <= this.options.faults; round++) await this.#strike(round, faults);
+    const { without } = this.options;
+    const isKept = () => this.#tally.isGood && this.#troupeTally.isGood;
+    for (let round = 1; round <= this.options.faults && (!without || isKept()); round++)
+      await this.#strike(round, faults);
     console.log(this.#tally.summary());
     if (this.#troupe) console.log(`through Troupe: ${this.#troupeTally.summary()}`);
-    return this.#tally.isGood && this.#troupeTally.isGood;
+    if (!without) return isKept();
+    console.log(
+      isKept()
+        ? 'Nobody has missed the rule, so this check proves too little.'
+        : 'The rule was missed, as it should be.',
+    );
+    return !isKept();
   }
 
   /** The next fault, whose end is waited for. */
