@@ -1,4 +1,4 @@
-/** `npm run check:operations -- STORY…`: what operators do to a cluster of `troupe init`, on machines of a lab whose containers are simulated. Without a name all stories are told. */
+/** `npm run check:operations -- STORY…`: what operators do to a cluster of `troupe init`, on machines of a lab whose containers are simulated unless the story is about them. Without a name all stories are told. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { BareLab } from '../../cli/lab/bare-lab.js';
@@ -10,6 +10,7 @@ import { clocks, clocksSetAhead } from './clocks.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
 import { movingIn } from './moving-in.js';
+import { movingVolumes } from './moving-volumes.js';
 import { recovery } from './recovery.js';
 import type { Story } from './story.js';
 import { upgrades } from './upgrades.js';
@@ -21,6 +22,7 @@ const stories: Readonly<Record<string, Story>> = {
   formats,
   machines,
   'moving-in': movingIn,
+  'moving-volumes': movingVolumes,
   recovery,
   upgrades,
 };
@@ -35,8 +37,7 @@ async function main(names: readonly string[]): Promise<void> {
   if (etcd.kind === 'absent') throw new Error(etcd.why);
   for (const name of names.length > 0 ? names : Object.keys(stories)) {
     const lab = await BareLab.start({
-      machines: 4,
-      hasEngine: false,
+      ...(name === 'moving-volumes' ? { machines: 1, hasEngine: true } : { machines: 4, hasEngine: false }),
       programFolders: [path.dirname(etcd.binary)],
       ...(name === 'clocks' && { environment: await clocksSetAhead() }),
       onTurn: () => {},

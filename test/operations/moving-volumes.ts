@@ -1,0 +1,75 @@
+/** A real pod of `troupe up` goes on in the fleet, with what it has written to its volume. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import Docker from 'dockerode';
+import { ensureTestImage } from '../harness/images.js';
+import { until } from '../harness/kubectl-session.js';
+import { noUpstream } from '../harness/troupe-process.js';
+import { okIn } from '../harness/typed-in-machine.js';
+import { ask, type Story } from './story.js';
+
+const [old, moved] = ['var/lib/old', 'var/lib/troupe-machine/node'];
+const startMs = 120_000;
+
+const manifests = (image: string) => `
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: diary }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Mi } } }
+---
+apiVersion: v1
+kind: Pod
+metadata: { name: writer }
+spec:
+  terminationGracePeriodSeconds: 1
+  volumes: [{ name: diary, persistentVolumeClaim: { claimName: diary } }]
+  containers:
+    - name: writer
+      image: ${image}
+      command: [sh, -c, 'echo $UID >> /diary/starts; sleep 9999']
+      env: [{ name: UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }]
+      volumeMounts: [{ name: diary, mountPath: /diary }]
+`;
+
+export const movingVolumes: Story = async ({ machines }, progress) => {
+  const m1 = machines[0]!;
+  const volumesIn = (folder: string) => readdirSync(m1.fileIn(`${folder}/claimed-volumes`));
+  const startsIn = async (folder: string): Promise<readonly string[]> => {
+    try {
+      return (
+        readFileSync(m1.fileIn(`${folder}/claimed-volumes/${volumesIn(folder)[0]}/starts`), 'utf8').match(/\S+/g) ?? []
+      );
+    } catch {
+      return []; // The pod has not begun yet.
+    }
+  };
+  const docker = new Docker(m1.docker);
+  await until(() => docker.ping().catch(() => undefined), Boolean, startMs);
+  writeFileSync(m1.fileIn('var/lib/writer.yaml'), manifests(await ensureTestImage(docker)));
+  await okIn(m1, 'up', '--detach', '--data', `/${old}`, '--runtime', 'docker', ...noUpstream);
+  await okIn(m1, 'k', '--data', `/${old}`, 'create', '-f', '/var/lib/writer.yaml');
+  const [uid] = await until(
+    () => startsIn(old),
+    (starts) => starts.length === 1,
+    startMs,
+  );
+  await okIn(m1, 'down', '--keep-pods', '--data', `/${old}`);
+
+  await progress.step('init --from', () => okIn(m1, 'init', '--from', `/${old}`));
+  assert.deepEqual(
+    await until(
+      () => startsIn(moved),
+      (starts) => starts.length > 1,
+      startMs,
+    ),
+    [uid, uid],
+  );
+  assert.deepEqual(await startsIn(old), [uid]);
+  await ask(m1, 'delete', '-f', '/var/lib/writer.yaml');
+  await until(
+    async () => volumesIn(moved),
+    (names) => names.length === 0,
+    startMs,
+  );
+  await okIn(m1, 'reset', '--yes');
+};
