@@ -9,7 +9,7 @@ export interface Release {
   readonly version: string;
   /** The newest that it knows, and the one of clusters that it founds. */
   readonly format: number;
-  /** The oldest that it can keep to. It is at most the one before `format`, so that neighbours work together. */
+  /** The oldest that it can keep to. Stored data opens in every later version, so this grows only together with a tested migration. */
   readonly formatOldest: number;
 }
 

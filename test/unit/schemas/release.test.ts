@@ -6,9 +6,9 @@ import { root } from '../../harness/source-rules.js';
 
 const seventh = { version: '0.7.0', format: 7, formatOldest: 6 };
 
-test('this release has the version of its package, and works with the format before its own', (t) => {
+test('this release has the version of its package, and works with every earlier format', (t) => {
   t.is(release.version, JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')).version);
-  t.is(whyOtherFormat(release.format - 1), undefined);
+  for (let format = 1; format <= release.format; format++) t.is(whyOtherFormat(format), undefined);
 });
 
 test('hosts and gateways take part where they can keep to the format, and say the way where they cannot', (t) => {
