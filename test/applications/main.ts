@@ -1,23 +1,26 @@
 /**
  * `npm run check:applications -- 3`: a guestbook, a shop of ten services and a database of three run on a lab of so many machines, as their manifests are, and find each other by
- * their names.
+ * their names. So do charts that Helm installs, and an adapter of metrics where there is Go. `-- 3 redis adapter` names some of them.
  */
-import path from 'node:path';
 import Docker from 'dockerode';
 import type { Lab } from '../../cli/lab/lab.js';
 import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';
-import { root } from '../harness/source-rules.js';
+import { collectorThatAsks, replicatedRedis, whyNoCollector, whyNoHelm } from './charts.js';
+import { manifest, patiently } from './manifests.js';
+import { metricsAdapter, whyNoAdapter } from './metrics-adapter.js';
 import { shop, shopPage } from './shop.js';
 
-const PATIENCE_S = 180;
-const machines = Number(process.argv[2] ?? 3);
-const manifest = (name: string) => path.join(root, 'test', 'applications', name);
+interface Application {
+  readonly use: (k: KubectlSession, lab: Lab) => Promise<void>;
+  /** What this machine lacks for it. */
+  readonly whyNot?: string | undefined;
+}
 
-const patiently = (k: KubectlSession, line: string) =>
-  k.ok(`${line} --timeout=${PATIENCE_S}s`, { timeoutMs: PATIENCE_S * 1_100 });
+const [count = '3', ...asked] = process.argv.slice(2);
+const machines = Number(count);
 
 async function inNamespace({ kubeconfig }: Lab, name: string): Promise<KubectlSession> {
   await new KubectlSession(kubeconfig, 'default').ok(`create namespace ${name}`);
@@ -78,7 +81,18 @@ async function database(k: KubectlSession): Promise<void> {
 const ask = async (k: KubectlSession, from: string, url: string): Promise<string> =>
   (await k.run(['exec', from, '--', 'wget', '-qO-', url])).stdout;
 
+const applications: Readonly<Record<string, Application>> = {
+  guestbook: { use: guestbook },
+  shop: { use: tenServices },
+  database: { use: database },
+  redis: { use: replicatedRedis, whyNot: whyNoHelm() },
+  collector: { use: collectorThatAsks, whyNot: whyNoCollector() },
+  adapter: { use: metricsAdapter, whyNot: whyNoAdapter() },
+};
+
 await checkInLab(machines, async (lab, progress) => {
+  const unknown = asked.find((name) => !(name in applications));
+  if (unknown !== undefined) throw new Error(`${unknown} is none of ${Object.keys(applications).join(', ')}`);
   const why = whyNoServers();
   if (why !== undefined) throw new Error(why);
   await progress.step('Making images', async () => {
@@ -87,7 +101,11 @@ await checkInLab(machines, async (lab, progress) => {
       await makeServerImages(new Docker(docker));
     }
   });
-  for (const [name, application] of Object.entries({ guestbook, shop: tenServices, database }))
-    await progress.step(`Using the ${name}`, async () => application(await inNamespace(lab, name)));
+  for (const [name, { use, whyNot }] of Object.entries(applications)) {
+    if (asked.length > 0 && !asked.includes(name)) continue;
+    if (whyNot === undefined)
+      await progress.step(`Using the ${name}`, async () => use(await inNamespace(lab, name), lab));
+    else progress.say(`The ${name} is skipped: ${whyNot}.`);
+  }
   return true;
 });

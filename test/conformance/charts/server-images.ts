@@ -45,6 +45,13 @@ export async function makeServerImages(docker: Docker): Promise<void> {
   await buildBusyboxImage(docker, 'troupe/test-redis:1', { files: contentOf(withLibraries(redisPrograms)) });
 }
 
+export const CURL_IMAGE = 'troupe/test-curl:1';
+
+/** The wget of busybox checks no certificates, so it can't tell whether a pod may trust the API. */
+export async function makeCurlImage(docker: Docker): Promise<void> {
+  await buildBusyboxImage(docker, CURL_IMAGE, { files: contentOf(withLibraries(['/usr/bin/curl'])) });
+}
+
 /** The shared libraries that programs are linked with come along. */
 function withLibraries(programs: readonly string[]): string[] {
   const told = execFileSync('ldd', [...programs], { encoding: 'utf8' });

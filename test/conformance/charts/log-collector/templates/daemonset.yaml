@@ -39,6 +39,9 @@ spec:
             - { name: logs, mountPath: /logs, readOnly: true }
             - { name: state, mountPath: /state }
             - { name: node-name, mountPath: /etc/node-name, readOnly: true }
+            {{- if .Values.asksApi }}
+            - { name: links, mountPath: /links, readOnly: true }
+            {{- end }}
       volumes:
         - name: config
           configMap: { name: {{ include "log-collector.name" . }} }
@@ -48,3 +51,7 @@ spec:
           hostPath: { path: {{ .Values.stateFolder }}, type: DirectoryOrCreate }
         - name: node-name
           hostPath: { path: /etc/hostname, type: File }
+        {{- if .Values.asksApi }}
+        - name: links
+          hostPath: { path: {{ .Values.linkFolder }} }
+        {{- end }}

@@ -13,3 +13,8 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
+
+{{- define "redis.replicaSelector" -}}
+app.kubernetes.io/name: redis-replica
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}

@@ -1,0 +1,5 @@
+module adapter
+
+go 1.26.0
+
+require sigs.k8s.io/custom-metrics-apiserver v1.36.0
