@@ -80,12 +80,16 @@ const eachTwice = () => names().flatMap((name) => [name, name]);
 const rangesOfNodes = async (): Promise<readonly (readonly [string, string])[]> =>
   (await k.get('nodes')).items.map(({ spec }: { spec: { podCIDRs: readonly string[] } }) => spec.podCIDRs);
 
+/** What `ip` says at the first machine. */
+function ipAtFirst(line: string): string {
+  const [, machine] = /^ *machine-1 .*?(\d+)$/m.exec(lab.stderr)!;
+  return spawnSync('nsenter', ['-n', '-t', machine!, 'ip', ...line.split(' ')], { encoding: 'utf8' }).stdout;
+}
+
 /** Over which interface the first machine sends what is for the pods of each other one. */
 function waysOfFirst(family: '-4' | '-6', bits: number): readonly string[] {
-  const [, machine] = /^ *machine-1 .*?(\d+)$/m.exec(lab.stderr)!;
-  const list = ['-n', '-t', machine!, 'ip', family, 'route', 'show', 'proto', '84'];
-  const { stdout } = spawnSync('nsenter', list, { encoding: 'utf8' });
-  return [...stdout.matchAll(new RegExp(`^\\S+/${bits} via \\S+ dev (eth|vxlan)`, 'gm'))].map(([, device]) => device!);
+  const routes = ipAtFirst(`${family} route show proto 84`);
+  return [...routes.matchAll(new RegExp(`^\\S+/${bits} via \\S+ dev (eth|vxlan)`, 'gm'))].map(([, device]) => device!);
 }
 const allWays = () => [...waysOfFirst('-4', 24), ...waysOfFirst('-6', 120)];
 
@@ -114,6 +118,18 @@ inLab(`a Service leads to pods of all machines, by its name and by the port of e
     ))
       t.true(names().includes(name), name);
   }
+});
+
+inLab(`an address that no pod has is refused to pods of all machines${skipped}`, async (t) => {
+  // Without a default route, which the lab has for IPv4 alone, the kernel itself would say that no way leads there.
+  ipAtFirst('-6 route add default dev eth0');
+  t.teardown(() => void ipAtFirst('-6 route delete default dev eth0'));
+  const [range, range6] = (await k.get('node machine-1')).spec.podCIDRs;
+  for (const address of [range.replace(/0\/24$/, '200'), range6.replace(/(00|(?<=::))\/120$/, 'c8')])
+    for (const { metadata, spec } of pods) {
+      const { stderr } = await k.run(['exec', metadata.name, '--', 'wget', '-qO-', `http://${inUrl(address)}/`]);
+      t.regex(stderr, /Connection refused/, `${spec.nodeName} to ${address}`);
+    }
 });
 
 inLab(`pods of all machines reach the API at kubernetes.default${skipped}`, async (t) => {

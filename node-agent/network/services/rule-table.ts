@@ -44,6 +44,13 @@ function unmasked({ ip, pods }: Family): string {
   return `${ip} saddr { ${tunnelEnd(range)}, ${linkEnd(range)} } notrack`;
 }
 
+/**
+ * An address of this machine's range that no pod has would take the default route, out of the machine, and its client would wait in vain. What was led to an end is left alone, since
+ * it is led elsewhere when that end is known to be gone.
+ */
+const vacant = ({ ip, digit }: Family, interfaces: string): string =>
+  `${ip} daddr @pods${digit} fib daddr type != local oifname != "${interfaces}*" goto refuse`;
+
 /** Everything but the elements of fronts. An address of IPv4 of a Service that is the machine's own is served here, as the one of DNS is. */
 export function tableText(place: TablePlace): string {
   const { table, six, driver, interfaces } = place;
@@ -112,6 +119,7 @@ export function tableText(place: TablePlace): string {
     ${each((family) => [`${frontOf(family)} vmap @empty${family.digit}`])}
     ct mark ${LED} return
     ${each(({ ip, digit }) => [`${ip} daddr @services${digit} goto refuse`])}
+    ${interfaces ? ['ct status dnat return', each((family) => [vacant(family, interfaces)])].join('\n    ') : ''}
   }
   chain left_input {
     type filter hook input priority -5
