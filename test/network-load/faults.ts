@@ -5,12 +5,28 @@ import type { Lab } from '../../cli/lab/lab.js';
 import type { LabMachine } from '../../cli/lab/lab-machine.js';
 
 /** The machine's agent ends at once, and its first shell starts another. What it had begun for the network goes on. */
-export function killAgent({ folder }: LabMachine): void {
-  for (const file of globSync('/proc/[0-9]*/cmdline')) {
-    const words = textOf(file).split('\0');
-    if (words.includes('node') && words.includes(`${folder}/node`)) process.kill(Number(file.split('/')[2]), 'SIGKILL');
-  }
+export function killAgent(machine: LabMachine): void {
+  for (const pid of agentsOf(machine)) process.kill(pid, 'SIGKILL');
 }
+
+/** The `nft` that the machine's agent keeps for its changes ends at once. False where it has none just now. */
+export function killDriver(machine: LabMachine): boolean {
+  const agents = agentsOf(machine);
+  const drivers = processesWith(([program = '', flag]) => program.endsWith('nft') && flag === '-i');
+  const own = drivers.filter((pid) => agents.includes(parentOf(pid)));
+  for (const pid of own) process.kill(pid, 'SIGKILL');
+  return own.length > 0;
+}
+
+const agentsOf = ({ folder }: LabMachine): number[] =>
+  processesWith((words) => words.includes('node') && words.includes(`${folder}/node`));
+
+const processesWith = (isMeant: (words: readonly string[]) => boolean): number[] =>
+  globSync('/proc/[0-9]*/cmdline')
+    .filter((file) => isMeant(textOf(file).split('\0')))
+    .map((file) => Number(file.split('/')[2]));
+
+const parentOf = (pid: number): number => Number(/^PPid:\s*(\d+)/m.exec(textOf(`/proc/${pid}/status`))?.[1]);
 
 function textOf(file: string): string {
   try {

@@ -1,6 +1,6 @@
 /**
- * `npm run check:network-load`: 1,000 connections a second through a Service of a lab of three machines, while its pods come and go, agents are killed and a machine is cut off. No
- * connection may fail but to pods that can't be reached, and those that end or are cut off must soon get no more. `-- pods agents both cut-off address` names parts of it;
+ * `npm run check:network-load`: 1,000 connections a second through a Service of a lab of three machines, while its pods come and go, agents and their drivers are killed and a machine is cut off. No
+ * connection may fail but to pods that can't be reached, and those that end or are cut off must soon get no more. `-- pods drivers agents both cut-off address` names parts of it;
  * TROUPE_LOAD_PER_SECOND and TROUPE_LOAD_SECONDS (of each part) say otherwise.
  */
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,7 +11,7 @@ import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession } from '../harness/kubectl-session.js';
 import { Clients } from './clients.js';
-import { connectionsFrom, killAgent, plug } from './faults.js';
+import { connectionsFrom, killAgent, killDriver, plug } from './faults.js';
 import { movingAddress } from './moving-address.js';
 import { clientAt, service, web } from './objects.js';
 import { CUT_OFF_MS, type Terms, verdictOn } from './verdict.js';
@@ -56,6 +56,7 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
   const killOne = async () => killAgent(lab.machines[Math.floor(Date.now() / 1_000) % 3]!);
   const parts: Readonly<Record<string, () => Promise<boolean>>> = {
     pods: () => during('pods come and go', 1_500, deletePods, LATE_MS),
+    drivers: killDrivers,
     agents: () => during('agents are killed', 4_000, killOne),
     both: () => during('both', 3_000, () => Promise.all([deletePods(), killOne()])),
     'cut-off': cutOff,
@@ -71,6 +72,18 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     for (const end = Date.now() + PART_MS; Date.now() < end; await pause(everyMs)) await act();
     await pause(5_000);
     return tell(what, { lateMax });
+  }
+
+  /** Only a change needs the driver, so pods come and go meanwhile. */
+  async function killDrivers(): Promise<boolean> {
+    let kills = 0;
+    const act = async () => {
+      await deletePods();
+      kills += lab.machines.filter((machine) => killDriver(machine)).length;
+    };
+    const isGood = await during('drivers are killed', 1_500, act, LATE_MS);
+    progress.say(`  ${kills} were killed`);
+    return isGood && kills > 0;
   }
 
   async function moveAddress(): Promise<boolean> {
