@@ -177,8 +177,8 @@ export class NodePods {
       isNew &&
       !refused &&
       (this.#hasNamesake(pod) || this.#leaving.hasWhatIsNeededBy(pod) || this.#mustWait(hasRun, unfit !== undefined));
-    if (mustWait) return void this.#waiting.add(uid);
-    if (unfit && !refused && this.#makesRoomFor(pod)) return void this.#waiting.add(uid);
+    if (mustWait) return this.#waiting.add(uid);
+    if (unfit && !refused && this.#makesRoomFor(pod)) return this.#waiting.add(uid);
     const actor = new PodActor(services, pod);
     this.#actors.set(uid, actor);
     if (unfit) return actor.reject(unfit);
