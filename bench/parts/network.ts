@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { whyNoCluster } from '../../test/harness/cluster-processes.js';
 import { whyNoKernel } from '../../test/harness/service-model/kernel-node.js';
 import { distributionOf, median } from '../harness/distribution.js';
-import { goProgram } from '../harness/go-program.js';
+import { goProgram } from '../../test/harness/go-program.js';
 import { type Figure, ms } from '../harness/report.js';
 import type { KubeProxyTimes } from '../network/beside-kube-proxy.js';
 import type { DnsSpeeds } from '../network/dns-speed.js';

@@ -1,10 +1,10 @@
 /** Kubernetes' own sample of an adapter, made of the library that those of Prometheus and KEDA are made of, runs as a pod and tells autoscalers its metrics. */
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { goProgram } from '../../bench/harness/go-program.js';
 import { onPath } from '../../cli/docker-engine.js';
 import type { Lab } from '../../cli/lab/lab.js';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
+import { goProgram } from '../harness/go-program.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';
 import { manifest, patiently } from './manifests.js';
 

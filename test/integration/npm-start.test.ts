@@ -126,8 +126,11 @@ test.serial('`npm stop` ends what `npm start` began', async (t) => {
 test.serial('the small client does nothing where npm took a flag that says where or whether', async (t) => {
   const { data } = await npmStart(t);
   const settings = path.join(data, 'npmrc');
-  const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), npm_config_userconfig: settings };
-  t.is(npmRun('run k -- create job kept --image=busybox:1', env).status, 0);
+  // The npm that runs the tests hands its own configuration on, which is not that of this user.
+  const configuration = { npm_config_userconfig: settings, npm_config_yes: undefined };
+  const env = { KUBECONFIG: path.join(data, 'admin.kubeconfig'), ...configuration };
+  const created = npmRun('run k -- create job kept --image=busybox:1', env);
+  t.is(created.status, 0, created.stderr);
   for (const [flag, value] of [
     ['-n', ' shop'],
     ['--namespace', '=shop'],

@@ -141,13 +141,15 @@ test('a client that grants gets no more than it grants', async (t) => {
   client.send(windowUpdateFrame(0, 1_000_000));
   await client.open(1, { streamtype: 'error', port: '80', requestid: '0' });
   await client.open(3, { streamtype: 'data', port: '80', requestid: '0' });
-  const settled = async () => {
+  // Headers are inflated on another thread, which on a busy machine takes any number of turns.
+  const settledAfter = async (bytes: number) => {
+    while (client.bytesOf(3) < bytes) await new Promise((resolve) => setTimeout(resolve, 1));
     for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
   };
-  await settled();
+  await settledAfter(65_536);
   t.is(client.bytesOf(3), 65_536);
   client.send(windowUpdateFrame(3, 10_000));
-  await settled();
+  await settledAfter(75_536);
   t.is(client.bytesOf(3), 75_536);
   client.send(controlFrame(frameType.rstStream, 0, Buffer.from([0, 0, 0, 3, 0, 0, 0, 5])));
   client.send(Buffer.from('8002000100000000', 'hex'));

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { root } from '../../test/harness/source-rules.js';
+import { root } from './source-rules.js';
 
 /** Undefined where there is no Go. `folder`: its module; its sums aren't kept, as nothing but this needs them. The first time takes minutes. */
 export function goProgram(name: string, folder: string, source = '.'): string | undefined {
