@@ -1,10 +1,15 @@
 /**
- * A `Turn` for work that gives way to whoever brings it: while more keeps coming, each turn does one piece of what waits, and the more turns bring nothing the
- * more it does. The oldest comes first, and it never rests while something waits.
+ * A `Turn` for work that gives way to whoever brings it: while more keeps coming, each turn does a little of what waits, and the more turns bring nothing the more it
+ * does. The oldest comes first, and it never rests while something waits.
  */
 import type { Turn } from '../../runtime/process/turn.js';
 
-/** Turns follow each other quickly while the thread waits for the disk. If each raised the pace, the work that they cause would hold up others long after the wait. */
+const PER_TURN_MIN = 4;
+/**
+ * Beyond this backlog, whoever brings the work is busy for seconds, and turns that pass while it waits for the disk must not raise the pace much. Such small portions cost
+ * a tenth more, which a short backlog isn't worth.
+ */
+const LONG_BACKLOG = 1_024;
 const QUIET_TURNS_PER_PIECE = 16;
 /** Enough to share a commit's fixed cost, and few enough for a turn of some tens of milliseconds. */
 const PER_TURN_MAX = 128;
@@ -32,8 +37,10 @@ export class PacedTurn implements Turn {
 
   #takeTurn(): void {
     if (this.#due.length === 0) [this.#due, this.#waiting] = [this.#waiting.toReversed(), []];
-    const count = Math.min(PER_TURN_MAX, Math.ceil(++this.#quietTurns / QUIET_TURNS_PER_PIECE));
-    const taken = this.#due.splice(-count).toReversed();
+    const isLong = this.#waiting.length + this.#due.length > LONG_BACKLOG;
+    const pace = isLong ? 1 + Math.floor(this.#quietTurns / QUIET_TURNS_PER_PIECE) : PER_TURN_MIN + this.#quietTurns;
+    const taken = this.#due.splice(-Math.min(PER_TURN_MAX, pace)).toReversed();
+    this.#quietTurns++;
     this.#isScheduled = false;
     this.#schedule();
     for (const fn of taken) fn();

@@ -21,9 +21,17 @@ function stage() {
   return { add, turn, done, scheduled };
 }
 
-test('while more keeps coming each turn does one piece, and one more after each 16 turns that bring nothing', (t) => {
+test('while more keeps coming each turn does a little, and more with each turn that brings nothing', (t) => {
   const { add, turn } = stage();
   add(100);
+  t.deepEqual([turn(), turn(), turn()], [4, 5, 6]);
+  add(1);
+  t.deepEqual([turn(), turn()], [4, 5]);
+});
+
+test('of a long backlog each turn does one piece, and one more after each 16 turns that bring nothing', (t) => {
+  const { add, turn } = stage();
+  add(2_000);
   t.deepEqual(Array.from({ length: 33 }, turn), [...Array(16).fill(1), ...Array(16).fill(2), 3]);
   add(1);
   t.deepEqual([turn(), turn()], [1, 1]);
