@@ -2,7 +2,7 @@
  * What kube-proxy needs for the rules of 10,000 Services with three ends each, and for a change of one, in a network of its own (`unshare --net`): `beside-kube-proxy PROGRAM`. It follows
  * a Troupe with a simulated node. Prints a line of JSON (`KubeProxyTimes`).
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { TroupeServer } from '../harness/troupe-server.js';
@@ -20,7 +20,7 @@ const CHANGES = Number(process.env['BENCH_ROUNDS'] ?? 5);
 const IN_FLIGHT = 64;
 /** It changes rules no sooner than a second after the last time. */
 const CALM_MS = 2_000;
-const GIVE_UP_MS = 300_000;
+const GIVE_UP_MS = 600_000;
 const services = '/api/v1/namespaces/default/services';
 const slices = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
 
@@ -39,31 +39,40 @@ const slice = (i: number, count: number) => ({
   endpoints: endsOf(i, count).ends.map(({ addresses }) => ({ addresses, conditions: { ready: true } })),
 });
 
-/** The kernel tells of each rule that comes: to ask for them takes seconds where there are so many. */
-class RuleEvents {
-  #wanted = { text: '', count: 0, done: () => {} };
+/** Its log says when it is done. The kernel can't be asked: nft takes longer to list so many rules than to load them. */
+class KubeProxy {
+  readonly #process: ChildProcess;
+  readonly #lines: AsyncIterator<string>;
 
-  constructor() {
-    const monitor = spawn('nft', ['monitor', 'rules'], { stdio: ['ignore', 'pipe', 'ignore'] });
-    process.once('exit', () => monitor.kill('SIGKILL'));
-    createInterface(monitor.stdout).on('line', (line) => {
-      if (line.startsWith('add rule ip kube-proxy service-') && line.includes(this.#wanted.text)) this.#count();
-    });
+  constructor(program: string, kubeconfig: string) {
+    const node = ['--proxy-mode', 'nftables', '--hostname-override', 'node-1', '--conntrack-max-per-core', '0'];
+    const flags = ['--kubeconfig', kubeconfig, ...node, '--iptables-sync-period', '1h', '-v', '2'];
+    const proxy = spawn(program, flags, { stdio: ['ignore', 'ignore', 'pipe'], timeout: GIVE_UP_MS });
+    process.once('exit', () => proxy.kill('SIGKILL'));
+    this.#process = proxy;
+    this.#lines = createInterface(proxy.stderr)[Symbol.asyncIterator]();
   }
 
-  /** From now until so many rules of Services with this text have come. */
-  async msUntil(count: number, text: string): Promise<number> {
+  /** From now until it has next put rules in force, for at least so many ends. */
+  async msUntil(ends: number): Promise<number> {
     const startedAt = performance.now();
-    const deadline = AbortSignal.timeout(GIVE_UP_MS);
-    await new Promise<void>((done, fail) => {
-      this.#wanted = { text, count, done };
-      deadline.addEventListener('abort', () => fail(new Error('kube-proxy has no such rules after five minutes')));
-    });
+    await this.#untilSaid((line) => Number(/"IPv4" numServices=\d+ numEndpoints=(\d+)/.exec(line)?.[1]) >= ends);
+    await this.#untilSaid((line) => line.includes('"SyncProxyRules complete" ipFamily="IPv4"'));
     return performance.now() - startedAt;
   }
 
-  #count(): void {
-    if (--this.#wanted.count === 0) this.#wanted.done();
+  end(): void {
+    this.#process.kill('SIGKILL');
+  }
+
+  async #untilSaid(isMeant: (line: string) => boolean): Promise<void> {
+    for (let last = ''; ; ) {
+      const { done, value } = await this.#lines.next();
+      if (done) throw new Error(`kube-proxy has ended without these rules: ${last}`);
+      if (value.includes('sync failed')) throw new Error(`kube-proxy: ${value}`);
+      if (isMeant(value)) return;
+      last = value;
+    }
   }
 }
 
@@ -79,20 +88,16 @@ const fill = async () => {
 };
 await Promise.all(Array.from({ length: IN_FLIGHT }, fill));
 
-const flags = ['--proxy-mode', 'nftables', '--hostname-override', 'node-1', '--conntrack-max-per-core', '0'];
-const rules = new RuleEvents();
-const loaded = rules.msUntil(SERVICES, '-default/web-');
-const proxy = spawn(process.argv[2]!, ['--kubeconfig', troupe.kubeconfig, ...flags], { stdio: 'ignore' });
-process.once('exit', () => proxy.kill('SIGKILL'));
-const loadMs = await loaded;
+const proxy = new KubeProxy(process.argv[2]!, troupe.kubeconfig);
+const loadMs = await proxy.msUntil(3 * SERVICES);
 const changesMs: number[] = [];
 for (let i = 0; i < CHANGES; i++) {
   await pause(CALM_MS);
-  const changed = rules.msUntil(1, `-default/web-${i}/`);
+  const changed = proxy.msUntil(0);
   await put(connection, `${slices}/web-${i}`, slice(i, 2));
   changesMs.push(await changed);
 }
-proxy.kill('SIGKILL');
+proxy.end();
 connection.close();
 await troupe.stop();
 process.stdout.write(`${JSON.stringify({ loadMs, changesMs } satisfies KubeProxyTimes)}\n`);
