@@ -14,8 +14,9 @@ test('a cluster chooses the same range again, and another one where a network ha
   t.false(overlaps(first, other));
 });
 
-test('where others have the whole pool there is no range', (t) => {
-  t.is(choosePodRange('a', [range('10.0.0.0/8')]), undefined);
+test('where others have all that begins with 10 pods get addresses of another pool, and none where that is taken, too', (t) => {
+  t.true(overlaps(choosePodRange('a', [range('10.0.0.0/8')])!, range('198.19.0.0/16')));
+  t.is(choosePodRange('a', [range('10.0.0.0/8'), range('198.18.0.0/15')]), undefined);
 });
 
 test('an address is given out once, and again only after all others', (t) => {
