@@ -51,6 +51,7 @@ export class ServiceFollower {
   #changedMs: number | undefined;
   #working: Promise<void> | undefined;
   #checkSoon: Timer | undefined;
+  #isCheckDue = false;
   #stopped = false;
 
   constructor(private readonly parts: ServiceFollowerParts) {
@@ -109,17 +110,19 @@ export class ServiceFollower {
     if (this.#working || this.#stopped || !isKnown) return; // Before that, what an earlier agent has left is right.
     this.#working = this.#work().finally(() => {
       this.#working = undefined;
-      if (this.#isLoaded && this.#changed.size + this.#others.size > 0) this.#wake([]); // Else later: it has just failed.
+      const hasMore = this.#isCheckDue || this.#changed.size + this.#others.size > 0;
+      if (this.#isLoaded && hasMore) this.#wake([]); // Else later: it has just failed.
     });
   }
 
   async #work(): Promise<void> {
-    const { rules, logger, clock } = this.parts;
+    const { rules, logger } = this.parts;
     await Promise.resolve(); // Both feeds may have something in this turn.
-    this.#checkSoon?.cancel();
     try {
-      if (!this.#isLoaded) await this.#load();
-      else await this.#change();
+      const isCheckDue = this.#isCheckDue;
+      this.#isCheckDue = false;
+      if (this.#isLoaded && isCheckDue) await rules.check();
+      await (this.#isLoaded ? this.#change() : this.#load());
       this.parts.ports.tell();
       const others = [...this.#others];
       this.#others.clear();
@@ -130,7 +133,12 @@ export class ServiceFollower {
       logger.warn({ error: (error as Error).message }, 'Services do not lead where they should');
     }
     this.parts.checks.isHealthy = this.#isLoaded;
-    this.#checkSoon = clock.after(CHECK_MS, () => this.#check());
+    this.#checkLater();
+  }
+
+  /** Changes don't put it off: in a busy cluster it would never come. */
+  #checkLater(): void {
+    if (!this.#stopped) this.#checkSoon ??= this.parts.clock.after(CHECK_MS, () => this.#check());
   }
 
   async #load(): Promise<void> {
@@ -149,6 +157,7 @@ export class ServiceFollower {
     this.#changed.clear();
     await this.#claimAll(changed);
     const changes = this.#claims.changes();
+    if (changes.length === 0) return;
     const gone = changes.flatMap(({ before, after }) => (before && !after ? [before] : []));
     await this.parts.rules.change(
       changes.flatMap(({ after }) => after ?? []),
@@ -158,7 +167,7 @@ export class ServiceFollower {
       changes.flatMap(({ before, after }) => after ?? (before ? { ...before, ends: [], endsFromInside: [] } : [])),
       changes.flatMap(leftEnds),
     );
-    if (changes.length > 0) this.#changedMs = this.parts.clock.now();
+    this.#changedMs = this.parts.clock.now();
   }
 
   async #claimAll(keys: readonly string[]): Promise<void> {
@@ -179,19 +188,8 @@ export class ServiceFollower {
   }
 
   #check(): void {
-    if (this.#working || this.#stopped) return;
-    if (!this.#isLoaded) return this.#wake([]);
-    const { rules, ports, clock } = this.parts;
-    this.#working = rules
-      .check()
-      .then(async () => {
-        for (const key of await ports.look()) this.#changed.add(key);
-      })
-      .catch(() => void (this.#isLoaded = false))
-      .finally(() => {
-        this.#working = undefined;
-        this.#checkSoon = clock.after(CHECK_MS, () => this.#check());
-        if (this.#changed.size > 0) this.#wake([]);
-      });
+    this.#checkSoon = undefined;
+    this.#isCheckDue = true;
+    this.#wake([]);
   }
 }

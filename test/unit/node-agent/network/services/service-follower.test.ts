@@ -174,6 +174,18 @@ test('rules are looked at now and then, since others may have cleared them', asy
   t.deepEqual(told(), []);
 });
 
+test('changes that keep coming do not put off the look at the rules', async (t) => {
+  const { follower, services, ends, clock, told, snapshot, change } = startFollower();
+  snapshot(services, []);
+  snapshot(ends, []);
+  for (let second = 0; second < 65; second++) {
+    change(services, [], ['default/gone']);
+    await clock.advance(1_000);
+  }
+  t.deepEqual(told(), ['load', 'check', 'check']);
+  await follower.stop();
+});
+
 test("a Service gets a port of the machine's address only while no program listens there", async (t) => {
   const { machine, services, ends, fronts, clock, snapshot } = startFollower();
   const balanced: ServiceItem = { ...web, type: 'LoadBalancer', clusterIPs: [], nodeIPs: ['192.0.2.1'] };
