@@ -28,6 +28,7 @@ export const enginePrograms: Readonly<Record<string, string>> = {
   'busybox-static': 'busybox',
   iproute2: 'ip',
   nftables: 'nft',
+  ipvsadm: 'ipvsadm',
 };
 export const enginePackages = Object.keys(enginePrograms);
 

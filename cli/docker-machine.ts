@@ -21,7 +21,7 @@ import { machineAddress, machineAddress6 } from './machine-address.js';
 import { careOf, defaultThresholds } from './machine-care.js';
 import { openEdge } from './machine-edge.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
-import { type MachineNetwork, openNetwork } from './machine-network.js';
+import { hostPortsOf, type MachineNetwork, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 
@@ -73,6 +73,7 @@ export async function startDocker(
   const root = await containedRoot({ docker, clusterId, clock });
   const asRoot = root && { asRoot: root.run };
   const guarded = network && policies ? await guardedLinks(network.links, parts) : undefined;
+  const hostPorts = await hostPortsOf(parts, network);
   const runtime = new DockerRuntime({
     docker,
     nodeName,
@@ -80,6 +81,7 @@ export async function startDocker(
     clock,
     logger,
     interfaces: guarded ?? network?.links,
+    hostPorts,
     loginFiles: loginFiles(),
     credentials: await credentialsOf(machine, parts),
     ...(root && { ...asRoot, startAsRoot: root.start }),
@@ -173,6 +175,7 @@ export async function startDocker(
       door?.close();
       await network?.stop();
       await guarded?.stop();
+      await hostPorts?.stop();
       root?.end();
       await runtime.close();
     },

@@ -6,8 +6,9 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { HeardFeeds } from '../node-agent/agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../node-agent/containers/pod-interfaces.js';
+import type { NftHostPorts } from '../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../node-agent/network/node-network.js';
-import type { ServiceDriver } from '../node-agent/network/services/service-driver.js';
+import { type ServiceDriver, usualDriver } from '../node-agent/network/services/service-driver.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Logger } from '../runtime/process/logger.js';
 import type { NodePlace } from '../schemas/network/fronts.js';
@@ -23,7 +24,7 @@ interface KeptFile {
   readonly pods?: string;
   /** The range of Services; an earlier version had the usual one, and kept none. */
   readonly services?: string;
-  /** nftables where absent. */
+  /** Pods that have a range without it are those of a version that knew nftables alone. */
   readonly driver?: ServiceDriver;
   /** The range of Services with IPv6, and that of pods where the control plane has said it. */
   readonly services6?: string | undefined;
@@ -85,7 +86,6 @@ export async function openNetwork(
 ): Promise<MachineNetwork | undefined> {
   const { network, dataFolder, progress, serviceRange: services } = parts;
   const kept = keptFile(dataFolder);
-  const driver = askedDriver ?? kept?.driver ?? 'nftables';
   // Where it was on once, pods that run need what leads them out, but Services must not lead to pods that are gone.
   if (network === undefined || (network === 'off' && kept?.pods === undefined)) return undefined;
   const without = (why: string): undefined => {
@@ -94,6 +94,7 @@ export async function openNetwork(
   if (network === 'undecided') return without('an earlier version founded this cluster. --network on changes that');
   if (process.geteuid?.() !== 0) return without('that takes root');
   const { NodeNetwork: Network, NoNetworkError } = await import('../node-agent/network/node-network.js');
+  const driver = askedDriver ?? kept?.driver ?? (kept?.pods === undefined ? await usualDriver() : 'nftables');
   // Among other machines the control plane says it later.
   const { services6 = kept?.services6 } = parts;
   const pods6 = kept?.pods6;
@@ -136,6 +137,19 @@ async function openBesideOthers(
       keep(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
     say: (line) => progress.say(line),
   });
+}
+
+/** Also where the network is off by now: the ports of pods that still have it must close with them. */
+export async function hostPortsOf(
+  { dataFolder, clusterId, clock, logger }: NetworkParts,
+  network: MachineNetwork | undefined,
+): Promise<NftHostPorts | undefined> {
+  if (!network && (keptFile(dataFolder)?.pods === undefined || process.geteuid?.() !== 0)) return undefined;
+  const [{ NftHostPorts: Ports }, { portTableOf }] = await Promise.all([
+    import('../node-agent/network/host-ports/nft-host-ports.js'),
+    import('../node-agent/network/node-network.js'),
+  ]);
+  return new Ports(portTableOf(clusterId), clock, logger);
 }
 
 /** After the cluster's containers are gone. Repeatable. */

@@ -56,7 +56,7 @@ const secondRangeHelp = '10.96.0.0/12,fd00:10:96::/112 gives Services and pods a
 const networkHelp =
   'whether addresses of Services lead to their pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
-  'what leads from Services to their pods: nftables, or the IPVS of the kernel (default: as at the last start; nftables in a new cluster)';
+  'what leads from Services to their pods: the IPVS of the kernel, or nftables (default: as at the last start; IPVS where a new node has it)';
 const edgeHelp = 'whether Ingresses lead to their Services (default: as at the last start; on in a new cluster)';
 const rebalanceHelp =
   'evicts pods from overfull nodes and those that they may not be on any more, where a better place is free';

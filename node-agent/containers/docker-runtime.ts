@@ -39,6 +39,7 @@ import { dialSandbox, forward } from './docker/port-forward.js';
 import { DockerSandboxes } from './docker/sandboxes.js';
 import type { EngineStats } from './docker/stats.js';
 import { Stopper } from './docker/stopper.js';
+import type { HostPorts } from './host-ports.js';
 import type { PodInterfaces } from './pod-interfaces.js';
 import { performRootTask, type RootWork } from '../root-work/root-tasks.js';
 
@@ -56,6 +57,8 @@ export interface DockerRuntimeOptions {
   readonly network?: string;
   /** Joins pods to the network instead of Docker, where that can be. */
   readonly interfaces?: PodInterfaces | undefined;
+  /** Leads ports of the machine to those pods. */
+  readonly hostPorts?: HostPorts | undefined;
   /** Files with Docker configurations, there or not. */
   readonly loginFiles?: readonly string[];
   readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
@@ -93,7 +96,14 @@ export class DockerRuntime implements ContainerRuntime {
     const { clock, nodeName, clusterId, asRoot = performRootTask } = options;
     this.engine = new Engine(options.docker, clock);
     this.owner = { nodeName, clusterId };
-    this.sandboxes = new DockerSandboxes(this.engine, this.owner, asRoot, options.network, options.interfaces);
+    this.sandboxes = new DockerSandboxes(
+      this.engine,
+      this.owner,
+      asRoot,
+      options.network,
+      options.interfaces,
+      options.hostPorts,
+    );
     this.containers = new DockerContainers(this.engine, this.owner, this.sandboxes);
     this.images = new DockerImages(this.engine, clock);
     this.execs = new DockerExec(this.engine, clock, asRoot);
@@ -124,9 +134,15 @@ export class DockerRuntime implements ContainerRuntime {
       return isAsBefore ? known : this.containers.find(Id);
     };
     const sandboxes = await present(found.filter(isSandbox), sandboxOf);
+    const there = byId(sandboxes);
+    for (const id of this.listed.sandboxes.keys()) if (!there.has(id)) this.options.hostPorts?.close(id);
+    // Nobody waits for it, since pods without such ports don't depend on it.
+    this.options.hostPorts
+      ?.apply()
+      .catch((error: Error) => this.options.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
     const rest = found.filter((container) => !isSandbox(container));
     const containers = await present(rest, containerOf);
-    this.listed = { sandboxes: byId(sandboxes), containers: byId(containers) };
+    this.listed = { sandboxes: there, containers: byId(containers) };
     return { sandboxes, containers };
   }
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { parseIpRange } from '../../schemas/meta/ip-address.js';
 import { programPath, runProgram } from './machine-program.js';
 import { type RangesOfPods, rangesOfPods, removeRange, removeTunnels } from './machines/paths-removal.js';
-import { policyTableOf, tableOf } from './node-network.js';
+import { policyTableOf, portTableOf, tableOf } from './node-network.js';
 import { SERVERS_FILE } from './services/service-driver.js';
 
 /** Those that it has had here. */
@@ -17,8 +17,8 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
   if (!parseIpRange(pods) || !programPath('nft') || !programPath('ip')) return;
   const [ignored, table] = [() => undefined, tableOf(clusterId)];
   if (existsSync(SERVERS_FILE)) await (await import('./services/ipvs/open-ipvs.js')).leaveIpvs(table);
-  await runProgram('nft', ['delete', 'table', 'inet', table]).catch(ignored);
-  await runProgram('nft', ['delete', 'table', 'inet', policyTableOf(clusterId)]).catch(ignored);
+  for (const name of [table, policyTableOf(clusterId), portTableOf(clusterId)])
+    await runProgram('nft', ['delete', 'table', 'inet', name]).catch(ignored);
   for (const range of rangesOfPods(clusterId, used)) await removeRange(clusterId, range);
   await removeTunnels(clusterId);
   // Another cluster may need the routes.
@@ -32,7 +32,7 @@ export async function removeNetwork(clusterId: string, used: UsedRanges): Promis
     await runProgram('ip', ['-6', 'route', 'del', 'local', services6, 'dev', 'lo']).catch(ignored);
 }
 
-/** The words of a table's sets of Services' addresses; a table of policies has none. */
+/** The words of a table's sets of Services' addresses; those of policies and ports have none. */
 async function rangesIn(table: string): Promise<readonly string[]> {
   const listed = (set: string) => runProgram('nft', ['list', 'set', 'inet', table, set]).catch(() => '');
   return (await Promise.all(['services4', 'services6'].map(listed))).join(' ').split(/\s+/);

@@ -18,7 +18,7 @@ import { type MachineRoute, machineRoutes, networkInTheWay } from './machine-rou
 import { announceWhenAsked } from './balancers/announce-when-asked.js';
 import { PodAddresses } from './pod-addresses.js';
 import { interfacesOf, PodLinks } from './pod-links.js';
-import { choosePodRange, gatewayOf } from './pod-range.js';
+import { choosePodRange, gatewayOf, POD_POOLS } from './pod-range.js';
 import { NftServiceRules } from './services/nft-service-rules.js';
 import type { PodsPlace, TablePlace } from './services/rule-table.js';
 import { SERVERS_FILE, type ServiceDriver } from './services/service-driver.js';
@@ -57,6 +57,7 @@ export class NoNetworkError extends Error {
 
 export const tableOf = (clusterId: string): string => `troupe-${clusterId}`;
 export const policyTableOf = (clusterId: string): string => `${tableOf(clusterId)}-policies`;
+export const portTableOf = (clusterId: string): string => `${tableOf(clusterId)}-ports`;
 
 export class NodeNetwork {
   #follower: ServiceFollower | undefined;
@@ -197,15 +198,11 @@ export async function assertMachineFits(services: string): Promise<readonly Mach
 }
 
 /** Pods keep their range although a network came that has the same: they would all have to be made anew. */
-function podRange({ clusterId, pods }: NodeNetworkOptions, routes: readonly MachineRoute[]): IpRange {
-  const range =
-    (pods && parseIpRange(pods)) ??
-    choosePodRange(
-      clusterId,
-      routes.map((route) => route.range),
-    );
+function podRange({ clusterId, pods, services }: NodeNetworkOptions, routes: readonly MachineRoute[]): IpRange {
+  const taken = [parseIpRange(services)!, ...routes.map((route) => route.range)];
+  const range = (pods && parseIpRange(pods)) ?? choosePodRange(clusterId, taken);
   if (range) return range;
-  throw new NoNetworkError('all addresses from 10.200.0.0 to 10.207.255.255 are in use, so pods can have none');
+  throw new NoNetworkError(`all addresses of ${POD_POOLS.join(' and ')} are in use, so pods can have none`);
 }
 
 /** The route leads nowhere: it lets the machine's own programs begin, and what no rule takes up never leaves the machine. */

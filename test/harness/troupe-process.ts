@@ -64,9 +64,7 @@ export class TroupeProcess {
     const { runtime = 'simulated', nodes = 1, api = '127.0.0.1:0', flags = [] } = options;
     const dns = runtime === 'docker' ? noUpstream : [];
     const machine = options.asBefore ? [] : ['--runtime', runtime, '--nodes', String(nodes), ...dns];
-    const { TROUPE_SERVICE_DRIVER: driver } = process.env;
-    const services = driver && runtime === 'docker' ? ['--service-driver', driver] : [];
-    this.#flags = ['--data', this.dataFolder, ...machine, ...services, ...flags];
+    this.#flags = ['--data', this.dataFolder, ...machine, ...flags];
     this.owner = options.as;
     this.#start(api);
   }

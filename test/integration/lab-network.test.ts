@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
+import { aPod } from '../harness/a-workload.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, RunningCommand, until } from '../harness/kubectl-session.js';
@@ -119,6 +120,21 @@ inLab(`a Service leads to pods of all machines, by its name and by the port of e
       t.true(names().includes(name), name);
   }
 });
+
+inLab(
+  `a pod with a hostPort is reached from all machines, at its own addresses and at its machine's${skipped}`,
+  async (t) => {
+    const container = { ports: [{ containerPort: 8_080, hostPort: 8_088 }] };
+    await k.apply(
+      aPod('door', { image: TEST_IMAGE, command: ['sh', '-c', serve], container, pod: { nodeName: 'machine-2' } }),
+    );
+    t.teardown(() => k.ok('delete pod door --grace-period=1'));
+    await k.ok('wait --for=condition=Ready pod/door --timeout=60s');
+    const door: Pod = await k.get('pod door');
+    const urls = [...urlsOf(door), 'http://10.250.0.2:8088/', 'http://[fd00:250::2]:8088/'];
+    for (const pod of [...pods, door]) t.deepEqual(await pages(pod, urls), Array(4).fill('door'), pod.metadata.name);
+  },
+);
 
 inLab(`an address that no pod has is refused to pods of all machines${skipped}`, async (t) => {
   // Without a default route, which the lab has for IPv4 alone, the kernel itself would say that no way leads there.

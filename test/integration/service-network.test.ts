@@ -1,6 +1,7 @@
 /** Services on a real Docker Engine and a real kernel: where their addresses lead, asked from pods and from the machine. */
 import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, readFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
 import { promisify } from 'node:util';
@@ -113,4 +114,43 @@ check('rules that others have cleared are there again with the next change', asy
   await run('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
   await k.apply(aService('other'));
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
+});
+
+const withPort = (name: string, port: object) =>
+  aPod(name, { ...serve, container: { ports: [{ containerPort: 8_080, ...port }] } });
+
+const eventsSay = (k: KubectlSession, pod: string, words: string) =>
+  until(
+    () => k.ok(`describe pod ${pod}`),
+    (text) => text.includes(words),
+  );
+
+check(
+  'a hostPort waits for a program of the machine, is open at its hostIP alone, and closes with its pod',
+  async (t, { k }) => {
+    const program = net.createServer((socket) => socket.end('program'));
+    await once(program.listen(0, '127.0.0.1'), 'listening');
+    const { port } = program.address() as net.AddressInfo;
+    await k.apply(withPort('door', { hostPort: port, hostIP: '127.0.0.1' }));
+    await eventsSay(k, 'door', `hostPort ${port}/TCP: address already in use`);
+    t.is(await dialled('127.0.0.1', port), 'program');
+    program.close();
+    await until(
+      () => dialled('127.0.0.1', port),
+      (said) => said === 'door',
+    );
+    t.is(await dialled('127.0.0.2', port), 'ECONNREFUSED');
+    await k.ok('delete pod door --grace-period=1');
+    t.is(await dialled('127.0.0.1', port), 'ECONNREFUSED');
+  },
+);
+
+check('a hostIP that is no address is named, and gets into no rule', async (t, { k }) => {
+  await k.apply(withPort('odd', { hostPort: 19_999, hostIP: '127.0.0.1 accept' }));
+  t.truthy(await eventsSay(k, 'odd', 'the hostIP "127.0.0.1 accept" is no IP address'));
+});
+
+check('a new cluster takes IPVS where the kernel has it, and else nftables', async (t, { troupe }) => {
+  const { driver } = JSON.parse(readFileSync(path.join(troupe.dataFolder, 'network.json'), 'utf8'));
+  t.is(driver, existsSync('/proc/net/ip_vs') ? 'ipvs' : 'nftables');
 });

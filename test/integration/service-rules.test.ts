@@ -21,7 +21,8 @@ const [DROPPED_MS, ANSWER_MS] = [250, 10_000];
 const UNANSWERED_MS = 2_100;
 
 const why = whyNoKernel();
-const withKernel = why ? test.serial.skip : test.serial;
+/** Each has namespaces of its own, and most of its time goes in waiting for answers that must not come. */
+const withKernel = why ? test.skip : test;
 const title = (what: string) => (why ? `${what} (skipped: ${why})` : what);
 
 const isAs = (said: string, wanted: Expected): boolean =>

@@ -11,7 +11,7 @@ import { debianKernel, type Kernel } from './debian-kernel.js';
 import { type Purpose, purposes } from './purposes.js';
 
 const PACKAGES = { 'qemu-system-x86_64': 'qemu-system-x86', depmod: 'kmod', busybox: 'busybox-static' };
-const DEADLINE_MS = 60 * 60_000;
+const DEADLINE_MS = 120 * 60_000;
 const MEMORY_MB = 6_144;
 /** QEMU translates each instruction. */
 const SLOWNESS = 10;
@@ -32,6 +32,8 @@ try {
 async function main([name = '', ...asked]: readonly string[]): Promise<number> {
   const purpose = purposes[name];
   if (!purpose) throw new Error(`the virtual machine is there for ${Object.keys(purposes).join(' and ')}`);
+  if (/^\/(run|tmp|var\/tmp)\//.test(root))
+    throw new Error(`the virtual machine has temporary folders of its own, and can't see ${root}: move it elsewhere`);
   if (process.getuid?.() !== 0 || !onPath('apt-get'))
     throw new Error('this takes root on Debian, whose kernel and programs the virtual machine runs');
   const wanted = Object.entries({ ...PACKAGES, ...purpose.programs });
@@ -57,8 +59,10 @@ async function fetchInside({ inside }: Purpose): Promise<void> {
   );
 }
 
-function commandFor({ environment }: Purpose, tests: readonly string[]): string {
-  const line = [process.execPath, path.join(buildFolder, 'cli', 'run-tests.js'), '--timeout=30m', ...tests];
+/** `asked`: what `npm test` takes, or a command after `--run`. */
+function commandFor({ environment }: Purpose, asked: readonly string[]): string {
+  const tests = [process.execPath, path.join(buildFolder, 'cli', 'run-tests.js'), '--timeout=2h'];
+  const line = asked[0] === '--run' ? asked.slice(1) : [...tests, ...asked];
   const variables = Object.entries({ ...environment, TROUPE_SLOWNESS: String(SLOWNESS) }).map(
     ([name, value]) => `${name}=${quoted(value)}`,
   );

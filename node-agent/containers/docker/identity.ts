@@ -20,6 +20,8 @@ export const labels = {
   address: 'io.troupe.address',
   /** Of the other family. */
   secondAddress: 'io.troupe.address.second',
+  /** Ports of the machine that the agent leads to that address, as JSON. */
+  ports: 'io.troupe.ports',
   // These are the names that other tools (cAdvisor, log shippers) look for.
   podNamespace: 'io.kubernetes.pod.namespace',
   podName: 'io.kubernetes.pod.name',

@@ -44,7 +44,7 @@ export function sandboxOptions(
   owner: Owner,
   { image, network, oomScoreAdjMin, address, secondAddress, hasIpv6 }: SandboxSurroundings,
 ): ContainerCreateOptions {
-  const ports = spec.hostNetwork ? { exposed: {}, bindings: {} } : portOptions(spec.ports);
+  const ports = portOptions(spec.hostNetwork || address ? [] : spec.ports);
   return {
     name: sandboxNameOf(spec),
     Image: image,
@@ -53,6 +53,7 @@ export function sandboxOptions(
       ...sandboxLabels(owner, spec),
       ...(address && { [labels.address]: address }),
       ...(secondAddress && { [labels.secondAddress]: secondAddress }),
+      ...(address && spec.ports.length > 0 && { [labels.ports]: JSON.stringify(spec.ports) }),
     },
     ...(spec.hostNetwork ? {} : { Hostname: spec.hostname }),
     ExposedPorts: ports.exposed,

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { RootWork } from '../../root-work/root-tasks.js';
-import { RuntimeError, type Sandbox, type SandboxSpec } from '../container-runtime.js';
+import { type PortMapping, RuntimeError, type Sandbox, type SandboxSpec } from '../container-runtime.js';
+import type { HostPorts } from '../host-ports.js';
 import type { PodInterfaces } from '../pod-interfaces.js';
 import type { SandboxNamespaces } from './container-options.js';
 import { createRequest } from './create-request.js';
@@ -46,9 +47,18 @@ function namespacesOf(found: ContainerInspectInfo): SandboxNamespaces {
   };
 }
 
-/** Docker opens the ports of the machine, and other runtimes of containers look at the network only when they begin. */
-const needsDocker = ({ hostNetwork, ports, runtimeHandler }: SandboxSpec) =>
-  hostNetwork || ports.length > 0 || runtimeHandler !== undefined;
+/** Other runtimes of containers look at the network only when they begin. */
+const needsDocker = ({ hostNetwork, runtimeHandler }: SandboxSpec) => hostNetwork || runtimeHandler !== undefined;
+
+/** Undefined where it has none, or Docker has opened them. */
+function portsOf({ labels: known }: Sandbox): readonly PortMapping[] | undefined {
+  const text = known[labels.ports];
+  return text === undefined ? undefined : JSON.parse(text);
+}
+
+function startFailed(error: unknown): never {
+  throw new RuntimeError('start-failed', messageOf(error));
+}
 
 /** The kernel knows it: pods have their own `::1` also where the machine has switched IPv6 off for itself. */
 const hasIpv6 = existsSync('/proc/sys/net/ipv6/conf');
@@ -64,6 +74,7 @@ export class DockerSandboxes {
     private readonly asRoot: RootWork,
     private readonly network = DEFAULT_NETWORK,
     private readonly interfaces?: PodInterfaces,
+    private readonly hostPorts?: HostPorts,
   ) {}
 
   async create(spec: SandboxSpec, isWanted = () => true): Promise<Sandbox> {
@@ -75,16 +86,18 @@ export class DockerSandboxes {
     const id = await this.createOnce(spec, isWanted);
     const before = id.existed ? await this.inspect(id.id) : undefined;
     // One that has run and ended stays ended: the agent asks for the next attempt.
-    if (before && before.State.Status !== 'created') return this.guarded(await this.joined(before, 'rejoin'));
+    if (before && before.State.Status !== 'created') return this.opened(await this.joined(before, 'rejoin'));
     await this.start(id.id);
     const found = await this.inspect(id.id);
     if (!found) throw new RuntimeError('not-found', `sandbox ${id.id} is gone`);
-    return this.guarded(await this.joined(found, 'join'));
+    return this.opened(await this.joined(found, 'join'));
   }
 
-  /** One on the machine's own network has no address that could be guarded. It stays for the next try, which finds it. */
-  private async guarded(sandbox: Sandbox): Promise<Sandbox> {
-    if (sandbox.running && sandbox.ips.length > 0) await this.interfaces?.untilGuarded?.(sandbox.pod.uid);
+  /** With its ports and policies, which one on the machine's own network hasn't. It stays for the next try, which finds it. */
+  private async opened(sandbox: Sandbox): Promise<Sandbox> {
+    if (!sandbox.running || sandbox.ips.length === 0) return sandbox;
+    await this.interfaces?.untilGuarded?.(sandbox.pod.uid);
+    if (portsOf(sandbox)) await this.hostPorts?.apply().catch(startFailed);
     return sandbox;
   }
 
@@ -101,11 +114,13 @@ export class DockerSandboxes {
     if (!this.interfaces || address === undefined || !found.State.Running) return sandbox;
     try {
       await this.interfaces[how](found.State.Pid, address);
-      return sandbox;
     } catch (error) {
       await this.remove(found.Id).catch(() => {});
-      throw new RuntimeError('start-failed', messageOf(error));
+      return startFailed(error);
     }
+    const ports = portsOf(sandbox);
+    if (ports) this.hostPorts?.open(found.Id, { addresses: sandbox.ips, ports });
+    return sandbox;
   }
 
   /** The waiting process itself runs as any: it holds the network, and does nothing that anybody would have to be kept from. */
@@ -139,6 +154,7 @@ export class DockerSandboxes {
 
   /** The waiting process has nothing to save, so it is killed at once. */
   async stop(id: string): Promise<void> {
+    await this.closePorts(id);
     await this.engine
       .find((docker) => docker.getContainer(id).kill())
       .catch((error: unknown) => {
@@ -146,8 +162,14 @@ export class DockerSandboxes {
       });
   }
 
+  /** Before its interface goes, since a client that is led nowhere waits in vain. What fails is tried again with the next list. */
+  private async closePorts(id: string): Promise<void> {
+    if (this.hostPorts?.close(id)) await this.hostPorts.apply().catch(() => {});
+  }
+
   async remove(id: string): Promise<void> {
     const found = await this.inspect(id);
+    await this.closePorts(id);
     await removeForcibly(this.engine, id);
     this.interfaces?.release(id);
     this.known.delete(id);
@@ -169,6 +191,7 @@ export class DockerSandboxes {
     if (this.known.size >= NAMESPACES_MAX) this.known.clear();
     this.known.set(found.Id, namespacesOf(found));
     const sandbox = sandboxOf(found);
+    if (found.State.Status === 'exited') this.hostPorts?.close(found.Id);
     const [address] = sandbox.ips;
     if (address !== undefined) {
       this.interfaces?.hold(found.Id, address);
@@ -185,6 +208,7 @@ export class DockerSandboxes {
     const surroundings = { image: PAUSE_IMAGE, network: this.network, oomScoreAdjMin, ...given };
     const options = sandboxOptions(spec, this.owner, surroundings);
     try {
+      if (address !== undefined) await this.hostPorts?.assertFree(spec.ports).catch(startFailed);
       const made = await this.engine.heavy((docker) => {
         if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
         return docker.createContainer(createRequest(options));

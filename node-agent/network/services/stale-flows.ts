@@ -140,7 +140,10 @@ export class StaleFlows {
 }
 
 /** Answers how many there were. Rejects where the machine has no perl, or the agent no right to it. */
-export async function endStaleFlows(fronts: readonly Front[], left: readonly string[] = []): Promise<number> {
+export async function endStaleFlows(
+  fronts: readonly Pick<Front, 'address' | 'port' | 'ends' | 'endsFromInside'>[],
+  left: readonly string[] = [],
+): Promise<number> {
   const lines = fronts
     .filter(({ address }) => !address.includes(':'))
     .map(({ address, port, ends, endsFromInside = [] }) => {

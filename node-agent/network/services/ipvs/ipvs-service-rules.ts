@@ -1,6 +1,6 @@
 /**
- * Fronts by IPVS: the kernel's load balancer picks the end, and the same table of nftables as without it does all the rest. The kernel is asked what it has before each change, so
- * that what others did is put right, and connections outlive the agent.
+ * Fronts by IPVS: the kernel's load balancer picks the end, and the same table of nftables as without it does all the rest. The kernel is asked what it has at each load and
+ * check, so that what others did is put right, and connections outlive the agent. A change goes by what is remembered, since the kernel can only list all Services at once.
  */
 import { readFile } from 'node:fs/promises';
 import type { Front } from '../../../../schemas/network/fronts.js';
@@ -9,10 +9,12 @@ import { frontKey } from '../front-elements.js';
 import { digitOf } from '../rule-families.js';
 import { SERVERS_FILE } from '../service-driver.js';
 import type { ServiceRules } from '../service-rules.js';
-import { linesFor, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
+import { linesBetween, serverAfter, serverName, serversIn, type VirtualServer } from './virtual-servers.js';
 
 export class IpvsServiceRules implements ServiceRules {
   readonly #fronts = new Map<string, Front>();
+  /** What the kernel has, by names. */
+  #servers = new Map<string, VirtualServer>();
 
   /** `refusing`: the rules around it, made for this driver. */
   constructor(
@@ -23,19 +25,18 @@ export class IpvsServiceRules implements ServiceRules {
   async load(fronts: readonly Front[]): Promise<void> {
     const before = await servedBy(this.table);
     this.#fronts.clear();
-    const known = this.#note(fronts);
-    await this.#lead(known);
+    const names = new Set(this.#note(fronts).map(serverName));
+    await this.#leadAll();
     await this.refusing.load(fronts);
-    const names = new Set(known.map(serverName));
-    await removeServers(before.filter((name) => !names.has(name)));
+    await this.#remove(before.filter((name) => !names.has(name)));
   }
 
-  /** Whoever is led to IPVS finds ends there. */
+  /** Whoever is led to IPVS finds ends there. What the kernel refuses has been changed by others. */
   async change(fronts: readonly Front[], gone: readonly Front[]): Promise<void> {
-    await this.#lead(this.#note(fronts));
+    await this.#lead(this.#note(fronts)).catch(() => this.#leadAll());
     await this.refusing.change(fronts, gone);
     for (const front of gone) this.#fronts.delete(frontKey(front));
-    await removeServers(gone.filter(isLed).map(serverName));
+    await this.#remove(gone.filter(isLed).map(serverName));
   }
 
   setBridged(addresses: ReadonlySet<string>): Promise<void> {
@@ -48,7 +49,7 @@ export class IpvsServiceRules implements ServiceRules {
 
   /** Ends that have left go here once their last client has. */
   async check(): Promise<void> {
-    await this.#lead([...this.#fronts.values()]);
+    await this.#leadAll();
     await this.refusing.check();
   }
 
@@ -63,10 +64,26 @@ export class IpvsServiceRules implements ServiceRules {
     return known;
   }
 
+  async #leadAll(): Promise<void> {
+    this.#servers = await loadedServers();
+    await this.#lead([...this.#fronts.values()]);
+  }
+
   async #lead(fronts: readonly Front[]): Promise<void> {
-    if (fronts.length === 0) return;
-    const there = await loadedServers();
-    await restore(fronts.flatMap((front) => linesFor(front, there.get(serverName(front)))));
+    const lines = fronts.flatMap((front) => {
+      const name = serverName(front);
+      const before = this.#servers.get(name);
+      const after = serverAfter(front, before);
+      if (after) this.#servers.set(name, after);
+      else this.#servers.delete(name);
+      return linesBetween(name, before, after);
+    });
+    await restore(lines);
+  }
+
+  async #remove(names: readonly string[]): Promise<void> {
+    const there = names.filter((name) => this.#servers.delete(name));
+    await restore(there.map((name) => `-D ${name}`)).catch(() => removeServers(there));
   }
 }
 
@@ -88,7 +105,7 @@ export async function removeServers(names: readonly string[]): Promise<void> {
   await restore(names.filter((name) => there.has(name)).map((name) => `-D ${name}`));
 }
 
-const loadedServers = async (): Promise<ReadonlyMap<string, VirtualServer>> =>
+export const loadedServers = async (): Promise<Map<string, VirtualServer>> =>
   serversIn(await readFile(SERVERS_FILE, 'utf8').catch(() => ''));
 
 /** It skips what it can't do and ends well all the same, so each word of it is a failure. */

@@ -26,7 +26,7 @@ export const serverName = ({ address, protocol, port }: Place): string => `${OPT
 const endName = ({ address, port }: End): string => `${address}:${port}`;
 
 /** By their names. */
-export function serversIn(table: string): ReadonlyMap<string, VirtualServer> {
+export function serversIn(table: string): Map<string, VirtualServer> {
   const servers = new Map<string, VirtualServer>();
   let ends = new Map<string, LoadedEnd>();
   for (const line of table.split('\n').slice(3)) {
@@ -51,28 +51,35 @@ function placeOf(hex: string): string {
   return `${(address.match(/../g) ?? []).map((byte) => Number.parseInt(byte, 16)).join('.')}:${Number.parseInt(port, 16)}`;
 }
 
+/** Clients may come to it at any time, and only the kernel knows when the last one has left. */
+const SERVING: LoadedEnd = { weight: 1, connections: 1 };
+const LEAVING: LoadedEnd = { weight: 0, connections: 1 };
+
 /**
- * What leads from `there` to the front. An end that leaves gets no new clients, and goes once it has none: call this again then. Those of UDP know no end, so they are led to
- * another at once.
+ * What becomes of `there` for this front; undefined where nothing is left. An end that leaves gets no new clients, and goes once the kernel has said that it has none. Those of UDP know
+ * no end, so they are led to another at once.
  */
-export function linesFor(front: Front, there: VirtualServer | undefined): string[] {
-  const [server, { affinitySeconds = 0 }] = [serverName(front), front];
-  const wanted = new Set(front.ends.map(endName));
-  const before = there?.ends ?? new Map<string, LoadedEnd>();
-  const left = [...before].filter(([end]) => !wanted.has(end));
-  const gone = left.filter(([, { weight, connections }]) => front.protocol === 'UDP' || weight + connections === 0);
-  if (wanted.size === 0 && gone.length === before.size) return there ? [`-D ${server}`] : [];
-  const settings = `${server} -s rr${affinitySeconds > 0 ? ` -p ${affinitySeconds}` : ''}`;
+export function serverAfter(front: Front, there: VirtualServer | undefined): VirtualServer | undefined {
+  const ends = new Map(front.ends.map((end) => [endName(end), SERVING]));
+  for (const [end, { weight, connections }] of there?.ends ?? [])
+    if (!ends.has(end) && front.protocol !== 'UDP' && weight + connections > 0) ends.set(end, LEAVING);
+  return ends.size > 0 ? { affinitySeconds: front.affinitySeconds ?? 0, ends } : undefined;
+}
+
+/** Ends that serve come first, so that there is one at each moment. */
+export function linesBetween(
+  name: string,
+  before: VirtualServer | undefined,
+  after: VirtualServer | undefined,
+): string[] {
+  if (!after) return before ? [`-D ${name}`] : [];
+  const settings = `${name} -s rr${after.affinitySeconds > 0 ? ` -p ${after.affinitySeconds}` : ''}`;
   return [
-    ...(there ? [] : [`-A ${settings}`]),
-    ...(there && there.affinitySeconds !== affinitySeconds ? [`-E ${settings}`] : []),
-    ...[...wanted].flatMap((end) => {
-      const weight = before.get(end)?.weight;
-      return weight === 1 ? [] : [`${weight === undefined ? '-a' : '-e'} ${server} -r ${end} -m -w 1`];
+    ...(before?.affinitySeconds === after.affinitySeconds ? [] : [`${before ? '-E' : '-A'} ${settings}`]),
+    ...[...after.ends].flatMap(([end, { weight }]) => {
+      const had = before?.ends.get(end)?.weight;
+      return had === weight ? [] : [`${had === undefined ? '-a' : '-e'} ${name} -r ${end} -m -w ${weight}`];
     }),
-    ...gone.map(([end]) => `-d ${server} -r ${end}`),
-    ...left
-      .filter(([end, { weight }]) => weight > 0 && !gone.some(([one]) => one === end))
-      .map(([end]) => `-e ${server} -r ${end} -m -w 0`),
+    ...[...(before?.ends.keys() ?? [])].filter((end) => !after.ends.has(end)).map((end) => `-d ${name} -r ${end}`),
   ];
 }

@@ -1,8 +1,9 @@
 /** The lines for ipvsadm are obeyed by a model of the kernel's table, which refuses what the kernel refuses. */
 import test from 'ava';
 import {
-  linesFor,
+  linesBetween,
   type LoadedEnd,
+  serverAfter,
   serverName,
   serversIn,
   type VirtualServer,
@@ -52,6 +53,9 @@ const front = (ends: readonly number[], more: Partial<Front> = {}): Front => ({
   ...more,
 });
 const name = serverName(front([]));
+
+const linesFor = (wanted: Front, there: VirtualServer | undefined) =>
+  linesBetween(serverName(wanted), there, serverAfter(wanted, there));
 
 /** End → weight. */
 function after(kernel: Kernel, wanted: Front): Record<string, number> | undefined {

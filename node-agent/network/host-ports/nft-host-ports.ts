@@ -1,0 +1,107 @@
+/** Ports of the machine by nftables. They stay open while the agent is away. */
+import { writeFile } from 'node:fs/promises';
+import { networkInterfaces } from 'node:os';
+import type { Clock, Timer } from '../../../runtime/process/clock.js';
+import type { Logger } from '../../../runtime/process/logger.js';
+import { ipRangeText } from '../../../schemas/meta/ip-address.js';
+import type { PortMapping } from '../../containers/container-runtime.js';
+import type { HostPorts, OpenPorts } from '../../containers/host-ports.js';
+import { runProgram } from '../machine-program.js';
+import { machineRoutes } from '../machine-routes.js';
+import { listeningPorts } from '../services/listening-ports.js';
+import { endStaleFlows } from '../services/stale-flows.js';
+import { addressesOf, hostIpOf, portTableText } from './port-table.js';
+
+/** A firewall that is loaded anew may remove the rules. */
+const AGAIN_MS = 30_000;
+
+export class NftHostPorts implements HostPorts {
+  readonly #open = new Map<string, OpenPorts>();
+  /** What an earlier agent has left is not known. */
+  #isLoaded = false;
+  #working: Promise<void> = Promise.resolve();
+  #again: Timer | undefined;
+  #isStopped = false;
+
+  constructor(
+    private readonly table: string,
+    private readonly clock: Clock,
+    private readonly logger: Logger,
+  ) {}
+
+  async assertFree(ports: readonly PortMapping[]): Promise<void> {
+    for (const port of ports) {
+      const name = `${port.hostPort}/${port.protocol}`;
+      if (hostIpOf(port) === undefined)
+        throw new Error(`hostPort ${name}: the hostIP ${JSON.stringify(port.hostIP)} is no IP address`);
+      if ((await listeningPorts(addressesOf(port, machineAddresses()))).has(name))
+        throw new Error(`hostPort ${name}: address already in use by a program of the machine`);
+    }
+  }
+
+  /** A sandbox never changes its ports. */
+  open(sandbox: string, ports: OpenPorts): void {
+    if (!this.#open.has(sandbox)) this.#isLoaded = false;
+    this.#open.set(sandbox, ports);
+  }
+
+  close(sandbox: string): boolean {
+    const had = this.#open.delete(sandbox);
+    if (had) this.#isLoaded = false;
+    return had;
+  }
+
+  apply(): Promise<void> {
+    const applied = this.#working.then(() => (this.#isLoaded || this.#isStopped ? undefined : this.#load()));
+    this.#working = applied.catch(() => void (this.#isLoaded = false));
+    return applied;
+  }
+
+  /** The rules stay as they are. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#working;
+    this.#again?.cancel();
+  }
+
+  async #load(): Promise<void> {
+    const open = [...this.#open.values()];
+    this.#isLoaded = true;
+    this.#again?.cancel();
+    if (open.length > 0) this.#again = this.clock.after(AGAIN_MS, () => this.#loadAgain());
+    const anew = `table inet ${this.table}\ndelete table inet ${this.table}\n`;
+    await runProgram('nft', ['-f', '-'], open.length > 0 ? `${anew}${portTableText(this.table, open)}\n` : anew);
+    if (open.length === 0) return;
+    await letLocalhostReach(open);
+    await endStaleFlows(open.flatMap(frontsOfUdp)).catch((error: Error) =>
+      this.logger.warn({ error: error.message }, 'clients of UDP may go on asking a pod that had the hostPort before'),
+    );
+  }
+
+  #loadAgain(): void {
+    this.#isLoaded = false;
+    this.apply().catch((error: Error) => this.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
+  }
+}
+
+const machineAddresses = (): readonly string[] =>
+  Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address));
+
+/** A pod that ends meanwhile takes its interface along. */
+async function letLocalhostReach(open: readonly OpenPorts[]): Promise<void> {
+  const pods = new Set(open.map(({ addresses }) => `${addresses[0]}/32`));
+  for (const { device, range } of await machineRoutes())
+    if (pods.has(ipRangeText(range)))
+      await writeFile(`/proc/sys/net/ipv4/conf/${device}/route_localnet`, '1').catch(() => undefined);
+}
+
+const frontsOfUdp = ({ addresses: [pod = ''], ports }: OpenPorts) =>
+  ports
+    .filter(({ protocol }) => protocol === 'UDP')
+    .flatMap((port) =>
+      addressesOf(port, machineAddresses()).map((address) => ({
+        address,
+        port: port.hostPort,
+        ends: [{ address: pod, port: port.containerPort }],
+      })),
+    );
