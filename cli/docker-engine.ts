@@ -117,9 +117,11 @@ function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoExcepti
 
 export const onPath = (program: string): boolean => programOnPath(program) !== undefined;
 
-/** Its whole path. */
+/** Its whole path. Those that npm puts there don't count: its `nft` is a tool for JavaScript. */
 export function programOnPath(program: string): string | undefined {
-  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':');
+  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
+    .split(':')
+    .filter((one) => !one.endsWith('/node_modules/.bin'));
   return folders.map((folder) => path.resolve(folder, program)).find((file) => existsSync(file));
 }
 

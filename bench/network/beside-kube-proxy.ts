@@ -39,7 +39,7 @@ const slice = (i: number, count: number) => ({
   endpoints: endsOf(i, count).ends.map(({ addresses }) => ({ addresses, conditions: { ready: true } })),
 });
 
-/** Its log says when it is done. The kernel can't be asked: nft takes longer to list so many rules than to load them. */
+/** Its log says when it is done: to ask the kernel takes seconds where there are so many rules. */
 class KubeProxy {
   readonly #process: ChildProcess;
   readonly #lines: AsyncIterator<string>;
@@ -47,7 +47,9 @@ class KubeProxy {
   constructor(program: string, kubeconfig: string) {
     const node = ['--proxy-mode', 'nftables', '--hostname-override', 'node-1', '--conntrack-max-per-core', '0'];
     const flags = ['--kubeconfig', kubeconfig, ...node, '--iptables-sync-period', '1h', '-v', '2'];
-    const proxy = spawn(program, flags, { stdio: ['ignore', 'ignore', 'pipe'], timeout: GIVE_UP_MS });
+    // On the PATH that npm sets, `nft` is a tool for JavaScript.
+    const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin' };
+    const proxy = spawn(program, flags, { env, stdio: ['ignore', 'ignore', 'pipe'], timeout: GIVE_UP_MS });
     process.once('exit', () => proxy.kill('SIGKILL'));
     this.#process = proxy;
     this.#lines = createInterface(proxy.stderr)[Symbol.asyncIterator]();

@@ -6,6 +6,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { givesMemoryBack } from '../../cli/idle-memory.js';
 import { HeardFeed } from '../../node-agent/agent/feeds/heard-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
+import { programPath } from '../../node-agent/network/machine-program.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { NftServiceRules } from '../../node-agent/network/services/nft-service-rules.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';
@@ -120,13 +121,14 @@ const fullMb = memoryMb();
 if (records.service('shop', 'web-5')?.ends.length !== 3) throw new Error('DNS has not heard of the Services');
 await follower.stop();
 
+const nft = programPath('nft')!;
 const timed = (input: string): number => {
   const startedAt = performance.now();
-  const { status, stderr } = spawnSync('nft', ['-f', '-'], { input });
+  const { status, stderr } = spawnSync(nft, ['-f', '-'], { input });
   if (status !== 0) throw new Error(`nft: ${stderr.toString().slice(0, 500)}`);
   return performance.now() - startedAt;
 };
-const text = execFileSync('nft', ['list', 'table', 'inet', TABLE], { encoding: 'utf8', maxBuffer: 100_000_000 });
+const text = execFileSync(nft, ['list', 'table', 'inet', TABLE], { encoding: 'utf8', maxBuffer: 100_000_000 });
 const bareLoadMs = timed(`delete table inet ${TABLE}\n${text}`);
 const bareChangesMs = Array.from({ length: 10 }, (_, i) =>
   timed(`delete element inet ${TABLE} ends4 { ${addressAt('10.96', 5 + i)} . tcp . 80 . 2 }\n`),

@@ -1,4 +1,4 @@
-/** Runs programs of the machine that change its network. They stand where not every shell looks for them. */
+/** Runs programs of the machine that change its network. They stand where not every shell looks for them, and on the PATH that npm sets `nft` is a tool for JavaScript. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';

@@ -1,10 +1,9 @@
 /** Services on a real Docker Engine and a real kernel: where their addresses lead, asked from pods and from the machine. */
-import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import net from 'node:net';
 import path from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '../../node-agent/network/machine-program.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { askApiFromPod } from '../harness/ask-api-from-pod.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -12,7 +11,6 @@ import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
 
 const check = await onCluster({ runtime: 'docker' });
-const run = promisify(execFile);
 
 const image = TEST_IMAGE;
 const serve = { image, command: ['sh', '-c', 'while true; do hostname | nc -l -p 8080 >/dev/null; done'] };
@@ -111,7 +109,7 @@ check('rules that others have cleared are there again with the next change', asy
   const address = await addressOf(k, 'web');
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
   const clusterId = readFileSync(path.join(troupe.dataFolder, 'cluster-id'), 'utf8').trim();
-  await run('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
+  await runProgram('nft', ['delete', 'table', 'inet', `troupe-${clusterId}`]);
   await k.apply(aService('other'));
   t.deepEqual(await answersTo(k, 'web', address, 1), ['web']);
 });
