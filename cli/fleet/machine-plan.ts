@@ -53,8 +53,8 @@ export function missingPackages(
     ...(isControl && hasVoter ? packagesOf.voter : {}),
     ...(runtime === 'docker' ? packagesOf.docker : {}),
   };
-  // Pods run without busybox, so a machine that is no Debian isn't refused for the lack of it.
-  const isSpared = (program: string) => program === 'busybox' && !has('apt-get');
+  // Pods run without these, so a machine that is no Debian isn't refused for the lack of them.
+  const isSpared = (program: string) => ['busybox', 'ipvsadm'].includes(program) && !has('apt-get');
   return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isSpared(program) ? [] : [name]));
 }
 

@@ -18,12 +18,15 @@ test('a bare Debian gets with the engine all that Services need, and one with an
     'busybox-static',
     'iproute2',
     'nftables',
+    'ipvsadm',
   ]);
-  t.deepEqual(missingPackages(pods, having('apt-get', 'dockerd', 'iptables', 'busybox', 'ip')), ['nftables']);
+  t.deepEqual(missingPackages(pods, having('apt-get', 'dockerd', 'iptables', 'busybox', 'ip', 'ipvsadm')), [
+    'nftables',
+  ]);
   t.deepEqual(missingPackages({ ...pods, runtime: 'simulated' }, having('apt-get')), []);
 });
 
-test('a machine that is no Debian needs no busybox', (t) => {
+test('a machine that is no Debian needs neither busybox nor ipvsadm', (t) => {
   t.deepEqual(missingPackages(pods, having('dockerd', 'iptables', 'ip', 'nft')), []);
 });
 
