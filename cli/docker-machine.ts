@@ -138,7 +138,7 @@ export async function startDocker(
     logger,
     dataStore,
     devices: () => plugins?.devices,
-    isCountedOn: edge.countsOn,
+    isCountedOn: (address) => network?.links.getsClients?.(address) || edge.countsOn(address),
     host: new LinuxHost(
       addresses[0]!.address,
       parts.dataFolder,

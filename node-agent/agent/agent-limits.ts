@@ -22,9 +22,9 @@ export const agentLimits = {
   setupRetryMaxMs: 122_000,
   /** At least this much of the grace period is left for TERM after a preStop hook, and for sidecars after the others. */
   graceSecondsMin: 2,
-  /** TERM waits so long for the node's edge to send a deleted pod no new clients, and for half of the grace period at most. */
-  edgeWaitMaxMs: 10_000,
-  edgeLookMs: 50,
+  /** TERM waits so long until a deleted pod is sent no new clients, and for half of the grace period at most. */
+  clientsWaitMaxMs: 10_000,
+  clientsLookMs: 50,
   /** Of pods that the control plane no longer knows: others are bound to their room already, and wait for it. */
   forcedGraceSecondsMax: 30,
   terminationMessageBytesMax: 4_096,

@@ -47,7 +47,7 @@ export class ContainerKiller {
     try {
       const askedMs = this.services.clock.monotonic();
       await killing.hookEnded;
-      while (this.#awaitsEdge(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.edgeLookMs);
+      while (this.#awaitsClients(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
       // However late: a sidecar that is told after the others has something to write, too.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {
@@ -55,11 +55,11 @@ export class ContainerKiller {
     }
   }
 
-  /** An agent that comes back hears of deletions before its edge does, which would send requests to pods that have ended. Pods on the machine's network share their address. */
-  #awaitsEdge({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
+  /** An agent may hear of a deletion before its edge and other nodes do, which would send clients to a pod that has ended. Pods on the machine's network share their address. */
+  #awaitsClients({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
     const { clock, isCountedOn } = this.services;
     if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
-    const waitMaxMs = Math.min(agentLimits.edgeWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
+    const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
     return clock.monotonic() - askedMs < waitMaxMs && isCountedOn(order.podIP);
   }
 

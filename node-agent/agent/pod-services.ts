@@ -60,7 +60,7 @@ export interface PodServices {
   readonly podStarts?: Turn;
   /** Absent, or without an answer, where nobody has any. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
-  /** Whether this node's edge has yet to hear that the pod at this address leaves. */
+  /** Whether this node's edge, or another node, has yet to hear that the pod at this address leaves. */
   readonly isCountedOn?: (podIP: string) => boolean;
   readonly clock: Clock;
   readonly random: Random;

@@ -16,6 +16,8 @@ export interface PodInterfaces {
   rejoin(pid: number, address: string): Promise<void>;
   /** Tells for any address whether `rejoin` has nothing to do now, by one look at the machine. */
   wholeOnes?(): Promise<((address: string) => boolean) | undefined>;
+  /** For a pod that is about to end: whether it should wait, since new connections still come. */
+  getsClients?(address: string): boolean;
   /** From `hold` until `release` what the pod's network policies forbid is held back there. Repeatable. */
   guard?(sandbox: string, addresses: readonly string[], pod: string): void;
   /** Resolves when the pod's containers may begin. Rejects where the machine can't hold back what policies forbid. */

@@ -7,6 +7,7 @@ import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { PairedAddresses } from '../../schemas/network/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
 import { programPath, runProgram } from './machine-program.js';
+import { acceptedBy, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
 
 /** Leaves room for what a tunnel adds. */
@@ -41,6 +42,8 @@ export class PodLinks implements PodInterfaces {
   readonly #bridged = new Map<string, string>();
   /** Address → its pod is being joined: the machine may be listed in the middle of it, and half a pair of interfaces looks like one that was left. */
   readonly #joining = new Map<string, Promise<void>>();
+  /** By the addresses of pods that are joined. */
+  readonly #clients = new Map<string, NewClients>();
   #isUsable = true;
   onBridged: (addresses: ReadonlySet<string>) => void = () => {};
 
@@ -76,22 +79,31 @@ export class PodLinks implements PodInterfaces {
   release(sandbox: string): void {
     const address = this.#held.get(sandbox);
     this.#held.delete(sandbox);
-    if (address !== undefined) this.options.addresses.release(address);
+    if (address !== undefined) {
+      this.options.addresses.release(address);
+      this.#clients.delete(address);
+    }
     if (this.#bridged.delete(sandbox)) this.onBridged(this.bridged);
   }
 
   join(pid: number, address: string): Promise<void> {
-    return this.#once(address, async () => {
+    return this.#once(pid, address, async () => {
       if (!(await this.#isJoined(address))) await this.#join(pid, address);
     });
   }
 
   /** For a pod whose agent may have ended before it was joined. */
   rejoin(pid: number, address: string): Promise<void> {
-    return this.#once(address, () => this.#rejoin(pid, address));
+    return this.#once(pid, address, () => this.#rejoin(pid, address));
   }
 
-  #once(address: string, work: () => Promise<void>): Promise<void> {
+  getsClients(address: string): boolean {
+    return this.#clients.get(address)?.areComing() ?? false;
+  }
+
+  #once(pid: number, address: string, work: () => Promise<void>): Promise<void> {
+    if (!this.#clients.has(address) && this.options.addresses.indexOf(address) !== undefined)
+      this.#clients.set(address, new NewClients(() => acceptedBy(pid), this.options.clock));
     const joining = this.#joining.get(address) ?? work().finally(() => this.#joining.delete(address));
     this.#joining.set(address, joining);
     return joining;

@@ -58,7 +58,7 @@ async function underLoad(lab: Lab, clients: Clients, progress: Progress): Promis
     pods: () => during('pods come and go', 1_500, deletePods, LATE_MS),
     drivers: killDrivers,
     agents: () => during('agents are killed', 4_000, killOne),
-    both: () => during('both', 3_000, () => Promise.all([deletePods(), killOne()])),
+    both: () => during('both', 3_000, () => Promise.all([deletePods(), killOne()]), LATE_MS),
     'cut-off': cutOff,
     address: moveAddress,
   };

@@ -61,6 +61,10 @@ export class LateLinks implements PodInterfaces {
     return this.#links?.wholeOnes?.();
   }
 
+  getsClients(address: string): boolean {
+    return this.#links?.getsClients?.(address) ?? false;
+  }
+
   #untilThere(): Promise<void> {
     if (this.#links) return Promise.resolve();
     this.#waited ??= Promise.race([this.#arrival.promise, sleep(this.clock, WAIT_MS)]).then(() => {
