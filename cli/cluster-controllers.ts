@@ -13,7 +13,7 @@ import type { ClusterFacts } from './cluster-parts.js';
 import type { Wiring } from './wiring.js';
 
 export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonly ControllerShard[] {
-  const { rangesSeed, tokens, authority, frontProxy, podRanges, balancerPool } = facts;
+  const { rangesSeed, tokens, authority, frontProxy, podRanges, balancerPool, nodeGraceMs } = facts;
   return controllerShards({
     kinds: wiring.get(KindCatalog),
     heartbeats: wiring.get(Heartbeats),
@@ -31,6 +31,7 @@ export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonl
     rangesSeed,
     podRanges,
     balancerPool,
+    nodeGraceMs,
     namespaceGuards: new StoreNamespaceGuards(wiring.ports.store),
   });
 }

@@ -28,6 +28,7 @@ export interface ClusterFacts {
   readonly serviceRange?: string;
   readonly podRanges?: PodRanges | undefined;
   readonly balancerPool?: readonly PoolSpan[] | undefined;
+  readonly nodeGraceMs?: number | undefined;
   /** How long nothing is awarded while agents report what they run, once the store may have lost its tail. Absent where it loses nothing. */
   readonly holdAfterRaiseMs?: number;
 }

@@ -57,6 +57,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: EdgeSwitch | undefined;
   readonly balancerPool?: readonly PoolSpan[] | undefined;
+  readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
   /** See writes after the cluster's own. */
   readonly plugIns?: readonly AdmissionPlugIn[];
@@ -119,6 +120,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
     frontProxy: wiring.get(KeptFrontProxy),
     scheduler,
     balancerPool: options.balancerPool,
+    nodeGraceMs: options.nodeGraceMs,
     serviceRange,
   };
   await controlPlane.run(clusterActors(wiring, facts), []);

@@ -22,6 +22,7 @@ import { keepsCompiledCode } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
 import { shownExample } from './installation.js';
+import { withNodeGrace } from './commands/node-grace-flag.js';
 import { withBalancerPool } from './commands/balancer-pool-flag.js';
 import { withPodRangeFlags } from './commands/pod-range-flags.js';
 import { trustsUsualAuthoritiesWhenNeeded } from './late-authorities.js';
@@ -184,7 +185,7 @@ function addUp(program: Command): void {
       ]),
     )
     .action(async (options) => (await import('./up.js')).up(options));
-  addEncryptionFlag(withEdgePorts(withBalancerPool(withAccessFlags(up)))); // Last, as the help shows them in this order.
+  addEncryptionFlag(withEdgePorts(withBalancerPool(withNodeGrace(withAccessFlags(up))))); // Last, as the help shows them in this order.
 }
 
 /** Kubernetes' name and spelling. */
@@ -227,7 +228,7 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
 }
 
 function addRoles(program: Command): void {
-  const host = withBalancerPool(withPodRangeFlags(ofCluster(program.command('host'), true)));
+  const host = withBalancerPool(withNodeGrace(withPodRangeFlags(ofCluster(program.command('host'), true))));
   withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
     .description('Runs actors: the control plane is as many of these as you start.')
     .option('--data <dir>', 'where its log goes', folderName, './.troupe/host')

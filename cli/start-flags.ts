@@ -31,6 +31,7 @@ function flagsOf(options: UpOptions): Flags {
     '--cluster': cluster === defaultCluster ? undefined : cluster,
     '--allow-chaos': options.allowChaos,
     '--scheduler-config': options.schedulerConfig,
+    '--node-monitor-grace-period': options.nodeMonitorGracePeriod,
     '--rebalance': options.rebalance,
     '--authorization-mode': options.authorizationMode,
     ...accessFlagsIn(options),

@@ -5,6 +5,7 @@ import { apiPortsOf } from './api-ports.js';
 import type { AuthorizationMode } from './authorization.js';
 import { chooseMachine, type MachineChoice } from './choose-machine.js';
 import { type BalancerPoolFlag, balancerPoolIn } from './commands/balancer-pool-flag.js';
+import { type NodeGraceFlag, nodeGraceIn } from './commands/node-grace-flag.js';
 import { commandLine, dataFlag, shownPath } from './command-line.js';
 import { makeDataFolder } from './data-folder.js';
 import { startEmbeddedCluster } from './embedded-cluster.js';
@@ -24,7 +25,7 @@ import { flagsInForce } from './start-flags.js';
 import { onStopSignal } from './stop-signals.js';
 import { runningTwin } from './twin-cluster.js';
 
-export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag {
+export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
   readonly data: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly demo: boolean;
@@ -149,6 +150,7 @@ async function startCluster(
         ...(options.serviceCidr !== undefined && { serviceCidr: options.serviceCidr }),
         ...(options.edge && { edge: options.edge }),
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
+        nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         ...(encryptionConfig !== undefined && { encryptionConfig }),
         api: { host: apiHost, ports: apiPorts },
       },
@@ -174,6 +176,7 @@ async function startCluster(
     network: options.network,
     edge: options.edge,
     balancerPool: balancerPoolIn(options),
+    nodeGraceMs: nodeGraceIn(options),
     serviceRanges: askedServiceRanges(options.serviceCidr),
     apiHost,
     apiPorts,

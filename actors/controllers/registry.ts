@@ -90,7 +90,7 @@ export interface ControllerDependencies {
   /** Addresses for load balancers; they have those of nodes where absent. */
   readonly balancerPool?: readonly PoolSpan[] | undefined;
   /** How long a node may be silent; 20 s where absent. */
-  readonly nodeGraceMs?: number;
+  readonly nodeGraceMs?: number | undefined;
 }
 
 /** Each has a shard of its own, but for those that share what one of them finds out. */

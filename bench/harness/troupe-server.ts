@@ -16,6 +16,8 @@ export interface ServerOptions {
   readonly data?: string;
   /** Beside those that users' servers have. */
   readonly nodeFlags?: readonly string[];
+  /** Further ones of `troupe up`. */
+  readonly upFlags?: readonly string[];
 }
 
 export class TroupeServer {
@@ -35,6 +37,7 @@ export class TroupeServer {
     nodes = 1,
     data,
     nodeFlags: more = [],
+    upFlags = [],
   }: ServerOptions = {}): Promise<TroupeServer> {
     if (!existsSync(program)) throw new Error(`${program} is missing: npm run build`);
     const folder = data ?? newDataFolder();
@@ -46,6 +49,7 @@ export class TroupeServer {
       '--runtime',
       runtime,
       ...(runtime === 'docker' ? [] : ['--nodes', String(nodes)]),
+      ...upFlags,
     ];
     const profiled = process.env['BENCH_PROFILE'] ? ['--cpu-prof', '--cpu-prof-dir', process.env['BENCH_PROFILE']] : [];
     // Those that bootstrap.cjs gives a server: the bench gets them from it too.

@@ -10,6 +10,8 @@ import { firstPod, nodeOf, type SeenPod, statusOf } from './stand-in-objects.js'
 export interface KubeletsRun {
   readonly target: Target;
   readonly nodes: number;
+  /** The cluster has its first node already, with an agent. */
+  readonly hasFirst?: boolean;
 }
 
 const IN_FLIGHT = 64;
@@ -23,8 +25,8 @@ class Kubelets {
 
   constructor(private readonly patches: H2Connection) {}
 
-  watch(): void {
-    const bound = `${pods}?fieldSelector=spec.nodeName!%3D`;
+  watch(hasFirst: boolean): void {
+    const bound = `${pods}?fieldSelector=spec.nodeName!%3D${hasFirst ? ',spec.nodeName!%3Dnode-1' : ''}`;
     watchLines(this.patches, bound, (line) => this.#event(JSON.parse(line.toString())));
   }
 
@@ -54,14 +56,14 @@ class Kubelets {
 }
 
 /** Resolves when a pod has run on the last node. They work on until the program ends. */
-async function begin({ target, nodes }: KubeletsRun): Promise<void> {
+async function begin({ target, nodes, hasFirst = false }: KubeletsRun): Promise<void> {
   const connection = await H2Connection.open(target);
-  let next = 0;
+  let next = hasFirst ? 1 : 0;
   const register = async () => {
     while (next < nodes) await post(connection, '/api/v1/nodes', nodeOf(++next));
   };
   await Promise.all(Array.from({ length: IN_FLIGHT }, register));
-  new Kubelets(await H2Connection.open(target, 'application/merge-patch+json')).watch();
+  new Kubelets(await H2Connection.open(target, 'application/merge-patch+json')).watch(hasFirst);
   const running = new ObjectCounter(connection, pods, ['"phase":"Running"']);
   await post(connection, pods, firstPod(nodes));
   await running.until(1);

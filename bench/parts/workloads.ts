@@ -8,12 +8,14 @@ import { type Figure, ms } from '../harness/report.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { KubernetesCluster, missingPrograms } from '../kubernetes/kubernetes-cluster.js';
+import type { KubeletsRun } from '../kubernetes/stand-in-kubelets.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { type Workload, workloadsOf } from '../load/workloads.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const scale = { jobs: 1_000, members: 200, nodes: Number(process.env['BENCH_NODES'] ?? 5_000) };
 const podBytes = 3_000;
+const WITH_STAND_INS = '  with the kubelets that Kubernetes has here';
 
 /** Troupe or Kubernetes. */
 interface Cluster {
@@ -39,18 +41,24 @@ interface Life {
 export async function workloads(say: (text: string) => void): Promise<readonly Figure[]> {
   const missing = missingPrograms();
   if (missing.length > 0) say(`not beside Kubernetes: the PATH has no ${missing.join(', ')}`);
-  const [ours, theirs, bare]: [Life[], Life[], number[]] = [[], [], []];
+  const [ours, alike, theirs, bare]: [Life[], Life[], Life[], number[]] = [[], [], [], []];
   for (let round = 1; round <= rounds; round++) {
     const sayOf = (who: string) => (text: string) => say(`round ${round}, ${who}: ${text}`);
     bare.push(await bareRate());
     ours.push(await live(await startTroupe(), sayOf('Troupe')));
+    alike.push(await live(await startWithStandIns(), sayOf('Troupe with stand-ins')));
     if (missing.length === 0) theirs.push(await live(await KubernetesCluster.start(scale.nodes), sayOf('Kubernetes')));
   }
   const times = workloadsOf(scale).flatMap(({ name }, i) => [
     besideCommits(name, medianOf(ours, i), median(bare)),
-    ...(theirs.length > 0 ? [besideKubernetes(medianOf(ours, i), medianOf(theirs, i))] : []),
+    ...(theirs.length > 0 ? [besideKubernetes('  the same', medianOf(ours, i), medianOf(theirs, i))] : []),
+    besideKubernetes(WITH_STAND_INS, medianOf(alike, i), theirs.length > 0 ? medianOf(theirs, i) : undefined),
   ]);
-  return [...times, memoryFigure(ours, theirs)];
+  return [
+    ...times,
+    memoryFigure('memory after all that (PSS)', ours, theirs),
+    memoryFigure(WITH_STAND_INS, alike, theirs),
+  ];
 }
 
 async function bareRate(): Promise<number> {
@@ -64,6 +72,15 @@ async function bareRate(): Promise<number> {
 async function startTroupe(): Promise<Cluster> {
   const troupe = await TroupeServer.start({ nodes: scale.nodes });
   return { target: troupe.target, pids: [troupe.pid], stop: () => troupe.stop() };
+}
+
+/** Its control plane alone, as that of Kubernetes is measured: with the same stand-ins for kubelets, of which no heartbeats are expected. */
+async function startWithStandIns(): Promise<Cluster> {
+  const troupe = await TroupeServer.start({ upFlags: ['--node-monitor-grace-period', '600m'] });
+  const kubelets = Program.start('kubernetes/stand-in-kubelets');
+  const run: KubeletsRun = { target: troupe.target, nodes: scale.nodes, hasFirst: true };
+  await kubelets.ask(run);
+  return { target: troupe.target, pids: [troupe.pid], stop: () => kubelets.stop().then(() => troupe.stop()) };
 }
 
 const sumOf = ({ pids }: Cluster, of: (pid: number) => number): number => pids.reduce((sum, pid) => sum + of(pid), 0);
@@ -109,9 +126,10 @@ function besideCommits(name: string, { tookMs, cpuMs: spentMs, commits }: Spent,
 }
 
 /** The ratio says how many times as fast Troupe is. */
-function besideKubernetes(ours: Spent, theirs: Spent): Figure {
+function besideKubernetes(name: string, ours: Spent, theirs: Spent | undefined): Figure {
+  if (!theirs) return { name, value: ms(ours.tookMs), note: `${ms(ours.cpuMs)} of CPU` };
   return {
-    name: '  the same',
+    name,
     value: ms(ours.tookMs),
     limit: `${ms(theirs.tookMs)} Kubernetes`,
     ratio: theirs.tookMs / ours.tookMs,
@@ -119,8 +137,8 @@ function besideKubernetes(ours: Spent, theirs: Spent): Figure {
   };
 }
 
-function memoryFigure(ours: readonly Life[], theirs: readonly Life[]): Figure {
+function memoryFigure(name: string, ours: readonly Life[], theirs: readonly Life[]): Figure {
   const mbOf = (lives: readonly Life[]) => Math.round(median(lives.map(({ memoryMb }) => memoryMb)));
   const beside = theirs.length > 0 && { limit: `${mbOf(theirs)} MB Kubernetes`, ratio: mbOf(ours) / mbOf(theirs) };
-  return { name: 'memory after all that (PSS)', value: `${mbOf(ours)} MB`, ...beside };
+  return { name, value: `${mbOf(ours)} MB`, ...beside };
 }

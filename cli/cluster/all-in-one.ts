@@ -9,6 +9,7 @@ import { knownClusterId } from '../cluster-id.js';
 import type { EdgeFlag } from '../edge-switch.js';
 import type { Life } from '../process-ports.js';
 import type { BalancerPoolFlag } from '../commands/balancer-pool-flag.js';
+import type { NodeGraceFlag } from '../commands/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../machine.js';
 import { type NetworkSwitch, networkSwitch } from '../machine-network.js';
 import { nodePortsOf } from '../node-port.js';
@@ -20,7 +21,7 @@ import { type ServiceRangeFlag, startHostProcess } from './host.js';
 import { newLife } from './process-life.js';
 import { type ClusterOptions, processName } from './settings.js';
 
-export interface AllInOneOptions extends ClusterOptions, BalancerPoolFlag, EdgeFlag, ServiceRangeFlag {
+export interface AllInOneOptions extends ClusterOptions, BalancerPoolFlag, NodeGraceFlag, EdgeFlag, ServiceRangeFlag {
   readonly api: { readonly host: string; readonly ports: readonly number[] };
   readonly machine: MachineOptions;
   readonly scheduler?: SchedulerConfiguration | undefined;

@@ -23,6 +23,7 @@ import { followCertificates } from '../served-certificates.js';
 import { askedServiceRanges, foundServiceRange } from '../service-ranges.js';
 import { schedulingOf, type SchedulingOptions } from '../scheduler-config.js';
 import { type BalancerPoolFlag, balancerPoolIn } from '../commands/balancer-pool-flag.js';
+import { type NodeGraceFlag, nodeGraceIn } from '../commands/node-grace-flag.js';
 import { type PodRangeFlags, podRangesIn } from '../commands/pod-range-flags.js';
 import { ChaosDoor } from '../chaos/chaos-door.js';
 import { recordChaos } from '../chaos/permission.js';
@@ -42,6 +43,7 @@ export interface HostOptions
   extends ClusterOptions,
     ServiceRangeFlag,
     SchedulingOptions,
+    NodeGraceFlag,
     PodRangeFlags,
     AdmissionFlags,
     AuditFlags,
@@ -63,7 +65,7 @@ export function host(options: HostOptions): Promise<void> {
 
 /** Connects and takes part in the cluster. Answers what a gateway in the same process can share; `isWatched` says that there is one. */
 export async function startHostProcess(
-  options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & EdgeFlag & ServiceRangeFlag,
+  options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & EdgeFlag & ServiceRangeFlag,
   name: string,
   life: Life &
     Pick<WiringPorts, 'plugIns' | 'plugInChoice' | 'auditedClient'> & { readonly tokenRules?: TokenRules | undefined },
@@ -71,7 +73,7 @@ export async function startHostProcess(
   isWatched: boolean,
 ) {
   optimizesForObjects();
-  const [podRanges, balancerPool] = [podRangesIn(options), balancerPoolIn(options)];
+  const [podRanges, balancerPool, nodeGraceMs] = [podRangesIn(options), balancerPoolIn(options), nodeGraceIn(options)];
   const asked = askedServiceRanges(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;
   const nats = await openBus(options, identity, life);
@@ -107,6 +109,7 @@ export async function startHostProcess(
     serviceRange,
     podRanges,
     balancerPool,
+    nodeGraceMs,
   });
   const changed = (next: ClusterCertificates) => {
     ({ ca } = next);

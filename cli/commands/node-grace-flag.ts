@@ -1,0 +1,25 @@
+/** How long a node may be silent: a flag of whoever runs controllers, with kube-controller-manager's name. */
+import type { Command } from 'commander';
+import { durationMs } from '../chaos/durations.js';
+
+export interface NodeGraceFlag {
+  readonly nodeMonitorGracePeriod?: string | undefined;
+}
+
+/** Agents speak every five seconds. */
+const GRACE_MIN_MS = 10_000;
+
+export const withNodeGrace = (command: Command): Command =>
+  command.option(
+    '--node-monitor-grace-period <duration>',
+    'how long a node may be silent before it is NotReady, e.g. 5m for machines with poor lines (default: 20s)',
+  );
+
+/** Undefined: the usual. Throws an Error of one line. */
+export function nodeGraceIn({ nodeMonitorGracePeriod: period }: NodeGraceFlag): number | undefined {
+  const graceMs = period === undefined ? undefined : durationMs(period);
+  if (graceMs === undefined || graceMs >= GRACE_MIN_MS) return graceMs;
+  throw new Error(
+    `--node-monitor-grace-period ${period} is too short for nodes that speak every 5s: write 10s or more`,
+  );
+}
