@@ -8,7 +8,7 @@ export const cache = {
   parsedCreatedMax: 64,
   /** Changes kept in memory per type for watches that resume; older ones come from the store's log. */
   windowChangesMax: 10_000,
-  windowBytesMax: 80 * 1024 * 1024,
+  windowBytesMax: 24 * 1024 * 1024,
 } as const;
 
 /** Lists at earlier revisions that are made from the store's log, in one process. */

@@ -12,6 +12,10 @@ import { encodeResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { CacheEntry } from './resource-cache.js';
 import type { Slab, SlabArena } from './slab-arena.js';
 
+interface Parsed {
+  forget(): void;
+}
+
 /**
  * Which entries keep their parsed form. Those of new objects are kept shortly, for whoever looks at once: what lives longer is copied by the collector, which costs as
  * much as to parse it again. An object that was changed or looked at later will be again.
@@ -25,25 +29,26 @@ export class ParsedObjects {
     this.#created = new ParsedRing(createdMax);
   }
 
-  created(entry: SlabEntry): void {
+  /** Also for the last state of one that is deleted. */
+  created(entry: Parsed): void {
     this.#created.remember(entry);
   }
 
-  used(entry: SlabEntry): void {
+  used(entry: Parsed): void {
     this.#used.remember(entry);
   }
 }
 
 /** The oldest is forgotten first. */
 class ParsedRing {
-  readonly #ring: (SlabEntry | undefined)[];
+  readonly #ring: (Parsed | undefined)[];
   #next = 0;
 
   constructor(max: number) {
     this.#ring = Array.from({ length: max });
   }
 
-  remember(entry: SlabEntry): void {
+  remember(entry: Parsed): void {
     this.#ring[this.#next]?.forget();
     this.#ring[this.#next] = entry;
     this.#next = (this.#next + 1) % this.#ring.length;

@@ -7,7 +7,19 @@ export interface WindowedChange extends ChangeEvent {
   readonly before: CacheEntry | undefined;
 }
 
+/** Stands in for a change, whose entries would keep whole slabs. */
+const DROPPED: WindowedChange = {
+  kind: 'marker',
+  storeGeneration: 0,
+  revision: 0,
+  key: '',
+  entry: undefined,
+  previous: undefined,
+  before: undefined,
+};
+
 export class ChangeWindow {
+  /** Those before the first are dropped: the list is cut only now and then. */
   #changes: WindowedChange[] = [];
   #first = 0;
   #bytes = 0;
@@ -40,12 +52,11 @@ export class ChangeWindow {
 
   #dropOldest(): void {
     this.#bytes -= sizeOf(this.#changes[this.#first]!);
-    this.#first++;
+    this.#changes[this.#first++] = DROPPED;
     if (this.#first < 1024 || this.#first < this.#changes.length / 2) return;
     this.#changes = this.#changes.slice(this.#first);
     this.#first = 0;
   }
 }
 
-// Dropped slots keep their reference until the array is cut, at most half of the window: the price of O(1).
 const sizeOf = ({ entry }: WindowedChange): number => (entry ? Math.max(2_048, entry.bytes.length) : 64);

@@ -21,6 +21,7 @@ import { storeGenerationAt, isKept, type Position } from './lineage.js';
 import { inNamespace, pageOf, undone } from './pages.js';
 import type { PastList, PastLists } from './past-lists.js';
 import type { CacheEntry, ChangeListener, Page, PageQuery, ResourceCache } from './resource-cache.js';
+import { DetachedEntry } from './detached-entry.js';
 import { SlabArena } from './slab-arena.js';
 import { SortedEntries } from './sorted-entries.js';
 import { type LoadedType, loadType } from './type-load.js';
@@ -286,7 +287,9 @@ export class TypeCache implements ResourceCache {
     const changes = commits.map((commit) => this.#foldOne(commit));
     if (this.#generations.at(-1)?.startedAfter === this.revision) this.#enterStoreGeneration();
     for (const listener of this.#listeners) listener(changes);
-    for (const { kind, entry } of changes) if (kind === 'added') (entry as SlabEntry).announced();
+    for (const { kind, entry } of changes)
+      if (entry instanceof DetachedEntry) this.parts.parsed.created(entry);
+      else if (kind === 'added') (entry as SlabEntry).announced();
     if (this.#waiting.size > 0) this.#wake();
     this.#compact();
     return changes.map((change) => change.entry);

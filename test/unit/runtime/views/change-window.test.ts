@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import test from 'ava';
 import { ChangeWindow, type WindowedChange } from '../../../../runtime/views/change-window.js';
 
@@ -19,4 +22,16 @@ test('a window for nobody holds nothing, and still knows that nothing follows th
   window.push(change(1));
   t.is(window.since(0, 1), undefined);
   t.deepEqual(window.since(1, 1), []);
+});
+
+test('a change that was dropped is not kept alive', async (t) => {
+  const window = new ChangeWindow(2, 1_000_000);
+  const first = new WeakRef(change(1));
+  window.push(first.deref()!);
+  for (const revision of [2, 3]) window.push(change(revision));
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  t.is(first.deref(), undefined);
+  t.is(window.since(1, 3)?.length, 2);
 });
