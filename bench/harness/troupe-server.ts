@@ -1,6 +1,6 @@
 /** Troupe as users run it: the bundle, in a process of its own, with a data folder of its own that goes with it. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,6 +8,12 @@ import { targetOf } from './kubeconfig.js';
 import type { Target } from './target.js';
 
 const program = fileURLToPath(new URL('../../bundle/main.js', import.meta.url));
+
+/** What the command `troupe` tells the C library. */
+const launcher = readFileSync(new URL('../../../cli/troupe.sh', import.meta.url), 'utf8');
+const ofLauncher = Object.fromEntries(
+  Array.from(launcher.matchAll(/^export (\w+)=(\d+)$/gm), ([, name, value]) => [name, value]),
+);
 
 export interface ServerOptions {
   readonly runtime?: 'docker' | 'simulated';
@@ -56,6 +62,7 @@ export class TroupeServer {
     const nodeFlags = process.execArgv.filter((flag) => flag !== '--expose-gc');
     const startedAt = performance.now();
     const child = spawn(process.execPath, [...nodeFlags, ...more, ...profiled, program, 'up', ...flags], {
+      env: { ...process.env, ...ofLauncher },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     const kill = () => child.kill('SIGKILL');
