@@ -163,6 +163,8 @@ async function control(controlPlane: ControlPlane, facts: ClusterFacts): Promise
 
 /** A store that an empty cluster has used for a while is smaller. */
 const emptyStoreBytesMax = 4_000_000;
+/** More take longer to start than V8 to optimize their code. */
+const fewNodesMax = 200;
 
 const bytesOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 
@@ -175,7 +177,8 @@ async function openStore(
 ): Promise<LmdbStore> {
   const directory = storeFolder(dataFolder);
   const generationFile = `${directory}.next`;
-  if (bytesOf(path.join(directory, 'data.mdb')) > emptyStoreBytesMax) optimizesForObjects();
+  const hasManyNodes = options.machine.runtime === 'simulated' && options.machine.nodes > fewNodesMax;
+  if (hasManyNodes || bytesOf(path.join(directory, 'data.mdb')) > emptyStoreBytesMax) optimizesForObjects();
   const { onFatal } = options;
   const encryption = await encryptionOf(options);
   const { limits } = encryption;
