@@ -64,7 +64,7 @@ export class SimulatedFleet {
 
   constructor(private readonly parts: SimulatedFleetParts) {
     this.#heartbeats = new SharedHeartbeat(parts.clock);
-    this.#podStarts = new PacedTurn(parts.turn);
+    this.#podStarts = new PacedTurn(parts.turn, parts.clock);
     this.#machineId = `simulated-${parts.clock.now()}`;
   }
 
