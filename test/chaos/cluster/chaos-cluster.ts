@@ -5,6 +5,7 @@ import path from 'node:path';
 import { freePort, NatsServer } from '../../harness/nats-server.js';
 import { RedisServer } from '../../harness/redis-server.js';
 import { TcpProxy } from '../../harness/tcp-proxy.js';
+import { ClusterRights } from './cluster-rights.js';
 import { Links } from './links.js';
 import { type Role, RoleProcess } from './role-process.js';
 
@@ -15,7 +16,7 @@ export interface ClusterSize {
   readonly nodesPerAgent: number;
   /** 1; more of them form one NATS cluster. */
   readonly natsServers?: number;
-  /** Another version's program, with which all processes begin. */
+  /** Another version's program, with which all processes begin. They have the rights that it gives them, and keep these. */
   readonly program?: string;
 }
 
@@ -49,15 +50,19 @@ export class ChaosCluster {
     readonly folder: string,
     private readonly hostHook: string | undefined,
     private readonly program: string | undefined,
+    private readonly rights: ClusterRights | undefined,
   ) {}
 
   /** Resolves when everything is ready. `hostHook`: a module that is loaded first in hosts. */
   static async start(size: ClusterSize, hostHook?: string): Promise<ChaosCluster> {
-    const nats = await startNats(size.natsServers ?? 1);
-    const redis = await RedisServer.start({ appendFsync: 'always' });
-    const way = await TcpProxy.start(redis.port);
+    const { program } = size;
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-'));
-    const cluster = new ChaosCluster(nats, redis, way, folder, hostHook, size.program);
+    const rights =
+      program === undefined ? undefined : new ClusterRights(program, clusterName, size, path.join(folder, 'rights'));
+    const nats = await startNats(size.natsServers ?? 1, rights?.natsConfig);
+    const redis = await RedisServer.start({ appendFsync: 'always', ...(rights && { acl: rights.redisUsers }) });
+    const way = await TcpProxy.start(redis.port);
+    const cluster = new ChaosCluster(nats, redis, way, folder, hostHook, program, rights);
     try {
       await cluster.#start(size);
     } catch (error) {
@@ -103,30 +108,27 @@ export class ChaosCluster {
 
   /** A host beside the present ones; whoever starts it adds it to `hosts`. */
   async startHost(name: string): Promise<Member> {
-    return this.#member('host', name, (links) => ['--store', links.storeUrl], this.hostHook);
+    return this.#member('host', name, [], this.hostHook);
   }
 
   async #startGateway(name: string): Promise<GatewayMember> {
     const port = await freePort();
-    const member = await this.#member('gateway', name, (links) => [
-      '--store',
-      links.storeUrl,
-      '--api',
-      `127.0.0.1:${port}`,
-    ]);
+    const member = await this.#member('gateway', name, ['--api', `127.0.0.1:${port}`]);
     return { ...member, port, kubeconfig: path.join(member.process.options.folder, 'admin.kubeconfig') };
   }
 
   #startAgent(name: string, nodes: number): Promise<Member> {
-    return this.#member('node', name, () => ['--runtime', 'simulated', '--nodes', String(nodes)]);
+    return this.#member('node', name, ['--runtime', 'simulated', '--nodes', String(nodes)]);
   }
 
-  async #member(role: Role, name: string, more: (links: Links) => string[], hook?: string): Promise<Member> {
+  async #member(role: Role, name: string, more: readonly string[], hook?: string): Promise<Member> {
     const links = await Links.start(
       this.natsServers.map(({ port }) => port),
       this.redis.port,
     );
-    const args = ['--bus', links.busUrl, '--cluster', clusterName, ...more(links)];
+    const access =
+      this.rights?.flagsOf(role, name, links.storeUrl) ?? (role === 'node' ? [] : ['--store', links.storeUrl]);
+    const args = ['--bus', links.busUrl, '--cluster', clusterName, ...access, ...more];
     const { program } = this;
     const own = { role, name, folder: path.join(this.folder, name), args, program };
     const process = new RoleProcess({ ...own, ...(hook && { hook }) });
@@ -146,12 +148,13 @@ export class ChaosCluster {
 }
 
 /** Lame ducks send their clients away within half a minute, which is as fast as it goes. Clients know all servers, so that none is told of a way around its proxy. */
-async function startNats(count: number): Promise<NatsServer[]> {
+async function startNats(count: number, users = ''): Promise<NatsServer[]> {
   const routes = await Promise.all(Array.from({ length: count }, () => freePort()));
   const all = routes.map((port) => `"nats://127.0.0.1:${port}"`).join(', ');
   const config = (port: number) => `
 lame_duck_duration: "30s"
 lame_duck_grace_period: "2s"
+${users}
 ${count > 1 ? `cluster { name: chaos, listen: "127.0.0.1:${port}", no_advertise: true, routes: [${all}] }` : ''}`;
   return Promise.all(routes.map((port) => NatsServer.start({ config: config(port) })));
 }

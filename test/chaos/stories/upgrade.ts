@@ -13,7 +13,7 @@ export function upgrade(from: string, say: (text: string) => void): Story {
   const root = buildOf(from, say);
   const before = path.join(root, 'build', 'cli', 'main.js');
   return {
-    about: `from ${from} to this version, back, and here again, one process after the other, without a failed request`,
+    about: `from ${from}, with its rights, to this version, back, and here again, one process after the other, without a failed request`,
     size: { ...usualSize, program: before },
     traffic: usualTraffic,
     async act(scene) {
