@@ -190,9 +190,12 @@ function nextMembers(members: readonly string[], sight: Sight): readonly string[
   return next !== undefined && isReady ? [...members, next] : members;
 }
 
-/** With two machines the death of one would stop all writes; with three, a write that nobody else has would be lost with its master. */
-const needsGuard = (members: readonly string[], sight: Sight): boolean =>
-  members.length === MEMBERS_MAX || (members.length + 1 === MEMBERS_MAX && joining(members, sight) !== undefined);
+/**
+ * With two machines the death of one would stop all writes; with three, a write that nobody else has would be lost with its master. Hosts of three start only on a guarded store, so the
+ * guard doesn't wait for a third machine that may never come up.
+ */
+const needsGuard = (members: readonly string[], { machines }: Sight): boolean =>
+  members.length === MEMBERS_MAX || (members.length + 1 === MEMBERS_MAX && machines.length >= MEMBERS_MAX);
 
 const joining = (members: readonly string[], { machines, server }: Sight): string | undefined =>
   members.length === MEMBERS_MAX

@@ -132,7 +132,10 @@ export class LifeClients {
     for (const name of lost) this.#expected.delete(name);
     const outside = this.#outside();
     const times = [this.#lastMs ?? [], outside.map(({ toMs }) => toMs)].flat().toSorted((a, b) => a - b);
-    const failed = asked.filter(({ kind, by, answer }) => kind === 'write' && by === OUTSIDE && answer !== '201');
+    const failed = asked.filter(
+      ({ kind, by, step, answer }) =>
+        kind === 'write' && by === OUTSIDE && step === this.#told.step && answer !== '201',
+    );
     return {
       written: written.length,
       lost,

@@ -133,6 +133,13 @@ test('the third machine counts only after writes need a second copy, and one tha
   t.deepEqual(members(machines, true, ['m1', 'm2']).view?.members, ['m1', 'm2']);
 });
 
+test('of three machines two are guarded while the third is not there, since hosts start on no other store', (t) => {
+  const server = { ...master, followers: ['m2'], isGuarded: false };
+  const deedOf = (names: readonly string[]) =>
+    nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ me: 'm1', machines: names, server, isServing: true })).deed;
+  t.deepEqual([deedOf(machines), deedOf(['m1', 'm2'])], [{ kind: 'guard', isOn: true }, undefined]);
+});
+
 test("the API's address goes to whoever has a gateway, once its owner has surely lost it", (t) => {
   const api = { owner: 'm1', beat: 3 };
   const asked = (more: Partial<Sight>) => nextStep({ ...view, api }, aSight({ apiSilentMs: 0, ...more }));
