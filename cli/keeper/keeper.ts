@@ -1,12 +1,14 @@
 /** `troupe keeper`: this control machine's part in keeping the store's master and the shared addresses. */
+import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
+import type { AddressName, HeldAddresses } from '../../runtime/keeper/held-addresses.js';
 import { Keeper } from '../../runtime/keeper/keeper.js';
+import { keeperTimes } from '../../runtime/keeper/keeper-times.js';
 import { RedisStoreServer } from '../../runtime/keeper/redis-store-server.js';
 import { livesUntilSignal } from '../cluster/process-life.js';
-import { type ControlMachine, ownControl } from '../../schemas/fleet/machines.js';
+import { type ControlMachine, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
 import type { Life } from '../process-ports.js';
 import { ApiWatch } from './api-watch.js';
 import { FleetFile } from './fleet-file.js';
-import { KernelAddresses } from './kernel-addresses.js';
 import { endQuiet, quietPort } from './quiet-port.js';
 import { registerOf } from './register-of.js';
 
@@ -24,11 +26,7 @@ async function keep(file: FleetFile, { clock, logger, progress, ends }: Life): P
   const own = ownControl(file.fleet);
   if (!own) throw new Error(`${machine} runs pods alone: keepers are for control machines`);
   if (!storeAddress) throw new Error('the file of the fleet names no storeAddress, which is what a keeper moves');
-  const addresses = new KernelAddresses({
-    addresses: { store: storeAddress, ...(apiAddress ? { api: apiAddress } : {}) },
-    clock,
-    logger,
-  });
+  const addresses = new LeasedAddresses({ clock, logger });
   const server = new RedisStoreServer({ ...redisOf(file, own), machines: () => redisPlaces(file), clock });
   const api = apiAddress && new ApiWatch('127.0.0.1', ports.api, clock);
   if (apiAddress) {
@@ -43,7 +41,7 @@ async function keep(file: FleetFile, { clock, logger, progress, ends }: Life): P
     isLeaving: () => ownControl(file.fleet)?.isLeaving === true,
     register: registerOf(file, clock),
     server,
-    addresses,
+    addresses: byName(addresses, { store: storeAddress, api: apiAddress }),
     isApiThere: () => api?.isThere ?? false,
     clock,
     logger,
@@ -56,10 +54,15 @@ async function keep(file: FleetFile, { clock, logger, progress, ends }: Life): P
     addresses.close();
   });
   progress.say(`Keeper ${machine} watches over the store at ${storeAddress.address}.`);
-  await Promise.race([
-    over,
-    addresses.ended.then(() => Promise.reject(new Error('perl has ended, which holds addresses'))),
-  ]);
+  await Promise.race([over, addresses.ended.then((why) => Promise.reject(new Error(why)))]);
+}
+
+function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, SharedAddress | undefined>>): HeldAddresses {
+  return {
+    renew: async (name, untilMs) =>
+      all[name] !== undefined && leased.hold(all[name], untilMs + keeperTimes.addressLifeMs),
+    giveBack: async (name) => all[name] && leased.giveBack(all[name]),
+  };
 }
 
 /** Redis is reached at the machine's own address, which its certificate names. */

@@ -10,8 +10,7 @@ import { ANNOUNCED_MS } from '../../../schemas/network/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
 import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
 import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
-import { runProgram } from '../machine-program.js';
-import { tellNeighbours } from './tell-neighbours.js';
+import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 
 export interface AnnouncingParts {
   readonly feeds: Pick<HeardFeeds, 'hear' | 'onAnswered'>;
@@ -29,6 +28,8 @@ export class AnnouncedAddresses {
   /** When the last heartbeat was sent that was answered. */
   #sentMs = Number.NEGATIVE_INFINITY;
   #working: Promise<void> = Promise.resolve();
+  /** There is none on a node that answers for nothing. */
+  #leased: LeasedAddresses | undefined;
 
   constructor(private readonly parts: AnnouncingParts) {
     this.#services = parts.feeds.hear(serviceFeed);
@@ -52,9 +53,22 @@ export class AnnouncedAddresses {
     for (const [address, device] of this.#held) {
       if (wanted.has(address)) continue;
       this.#held.delete(address);
-      await runProgram('ip', ['addr', 'del', `${address}/32`, 'dev', device]).catch(() => undefined); // Its time may be over.
+      await this.#addresses().giveBack({ address, interface: device });
     }
     for (const address of wanted) await this.#hold(address);
+    if (this.#held.size > 0) return;
+    this.#leased?.close();
+    this.#leased = undefined;
+  }
+
+  #addresses(): LeasedAddresses {
+    if (this.#leased) return this.#leased;
+    const leased = new LeasedAddresses(this.parts);
+    void leased.ended.then(() => {
+      if (this.#leased === leased) this.#leased = undefined;
+    });
+    this.#leased = leased;
+    return leased;
   }
 
   /** Those that this node may have now. One that another has had must have run out there. */
@@ -73,16 +87,10 @@ export class AnnouncedAddresses {
   }
 
   async #hold(address: string): Promise<void> {
-    const leftMs = this.#sentMs + ANNOUNCED_MS - this.parts.clock.monotonic();
-    const seconds = Math.floor(leftMs / 1_000);
+    const endMs = this.#sentMs + ANNOUNCED_MS;
     const device = this.#held.get(address) ?? deviceWith(address) ?? deviceFor(address, this.parts.place.addresses);
-    if (seconds < 1 || device === undefined) return;
-    const isNew = deviceWith(address) === undefined;
-    // Programs of the machine don't begin connections from there.
-    const life = ['valid_lft', String(seconds), 'preferred_lft', '0'];
-    await runProgram('ip', ['addr', 'replace', `${address}/32`, 'dev', device, ...life]);
-    this.#held.set(address, device);
-    if (isNew) await tellNeighbours(device, address);
+    if (endMs <= this.parts.clock.monotonic() || device === undefined) return;
+    if (await this.#addresses().hold({ address, interface: device }, endMs)) this.#held.set(address, device);
   }
 }
 

@@ -1,0 +1,32 @@
+/** Run in a network of its own: holds an address in several ways, and prints whether the machine has it after each. */
+import { networkInterfaces } from 'node:os';
+import { setTimeout as pause } from 'node:timers/promises';
+import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
+import { runProgram } from '../../node-agent/network/machine-program.js';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+
+const shared = { address: '10.250.9.9', interface: 'here' };
+const clock = new SystemClock();
+const isThere = () => networkInterfaces()['here']?.some(({ address }) => address === shared.address) === true;
+const macs = async () => runProgram('ip', ['neighbour', 'show', shared.address, 'dev', 'there']);
+
+await runProgram('ip', ['-batch', '-'], 'link add here type veth peer there\nlink set here up\nlink set there up\n');
+// A neighbour that knew the address at another machine. It is this kernel too, which would take the word of its own address for forged.
+await runProgram('sh', ['-c', 'echo 1 > /proc/sys/net/ipv4/conf/there/accept_local']);
+await runProgram('ip', `neighbour add ${shared.address} lladdr 02:00:00:00:00:01 dev there nud stale`.split(' '));
+while (!/state UP/.test(await runProgram('ip', ['link', 'show', 'here']))) await pause(50);
+const leased = new LeasedAddresses({ clock, logger: silentLogger });
+const holds = async (ms: number) => [await leased.hold(shared, clock.monotonic() + ms), isThere()];
+
+const late = await holds(900);
+const inTime = await holds(60_000);
+const isNeighbourTold = !(await macs()).includes('02:00:00:00:00:01');
+await leased.giveBack(shared);
+const isThereAfterGivingBack = isThere();
+await leased.giveBack(shared);
+const elsewhere = await leased.hold({ ...shared, interface: 'none' }, clock.monotonic() + 5_000).catch(String);
+const briefly = await holds(2_900);
+leased.close();
+while (isThere()) await pause(50);
+console.log(JSON.stringify({ late, inTime, isNeighbourTold, isThereAfterGivingBack, elsewhere, briefly }));

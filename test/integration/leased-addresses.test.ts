@@ -1,0 +1,25 @@
+/** Addresses with an owner and an end, on a real kernel. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import test from 'ava';
+import { whyNoKernel } from '../harness/service-model/kernel-node.js';
+
+const why = whyNoKernel();
+const withKernel = why ? test.skip : test;
+const script = fileURLToPath(new URL('../harness/leased-address-story.js', import.meta.url));
+
+withKernel(
+  `an address is taken only in time, neighbours hear of it, and it ends when it is given back or by itself${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    const { stdout } = await promisify(execFile)('unshare', ['--net', process.execPath, script], { timeout: 50_000 });
+    t.deepEqual(JSON.parse(stdout), {
+      late: [false, false],
+      inTime: [true, true],
+      isNeighbourTold: true,
+      isThereAfterGivingBack: false,
+      elsewhere: 'Error: the kernel refuses 10.250.9.9: 19',
+      briefly: [true, true],
+    });
+  },
+);
