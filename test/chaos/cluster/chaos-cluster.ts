@@ -5,8 +5,8 @@ import path from 'node:path';
 import { freePort, NatsServer } from '../../harness/nats-server.js';
 import { RedisServer } from '../../harness/redis-server.js';
 import { TcpProxy } from '../../harness/tcp-proxy.js';
-import { ClusterRights } from './cluster-rights.js';
 import { Links } from './links.js';
+import { OlderInstallation } from './older-installation.js';
 import { type Role, RoleProcess } from './role-process.js';
 
 export interface ClusterSize {
@@ -16,8 +16,8 @@ export interface ClusterSize {
   readonly nodesPerAgent: number;
   /** 1; more of them form one NATS cluster. */
   readonly natsServers?: number;
-  /** Another version's program, with which all processes begin. They have the rights that it gives them, and keep these. */
-  readonly program?: string;
+  /** A checkout of another version, with which all processes begin. They keep the rights and the units' commands that it gives them. */
+  readonly olderRoot?: string;
 }
 
 export interface Member {
@@ -49,20 +49,21 @@ export class ChaosCluster {
     private readonly way: TcpProxy,
     readonly folder: string,
     private readonly hostHook: string | undefined,
-    private readonly program: string | undefined,
-    private readonly rights: ClusterRights | undefined,
+    private readonly older: OlderInstallation | undefined,
   ) {}
 
   /** Resolves when everything is ready. `hostHook`: a module that is loaded first in hosts. */
   static async start(size: ClusterSize, hostHook?: string): Promise<ChaosCluster> {
-    const { program } = size;
+    const { olderRoot } = size;
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-chaos-'));
-    const rights =
-      program === undefined ? undefined : new ClusterRights(program, clusterName, size, path.join(folder, 'rights'));
-    const nats = await startNats(size.natsServers ?? 1, rights?.natsConfig);
-    const redis = await RedisServer.start({ appendFsync: 'always', ...(rights && { acl: rights.redisUsers }) });
+    const older =
+      olderRoot === undefined
+        ? undefined
+        : new OlderInstallation(olderRoot, clusterName, size, path.join(folder, 'rights'));
+    const nats = await startNats(size.natsServers ?? 1, older?.natsConfig);
+    const redis = await RedisServer.start({ appendFsync: 'always', ...(older && { acl: older.redisUsers }) });
     const way = await TcpProxy.start(redis.port);
-    const cluster = new ChaosCluster(nats, redis, way, folder, hostHook, program, rights);
+    const cluster = new ChaosCluster(nats, redis, way, folder, hostHook, older);
     try {
       await cluster.#start(size);
     } catch (error) {
@@ -126,11 +127,16 @@ export class ChaosCluster {
       this.natsServers.map(({ port }) => port),
       this.redis.port,
     );
-    const access =
-      this.rights?.flagsOf(role, name, links.storeUrl) ?? (role === 'node' ? [] : ['--store', links.storeUrl]);
-    const args = ['--bus', links.busUrl, '--cluster', clusterName, ...access, ...more];
-    const { program } = this;
-    const own = { role, name, folder: path.join(this.folder, name), args, program };
+    const folder = path.join(this.folder, name);
+    const store = role === 'node' ? [] : ['--store', links.storeUrl];
+    const flags = this.older?.flagsOf(role, name, folder, links) ?? [
+      '--bus',
+      links.busUrl,
+      '--cluster',
+      clusterName,
+      ...store,
+    ];
+    const own = { role, name, folder, args: [...flags, ...more], program: this.older?.program };
     const process = new RoleProcess({ ...own, ...(hook && { hook }) });
     process.start();
     return { process, links };
@@ -138,6 +144,8 @@ export class ChaosCluster {
 
   /** Kills what is left and removes the folders. Repeatable. */
   async end(): Promise<void> {
+    // The released launcher has the server as its child, and can't hand SIGKILL on.
+    if (this.older) await Promise.allSettled(this.members.map(({ process }) => process.leave()));
     await Promise.all(this.members.map(({ process }) => process.kill()));
     await Promise.all(this.members.map(({ links }) => links.end()));
     await this.way.end();

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 export type Role = 'host' | 'gateway' | 'node';
 
 /** Today's. */
-export const ownProgram = fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
+const ownProgram = fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
 const readyDeadlineMs = 60_000;
 const leaveDeadlineMs = 60_000;
 const outputMax = 64 * 1_024;

@@ -3,22 +3,22 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { buildOf } from '../../harness/checkout.js';
 import type { RunScene } from '../chaos-run.js';
-import { ownProgram } from '../cluster/role-process.js';
+import { unitProgramIn } from '../cluster/older-installation.js';
 import { type Story, usualSize, usualTraffic } from './story.js';
 
 const calmMs = 2_000;
+const ownProgram = unitProgramIn(path.resolve(import.meta.dirname, '../../../..'));
 
 /** `from` is a commit, or a folder with a build of one. */
 export function upgrade(from: string, say: (text: string) => void): Story {
   const root = buildOf(from, say);
-  const before = path.join(root, 'build', 'cli', 'main.js');
   return {
-    about: `from ${from}, with its rights, to this version, back, and here again, one process after the other, without a failed request`,
-    size: { ...usualSize, program: before },
+    about: `from ${from}, with its rights and its units' commands, to this version, back, and here again, one process after the other, without a failed request`,
+    size: { ...usualSize, olderRoot: root },
     traffic: usualTraffic,
     async act(scene) {
       await roll(scene, 'upgraded', ownProgram);
-      await roll(scene, 'taken back', before);
+      await roll(scene, 'taken back', unitProgramIn(root));
       await roll(scene, 'upgraded', ownProgram);
       for (const [what, times] of scene.diary.answers)
         if (!/^\d+$/.test(what)) scene.verdict.broken('an upgrade fails no request', `${what}: ${times} times`);
