@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { type Agent, request } from 'node:https';
 import { text } from 'node:stream/consumers';
+import { createSecureContext } from 'node:tls';
 import { parse } from 'yaml';
 
 export interface RawAnswer {
@@ -27,13 +28,13 @@ export function rawApi(kubeconfigPath: string): RawApi {
   const bytes = (data: string) => Buffer.from(data, 'base64');
   const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
   const { 'client-certificate-data': cert, 'client-key-data': key } = users[0].user;
-  const identity = { cert: bytes(cert), key: bytes(key) };
+  const nobody = createSecureContext({ ca: bytes(ca) });
+  const administrator = createSecureContext({ ca: bytes(ca), cert: bytes(cert), key: bytes(key) });
   return (method, path, body, { type = 'application/json', headers = {}, anonymous = false, signal } = {}) =>
     new Promise((resolve, reject) => {
       const options = {
         method,
-        ca: bytes(ca),
-        ...(anonymous ? {} : identity),
+        secureContext: anonymous ? nobody : administrator,
         agent: false as unknown as Agent,
         signal,
       };
