@@ -6,7 +6,7 @@ import path from 'node:path';
 import { machineSuite, unpackPackage } from '../../cli/debian-package.js';
 import type { LabMachine } from '../../cli/lab/lab-machine.js';
 import { okIn, tokenIn } from '../harness/typed-in-machine.js';
-import { cutPower, sees, simulated, type Story, write } from './story.js';
+import { ask, create, cutPower, sees, simulated, type Story } from './story.js';
 
 interface Line {
   readonly what: string;
@@ -49,7 +49,7 @@ export const clocks: Story = async (lab, progress) => {
     setAhead(days);
     lab.switchOn();
     await progress.step(`${days} days later`, () => sees(m1, ['m1 control', 'm2 pods']));
-    await write(m1, `after-${days}`);
+    await runsPod(m1, 'm2-1', `after-${days}`);
     const lines: readonly Line[] = JSON.parse(await okIn(m1, 'certs', '-o', 'json'));
     for (const { what, ends = '', daysLeft = 0, problem } of lines) {
       progress.say(`  ${what}: ${ends.slice(0, 10)}, ${daysLeft} days`);
@@ -62,3 +62,10 @@ export const clocks: Story = async (lab, progress) => {
     }
   }
 };
+
+/** A node still counts as ready for a while after a start, whether its agent gets through or not. */
+async function runsPod(control: LabMachine, nodeName: string, name: string): Promise<void> {
+  const spec = { nodeName, containers: [{ name: 'pause', image: 'troupe/pause:1' }] };
+  await create(control, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
+  await ask(control, 'wait', '--for=condition=Ready', `pod/${name}`, '--timeout=90s');
+}

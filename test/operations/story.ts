@@ -61,8 +61,10 @@ export const ask = (machine: LabMachine, ...words: readonly string[]): Promise<s
   okIn(machine, 'k', '--kubeconfig', '/etc/troupe/admin.kubeconfig', ...words);
 
 /** A ConfigMap of that name. */
-export async function write(machine: LabMachine, name: string): Promise<void> {
-  const manifest = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } };
+export const write = (machine: LabMachine, name: string): Promise<void> =>
+  create(machine, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } });
+
+export async function create(machine: LabMachine, manifest: object): Promise<void> {
   writeFileSync(machine.fileIn('var/lib/written.json'), JSON.stringify(manifest));
   await ask(machine, 'create', '-f', '/var/lib/written.json');
 }
