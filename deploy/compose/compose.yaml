@@ -2,11 +2,12 @@
 #
 #     npm run troupe -- rights --cluster prod --out deploy/compose/rights --hosts 3 --gateways 2 --nodes sim:3
 #     TROUPE_UID=$(id -u) docker compose -f deploy/compose/compose.yaml up --build --wait
-#     docker compose -f deploy/compose/compose.yaml cp gateway-1:/data/admin.kubeconfig .
+#     docker compose -f deploy/compose/compose.yaml exec -T gateway-1 cat /data/admin.kubeconfig > admin.kubeconfig
 #     kubectl --kubeconfig admin.kubeconfig get nodes
 #
+# Debian 12's is called docker-compose, and takes -d in the place of --wait. It knows no `name`, so .env names the project.
+# Without a network, load what `npm run package -- image` makes, tag it troupe:local, and leave out --build.
 # docs/operations.md explains the rest.
-name: troupe
 
 x-process: &process
   image: troupe:local

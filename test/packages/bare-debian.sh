@@ -24,6 +24,9 @@ busybox hostname m1
 mkdir -p "$disk/changes" "$disk/work" "$disk/root"
 mount -t overlay -o "lowerdir=$root,upperdir=$disk/changes,workdir=$disk/work" overlay "$disk/root"
 cd "$disk/root"
+# On an overlay Docker would copy a whole image for each container.
+mkdir -p "$disk/docker" var/lib/docker
+mount --bind "$disk/docker" var/lib/docker
 mount -t proc proc proc
 mount -t sysfs sysfs sys
 mount -t cgroup2 cgroup sys/fs/cgroup

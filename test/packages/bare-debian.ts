@@ -5,9 +5,10 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { debianMirror } from '../../cli/debian-package.js';
+import { debianMirror, withPackages } from '../../cli/debian-package.js';
 
 const run = promisify(execFile);
+const SUITE = 'bookworm';
 const outputMax = 64 * 1_048_576;
 
 /** Repeatable: what is there is taken. */
@@ -15,7 +16,7 @@ export async function makeDebian(root: string): Promise<void> {
   const isWhole = path.join(root, 'is-whole');
   if (existsSync(isWhole)) return;
   rmSync(root, { recursive: true, force: true });
-  const options = ['--variant=minbase', '--include=systemd-sysv', 'bookworm', root, await debianMirror()];
+  const options = ['--variant=minbase', '--include=systemd-sysv', SUITE, root, await debianMirror()];
   await run('debootstrap', options, { maxBuffer: outputMax });
   writeFileSync(isWhole, '');
 }
@@ -66,7 +67,18 @@ export class BareDebian {
   }
 
   copies(file: string, name: string): void {
-    cpSync(file, this.fileIn(name));
+    cpSync(file, this.fileIn(name), { recursive: true });
+  }
+
+  /** Debian's packages, which are fetched outside and brought in. */
+  async installs(names: readonly string[]): Promise<void> {
+    const has = readFileSync(this.fileIn('var/lib/dpkg/status'), 'utf8');
+    await withPackages(this.disk, { names, suite: SUITE, has }, async (archives) => {
+      for (const one of archives) this.copies(one, path.join('var/tmp/debs', path.basename(one)));
+    });
+    await this.types(
+      'DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends /var/tmp/debs/*; rm -r /var/tmp/debs',
+    );
   }
 
   /** What root gets to read who types this there. Rejects with all of it where a line fails. */

@@ -1,5 +1,5 @@
 /**
- * `npm run check:packages`: what `npm run package` makes does the main job on a bare Debian 12 without a network, npm or a compiler; its units live and die as systemd wants it; and after
+ * `npm run check:packages -- PACKAGE…`: what `npm run package` makes does the main job on a bare Debian 12 without a network, npm or a compiler; its units live and die as systemd wants it; and after
  * `troupe reset` the machine is as it was before `troupe init`.
  */
 import { execFileSync } from 'node:child_process';
@@ -24,13 +24,29 @@ const ways: Readonly<Record<string, Way>> = {
     install: async (machine) => machine.copies(packageCalled('troupe-*[0-9]'), 'usr/local/bin/troupe'),
     steps: [['main-job.sh']],
   },
-  offline: {
+  deb: {
     async install(machine) {
       machine.copies(packageCalled('*.deb'), 'root/troupe.deb');
-      machine.copies(packageCalled('*-offline'), 'root/installer');
-      await machine.types('sh /root/installer');
+      await machine.types('apt-get install -y /root/troupe.deb');
     },
-    steps: [['main-job.sh'], ['life.sh', 'simulated'], ['units.sh'], ['upgrade.sh', '/root/troupe.deb']],
+    steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe.deb']],
+  },
+  image: {
+    async install(machine) {
+      await machine.installs(['docker.io', 'docker-compose']);
+      machine.copies(packageCalled('*-image.tar.gz'), 'root/image.tar.gz');
+      machine.copies(path.resolve(build, '../deploy/compose'), 'root/compose');
+      await machine.types('systemctl start docker; docker load -i /root/image.tar.gz');
+    },
+    steps: [['image.sh'], ['compose.sh', '/root/compose']],
+  },
+  offline: {
+    async install(machine) {
+      machine.copies(packageCalled('*-offline'), 'root/installer');
+      // What Docker makes at its first start is no trace of Troupe.
+      await machine.types('sh /root/installer; systemctl start docker');
+    },
+    steps: [['life.sh', 'docker'], ['units.sh']],
   },
 };
 
@@ -40,12 +56,14 @@ function packageCalled(pattern: string): string {
   return file;
 }
 
-async function main(): Promise<void> {
+async function main(names: readonly string[]): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('this starts machines, which takes root');
-  const making = [path.join(build, 'cli/package/main.js'), 'deb', ...Object.keys(ways)];
+  const chosen = Object.entries(ways).filter(([name]) => names.length === 0 || names.includes(name));
+  if (chosen.length < names.length) throw new Error(`the packages are ${Object.keys(ways).join(', ')}`);
+  const making = [path.join(build, 'cli/package/main.js'), ...chosen.map(([name]) => name)];
   execFileSync(process.execPath, making, { stdio: 'inherit' });
   await progress.step('Making a bare Debian', () => makeDebian(debian));
-  for (const [name, way] of Object.entries(ways)) await onMachine(name, way);
+  for (const [name, way] of chosen) await onMachine(name, way);
 }
 
 async function onMachine(name: string, { install, steps }: Way): Promise<void> {
@@ -72,7 +90,7 @@ function differences(before: string, after: string): readonly string[] {
 }
 
 try {
-  await main();
+  await main(process.argv.slice(2));
 } catch (error) {
   progress.say(`troupe: ${(error as Error).message}`);
   process.exitCode = 1;

@@ -34,7 +34,7 @@ const fieldsOfServices = [
 test('the compose file has only fields that Docker Compose knows, and mounts nothing but its own files, declared volumes and what `troupe rights` makes as it says', (t) => {
   const text = read(compose, 'compose.yaml');
   const { services, volumes, ...rest } = parse(text, { merge: true });
-  t.deepEqual(Object.keys(rest), ['name', 'x-process', 'x-served']);
+  t.deepEqual(Object.keys(rest), ['x-process', 'x-served']);
   const out = mkdtempSync(path.join(tmpdir(), 'troupe-rights-'));
   t.teardown(() => rmSync(out, { recursive: true }));
   const [, hosts, gateways, nodes] = /--hosts (\S+) --gateways (\S+) --nodes (\S+)$/m.exec(text)!;
