@@ -27,7 +27,7 @@ const ways: Readonly<Record<string, Way>> = {
   deb: {
     async install(machine) {
       machine.copies(packageCalled('*.deb'), 'root/troupe.deb');
-      await machine.types('apt-get install -y /root/troupe.deb');
+      await machine.types('apt-get install -y --no-install-recommends /root/troupe.deb');
     },
     steps: [['main-job.sh'], ['upgrade.sh', '/root/troupe.deb']],
   },
