@@ -8,6 +8,7 @@ const parts: Readonly<Record<string, () => Promise<Part>>> = {
   watch: async () => (await import('./parts/watch.js')).watch,
   rollout: async () => (await import('./parts/rollout.js')).rollout,
   growth: async () => (await import('./parts/growth.js')).growth,
+  'first-apply': async () => (await import('./parts/first-apply.js')).firstApply,
   workloads: async () => (await import('./parts/workloads.js')).workloads,
   autoscalers: async () => (await import('./parts/autoscalers.js')).autoscaling,
   docker: async () => (await import('./parts/docker.js')).docker,
