@@ -26,6 +26,7 @@ const ways: Readonly<Record<string, Way>> = {
   },
   deb: {
     async install(machine) {
+      await machine.installs(['iproute2', 'nftables']); // What it depends on.
       machine.copies(packageCalled('*.deb'), 'root/troupe.deb');
       await machine.types('apt-get install -y --no-install-recommends /root/troupe.deb');
     },
