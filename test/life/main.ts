@@ -56,6 +56,12 @@ async function main(): Promise<boolean> {
 
 async function live(lab: BareLab): Promise<boolean> {
   const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
+  // The bridge that an engine makes at its start is no trace of Troupe.
+  for (const machine of simulated ? [] : lab.machines)
+    await until(
+      async () => tracesOn(machine),
+      (traces) => traces.includes('inet 172.17.'),
+    );
   const before = new Map(lab.machines.map((machine) => [machine, tracesOn(machine)]));
   const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
   const runtime = simulated ? ['--runtime', 'simulated'] : [];
@@ -91,7 +97,7 @@ async function live(lab: BareLab): Promise<boolean> {
     await until(
       async () => tracesOn(machine),
       (traces) => traces === before.get(machine),
-    );
+    ).catch((error: Error) => Promise.reject(new Error(`${error.message}, but before: ${before.get(machine)}`)));
   }
   return results.every(Boolean);
 }
