@@ -7,7 +7,7 @@ if command -v ip > /dev/null; then
   ip -oneline address | sed 's/valid_lft.*//'
   ip route show table all
   ip rule
-  nft list ruleset
+  nft --stateless list ruleset
 fi
 if command -v docker > /dev/null && systemctl is-active docker > /dev/null; then
   docker ps --all --format 'container {{.Names}}'

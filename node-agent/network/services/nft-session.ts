@@ -10,6 +10,8 @@ const ANSWER_MS = 20_000;
 /** An idle machine gets the process's 3 MB back. */
 const IDLE_MS = 60_000;
 const WORDS_MAX = 2_000;
+/** nft remembers each line, for a person's arrow keys: a process that was told so much makes room for a new one. */
+const TOLD_MAX = 4_000_000;
 
 interface Waiting {
   readonly resolve: () => void;
@@ -19,6 +21,7 @@ interface Waiting {
 export class NftSession {
   #process: ChildProcess | undefined;
   #output = '';
+  #told = 0;
   #waiting: Waiting | undefined;
   #idle: Timer | undefined;
 
@@ -42,8 +45,11 @@ export class NftSession {
     this.#output = '';
     const answered = new Promise<void>((resolve, reject) => (this.#waiting = { resolve, reject }));
     const timer = this.clock.after(ANSWER_MS, () => this.#fail('nft does not answer'));
-    process.stdin?.write(`${commands.join('; ')}\n${this.#question}\n`);
+    const lines = `${commands.join('; ')}\n${this.#question}\n`;
+    this.#told += lines.length;
+    process.stdin?.write(lines);
     await answered.finally(() => timer.cancel());
+    if (this.#told > TOLD_MAX) this.end();
   }
 
   /** It ends once it has done what it was told. Repeatable. */
@@ -62,8 +68,9 @@ export class NftSession {
   }
 
   #start(): ChildProcess {
-    // Errors come among the answers, so that their order tells whose they are.
-    const started = spawn('/bin/sh', ['-c', 'exec "$0" -i 2>&1', this.program], {
+    this.#told = 0;
+    // Errors come among the answers, so that their order tells whose they are. With a home it would leave all its lines in the user's .nft.history.
+    const started = spawn('/bin/sh', ['-c', 'HOME=/dev/null exec "$0" -i 2>&1', this.program], {
       stdio: ['pipe', 'pipe', 'ignore'],
     });
     const ended = () => {

@@ -2,18 +2,19 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import test from 'ava';
+import test, { type ExecutionContext } from 'ava';
 import { NftSession } from '../../../../../node-agent/network/services/nft-session.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
 const script = `#!/bin/sh
 echo "$1" >> "$0.starts"
+echo "$HOME" > "$0.home"
 answer() { echo 'table inet t { set asked { type mark; } }'; }
 [ "$1" = -i ] || answer
 while read -r line; do case "$line" in list*) answer;; esac; done
 `;
 
-test('nft ends after a minute without changes, and the next change begins a new one', async (t) => {
+function aSession(t: ExecutionContext) {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-nft-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const program = path.join(folder, 'nft');
@@ -22,6 +23,17 @@ test('nft ends after a minute without changes, and the next change begins a new 
   const clock = new ManualClock();
   const session = new NftSession('t', clock, program);
   t.teardown(() => session.end());
+  return { session, clock, starts, home: () => readFileSync(`${program}.home`, 'utf8').trim() };
+}
+
+test("nft's history of lines neither grows without end nor lands in the user's home", async (t) => {
+  const { session, starts, home } = aSession(t);
+  for (let i = 0; i < 45; i++) await session.run([`add set inet t ${'a'.repeat(100_000)}`]);
+  t.deepEqual([starts(), home()], [['-i', '-i'], '/dev/null']);
+});
+
+test('nft ends after a minute without changes, and the next change begins a new one', async (t) => {
+  const { session, clock, starts } = aSession(t);
   await session.run(['add set inet t a { type mark; }']);
   clock.jump(40_000);
   await session.run(['add set inet t b { type mark; }']);
