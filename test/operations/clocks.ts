@@ -29,11 +29,10 @@ export async function clocksSetAhead(): Promise<Readonly<Record<string, string>>
   process.once('exit', () => rmSync(folder, { recursive: true }));
   await unpackPackage(folder, { name: 'libfaketime', suite, withDependencies: false });
   setAhead(0);
+  const library = `usr/lib/${process.arch === 'x64' ? 'x86_64' : 'aarch64'}-linux-gnu/faketime/libfaketime.so.1`;
   return {
-    LD_PRELOAD: path.join(
-      folder,
-      `usr/lib/${process.arch === 'x64' ? 'x86_64' : 'aarch64'}-linux-gnu/faketime/libfaketime.so.1`,
-    ),
+    // With the C library's malloc in front, since that of Redis asks for the time while libfaketime asks it for memory.
+    LD_PRELOAD: `${path.join(folder, library)}:libc.so.6`,
     FAKETIME_TIMESTAMP_FILE: clockFile,
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
   };
