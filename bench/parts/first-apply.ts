@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { median } from '../harness/distribution.js';
 import { cpuMs } from '../harness/process-facts.js';
@@ -15,20 +16,29 @@ const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const nodes = Number(process.env['BENCH_NODES'] ?? 5_000);
 const pods = 10_000;
 
+/** A start goes on after its ready line: controllers look at all nodes, and each node gets a range for its pods. */
+const moments = { 'at its ready line': 0, 'ten seconds later': 10_000 };
+
 export async function firstApply(say: (text: string) => void): Promise<readonly Figure[]> {
-  const times: number[] = [];
-  for (let round = 1; round <= rounds; round++) {
-    const troupe = await TroupeServer.start({ nodes });
-    const before = cpuMs(troupe.pid);
-    try {
-      times.push(await untilBound(troupe));
-      say(`round ${round}: bound after ${ms(times.at(-1)!)}, with ${ms(cpuMs(troupe.pid) - before)} of CPU`);
-    } finally {
-      await troupe.stop();
+  const all = Object.entries(moments).map(([name, waitMs]) => ({ name, waitMs, times: new Array<number>() }));
+  for (let round = 1; round <= rounds; round++)
+    for (const { name, waitMs, times } of all) {
+      const troupe = await TroupeServer.start({ nodes });
+      try {
+        await pause(waitMs);
+        const before = cpuMs(troupe.pid);
+        const boundMs = await untilBound(troupe);
+        times.push(boundMs);
+        say(`round ${round}, ${name}: bound after ${ms(boundMs)}, with ${ms(cpuMs(troupe.pid) - before)} of CPU`);
+      } finally {
+        await troupe.stop();
+      }
     }
-  }
-  const note = `from ${ms(Math.min(...times))} to ${ms(Math.max(...times))}`;
-  return [{ name: `kubectl apply of ${pods} replicas on ${nodes} nodes: all bound`, value: ms(median(times)), note }];
+  return all.map(({ name, times }) => ({
+    name: `kubectl apply of ${pods} replicas on ${nodes} new nodes, ${name}: all bound`,
+    value: ms(median(times)),
+    note: `from ${ms(Math.min(...times))} to ${ms(Math.max(...times))}`,
+  }));
 }
 
 async function untilBound({ target, dataFolder, kubeconfig }: TroupeServer): Promise<number> {
