@@ -119,7 +119,7 @@ inLab(
     const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', pid!, ...shell], { encoding: 'utf8' });
     t.is(
       stdout.replace(/^.* --no-remove /, ''),
-      'troupe busybox-static nftables nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',
+      'troupe busybox-static nftables ipvsadm nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',
       stderr,
     );
   },
