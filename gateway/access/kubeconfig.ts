@@ -42,8 +42,8 @@ users:
 `;
 }
 
-/** Whether this kubeconfig, which kubectl may have written anew meanwhile, has all of these facts. */
+/** Whether this kubeconfig, which kubectl may have written anew meanwhile, has all of these facts. Each is a whole value: the text for one authority may be how that for two begins. */
 export function leadsTo(text: string, { server, caPem, user, name }: KubeconfigFacts): boolean {
-  const secrets = [caPem, user.certificatePem, user.keyPem].map(base64);
-  return [`server: ${server}\n`, `name: ${yamlWord(name)}\n`, ...secrets].every((fact) => text.includes(fact));
+  const secrets = [caPem, user.certificatePem, user.keyPem].map((pem) => `-data: ${base64(pem)}`);
+  return [`server: ${server}`, `name: ${yamlWord(name)}`, ...secrets].every((fact) => text.includes(`${fact}\n`));
 }
