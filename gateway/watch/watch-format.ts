@@ -42,16 +42,17 @@ export class WatchFormat {
     return this.negotiated.shape === 'table';
   }
 
+  /** The pieces of its line: an object's bytes are copied only once, with all others of a write. */
   event(
     type: 'ADDED' | 'MODIFIED' | 'DELETED',
     entry: Pick<CacheEntry, 'bytes' | 'object' | 'resourceVersion'>,
     isFirst: boolean,
-  ): Buffer {
+  ): readonly Uint8Array[] {
     const { shape, metaVersion } = this.negotiated;
-    if (shape === 'object') return objectEvent(type, entry.bytes);
-    if (shape === 'partial') return line(type, partialEntry(entry, metaVersion));
+    if (shape === 'object') return [HEADS[type], entry.bytes, TAIL];
+    if (shape === 'partial') return [line(type, partialEntry(entry, metaVersion))];
     const row = tableRow(this.definition, entry, this.include, metaVersion, this.now());
-    return line(type, this.#table(entry.resourceVersion, row, isFirst));
+    return [line(type, this.#table(entry.resourceVersion, row, isFirst))];
   }
 
   /** `isInitialEnd`: everything that existed has been sent. */
@@ -77,13 +78,4 @@ export class WatchFormat {
     const columns = isFirst ? columnDefinitions(this.definition) : undefined;
     return `${tableHead(JSON.stringify({ resourceVersion }), columns, this.negotiated.metaVersion)}${row}]}`;
   }
-}
-
-function objectEvent(type: 'ADDED' | 'MODIFIED' | 'DELETED', bytes: Uint8Array): Buffer {
-  const head = HEADS[type];
-  const all = Buffer.allocUnsafe(head.length + bytes.length + TAIL.length);
-  all.set(head, 0);
-  all.set(bytes, head.length);
-  all.set(TAIL, head.length + bytes.length);
-  return all;
 }

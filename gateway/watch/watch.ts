@@ -138,19 +138,20 @@ class WatchRun {
   /** Everything that exists, in chunks that wait for the client: it may be more than a watcher may queue. */
   async #writeState(entries: readonly CacheEntry[]): Promise<void> {
     const watcher = this.#watcher;
-    let lines: Buffer[] = [];
+    let pieces: Uint8Array[] = [];
     let bytes = 0;
     for (const [index, entry] of entries.entries()) {
-      const line = this.#options.format.event('ADDED', entry, index === 0);
-      lines.push(line);
-      bytes += line.length;
+      for (const piece of this.#options.format.event('ADDED', entry, index === 0)) {
+        pieces.push(piece);
+        bytes += piece.length;
+      }
       if (bytes < CHUNK_BYTES) continue;
-      if (!watcher.write(Buffer.concat(lines))) await watcher.drained();
+      if (!watcher.write(Buffer.concat(pieces))) await watcher.drained();
       if (watcher.isClosed) return;
-      lines = [];
+      pieces = [];
       bytes = 0;
     }
-    if (lines.length > 0 && !watcher.write(Buffer.concat(lines))) await watcher.drained();
+    if (pieces.length > 0 && !watcher.write(Buffer.concat(pieces))) await watcher.drained();
   }
 
   /** Reads the log until nothing is left between the watcher and the cache, and joins in that very moment. */

@@ -57,15 +57,15 @@ export class Watcher {
   /** Events of changes after what it has seen; undefined where none concerns it. */
   encode(changes: readonly ChangeEvent[]): Buffer | undefined {
     const { selection, format } = this.options;
-    const lines: Buffer[] = [];
+    const pieces: Uint8Array[] = [];
     for (const change of changes) {
       if (change.revision <= this.revision) continue;
       const type = selection.eventOf(change);
       if (!type || !change.entry) continue;
       const state = type === 'DELETED' && change.kind !== 'deleted' ? stateBefore(change.entry, change) : change.entry;
-      lines.push(format.event(type, state, this.isFirst && lines.length === 0));
+      pieces.push(...format.event(type, state, this.isFirst && pieces.length === 0));
     }
-    return lines.length === 0 ? undefined : lines.length === 1 ? lines[0] : Buffer.concat(lines);
+    return pieces.length === 0 ? undefined : Buffer.concat(pieces);
   }
 
   /** False where there is no room: the caller waits for `drained`. */

@@ -89,6 +89,7 @@ export class NodeAgent {
       reporter,
       saver,
       services,
+      podStarts: parts.podStarts,
     }));
     const registration = (this.#registration = new Registration({
       ...parts,

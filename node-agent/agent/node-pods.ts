@@ -1,5 +1,6 @@
 /** The pods of one machine: begins those that are wanted as soon as there is room for them, and ends those that no longer are. */
 import type { Clock } from '../../runtime/process/clock.js';
+import type { Turn } from '../../runtime/process/turn.js';
 import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
@@ -34,6 +35,7 @@ export interface NodePodsParts {
   readonly saver: StateSaver;
   /** What every pod is given. It calls `changed` and `gone` here. */
   readonly services: PodServices;
+  readonly podStarts: Turn | undefined;
 }
 
 export class NodePods {
@@ -72,14 +74,15 @@ export class NodePods {
   /** `removed`: uids. */
   obey(pods: readonly Pod[], removed: readonly string[]): void {
     for (const uid of removed) this.#actors.get(uid)?.remove();
+    const { podStarts, reporter } = this.parts;
     for (const pod of pods) {
-      const actor = this.#actors.get(pod.metadata.uid);
-      if (!actor) {
-        this.#begin(pod);
-        continue;
-      }
-      this.#update(actor, pod);
-      this.parts.reporter.stored(actor, pod.status);
+      const { uid } = pod.metadata;
+      const actor = this.#actors.get(uid);
+      if (actor) {
+        this.#update(actor, pod);
+        reporter.stored(actor, pod.status);
+      } else if (podStarts) podStarts.afterThisTurn(() => this.#beginLate(uid));
+      else this.#begin(pod);
     }
     this.#beginWaiting(); // The last may have taken what the first took for somebody else's.
   }
@@ -140,6 +143,15 @@ export class NodePods {
     const mentioned = new Set<string>();
     for (const actor of this.#actors.values()) for (const key of mentionedConfig(actor.pod)) mentioned.add(key);
     this.parts.config.keepOnly(mentioned);
+  }
+
+  /** As it is wanted by now. One that has gone meanwhile may have left containers of an earlier agent's. */
+  #beginLate(uid: string): void {
+    if (this.#stopped || this.#actors.has(uid)) return;
+    const pod = this.parts.desired.pods.get(uid);
+    if (!pod) return this.removeOrphans();
+    this.#begin(pod);
+    this.#beginWaiting();
   }
 
   /** Something has left, or is smaller: pods that wait for room are looked at again. */

@@ -9,7 +9,7 @@ const PER_TURN_MIN = 4;
 /** Enough to share a commit's fixed cost, and few enough for a turn of some tens of milliseconds. */
 const PER_TURN_MAX = 128;
 /** Beyond this backlog, whoever brings the work is busy for seconds. Small portions between its turns would cost both a tenth more, so it waits until nothing comes. */
-const LONG_BACKLOG = 1_024;
+const LONG_BACKLOG = 512;
 const QUIET_MS = 200;
 /** What never stops coming is done all the same. */
 const WAIT_MAX_MS = 10_000;

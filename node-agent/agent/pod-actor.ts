@@ -2,7 +2,6 @@
  * One pod on this node: a level-based state machine. Whatever happens, it looks at the spec and at what is observed, and does what the plan says.
  * At most one thing at a time is done to one container, to the sandbox and to the volumes.
  */
-import type { Turn } from '../../runtime/process/turn.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -23,8 +22,6 @@ import type { PodServices } from './pod-services.js';
 import type { PodVerdict } from './pod-status.js';
 import { ResizeEvents } from './resize-events.js';
 import { resizeInProgress } from './resizing.js';
-
-const microtask: Turn = { afterThisTurn: (fn) => queueMicrotask(fn) };
 
 export class PodActor {
   readonly uid: string;
@@ -131,7 +128,7 @@ export class PodActor {
       this.hasFinished = true;
     }
     if (!this.hasFinished) this.#deadline.set(this.#pod.spec.activeDeadlineSeconds);
-    this.#lookAfter(this.#services.podStarts ?? microtask);
+    this.poke();
   }
 
   /** The node can't run it: it fails without having begun. */
@@ -217,13 +214,9 @@ export class PodActor {
 
   /** Something may be different: looks again at the end of this microtask turn. */
   poke(): void {
-    this.#lookAfter(microtask);
-  }
-
-  #lookAfter(turn: Turn): void {
     if (this.#scheduled || this.closed) return;
     this.#scheduled = true;
-    turn.afterThisTurn(() => {
+    queueMicrotask(() => {
       this.#scheduled = false;
       if (!this.closed) this.#step();
     });

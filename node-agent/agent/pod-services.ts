@@ -2,7 +2,6 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
-import type { Turn } from '../../runtime/process/turn.js';
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
@@ -56,8 +55,6 @@ export interface PodServices {
   readonly transport: ProbeTransport;
   readonly slots: ExecSlots;
   readonly config: ConfigSource;
-  /** When a new pod is first looked at; at once where absent. */
-  readonly podStarts?: Turn;
   /** Absent, or without an answer, where nobody has any. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
   /** Whether this node's edge, or another node, has yet to hear that the pod at this address leaves. */

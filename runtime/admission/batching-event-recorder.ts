@@ -31,6 +31,7 @@ export class BatchingEventRecorder {
   readonly #known = new Map<string, Known>();
   readonly #allowances = new Map<string, Allowance>();
   readonly #queue: Known[] = [];
+  #lastSource = '';
   #timer: Timer | undefined;
   #dropped = 0;
   #stopped = false;
@@ -54,10 +55,11 @@ export class BatchingEventRecorder {
   #record(event: Recorded, client: ResourceClient): void {
     if (this.#stopped) return;
     const { involved, component } = event;
-    const key = `${component}|${involved.uid}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
+    const source = `${component}|${involved.uid}`;
+    if (!this.#allowed(source)) return void this.#dropped++;
+    const key = `${source}|${involved.fieldPath ?? ''}|${event.type}|${event.reason}|${event.message}`;
     const known = this.#known.get(key);
-    if (!this.#allowed(`${component}|${involved.uid}`)) this.#dropped++;
-    else if (known) this.#repeat(key, known);
+    if (known) this.#repeat(key, known);
     else this.#first(key, event, client);
   }
 
@@ -155,7 +157,9 @@ export class BatchingEventRecorder {
     const nowMs = this.clock.monotonic();
     const allowance = this.#allowances.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
     const left = Math.min(limits.burstPerObject, allowance.left + (nowMs - allowance.atMs) / limits.refillMs);
-    this.#allowances.delete(source);
+    // Back to the young end. V8 passes each deleted entry of a key to find it, so not for each of a flood.
+    if (source !== this.#lastSource) this.#allowances.delete(source);
+    this.#lastSource = source;
     this.#allowances.set(source, { left: left >= 1 ? left - 1 : left, atMs: nowMs });
     dropOldest(this.#allowances, limits.knownMax);
     return left >= 1;

@@ -60,7 +60,7 @@ export class GarbageCollector implements Controller {
     const view = await this.#context.views.of(objectsView(type));
     if (this.#views.get(type) === view) return;
     this.#views.set(type, view);
-    for (const [key, item] of view.all()) if (isConcerned(item)) this.#enqueue(type, key);
+    for (const [key, item] of view.all()) if (this.#needsLook(item)) this.#enqueue(type, key);
     view.onChange(({ before, after }) => this.#changed(type, before, after));
   }
 
@@ -82,13 +82,18 @@ export class GarbageCollector implements Controller {
     }
     if (!after) return;
     if (before && isAsBefore(before, after)) return;
-    if (isConcerned(after)) this.#enqueue(type, after.key);
+    if (this.#needsLook(after)) this.#enqueue(type, after.key);
     // An owner that waits for this one may wait no longer.
     if (before) this.#enqueueOwners(before);
     // Owners that begin to wait for their dependents.
     if (isTerminating(after) && !(before && isTerminating(before)) && holds(after, FOREGROUND)) {
       for (const { type: other, item } of this.#dependentsOf(after.uid)) this.#enqueue(other, item.key);
     }
+  }
+
+  /** Most objects have living owners, whose own changes bring them here again. */
+  #needsLook(item: Ties): boolean {
+    return isConcerned(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
   }
 
   #enqueue(type: string, key: ObjectKey): void {

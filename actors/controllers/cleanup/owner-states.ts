@@ -8,6 +8,11 @@ import type { View } from '../../../runtime/views/view.js';
 /** waiting: being deleted in the foreground. */
 export type OwnerState = 'solid' | 'gone' | 'waiting';
 
+interface Address {
+  readonly type: string;
+  readonly key: ObjectKey;
+}
+
 const GONE_MAX = 10_000;
 const FOREGROUND = 'foregroundDeletion';
 
@@ -36,7 +41,7 @@ export class OwnerStates {
   ) {}
 
   /** Undefined for kinds that nobody serves, and for an owner in a namespace where the dependent is in none: it can't be told which, so nothing follows from it. */
-  addressOf(owner: OwnerReference, namespace: string | undefined): { type: string; key: ObjectKey } | undefined {
+  addressOf(owner: OwnerReference, namespace: string | undefined): Address | undefined {
     const kind = kindOfOwner(this.kinds, owner);
     if (!kind || isOutOfReach(kind, namespace)) return undefined;
     return { type: kind.type, key: keyOf(kind.namespaced ? namespace : undefined, owner.name) };
@@ -48,6 +53,19 @@ export class OwnerStates {
     this.#ended.set(`${kind.group}/${kind.kind}`, kind);
   }
 
+  /** By the views alone: false says nothing. */
+  areSeenSolid({ ownerReferences = [], namespace }: Ties): boolean {
+    return ownerReferences.every((owner) => {
+      const address = this.addressOf(owner, namespace);
+      return address !== undefined && this.#seen(address, owner.uid) === 'solid';
+    });
+  }
+
+  #seen({ type, key }: Address, uid: string): OwnerState | undefined {
+    const seen = this.viewOf(type)?.get(key);
+    return seen?.uid === uid ? stateOf(seen) : undefined;
+  }
+
   /** An owner of an unknown kind counts as there: nothing is known of its absence. */
   async of(owner: OwnerReference, dependent: Ties, client: ResourceClient): Promise<OwnerState> {
     const address = this.addressOf(owner, dependent.namespace);
@@ -55,8 +73,8 @@ export class OwnerStates {
       const ended = this.#ended.get(`${owner.apiVersion.split('/')[0]}/${owner.kind}`);
       return ended && !isOutOfReach(ended, dependent.namespace) ? 'gone' : 'solid';
     }
-    const seen = this.viewOf(address.type)?.get(address.key);
-    if (seen?.uid === owner.uid) return stateOf(seen);
+    const seen = this.#seen(address, owner.uid);
+    if (seen) return seen;
     const id = `${address.type}/${address.key}/${owner.uid}`;
     if (this.#gone.has(id)) return 'gone';
     let asked = this.#asked.get(id);

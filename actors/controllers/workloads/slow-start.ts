@@ -1,10 +1,10 @@
 /** Slow start: batches of 1, 2, 4, …, so that a refusal (quota, webhook) costs one call and not a thousand. */
 
-/** A larger batch would keep everybody else waiting for its turn. */
-const BATCH_MAX = 256;
+/** What one commit holds. A larger batch would keep everybody else waiting for its turn, and its garbage would outlive the young collections. */
+const BATCH_MAX = 128;
 
 /**
- * Calls `make` for 0…count-1, each batch in parallel and twice as large as the last, up to 256. Stops after the first batch with a failure.
+ * Calls `make` for 0…count-1, each batch in parallel and twice as large as the last, up to 128. Stops after the first batch with a failure.
  * Answers how many succeeded, and the first error.
  */
 export async function slowStart(

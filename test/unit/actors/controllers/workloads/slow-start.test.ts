@@ -9,11 +9,11 @@ test('a part of a call is not made, nor waited for', async (t) => {
   t.deepEqual(made, [0, 1]);
 });
 
-test('batches double up to 256, so a refusal late in a long row costs no more calls than that', async (t) => {
+test('batches double up to 128, so a refusal late in a long row costs no more calls than that', async (t) => {
   let calls = 0;
   const { made } = await slowStart(5_000, async (ordinal) => {
     calls++;
     if (ordinal >= 1_023) throw new Error('exceeded quota');
   });
-  t.deepEqual([made, calls], [1_023, 1_023 + 256]);
+  t.deepEqual([made, calls], [1_023, 1_023 + 128]);
 });

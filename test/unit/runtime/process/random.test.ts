@@ -1,0 +1,13 @@
+import test from 'ava';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+
+test('uuids are of version 4, differ, and have every digit in each place that is left to chance', (t) => {
+  const random = new SystemRandom();
+  const all = Array.from({ length: 2_000 }, () => random.uuid());
+  t.is(new Set(all).size, all.length);
+  const digitsAt = (place: number) => [...new Set(all.map((uuid) => uuid[place]))].sort().join('');
+  const forms: Record<string, string> = { x: '0123456789abcdef', y: '89ab', 4: '4', '-': '-' };
+  for (const [place, form] of [...'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'].entries())
+    t.is(digitsAt(place), forms[form]!);
+  t.true(all.every((uuid) => uuid.length === 36));
+});
