@@ -2,6 +2,7 @@
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ChangeEvent } from './change.js';
+import { FirstLooks, type ObjectOf, ownObject } from './first-looks.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 
@@ -31,6 +32,7 @@ export interface Loan {
 
 export class LiveViews extends Views {
   readonly #views = new Map<ViewSpec<unknown>, Held>();
+  readonly #firstLooks = new FirstLooks();
 
   /** `clock` for views that are lent. */
   constructor(
@@ -75,7 +77,7 @@ export class LiveViews extends Views {
   #open(spec: ViewSpec<unknown>): Held {
     const view = this.caches.of(spec.type).then((cache) => {
       held.cache = cache;
-      return new LiveView(spec, cache);
+      return new LiveView(spec, cache, this.#firstLooks.at(cache));
     });
     const held: Held = { view, borrowers: 0, isKept: false, unused: undefined };
     this.#views.set(spec, held);
@@ -106,10 +108,11 @@ class LiveView<P> implements View<P> {
   constructor(
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
+    firstLook: ObjectOf,
   ) {
     this.type = spec.type;
     for (const entry of cache.list()) {
-      const item = projected(spec, entry);
+      const item = projected(spec, entry, firstLook);
       if (item !== undefined) this.#items.set(entry.key, item);
     }
     this.end = cache.subscribe((changes) => {
@@ -206,9 +209,9 @@ class LiveView<P> implements View<P> {
   }
 }
 
-function projected<P>(spec: ViewSpec<P>, entry: CacheEntry): P | undefined {
+function projected<P>(spec: ViewSpec<P>, entry: CacheEntry, objectOf = ownObject): P | undefined {
   if (spec.concerns && !spec.concerns(entry.key, entry.fields ?? NONE)) return undefined;
-  return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(entry.object, entry.key);
+  return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
 }
 
 function addTo(index: Map<string, Set<ObjectKey>>, value: string, key: ObjectKey): void {

@@ -117,3 +117,24 @@ test('a view looks at nothing of objects that it is not about, and at no more th
   });
   t.deepEqual([...view.all()], [['a/one', 'uid of a/one']]);
 });
+
+test('views that begin together have each object parsed once, up to a bound', async (t) => {
+  for (const [count, expected] of [
+    [5_000, 5_000],
+    [9_000, 8_192 + 3 * 808],
+  ] as const) {
+    let parses = 0;
+    const entries = Array.from({ length: count }, (_, i) => ({
+      key: `pod-${i}`,
+      get object() {
+        parses++;
+        return { spec: { nodeName: `node-${i}` } };
+      },
+    }));
+    const cache = { list: () => entries, subscribe: () => {} };
+    const views = new LiveViews({ of: () => Promise.resolve(cache) } as unknown as ResourceCaches);
+    for (const own of [{ ...spec }, { ...spec }, { ...spec }])
+      t.deepEqual((await views.of(own)).get('pod-4321'), { node: 'node-4321' });
+    t.is(parses, expected);
+  }
+});
