@@ -16,7 +16,7 @@ const bundled = ['actors', 'bus', 'cli', 'gateway', 'node-agent', 'runtime', 'sc
 const others = ['bench', 'test'];
 
 /**
- * MB of young memory: with half of that requests take up to a tenth more CPU time; V8's own choice grows to twice that, which makes nothing faster here and keeps 30 to 80 MB.
+ * MB of young memory at most: with half of that, what is under way in a large rollout outlives two collections, for a tenth more CPU time. V8's own choice is larger, and keeps more.
  * Old memory is collected when it has doubled: by V8's own choice it grows to two and a half times what is alive, which is 30 MB more with 100,000 objects.
  * The others are for servers that are idle (idle-memory.ts).
  */

@@ -10,7 +10,7 @@ export interface BenchOptions {
 /** Node's flags for a server: the young memory that bootstrap.cjs gives it, and a profile where one is wanted. */
 export function serverFlags(): readonly string[] {
   const folder = process.env['BENCH_PROFILE'];
-  return ['--max-semi-space-size=16', ...(folder ? ['--cpu-prof', '--cpu-prof-dir', folder] : [])];
+  return ['--max-semi-space-size=32', ...(folder ? ['--cpu-prof', '--cpu-prof-dir', folder] : [])];
 }
 
 /** For a process that schedules and measures itself. */
