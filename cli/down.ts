@@ -24,28 +24,30 @@ const stopDeadlineMs = 30_000;
 const stopPollMs = 100;
 
 /** Repeatable, also where it stopped halfway. Throws an Error of one line when something can't be removed. */
-export async function down({ data, purge, keepPods, yes }: DownOptions): Promise<void> {
+export async function down(options: DownOptions): Promise<void> {
   const progress = new Progress();
+  progress.say(await takeDown(options, progress));
+}
+
+/** The same for a command that goes on: answers what came of it instead of saying so. */
+export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
   const dataFolder = path.resolve(data);
   const shown = shownPath(dataFolder);
   if (existsSync(dataFolder)) refuseForeign(dataFolder);
-  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn))
-    return progress.say(`There is no cluster in ${shown}.`);
+  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn)) return `There is no cluster in ${shown}.`;
   if (!isClusterFolder(dataFolder)) throw new Error(`${shown} is no data folder of Troupe; nothing was touched`);
   if (purge && isWithin(process.cwd(), dataFolder))
     throw new Error(`${shown} can't be deleted from inside; nothing was touched`);
   const running = runningCluster(dataFolder);
   const claims = purge ? claimsWithVolumes(dataFolder) : [];
   if (claims.length > 0) progress.say(`The state has the volumes of these claims: ${shortList(claims)}.`);
-  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return progress.say('Nothing was touched.');
+  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return 'Nothing was touched.';
   if (!running && claims.length > 0 && !yes && isAnybodyThere() && !(await agreed('Delete them too?', false)))
-    return progress.say('Nothing was touched.');
+    return 'Nothing was touched.';
   if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataFolder));
   removeRunFile(dataFolder);
   if (keepPods)
-    return progress.say(
-      `Pods run on. \`${commandLine('up', dataFlag(dataFolder))}\` takes them over, also with other flags.`,
-    );
+    return `Pods run on. \`${commandLine('up', dataFlag(dataFolder))}\` takes them over, also with other flags.`;
   await (await import('../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
   const traces = new DockerTraces(dataFolder, progress);
   await traces.remove(purge && !yes, purge); // What is deleted with its volumes has nothing to save.
@@ -54,7 +56,7 @@ export async function down({ data, purge, keepPods, yes }: DownOptions): Promise
     if (purge) await leavePlugins(dataFolder);
     if (purge)
       await (await import('./kubeconfig-removal.js')).removeSaying(path.join(dataFolder, 'admin.kubeconfig'), progress);
-    progress.say(purge ? await deleteState(dataFolder, traces.asRoot) : whatStays(dataFolder));
+    return purge ? await deleteState(dataFolder, traces.asRoot) : whatStays(dataFolder);
   } finally {
     traces.end();
   }

@@ -11,6 +11,7 @@ import { FleetFolder } from './fleet-folder.js';
 import { eraOf, takeNews } from './fleet-news.js';
 import { type BeginOptions, refuse } from './init.js';
 import { planMachine, summaryOf } from './machine-plan.js';
+import { natsVersion, riskOfSeveral } from './nats-version.js';
 import { interfaceOf, ownAddress } from './own-address.js';
 import { ownProcesses } from './own-keys.js';
 
@@ -44,6 +45,8 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
   progress.say(`${machine} joins the cluster ${cluster}:\n${summaryOf(plan)}`);
   if (options.dryRun) return progress.say(untouched);
   await prepareMachine(plan, folder.folder, progress);
+  const risk = isControl ? riskOfSeveral(natsVersion()) : undefined;
+  if (risk !== undefined) progress.say(risk);
   const address = isControl ? { address: own } : {};
   const processes = ownProcesses(folder.folder, isControl, options.runtime);
   const answer = await askToJoin(door, { id, secret, machine: { name: machine, ...address, ...processes } });

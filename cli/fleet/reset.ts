@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine } from '../command-line.js';
 import { runVisibly } from '../debian-install.js';
-import { down } from '../down.js';
+import { takeDown } from '../down.js';
 import { Progress } from '../progress.js';
 import { agreed, isAnybodyThere } from '../question.js';
 import { hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
@@ -37,7 +37,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   if (fleet) {
     await progress.step('Stopping its programs', () => stopPrograms(fleet.data));
     const node = path.join(fleet.data, 'node');
-    if (existsSync(node)) await down({ data: node, purge: true, yes: true });
+    if (existsSync(node)) await takeDown({ data: node, purge: true, yes: true }, progress);
   }
   await removeMade(made, folder.folder);
   progress.say(farewell(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));

@@ -364,7 +364,8 @@ export class RedisLink {
     if (error.name !== 'ReplyError') {
       // Said by ioredis before it writes; everything else comes from a connection that ended with our command on it.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#away();
-      const message = `Redis at ${this.where} did not answer: ${error.message}`;
+      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection has ended' : error.message; // Its own words name an option of ioredis.
+      const message = `Redis at ${this.where} did not answer: ${why}`;
       throw this.#options.readOnly ? new StoreAwayError(message) : new UnknownOutcomeError(message);
     }
     if (error.message.startsWith('READONLY')) {
