@@ -10,8 +10,8 @@ export interface PodInterfaces {
   hold(sandbox: string, address: string): void;
   /** It is gone. */
   release(sandbox: string): void;
-  /** `pid`: a process of the sandbox. Rejects where the machine refuses; then the sandbox is of no use. */
-  join(pid: number, address: string): Promise<void>;
+  /** `pid`: a process of the sandbox; `isRunning` asks the runtime whether it still is. Rejects where the machine refuses; then the sandbox is of no use. */
+  join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void>;
   /** Does nothing where all is there already. */
   rejoin(pid: number, address: string): Promise<void>;
   /** Tells for any address whether `rejoin` has nothing to do now, by one look at the machine. */

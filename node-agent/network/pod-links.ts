@@ -2,18 +2,17 @@
  * Joins pods to the machine: each has an interface of its own and a route to it, without a bridge. So a pod reaches others and itself through a Service, whatever the machine
  * does with bridges, and Docker neither numbers pods nor filters what they say.
  */
-import { readFile, readlink, writeFile } from 'node:fs/promises';
-import { type Clock, sleep } from '../../runtime/process/clock.js';
+import { readFile, writeFile } from 'node:fs/promises';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { PairedAddresses } from '../../schemas/network/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
 import { programPath, runProgram } from './machine-program.js';
 import { acceptedBy, NewClients } from './new-clients.js';
 import type { PodAddresses } from './pod-addresses.js';
+import { SandboxProcesses } from './sandbox-processes.js';
 
 /** Leaves room for what a tunnel adds. */
 const USUAL_MTU_BYTES = 1_450;
-const START_MS = 3_000;
-const START_POLL_MS = 10;
 /** The machine's end of all of them: pods know it from the start and never ask for it. */
 const MACHINE_MAC = 'ee:ee:ee:ee:ee:ee';
 
@@ -44,17 +43,19 @@ export class PodLinks implements PodInterfaces {
   readonly #joining = new Map<string, Promise<void>>();
   /** By the addresses of pods that are joined. */
   readonly #clients = new Map<string, NewClients>();
-  #isUsable = true;
+  readonly #processes: SandboxProcesses;
   onBridged: (addresses: ReadonlySet<string>) => void = () => {};
 
-  constructor(private readonly options: PodLinksOptions) {}
+  constructor(private readonly options: PodLinksOptions) {
+    this.#processes = new SandboxProcesses(options.clock);
+  }
 
   get bridged(): ReadonlySet<string> {
     return new Set(this.#bridged.values());
   }
 
   take(): string | undefined {
-    return this.#isUsable ? this.options.addresses.take() : undefined;
+    return this.#processes.areElsewhere ? undefined : this.options.addresses.take();
   }
 
   pairOf(address: string): string | undefined {
@@ -86,9 +87,11 @@ export class PodLinks implements PodInterfaces {
     if (this.#bridged.delete(sandbox)) this.onBridged(this.bridged);
   }
 
-  join(pid: number, address: string): Promise<void> {
+  join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
     return this.#once(pid, address, async () => {
-      if (!(await this.#isJoined(address))) await this.#join(pid, address);
+      if (await this.#isJoined(address)) return;
+      await this.#processes.assertHere(pid, isRunning);
+      await this.#join(pid, address);
     });
   }
 
@@ -111,10 +114,6 @@ export class PodLinks implements PodInterfaces {
 
   /** The pod's side is made first, so that the machine's route shows that all is there. */
   async #join(pid: number, address: string): Promise<void> {
-    if (!(await this.#isHere(pid))) {
-      this.#isUsable = false; // The next try of this pod gets Docker's own network.
-      throw new Error('the processes of the Docker Engine are not on this machine, so pods get its own network');
-    }
     const { gateway, mtuBytes = USUAL_MTU_BYTES } = this.options;
     const [name, inside] = [this.#nameOf(address), ipInside(pid)];
     const pair = `link add name eth0 mtu ${mtuBytes} type veth peer name ${name} address ${MACHINE_MAC} mtu ${mtuBytes}`;
@@ -154,24 +153,11 @@ export class PodLinks implements PodInterfaces {
   }
 
   async #rejoin(pid: number, address: string): Promise<void> {
-    if (this.options.addresses.indexOf(address) === undefined || !(await this.#isHere(pid))) return;
+    if (this.options.addresses.indexOf(address) === undefined || !(await this.#processes.isHere(pid))) return;
     if (await this.#isJoined(address)) return;
     // Whatever is there is half of it, and the other end goes with it.
     await runProgram('nsenter', [...ipInside(pid), 'link', 'del', 'eth0']).catch(() => undefined);
     await this.#join(pid, address);
-  }
-
-  /**
-   * An engine in a machine or container of its own counts its processes otherwise: the number would be somebody else's here. One that has just begun is still the program that
-   * starts containers.
-   */
-  async #isHere(pid: number): Promise<boolean> {
-    for (let waitedMs = 0; waitedMs < START_MS; waitedMs += START_POLL_MS) {
-      const program = await readlink(`/proc/${pid}/exe`).catch(() => '');
-      if (program.endsWith('/pause')) return true;
-      await sleep(this.options.clock, START_POLL_MS);
-    }
-    return false;
   }
 
   /** The route is the last that is made. */

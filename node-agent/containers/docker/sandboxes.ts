@@ -112,8 +112,9 @@ export class DockerSandboxes {
     const address = (found.Config.Labels as Labels)[labels.address];
     const sandbox = this.noted(found);
     if (!this.interfaces || address === undefined || !found.State.Running) return sandbox;
+    const isRunning = async () => (await this.inspect(found.Id))?.State.Running === true;
     try {
-      await this.interfaces[how](found.State.Pid, address);
+      await this.interfaces[how](found.State.Pid, address, isRunning);
     } catch (error) {
       await this.remove(found.Id).catch(() => {});
       return startFailed(error);

@@ -48,8 +48,8 @@ export class LateLinks implements PodInterfaces {
     this.#links?.release(sandbox);
   }
 
-  async join(pid: number, address: string): Promise<void> {
-    await this.#links?.join(pid, address);
+  async join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
+    await this.#links?.join(pid, address, isRunning);
   }
 
   /** Only pods of an earlier agent can be there before the range, and theirs is known from the start. */

@@ -61,8 +61,8 @@ export class GuardedLinks implements PodInterfaces {
     this.#policies?.release(sandbox);
   }
 
-  join(pid: number, address: string): Promise<void> {
-    return this.links.join(pid, address);
+  join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
+    return this.links.join(pid, address, isRunning);
   }
 
   rejoin(pid: number, address: string): Promise<void> {
