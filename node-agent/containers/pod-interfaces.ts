@@ -1,6 +1,6 @@
 /** Pods' own interfaces, for a runtime that lets others join its sandboxes to the network. */
 export interface PodInterfaces {
-  /** An address for a new sandbox; undefined where it has to have the runtime's own network. */
+  /** An address for a new sandbox; undefined where it has to have the runtime's own network. Throws one line where none is free. */
   take(): string | undefined | Promise<string | undefined>;
   /** The address of the other family that goes with it, in a cluster that has both. */
   pairOf?(address: string): string | undefined;
@@ -8,7 +8,7 @@ export interface PodInterfaces {
   giveBack(address: string): void;
   /** A sandbox has this address, whoever has given it one. Repeatable. */
   hold(sandbox: string, address: string): void;
-  /** It is gone. */
+  /** It was stopped, or is gone. Repeatable. */
   release(sandbox: string): void;
   /** `pid`: a process of the sandbox; `isRunning` asks the runtime whether it still is. Rejects where the machine refuses; then the sandbox is of no use. */
   join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void>;

@@ -4,6 +4,7 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Clock } from '../../runtime/process/clock.js';
+import { ipRangeText } from '../../schemas/meta/ip-address.js';
 import type { PairedAddresses } from '../../schemas/network/paired-addresses.js';
 import type { PodInterfaces } from '../containers/pod-interfaces.js';
 import { programPath, runProgram } from './machine-program.js';
@@ -55,7 +56,14 @@ export class PodLinks implements PodInterfaces {
   }
 
   take(): string | undefined {
-    return this.#processes.areElsewhere ? undefined : this.options.addresses.take();
+    if (this.#processes.areElsewhere) return undefined;
+    const { addresses } = this.options;
+    const address = addresses.take();
+    if (address !== undefined) return address;
+    // At Docker's bridge it would run, but no other machine could reach it.
+    throw new Error(
+      `all addresses of the node's range ${ipRangeText(addresses.range)} have pods: one has to end first`,
+    );
   }
 
   pairOf(address: string): string | undefined {

@@ -12,8 +12,11 @@ import type {
   SandboxSpec,
 } from '../../node-agent/containers/container-runtime.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
+import { PodAddresses } from '../../node-agent/network/pod-addresses.js';
+import { PodLinks } from '../../node-agent/network/pod-links.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
+import { parseIpRange } from '../../schemas/meta/ip-address.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
 import { streamPair } from '../../bus/memory-stream.js';
@@ -360,3 +363,41 @@ withDocker(
     await until(async () => (await listed()).join() === 'false,exited,2');
   },
 );
+
+/** Its range has one address for pods, and nothing is made on the machine. */
+function runtimeWithOneAddress(nodeName: string): DockerRuntime {
+  const addresses = new PodAddresses(parseIpRange('10.9.0.0/30')!);
+  const links = new PodLinks({ addresses, gateway: '10.9.0.1', mark: 'nothing', clock });
+  const interfaces = Object.assign(links, { join: async () => {}, rejoin: async () => {} });
+  return new DockerRuntime({ docker, nodeName, clusterId, clock, logger: silentLogger, interfaces });
+}
+
+withDocker(
+  'the address of a stopped sandbox is free, also for the next agent, and none is made without one',
+  async (t) => {
+    const first = runtimeWithOneAddress('addresses');
+    t.teardown(() => first.removeAll());
+    const isRefused = (by: DockerRuntime) =>
+      t.throwsAsync(by.createSandbox(aSandbox(newPod())), { message: /all addresses of .* 10\.9\.0\.0\/30 have pods/ });
+    const ended = await first.createSandbox(aSandbox(newPod()));
+    await isRefused(first);
+    await first.stopSandbox(ended.id);
+    await first.list();
+    const second = await first.createSandbox(aSandbox(newPod()));
+    t.deepEqual([ended.ips, second.ips], [['10.9.0.2'], ['10.9.0.2']]);
+    await first.removeSandbox(ended.id);
+    await isRefused(first);
+    await first.stopSandbox(second.id);
+    const next = runtimeWithOneAddress('addresses');
+    await next.list();
+    t.deepEqual((await next.createSandbox(aSandbox(newPod()))).ips, ['10.9.0.2']);
+  },
+);
+
+withDocker('a sandbox that does not start keeps no address', async (t) => {
+  const own = runtimeWithOneAddress('failures');
+  t.teardown(() => own.removeAll());
+  const sysctls = { 'net.ipv4.no_such_setting': '1' };
+  await t.throwsAsync(own.createSandbox(aSandbox(newPod(), { sysctls })), { message: /no_such_setting/ });
+  t.deepEqual((await own.createSandbox(aSandbox(newPod()))).ips, ['10.9.0.2']);
+});

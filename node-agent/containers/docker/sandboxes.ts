@@ -153,7 +153,7 @@ export class DockerSandboxes {
     return { pid: found.State.Pid, hostNetwork: namespacesOf(found).hostNetwork, ips: sandboxOf(found).ips };
   }
 
-  /** The waiting process has nothing to save, so it is killed at once. */
+  /** The waiting process has nothing to save, so it is killed at once. Its address is free then: a pod that has ended may stay for months. */
   async stop(id: string): Promise<void> {
     await this.closePorts(id);
     await this.engine
@@ -161,6 +161,7 @@ export class DockerSandboxes {
       .catch((error: unknown) => {
         if (!/is not running/.test(messageOf(error))) throw error;
       });
+    this.interfaces?.release(id);
   }
 
   /** Before its interface goes, since a client that is led nowhere waits in vain. What fails is tried again with the next list. */
@@ -194,7 +195,8 @@ export class DockerSandboxes {
     const sandbox = sandboxOf(found);
     if (found.State.Status === 'exited') this.hostPorts?.close(found.Id);
     const [address] = sandbox.ips;
-    if (address !== undefined) {
+    // One that has ended by itself keeps what it holds until it is stopped, since its containers may still run.
+    if (address !== undefined && (sandbox.running || found.State.Status === 'created')) {
       this.interfaces?.hold(found.Id, address);
       this.interfaces?.guard?.(found.Id, sandbox.ips, sandbox.pod.uid);
     }
@@ -203,7 +205,7 @@ export class DockerSandboxes {
 
   private async createOnce(spec: SandboxSpec, isWanted: () => boolean): Promise<{ id: string; existed: boolean }> {
     const oomScoreAdjMin = await this.oomScoreAdjMin();
-    const address = needsDocker(spec) ? undefined : await this.interfaces?.take();
+    const address = needsDocker(spec) ? undefined : await this.takeAddress().catch(startFailed);
     const secondAddress = address && this.interfaces?.pairOf?.(address);
     const given = { address, secondAddress, hasIpv6 };
     const surroundings = { image: PAUSE_IMAGE, network: this.network, oomScoreAdjMin, ...given };
@@ -214,6 +216,7 @@ export class DockerSandboxes {
         if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
         return docker.createContainer(createRequest(options));
       });
+      if (address !== undefined) this.interfaces?.hold(made.id, address); // It is free again also where the start fails.
       return { id: made.id, existed: false };
     } catch (error) {
       if (address !== undefined) this.interfaces?.giveBack(address);
@@ -222,6 +225,10 @@ export class DockerSandboxes {
       if (!existing) throw error;
       return { id: existing.Id, existed: true };
     }
+  }
+
+  private async takeAddress(): Promise<string | undefined> {
+    return this.interfaces?.take();
   }
 
   private async start(id: string): Promise<void> {
