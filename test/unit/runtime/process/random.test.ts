@@ -5,9 +5,9 @@ test('uuids are of version 4, differ, and have every digit in each place that is
   const random = new SystemRandom();
   const all = Array.from({ length: 2_000 }, () => random.uuid());
   t.is(new Set(all).size, all.length);
-  const digitsAt = (place: number) => [...new Set(all.map((uuid) => uuid[place]))].sort().join('');
+  const digitsAt = (place: number) => [...new Set(all.map((uuid) => uuid.charAt(place)))].sort().join('');
   const forms: Record<string, string> = { x: '0123456789abcdef', y: '89ab', 4: '4', '-': '-' };
-  for (const [place, form] of [...'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'].entries())
+  for (const [place, form] of 'xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx'.split('').entries())
     t.is(digitsAt(place), forms[form]!);
   t.true(all.every((uuid) => uuid.length === 36));
 });
