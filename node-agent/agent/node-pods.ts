@@ -44,6 +44,8 @@ export class NodePods {
   readonly #leaving = new LeavingPods(this.#ledger);
   /** Uids of pods that wait for room: to begin, or to have what they ask for since. */
   readonly #waiting = new SparseSet<string>();
+  /** Uids of pods that wait for their turn. Room is given to nobody else before they have theirs. */
+  readonly #late = new SparseSet<string>();
   #stopped = false;
 
   constructor(private readonly parts: NodePodsParts) {}
@@ -79,10 +81,13 @@ export class NodePods {
       const { uid } = pod.metadata;
       const actor = this.#actors.get(uid);
       if (actor) {
+        for (const late of this.#late) this.#beginLate(late);
         this.#update(actor, pod);
         reporter.stored(actor, pod.status);
-      } else if (podStarts) podStarts.afterThisTurn(() => this.#beginLate(uid));
-      else this.#begin(pod);
+      } else if (podStarts) {
+        this.#late.add(uid);
+        podStarts.afterThisTurn(() => this.#beginLate(uid));
+      } else this.#begin(pod);
     }
     this.#beginWaiting(); // The last may have taken what the first took for somebody else's.
   }
@@ -147,16 +152,16 @@ export class NodePods {
 
   /** As it is wanted by now. One that has gone meanwhile may have left containers of an earlier agent's. */
   #beginLate(uid: string): void {
-    if (this.#stopped || this.#actors.has(uid)) return;
+    if (!this.#late.delete(uid) || this.#stopped) return;
     const pod = this.parts.desired.pods.get(uid);
-    if (!pod) return this.removeOrphans();
-    this.#begin(pod);
+    if (pod) this.#begin(pod);
+    else this.removeOrphans();
     this.#beginWaiting();
   }
 
   /** Something has left, or is smaller: pods that wait for room are looked at again. */
   #beginWaiting(): void {
-    if (this.#waiting.size === 0 || this.#stopped) return;
+    if (this.#waiting.size === 0 || this.#late.size > 0 || this.#stopped) return;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const uid of waiting) {
