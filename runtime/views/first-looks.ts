@@ -6,7 +6,7 @@ export type ObjectOf = (entry: CacheEntry) => KubeObject;
 
 export const ownObject: ObjectOf = (entry) => entry.object;
 
-/** Of one type: some tens of megabytes. */
+/** So many objects of one type take some tens of megabytes. */
 const PARSED_MAX = 8_192;
 
 export class FirstLooks {
