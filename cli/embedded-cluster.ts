@@ -1,5 +1,5 @@
 /** One cluster in one process: LMDB, memory bus, control plane, gateway and the machine's agent. Starts in order, stops in reverse. */
-import { statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { SchedulerConfiguration } from '../actors/scheduler/profiles/default-profile.js';
 import { MemoryBus } from '../bus/memory-bus.js';
@@ -8,6 +8,7 @@ import { KeptFrontProxy } from '../gateway/access/front-proxy.js';
 import { ServiceAccountTokens } from '../gateway/access/service-account-tokens.js';
 import type { AdmissionPlugIn } from '../runtime/admission/plug-in.js';
 import type { Draft } from '../runtime/admission/resource-client.js';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Logger } from '../runtime/process/logger.js';
 import { StoreUnusableError } from '../runtime/snapshots/snapshot-store.js';
 import { LmdbStore } from '../runtime/snapshots/lmdb-store.js';
@@ -209,7 +210,7 @@ async function keptClusterId(store: LmdbStore, fresh: string, dataFolder: string
   const kept = await store.getRecord('cluster/id');
   const id = kept ? Buffer.from(kept).toString() : fresh;
   if (!kept) await store.putRecord('cluster/id', Buffer.from(id));
-  writeFileSync(path.join(dataFolder, 'cluster-id'), `${id}\n`);
+  writeFileAtomicSync(path.join(dataFolder, 'cluster-id'), `${id}\n`, 0o644);
   return { clusterId: id, isNew: !kept };
 }
 

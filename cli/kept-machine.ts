@@ -1,7 +1,8 @@
 /** `machine.json` in the data folder: what ran its pods and where its API listened, so that the next start without flags goes on with that, and `down` finds the containers. */
-import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../node-agent/containers/docker-address.js';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { AuthorizationMode } from './authorization.js';
 import type { MachineChoice } from './choose-machine.js';
 import type { MachineOptions } from './machine.js';
@@ -40,11 +41,10 @@ export function keptMachine(dataFolder: string): KeptMachine | undefined {
 export function keepMachine(dataFolder: string, machine: MachineOptions, api: KeptApi = {}): void {
   const file = path.join(dataFolder, machineFile);
   const kept: KeptMachine = { ...toKeep(machine, keptMachine(dataFolder)), ...api };
-  writeFileSync(`${file}.new`, `${JSON.stringify(kept)}\n`);
-  renameSync(`${file}.new`, file);
+  writeFileAtomicSync(file, `${JSON.stringify(kept)}\n`, 0o644);
   const copy = path.join(dataFolder, shapesCopy);
   if (machine.runtime === 'simulated' && machine.shapesFile && path.resolve(machine.shapesFile) !== copy)
-    copyFileSync(machine.shapesFile, copy);
+    writeFileAtomicSync(copy, readFileSync(machine.shapesFile), 0o644);
 }
 
 function toKeep(machine: MachineOptions, before: KeptMachine = {}): KeptMachine {

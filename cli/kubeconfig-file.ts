@@ -1,9 +1,10 @@
 /** The administrator's kubeconfig in the data folder. */
-import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterCertificates } from '../gateway/access/certificates.js';
 import { trustedPem } from '../gateway/access/kept-authority.js';
 import { kubeconfig, leadsTo } from '../gateway/access/kubeconfig.js';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 
 /** Of the cluster in ./.troupe, and of one on NATS and Redis that nobody named. */
 const defaultName = 'troupe';
@@ -24,10 +25,8 @@ export function writeKubeconfig(
   const file = path.join(dataFolder, 'admin.kubeconfig');
   const server = url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
   const facts = { server, caPem: trustedPem(ca), user: admin, name: cluster ?? nameOfFolder(dataFolder) };
-  if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts)) {
-    writeFileSync(`${file}.new`, kubeconfig(facts), { mode: 0o600 });
-    renameSync(`${file}.new`, file);
-  }
+  if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts))
+    writeFileAtomicSync(file, kubeconfig(facts), 0o600);
   chmodSync(file, 0o600);
   return file;
 }

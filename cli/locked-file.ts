@@ -1,17 +1,7 @@
 /** Changes a file that other programs change, too: under kubectl's lock, and as a whole or not at all. */
-import {
-  chownSync,
-  closeSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  type Stats,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import { decodeText } from '../schemas/yaml/decode-text.js';
 
 const lockTriesMax = 60;
@@ -26,7 +16,8 @@ export async function changeFile(file: string, change: (text: string) => string)
     const target = realPath(file);
     const before = statSync(target, { throwIfNoEntry: false });
     const text = change(before ? readText(target) : '');
-    writeWhole(target, text, before);
+    const owner = process.getuid?.() === 0 ? before : undefined;
+    writeFileAtomicSync(target, text, before ? before.mode & 0o777 : ownerOnly, owner);
   } finally {
     rmSync(lock, { force: true });
   }
@@ -39,17 +30,6 @@ export function readText(file: string): string {
     return decodeText(bytes);
   } catch (error) {
     throw new Error(`${file} can't be read: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-function writeWhole(file: string, text: string, before: Stats | undefined): void {
-  const next = `${file}.${process.pid}.new`;
-  try {
-    writeFileSync(next, text, { mode: before ? before.mode & 0o777 : ownerOnly, flush: true });
-    if (before && process.getuid?.() === 0) chownSync(next, before.uid, before.gid);
-    renameSync(next, file);
-  } finally {
-    rmSync(next, { force: true });
   }
 }
 

@@ -1,9 +1,10 @@
 /** Where this machine takes HTTP from outside, and where its HAProxy has its files (`edge.json` of the data folder). */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
 import { LateEdge } from '../node-agent/edge/late-edge.js';
 import type { LogPlace } from '../node-agent/edge/requests/request-log.js';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { EdgePortsFlag } from './commands/edge-flags.js';
 import type { MachineParts } from './machine.js';
@@ -92,6 +93,5 @@ function keptEdge(dataFolder: string): KeptEdge | undefined {
 
 function keepEdge(dataFolder: string, kept: KeptEdge): void {
   const file = path.join(dataFolder, edgeFile);
-  writeFileSync(`${file}.new`, `${JSON.stringify(kept)}\n`);
-  renameSync(`${file}.new`, file);
+  writeFileAtomicSync(file, `${JSON.stringify(kept)}\n`, 0o644);
 }

@@ -2,13 +2,14 @@
  * Whether pods have a network of their own and Services lead to them, and its part of the data folder (`network.json`). New clusters have it from the first start; older
  * ones once their owner says so, since ports of the machine would open that were closed.
  */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { HeardFeeds } from '../node-agent/agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../node-agent/network/node-network.js';
 import { type ServiceDriver, usualDriver } from '../node-agent/network/services/service-driver.js';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Clock } from '../runtime/process/clock.js';
 import type { Logger } from '../runtime/process/logger.js';
 import type { NodePlace } from '../schemas/network/fronts.js';
@@ -178,6 +179,5 @@ function keptFile(dataFolder: string): KeptFile | undefined {
 
 function keep(dataFolder: string, kept: KeptFile): void {
   const file = path.join(dataFolder, networkFile);
-  writeFileSync(`${file}.new`, `${JSON.stringify(kept)}\n`);
-  renameSync(`${file}.new`, file);
+  writeFileAtomicSync(file, `${JSON.stringify(kept)}\n`, 0o644);
 }

@@ -1,7 +1,8 @@
 /** `run.json` in the data folder: which process runs this cluster, so that a second start attaches and `down` finds it. */
 import { hash } from 'node:crypto';
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 
 export interface RunFile {
   readonly pid: number;
@@ -26,8 +27,7 @@ export const isOwnBuild = ({ build }: RunFile): boolean => build === ownBuild();
 export function writeRunFile(dataFolder: string, run: Omit<RunFile, 'pid' | 'startTicks' | 'build'>): void {
   const own = { pid: process.pid, startTicks: startTicksOf(process.pid) ?? '', build: ownBuild() };
   const whole: RunFile = { ...own, ...run };
-  writeFileSync(`${nameOf(dataFolder)}.new`, `${JSON.stringify(whole)}\n`, { mode: 0o600 }); // A URL may hold a password.
-  renameSync(`${nameOf(dataFolder)}.new`, nameOf(dataFolder));
+  writeFileAtomicSync(nameOf(dataFolder), `${JSON.stringify(whole)}\n`, 0o600); // A URL may hold a password.
 }
 
 export function removeRunFile(dataFolder: string): void {

@@ -1,6 +1,7 @@
 /** `troupe backup FILE`: all that the cluster is, in one file, while it runs. */
-import { closeSync, existsSync, mkdtempSync, openSync, readSync, renameSync, rmSync, statSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { ownControl, storeHost } from '../../schemas/fleet/machines.js';
 import { askStore } from '../fleet/ask-store.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
@@ -36,7 +37,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     const format = await withFormat(storeAccess(options), (store) => store.inUse());
     const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
     await writeBackup(path.join(own, 'whole'), { ...facts, audit: folder.readAudit() }, copy);
-    renameSync(path.join(own, 'whole'), file);
+    renameDurablySync(path.join(own, 'whole'), file);
   } finally {
     rmSync(own, { recursive: true });
   }

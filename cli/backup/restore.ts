@@ -4,6 +4,7 @@ import { createReadStream, createWriteStream, rmSync, writeFileSync } from 'node
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
+import { flushTreeSync } from '../../runtime/process/atomic-file.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -96,6 +97,7 @@ async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): P
     await run('redis-check-rdb', [base]);
     writeFileSync(path.join(folder, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
     await run('chown', ['-R', `${programUsers.redis}:`, own]);
+    flushTreeSync(own);
   } catch (error) {
     rmSync(data, { recursive: true }); // It was made above.
     const { stdout, message } = error as Error & { stdout?: string };

@@ -1,6 +1,7 @@
 /** What this data folder's containers are marked with, so that agents of other clusters leave them alone and `down` finds them. */
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Random } from '../../runtime/process/random.js';
 
 /** Chosen at the first start. */
@@ -8,7 +9,6 @@ export function keptAgentId(dataFolder: string, cluster: string, random: Random)
   const file = path.join(dataFolder, 'cluster-id');
   if (existsSync(file)) return readFileSync(file, 'utf8').trim();
   const id = `${cluster}-${random.uuid()}`;
-  writeFileSync(`${file}.new`, `${id}\n`);
-  renameSync(`${file}.new`, file);
+  writeFileAtomicSync(file, `${id}\n`, 0o644);
   return id;
 }

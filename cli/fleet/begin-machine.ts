@@ -1,8 +1,9 @@
 /** Makes what the plan says, and starts this machine's programs: the same for the first machine and for those that join. */
 import { spawn } from 'node:child_process';
-import { closeSync, existsSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { ownControl, servesApi } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
@@ -51,7 +52,7 @@ export async function startMachine({ fleet, data, runtime, progress }: Beginning
   if (runtime !== '') line.push('--runtime', runtime);
   makeFolder(data, 0o711);
   if (hasSystemd()) {
-    writeFileSync(unitFile, machineUnit([process.execPath, ...line]));
+    writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line]), 0o644);
     await runVisibly('systemctl', ['daemon-reload']);
     await runVisibly('systemctl', ['enable', '--now', path.basename(unitFile)]);
   } else {

@@ -1,11 +1,11 @@
 /** The files of `/etc/troupe`: what this machine knows of its cluster, and its secrets. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, fleetIn, secretsBeside } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
-import { replaceFile } from '../rights/secret-files.js';
 
 /** What control machines have where an audit log is kept. The first has the flags of hosts and gateways, one in each line. */
 export const auditFiles = {
@@ -44,7 +44,7 @@ export class FleetFolder {
   /** Anybody may read it, since it holds no secret. */
   write(fleet: Fleet): void {
     makeFolder(this.folder, 0o755);
-    replaceFile(this.file, `${JSON.stringify(fleet, undefined, 2)}\n`, 0o644);
+    writeFileAtomicSync(this.file, `${JSON.stringify(fleet, undefined, 2)}\n`, 0o644);
   }
 
   /** The administrator's, on control machines. */
@@ -62,7 +62,7 @@ export class FleetFolder {
 
   writeSecret(name: keyof typeof secretsBeside, text: string): void {
     makeFolder(path.dirname(this.path(name)), 0o700);
-    replaceFile(this.path(name), `${text.trim()}\n`, 0o600);
+    writeFileAtomicSync(this.path(name), `${text.trim()}\n`, 0o600);
   }
 
   readAudit(): AuditFiles {
@@ -73,7 +73,7 @@ export class FleetFolder {
   writeAudit(files: AuditFiles = {}): void {
     for (const name of Object.values(auditFiles)) {
       const text = files[name];
-      if (text !== undefined) replaceFile(path.join(this.folder, name), text, 0o600);
+      if (text !== undefined) writeFileAtomicSync(path.join(this.folder, name), text, 0o600);
     }
   }
 
@@ -83,7 +83,7 @@ export class FleetFolder {
   }
 
   writeMachines(machines: readonly MachineRecord[]): void {
-    replaceFile(this.#machines, `${JSON.stringify(machines, undefined, 2)}\n`, 0o600);
+    writeFileAtomicSync(this.#machines, `${JSON.stringify(machines, undefined, 2)}\n`, 0o600);
   }
 
   /** What this machine says of the control machines counts, and the cluster's records are to follow: after `restore` and `store recover`. */
@@ -92,7 +92,7 @@ export class FleetFolder {
   }
 
   set isDecided(value: boolean) {
-    if (value) replaceFile(this.#decided, '', 0o600);
+    if (value) writeFileAtomicSync(this.#decided, '', 0o600);
     else rmSync(this.#decided, { force: true });
   }
 

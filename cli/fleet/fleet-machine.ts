@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../../runtime/keeper/redis-sight.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { eachDay } from '../../runtime/process/each-day.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
@@ -9,7 +10,6 @@ import { type Fleet, hasKeepers, isSameMachine, ownControl, servesApi } from '..
 import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import type { Life } from '../process-ports.js';
-import { replaceFile } from '../rights/secret-files.js';
 import { askStore } from './ask-store.js';
 import { keepCertificates } from './fleet-authority.js';
 import type { FleetFolder } from './fleet-folder.js';
@@ -207,6 +207,6 @@ export class FleetMachine {
     const server = `server: https://${hostIn(address)}:${ports.api}`;
     const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
     const file = this.folder.kubeconfig;
-    if (!existsSync(file) || readFileSync(file, 'utf8') !== text) replaceFile(file, text, 0o600);
+    if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileAtomicSync(file, text, 0o600);
   }
 }

@@ -3,21 +3,11 @@
  * bring another version, and there is a way back.
  */
 import { hash } from 'node:crypto';
-import {
-  chmodSync,
-  copyFileSync,
-  cpSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-} from 'node:fs';
+import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
 import { type Release, release, UNSAID_FORMAT } from '../../schemas/release.js';
-import { replaceFile } from '../rights/secret-files.js';
 
 const bundle = path.join('build', 'bundle');
 /** What starts, and what it starts as a process of its own. */
@@ -46,12 +36,12 @@ export class KeptPrograms {
   choose(name: string): void {
     const before = this.chosen?.current;
     if (before === name) return;
-    replaceFile(this.#file, JSON.stringify({ current: name, before }), 0o644);
+    writeFileAtomicSync(this.#file, JSON.stringify({ current: name, before }), 0o644);
   }
 
   /** As if nothing had been chosen since: a version that did not begin is no way back. */
   chooseAgain(chosen: Chosen): void {
-    replaceFile(this.#file, JSON.stringify(chosen), 0o644);
+    writeFileAtomicSync(this.#file, JSON.stringify(chosen), 0o644);
   }
 
   /** Keeps the version that runs this code, and answers its name. */
@@ -61,11 +51,11 @@ export class KeptPrograms {
     if (!existsSync(own)) {
       const unfinished = `${own}.new`;
       rmSync(unfinished, { recursive: true, force: true });
-      mkdirSync(path.join(unfinished, bundle), { recursive: true });
+      makeFolder(path.join(unfinished, bundle));
       copyProgram(path.dirname(main), unfinished);
-      replaceFile(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
-      replaceFile(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
-      renameSync(unfinished, own);
+      writeFileAtomicSync(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
+      writeFileAtomicSync(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
+      renameDurablySync(unfinished, own);
     }
     chmodSync(this.#folder, 0o755);
     openToAll(own);

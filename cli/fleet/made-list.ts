@@ -1,8 +1,8 @@
 /** What `init` and `join` have made on this machine, written down before it is made: `reset` removes this and nothing else. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
-import { replaceFile } from '../rights/secret-files.js';
 
 export interface Made {
   /** Debian's, which stay. */
@@ -33,5 +33,5 @@ export function noteMade(folder: string, made: Made): void {
     units: both('units'),
   };
   makeFolder(folder, 0o755);
-  replaceFile(fileIn(folder), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
+  writeFileAtomicSync(fileIn(folder), `${JSON.stringify(all, undefined, 2)}\n`, 0o600);
 }

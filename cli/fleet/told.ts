@@ -1,7 +1,7 @@
 /** What the programs of this machine have said last, and which are ready: a file, so that `init` and `join` can wait for them and say what is in the way. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
-import { replaceFile } from '../rights/secret-files.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
 export interface Told {
   readonly ready: readonly string[];
@@ -32,7 +32,7 @@ export class ToldFile {
 
   #write(): void {
     try {
-      replaceFile(fileIn(this.data), JSON.stringify(this.#told), 0o600);
+      writeFileAtomicSync(fileIn(this.data), JSON.stringify(this.#told), 0o600);
     } catch {
       // A full disk must end nobody.
     }

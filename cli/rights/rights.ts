@@ -9,11 +9,12 @@
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { assertClusterName } from '../cluster/settings.js';
 import { type Member, type Members, memberId, membersOf, merged, RightsError } from './members.js';
 import { natsAccount } from './nats-account.js';
 import { serverUserLines, storeUserLine } from './redis-users.js';
-import { keptPassword, keptUserKey, privateFolder, removeOthers, replaceFile } from './secret-files.js';
+import { keptPassword, keptUserKey, privateFolder, removeOthers } from './secret-files.js';
 
 /** As commander gives them. */
 export interface RightsOptions {
@@ -59,7 +60,7 @@ export function makeRights(options: RightsOptions): Members {
   privateFolder(folder);
   const keys = new Map<string, string>(); // Each costs 13 ms to derive.
   for (const member of members) keys.set(`${cluster}/${memberId(member)}`, makeSecrets(folder, member));
-  replaceFile(path.join(folder, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
+  writeFileAtomicSync(path.join(folder, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
   writeServerFiles(out, keys);
   removeOthers(folder, new Set(members.map(memberId)));
   return after;
@@ -115,7 +116,7 @@ function writeServerFiles(out: string, keys: ReadonlyMap<string, string>): void 
       (member) => keys.get(`${cluster}/${memberId(member)}`) ?? publicKeyOf(folder, member),
     ),
   );
-  replaceFile(path.join(out, accountsFile), accounts.join(''), 0o644);
+  writeFileAtomicSync(path.join(out, accountsFile), accounts.join(''), 0o644);
   const admin = keptPassword(path.join(out, 'redis-admin.password'));
   const replica = keptPassword(path.join(out, 'redis-replica.password'));
   const users = clusters.flatMap(({ cluster, folder, members }) =>
@@ -123,5 +124,9 @@ function writeServerFiles(out: string, keys: ReadonlyMap<string, string>): void 
       .filter(reachesStore)
       .map((member) => storeUserLine(cluster, memberId(member), member.role, storePassword(folder, member))),
   );
-  replaceFile(path.join(out, usersFile), `${[...serverUserLines({ admin, replica }), ...users].join('\n')}\n`, 0o644);
+  writeFileAtomicSync(
+    path.join(out, usersFile),
+    `${[...serverUserLines({ admin, replica }), ...users].join('\n')}\n`,
+    0o644,
+  );
 }

@@ -1,8 +1,9 @@
 /** Secrets of processes in files that only their owner may read; what is there is kept. */
 import { randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { newUserKey, type UserKey, userKeyOf } from '../../bus/user-keys.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { RightsError } from './members.js';
 
@@ -28,16 +29,10 @@ export function keptUserKey(file: string): UserKey {
 }
 
 function kept(file: string, make: () => string): string {
-  if (!existsSync(file)) replaceFile(file, `${make()}\n`, 0o600);
+  if (!existsSync(file)) writeFileAtomicSync(file, `${make()}\n`, 0o600);
   const text = readFileSync(file, 'utf8').trim();
   if (!text) throw new RightsError(`${file} is empty: remove it for a new secret`);
   return text;
-}
-
-/** Whole or not at all. */
-export function replaceFile(file: string, text: string, mode: number): void {
-  writeFileSync(`${file}.new`, text, { mode });
-  renameSync(`${file}.new`, file);
 }
 
 /** Secrets of those who are no longer members. */

@@ -1,6 +1,8 @@
 /** Where an agent keeps the pods that it was sent, so that it can start without the control plane. */
-import { mkdir, open, readFile, rename } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 
 export interface AgentState {
@@ -53,15 +55,7 @@ export class FileAgentState implements AgentState {
   }
 
   async #write(desired: DesiredPods): Promise<void> {
-    await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
-    const next = `${this.path}.next`;
-    const file = await open(next, 'w', 0o600);
-    try {
-      await file.writeFile(JSON.stringify(desired));
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(next, this.path);
+    makeFolder(dirname(this.path), 0o700);
+    await writeFileAtomic(this.path, JSON.stringify(desired), 0o600);
   }
 }

@@ -1,7 +1,9 @@
 /** A small text that outlives the agent. */
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
 
 export interface KeptText {
   isThere(): boolean;
@@ -23,8 +25,7 @@ export class FileText implements KeptText {
   }
 
   async write(text: string): Promise<void> {
-    await mkdir(dirname(this.file), { recursive: true, mode: 0o700 });
-    await writeFile(`${this.file}.next`, text, { mode: 0o600 });
-    await rename(`${this.file}.next`, this.file);
+    makeFolder(dirname(this.file), 0o700);
+    await writeFileAtomic(this.file, text, 0o600);
   }
 }

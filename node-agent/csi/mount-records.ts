@@ -2,8 +2,10 @@
  * What storage drivers have been asked to mount here, in the kubelet's folders and files. Each record is written before its driver is asked, and goes after that has undone it: whatever
  * kills the agent in between, the next one knows what is owed.
  */
-import { mkdir, readdir, readFile, rename, rm, rmdir, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { writeFileAtomic, temporaryName } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
 
 const FILE = 'vol_data.json';
 const OF_CSI = 'kubernetes.io~csi';
@@ -45,15 +47,15 @@ export class MountRecords {
   }
 
   async write(place: string, record: MountRecord): Promise<void> {
-    await mkdir(place, { recursive: true, mode: 0o750 });
-    await writeFile(join(place, `.${FILE}`), JSON.stringify(record), { mode: 0o600 });
-    await rename(join(place, `.${FILE}`), join(place, FILE));
+    makeFolder(place, 0o750);
+    await writeFileAtomic(join(place, FILE), JSON.stringify(record), 0o600);
   }
 
   /** With its folder, which has to be empty by then: nobody's files are deleted. */
   async remove(place: string): Promise<void> {
     await rm(join(place, FILE), { force: true });
-    await rm(join(place, `.${FILE}`), { force: true });
+    await rm(temporaryName(join(place, FILE)), { force: true });
+    await rm(join(place, `.${FILE}`), { force: true }); // The temporary name in version 0.1.
     await removeEmpty(place);
   }
 

@@ -1,5 +1,6 @@
 /** Who has which device. Kept on disk, as containers keep their devices over restarts of agent, plug-in and machine. Its decisions are pure. */
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
+import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Device, Mount } from '../containers/container-runtime.js';
 
 /** What a container gets with its devices. */
@@ -73,10 +74,7 @@ export class DeviceBook {
   }
 
   #save(): Promise<void> {
-    const write = async () => {
-      await writeFile(`${this.file}.new`, JSON.stringify(this.#holdings), { mode: 0o600 });
-      await rename(`${this.file}.new`, this.file);
-    };
+    const write = () => writeFileAtomic(this.file, JSON.stringify(this.#holdings), 0o600);
     return (this.#saving = this.#saving.then(write, write));
   }
 }

@@ -1,8 +1,10 @@
 /** The last known records on the disk: an agent that starts while the control plane is away answers with them until it hears more. */
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { dnsLimits } from './dns-limits.js';
 import type { FeedItems, RecordFeeds } from './feed-records.js';
@@ -109,9 +111,7 @@ async function load(file: string): Promise<Saved | undefined> {
   }
 }
 
-/** Replaced whole. It isn't flushed: whoever loses it hears everything again. */
 async function write(file: string, text: string): Promise<void> {
-  await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
-  await writeFile(`${file}.next`, text, { mode: 0o600 });
-  await rename(`${file}.next`, file);
+  makeFolder(path.dirname(file), 0o700);
+  await writeFileAtomic(file, text, 0o600);
 }

@@ -1,20 +1,25 @@
 /** Makes folders that people name. Node's own way, `recursive`, never returns in /proc, which answers "no such file" for a new folder in one that is there. */
 import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { flushDirectorySync } from './sync-directory.js';
 
-/** With those above it. False where it is there already. Throws one line that names the folder that can't be made. */
+/**
+ * Creates the directory and its missing ancestors durably. Returns false if it exists already. Throws a one-line error
+ * that names the directory that cannot be created.
+ */
 export function makeFolder(folder: string, mode = 0o777): boolean {
   if (isFolder(folder)) return false;
   const above = path.dirname(folder);
   if (above !== folder) makeFolder(above, mode);
   try {
     mkdirSync(folder, { mode });
-    return true;
   } catch (error) {
     if (isFolder(folder)) return false; // Somebody else was faster.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new Error(`${above} takes no new folders`);
     throw error;
   }
+  flushDirectorySync(above);
+  return true;
 }
 
 const isFolder = (name: string): boolean => statSync(name, { throwIfNoEntry: false })?.isDirectory() === true;

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { open as openLmdb, type RootDatabaseOptionsWithPath } from 'lmdb';
 import type { Clock } from '../process/clock.js';
 import { makeFolder } from '../process/make-folder.js';
+import { flushAncestorsSync } from '../process/sync-directory.js';
 import { Claims } from './claims.js';
 import { checkDataFile } from './data-file-check.js';
 import { type FolderLock, lockFolder } from './folder-lock.js';
-import { syncNames } from './folder-sync.js';
 import { ALL_GUARDS, claimsKey, FORMAT_KEY, LIVES, lifeKey, nameOf, TYPES, typeIdOf, typeKey } from './lmdb-keys.js';
 import { type ClaimsRecord, LmdbType, type TypeRecord } from './lmdb-type.js';
 import type { Database } from './lmdb-writer.js';
@@ -59,7 +59,7 @@ export async function openFile(options: OpenOptions & { limits: StoreLimits }): 
     const path = join(folder, DATA_FILE);
     if (existsSync(path)) refuseFormat(path, checkDataFile(path));
     else await create(folder);
-    syncNames(folder);
+    flushAncestorsSync(folder);
     return { path, ...(await begin(openDatabase(folder, options.noFlushWait), options, lock)) };
   } catch (error) {
     lock.release();

@@ -2,7 +2,8 @@
  * The highest store generation that was begun in a data folder, in a file beside the store: a backup that takes the store's place knows nothing of the generations that came after it,
  * and none may be given out twice.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { writeFileAtomicSync } from '../process/atomic-file.js';
 
 /** 0 where none is known. */
 export function seenGeneration(file: string | undefined): number {
@@ -18,7 +19,7 @@ export function seenGeneration(file: string | undefined): number {
 export function noteGeneration(file: string | undefined, generation: number): void {
   if (file === undefined) return;
   try {
-    writeFileSync(file, `${generation}\n`);
+    writeFileAtomicSync(file, `${generation}\n`, 0o644);
   } catch {
     // As the comment above says.
   }
