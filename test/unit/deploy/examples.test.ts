@@ -11,7 +11,7 @@ const compose = path.join(root, 'deploy', 'compose');
 const systemd = path.join(root, 'deploy', 'systemd');
 const units = readdirSync(systemd).filter((name) => name.endsWith('.service'));
 const read = (...names: readonly string[]) => readFileSync(path.join(...names), 'utf8');
-const commandLine = read(root, 'cli', 'main.ts');
+const commandLine = read(root, 'cli', 'main.ts') + read(root, 'cli', 'commands', 'process-commands.ts');
 
 const fieldsOfServices = [
   'build',
