@@ -1,95 +1,118 @@
 /**
- * The port to messages. MemoryBus (embedded, simulation) and NatsBus (cluster) pass one contract suite (test/contract/bus.ts).
- * Messages are plain readonly data; the embedded bus hands values over and copies nothing. A bus buffers nothing while it is disconnected.
+ * The messaging port. MemoryBus (embedded mode, simulation) and NatsBus (cluster mode) pass the same contract suite
+ * (test/contract/bus.ts). Messages are plain read-only data; MemoryBus passes them by reference. A bus buffers nothing
+ * while it is disconnected.
  */
 import type { BusStream } from './stream.js';
 
-/** A command to one actor: `address` is `<type>/<key>`, `method` one of its protocol's. */
+/** A request to one actor. `address` is `<type>/<key>`, and `method` names a method of the actor's protocol. */
 export interface Ask {
   readonly id: string;
   readonly address: string;
   readonly method: string;
   readonly message: unknown;
-  /** Milliseconds left for the answer; each hop subtracts what it used. */
+  /** The time left for the reply. Each hop subtracts the time that it used. */
   readonly budgetMs: number;
-  /** Mailboxes admit in two classes; users fill at most half. */
+  /** The priority class in the actor's mailbox. Requests from users may fill at most half of it. */
   readonly from: 'system' | 'user';
 }
 
 export interface AskOptions {
-  /** Stops waiting (AskTimeoutError) sooner than the handler's budget ends, so that the caller can repeat the ask with its id: its owner may have died. */
+  /**
+   * Rejects with AskTimeoutError after this time, even if the budget is longer. The caller can then retry with the same
+   * id, in case the actor's host has died.
+   */
   readonly waitMs?: number;
 }
 
-/** Where asks of a set of shards are handled. Rejections are StatusErrors; NoResponderError says "look again". */
+/** Handles the requests on a subject. Rejects with a StatusError, or with NoResponderError to make the caller retry. */
 export type AskHandler = (ask: Ask) => Promise<unknown>;
 
-/** One of the answers to an ask that went to several. */
+/** One reply to a request that was sent to several handlers. */
 export type Gathered =
   | { readonly kind: 'answer'; readonly answer: unknown }
   | { readonly kind: 'refusal'; readonly error: Error };
 
-/** Nobody serves the address now: look again, retry inside the budget with the same id. */
+/** No handler serves the address at the moment. Retry within the budget, with the same id. */
 export class NoResponderError extends Error {
   override readonly name: string = 'NoResponderError';
 }
 
 /**
- * The process that got the ask does not serve its address, or not now: look for the owner again and repeat with the same id. Another process may have got the ask too and
- * may have done it, so without a repeat the outcome is unknown.
+ * The process that received the request does not serve its address at the moment. Find the owner again and retry with
+ * the same id. Another process may also have received and executed the request, so without a retry the outcome is
+ * unknown.
  */
 export class NotServedHereError extends NoResponderError {}
 
-/** The connection ended while an answer was awaited: repeat inside the budget with the same id. Not repeated, the outcome is unknown. */
+/**
+ * The connection was lost while a reply was pending. Retry within the budget, with the same id; without a retry the
+ * outcome is unknown.
+ */
 export class AnswerLostError extends NoResponderError {
   override readonly name: string = 'AnswerLostError';
 }
 
-/** The budget ended: the outcome is unknown. */
+/** No reply arrived in time. The outcome is unknown. */
 export class AskTimeoutError extends Error {
   override readonly name = 'AskTimeoutError';
 }
 
-/** Larger than this bus carries: an event without a smaller form, or a command beyond any object's size. Nothing was sent. */
+/**
+ * The message exceeds the size limit of the bus and was not sent. It is either an event without a smaller form, or a
+ * request that is larger than any object.
+ */
 export class MessageTooLargeError extends Error {
   override readonly name = 'MessageTooLargeError';
 }
 
 export interface Subscription {
-  /** Repeatable. */
+  /** Unsubscribes. Idempotent. */
   end(): void;
-  /** The server doesn't let this process hear the events at present. Absent where a bus has no rights. */
+  /** Whether the server currently denies this subscription. Absent on a bus that has no permissions. */
   isRefused?(): boolean;
 }
 
 export type EventHandler = (message: unknown, subject: string) => void;
 
 export interface Bus {
-  /** Sends to whoever serves the ask subject (bus/subjects.ts). Throws StatusError from the handler, NoResponderError, AskTimeoutError. */
+  /**
+   * Sends a request to the handler of `subject` (see subjects.ts). Rejects with the handler's StatusError, with
+   * NoResponderError or with AskTimeoutError.
+   */
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown>;
-  /** Asks that arrive after the end are refused with NoResponderError. */
+  /** Registers the handler of a subject. Requests that arrive after unsubscribing fail with NoResponderError. */
   serve(subject: string, handler: AskHandler): Subscription;
-  /** Each ask goes to one of all members of the subject's queue, whichever process they are in (the own one first). */
+  /** Joins the subject's queue group. Each request goes to one member, preferably one in the caller's process. */
   serveQueue(subject: string, handler: AskHandler): Subscription;
 
-  /** Asks all that serve the subject by `serveGather`. Resolves when `expect` of them have answered, at once if there is none, or with the answers so far when the budget ends. */
+  /**
+   * Sends a request to every handler registered with `serveGather`. Resolves when `expect` of them have replied,
+   * immediately if there are none, or with the replies received so far when the budget expires.
+   */
   gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]>;
   serveGather(subject: string, handler: AskHandler): Subscription;
 
-  /** At most once, in order per publisher and subscriber. `smaller` is sent instead where the message is too large for the bus; without it, throws MessageTooLargeError. */
+  /**
+   * Publishes an event. Delivery is at most once, and ordered per publisher and subscriber. If the message is too large
+   * for the bus, the result of `smaller` is sent instead; without `smaller`, throws MessageTooLargeError.
+   */
   publish(subject: string, message: unknown, smaller?: () => unknown): void;
-  /** `subject` may end in `.>` (all below), and a token may be `*`. */
+  /** Subscribes to events. In `subject`, `*` matches one token and a final `>` matches one or more. */
   subscribe(subject: string, handler: EventHandler): Subscription;
 
-  /** Throws NoResponderError where nobody serves the subject, AskTimeoutError where its server doesn't take the stream. */
+  /**
+   * Rejects with NoResponderError if the subject has no handler, and with AskTimeoutError if the stream is not accepted
+   * in time.
+   */
   openStream(subject: string, open: unknown): Promise<BusStream>;
   serveStreams(subject: string, handler: (open: unknown, stream: BusStream) => void): Subscription;
 
-  /** In touch with the other processes, as far as this one knows. */
+  /** Whether the bus is connected, as far as this process knows. */
   isConnected(): boolean;
   onConnection(listener: (isConnected: boolean) => void): Subscription;
-  /** Events may have been missed: readers repair from the change log. */
+  /** Calls `listener` when events may have been missed, so that readers can catch up from the change log. */
   onGap(listener: () => void): Subscription;
-  /** An echo of our own came back over the bus. Rejects with NoResponderError or AskTimeoutError. */
+  /** Resolves after a round trip to the server. Rejects with NoResponderError or AskTimeoutError. */
   roundTrip(budgetMs: number): Promise<void>;
 }

@@ -1,17 +1,19 @@
 /**
- * Plain data as bytes and back: msgpackr without its records. Records, shared between peers, would need versions of their own on the wire and would let a peer
- * define shapes in our decoder; what weighs most are objects, and these travel as the bytes that they are. So every message stands alone.
+ * Encodes plain data as MessagePack. msgpackr's record extension is disabled: records shared between peers would need
+ * their own versioning, and would let a peer define shapes in this decoder. They would also save little, because most
+ * of the traffic is API objects that are already serialized. Every message is therefore self-contained.
  */
 import { addExtension, Packr, Unpackr } from 'msgpackr';
 import { ExactNumber } from '../schemas/openapi/exact-number.js';
 import { bufferOf } from '../schemas/meta/buffer-of.js';
 
-/** These bytes are no message of ours. */
+/** The received bytes are not a valid bus message. */
 export class MalformedMessageError extends Error {
   override readonly name = 'MalformedMessageError';
 }
 
-// What msgpackr can carry beyond plain data would construct things that a peer names: errors, sets, regular expressions, typed arrays, references, bundles, bigints.
+// These msgpackr extensions would let a peer construct values other than plain data: errors, sets, regular expressions,
+// typed arrays, references, bundles and bigints.
 const refusedExtensions = [0x42, 0x62, 0x65, 0x69, 0x70, 0x73, 0x74, 0x78];
 for (const type of refusedExtensions) {
   const refuse = () => {
@@ -20,10 +22,11 @@ for (const type of refusedExtensions) {
   addExtension({ type, unpack: refuse } as unknown as Parameters<typeof addExtension>[0]);
 }
 
-// Objects of the API that must keep every digit travel as their JSON; what else has such a number is computed with.
+// API objects that must keep every digit are sent as JSON. Any other ExactNumber is only used in calculations, so it is
+// sent as a plain number.
 addExtension({ Class: ExactNumber, write: Number } as unknown as Parameters<typeof addExtension>[0]);
 
-// `skipValues` and `useToJSON` are missing from the types of msgpackr. An object may have a key `toJSON` that is data.
+// msgpackr's types lack `skipValues` and `useToJSON`. The latter is off because `toJSON` may be an ordinary data key.
 const packr = new Packr({
   useRecords: false,
   structuredClone: false,
@@ -33,17 +36,21 @@ const packr = new Packr({
     throw new TypeError('a function is no data');
   },
 } as ConstructorParameters<typeof Packr>[0]);
-// Whatever its options, msgpackr obeys a record's definition in a message: it would write it here, and can't.
+// msgpackr honours record definitions in a message regardless of its options. It would store them in this array, so
+// freezing the array makes such messages fail.
 const structures: never[] = [];
 const unpackr = new Unpackr({ structures, useRecords: false, mapsAsObjects: true, int64AsType: 'number' });
 Object.freeze(structures);
 
-/** Keys whose value is undefined are dropped; bytes stay bytes. Throws where the value is no data (functions, symbols). */
+/** Drops keys whose value is undefined and keeps byte arrays binary. Throws for functions and symbols. */
 export function encode(value: unknown): Buffer {
   return packr.pack(value);
 }
 
-/** Bytes in it are views into `bytes`: copy what is kept for long. Throws MalformedMessageError, whatever the bytes are. */
+/**
+ * Byte arrays in the result are views into `bytes`, so copy any that are kept for long. Throws only
+ * MalformedMessageError, whatever the input is.
+ */
 export function decode(bytes: Uint8Array): unknown {
   const source = bufferOf(bytes);
   try {

@@ -1,4 +1,4 @@
-/** Errors as data, so that a refusal comes out of the bus as the class that went in, with the same Status. */
+/** Serializes errors, so that the receiver gets an error of the same class and with the same Status. */
 import {
   AlreadyExistsError,
   BadRequestError,
@@ -20,10 +20,16 @@ import {
 import { AnswerLostError, AskTimeoutError, MessageTooLargeError, NoResponderError, NotServedHereError } from './bus.js';
 import { MalformedMessageError } from './codec.js';
 
-/** `[class, message]`, of a StatusError `[class, message, code, reason, details]`. Classes have names of their own on the wire, which a minifier can't change. */
+/**
+ * `[class, message]`, or `[class, message, code, reason, details]` for a StatusError. The class is an explicit tag,
+ * because a minifier may change class names.
+ */
 export type ErrorRecord = readonly [string, string, number?, string?, StatusDetails?];
 
-/** What each class of schemas/errors.ts is on the wire. A subclass that isn't here arrives as a StatusError with the same Status. */
+/**
+ * The wire tags of the classes in schemas/errors.ts. An unlisted subclass arrives as a plain StatusError with the same
+ * Status.
+ */
 const statusClasses: ReadonlyMap<string, { readonly prototype: StatusError }> = new Map([
   ['BadRequest', BadRequestError],
   ['Unauthorized', UnauthorizedError],
@@ -67,7 +73,7 @@ export function errorRecord(error: unknown): ErrorRecord {
   return ['Error', message];
 }
 
-/** Throws MalformedMessageError. */
+/** Rebuilds an error from its record. Throws MalformedMessageError. */
 export function errorOf(record: unknown): Error {
   if (!Array.isArray(record)) throw new MalformedMessageError('an error is no list');
   const [tag, message, code, reason, details] = record as unknown[];
@@ -88,7 +94,7 @@ function statusError(
 ): StatusError {
   if (typeof code !== 'number' || typeof reason !== 'string' || !isDetails(details))
     throw new MalformedMessageError('a Status has no code, no reason or odd details');
-  // The constructors make messages of their own; this one is made already.
+  // Bypass the subclass constructor: it would format a new message, and this one is already complete.
   const error = Object.setPrototypeOf(
     new StatusError(code, reason, message, details ?? undefined),
     prototype,

@@ -1,4 +1,4 @@
-/** A bus that hands everything on to another one: what changes something on the way overrides that. */
+/** A base class for bus decorators. It delegates every call to another bus; subclasses override what they change. */
 import type { Ask, AskHandler, AskOptions, Bus, EventHandler, Gathered, Subscription } from './bus.js';
 import type { BusStream } from './stream.js';
 

@@ -1,4 +1,7 @@
-/** A bus whose connection is yet to come: until then it is away, as a bus may be at any time, and what is served and heard begins with the connection. */
+/**
+ * A placeholder for a bus that has not connected yet. Until then it behaves like a disconnected bus, which callers must
+ * handle anyway. Handlers and subscriptions registered in the meantime take effect once the real bus is attached.
+ */
 import {
   type Ask,
   type AskHandler,
@@ -15,7 +18,7 @@ export class LateBus implements Bus {
   #bus: Bus | undefined;
   readonly #waiting = new Set<(bus: Bus) => void>();
 
-  /** Once. */
+  /** Attaches the real bus. Call it only once. */
   arrived(bus: Bus): void {
     this.#bus = bus;
     for (const join of this.#waiting) join(bus);

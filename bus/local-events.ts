@@ -1,4 +1,4 @@
-/** Events among the parts of one process: delivered in the publisher's own stack. */
+/** Publish/subscribe within one process. Handlers run synchronously, on the publisher's stack. */
 import type { EventHandler, Subscription } from './bus.js';
 import { isPattern, matchesSubject } from './subject-pattern.js';
 
@@ -15,7 +15,7 @@ export class LocalEvents {
 
   subscribe(subject: string, handler: EventHandler): Subscription {
     const registry = isPattern(subject) ? this.#patterns : this.#exact;
-    // Each subscription counts, also two with the same handler.
+    // Wrap the handler, so that subscribing the same function twice creates two subscriptions.
     const own: EventHandler = (message, at) => handler(message, at);
     const handlers = registry.get(subject) ?? new Set();
     registry.set(subject, handlers.add(own));
@@ -27,7 +27,7 @@ export class LocalEvents {
     };
   }
 
-  /** To the subscribers of exactly this subject or pattern. */
+  /** Delivers only to the subscribers that used exactly this subject or pattern. */
   deliver(subscribed: string, message: unknown, subject: string): void {
     const registry = isPattern(subscribed) ? this.#patterns : this.#exact;
     for (const handler of registry.get(subscribed) ?? []) handler(message, subject);

@@ -1,8 +1,11 @@
-/** Asks several handlers of one process at once. */
+/** Sends one request to several handlers in this process and collects their replies. */
 import type { Ask, AskHandler, Gathered } from './bus.js';
 import type { BusClock } from './ports.js';
 
-/** Resolves when `expect` of them, or all, have answered; with those that did when the budget ends. Never rejects. */
+/**
+ * Resolves when `expect` handlers, or all of them, have replied, or with the replies received so far when the budget
+ * expires. Never rejects.
+ */
 export function gatherFrom(
   handlers: Iterable<AskHandler>,
   ask: Ask,
@@ -27,7 +30,7 @@ export function gatherFrom(
   });
 }
 
-/** What a handler says, however it fails. */
+/** Calls the handler and returns its result or its error, whether that was thrown or rejected. */
 export function settled(handler: AskHandler, ask: Ask): Promise<Gathered> {
   return new Promise<unknown>((resolve) => resolve(handler(ask))).then(
     (answer): Gathered => ({ kind: 'answer', answer }),

@@ -1,4 +1,4 @@
-/** The bus of one process: hands values over, copies and loses nothing. */
+/** The in-process bus. It passes values by reference and never loses a message. */
 import {
   type Ask,
   type AskHandler,
@@ -24,7 +24,7 @@ export class MemoryBus implements Bus {
   readonly #streamServers = new Map<string, StreamHandler>();
   readonly #events = new LocalEvents();
 
-  /** Without a clock, nobody gives up waiting: handlers end within their budget. */
+  /** Without a clock, requests never time out, and handlers are trusted to finish within their budget. */
   constructor(private readonly clock?: BusClock) {}
 
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {

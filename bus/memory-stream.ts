@@ -1,8 +1,8 @@
-/** Two ends of a stream inside one process, each with a bounded queue: a writer waits while the other side is behind. */
+/** An in-process stream. Each side has a bounded queue, and a writer waits while the reader is behind. */
 import type { BusStream, StreamFrame } from './stream.js';
 
 const frameBytesMax = 64 * 1024;
-/** What may wait at the reader before writers do. */
+/** Writers wait while more than this is queued at the reader. */
 const windowBytes = 256 * 1024;
 
 export function streamPair(): [BusStream, BusStream] {

@@ -1,6 +1,7 @@
 /**
- * The bus between processes, over NATS. What this process serves itself is handed over without leaving it, as in the memory bus; the rest travels as nats/wire.ts
- * says. It buffers nothing while NATS is away: asks fail at once, events are dropped, and `onGap` tells readers to repair when it is back.
+ * The bus between processes, over NATS. Requests that this process serves itself are delivered in memory; all others
+ * use the format in nats/wire.ts. Nothing is buffered while NATS is unavailable: requests fail immediately, events are
+ * dropped, and after reconnecting `onGap` notifies readers so that they can catch up.
  */
 import {
   type Ask,
@@ -30,25 +31,27 @@ import type { BusClock, BusRandom, BusTurn } from './ports.js';
 import type { BusStream } from './stream.js';
 
 export interface NatsBusOptions extends Omit<ConnectOptions, 'name'> {
-  /** Clusters of different names on one NATS don't hear each other. */
+  /** The prefix of all subjects. It isolates clusters that share a NATS server. */
   readonly cluster: string;
   readonly identity: BusIdentity;
   readonly clock: BusClock;
   readonly random: BusRandom;
   readonly turn: BusTurn;
-  /** What goes wrong without anybody having asked for it, a sentence each: connections lost, odd messages, refused subjects. */
+  /**
+   * Receives a one-line report of each background problem: a lost connection, a malformed message, a denied subject.
+   */
   readonly trouble?: ((message: string) => void) | undefined;
 }
 
 export interface NatsBusFigures {
   readonly asksUnderWay: number;
-  /** Not sent, because NATS was away or behind. */
+  /** The number of messages not sent because NATS was unavailable or too slow. */
   readonly dropped: number;
-  /** Arrived and odd, or handled by what threw. */
+  /** The number of received messages that were malformed or whose handler threw. */
   readonly failures: number;
 }
 
-/** Rejects with BusUnusableError: one line with cause and remedy, and whether it may come later. */
+/** Rejects with BusUnusableError, which gives the cause and the fix, and whether a retry may succeed. */
 export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> {
   const { cluster, identity, random } = options;
   const subjects = new WireSubjects(cluster, identity, Buffer.from(random.bytes(6)).toString('hex'));
@@ -62,7 +65,7 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
 type Parts = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & { readonly trouble: (message: string) => void };
 
 export class NatsBus implements Bus {
-  /** What this process serves, for itself. */
+  /** Delivers requests to this process's own handlers. */
   readonly #own: MemoryBus;
   readonly #ownEvents = new LocalEvents();
   readonly #receiver: Receiver;
@@ -73,7 +76,7 @@ export class NatsBus implements Bus {
   readonly #heard = new Set<string>();
   #transfers = 0;
 
-  /** See `connectNatsBus`. */
+  /** Use `connectNatsBus` to create an instance. */
   constructor(
     private readonly connection: Connection,
     private readonly subjects: WireSubjects,
@@ -163,14 +166,14 @@ export class NatsBus implements Bus {
     return { asksUnderWay: this.#asker.underWay, dropped, failures: this.#receiver.failures };
   }
 
-  /** Streams end, asks under way fail, what was published is sent. Repeatable. */
+  /** Closes all streams, fails pending requests and flushes published messages. Idempotent. */
   async close(): Promise<void> {
     this.#streams.end();
     this.#asker.end();
     await this.connection.close();
   }
 
-  /** Only shards are asked by way of their home: other subjects have rights of their own. */
+  /** Only shard subjects are reachable through the home subject, because other subjects have their own permissions. */
   #shardHandler(subject: string): AskHandler | undefined {
     return subject.startsWith('ask.') ? this.#own.handlerOf(subject) : undefined;
   }

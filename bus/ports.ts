@@ -1,11 +1,14 @@
-/** What a bus needs of time, chance and turns. runtime/process' ports (SystemClock, SystemRandom, SystemTurn) fit; a bus knows nothing of the runtime. */
+/**
+ * The clock, randomness and event-loop ports that a bus needs. They are declared here because bus/ may not import
+ * runtime/. SystemClock, SystemRandom and SystemTurn in runtime/process implement them.
+ */
 
 export interface BusTimer {
   cancel(): void;
 }
 
 export interface BusClock {
-  /** Milliseconds that only grow. */
+  /** Monotonic time in milliseconds. */
   monotonic(): number;
   /** Runs `fn` once, `ms` from now. */
   after(ms: number, fn: () => void): BusTimer;
@@ -16,7 +19,7 @@ export interface BusTurn {
 }
 
 export interface BusRandom {
-  /** In [0, 1). */
+  /** Returns a number in [0, 1). */
   next(): number;
   bytes(count: number): Uint8Array;
 }

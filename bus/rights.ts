@@ -1,19 +1,22 @@
-/** What each role may say and hear on NATS (docs/protocol.md, Rights), from the subjects that it needs. Nobody has an inbox; everything else is refused by the server. */
+/**
+ * The NATS publish and subscribe permissions of each role (see docs/protocol.md). No role uses the `_INBOX` subjects.
+ * The server denies everything that is not listed.
+ */
 import { type BusIdentity, selfToken } from './nats/wire-subjects.js';
 import { chaosSubject, nodeToken } from './subjects.js';
 
-/** NATS' own form of permissions. */
+/** Permissions in the format of the NATS server's configuration. */
 export interface BusRights {
   readonly publish: { readonly allow: readonly string[]; readonly deny?: readonly string[] };
   readonly subscribe: { readonly allow: readonly string[]; readonly deny?: readonly string[] };
 }
 
 export interface RightsOptions {
-  /** The cluster's record in the store allows faults on purpose. */
+  /** Whether the cluster record in the store allows fault injection. */
   readonly allowChaos?: boolean;
 }
 
-/** The rights of one process of the cluster. */
+/** Returns the permissions of one process in the cluster. */
 export function rightsOf(
   cluster: string,
   identity: BusIdentity,
@@ -26,7 +29,7 @@ export function rightsOf(
   const heard = allowChaos ? chaos : [];
   switch (identity.role) {
     case 'agent':
-      // It hears what is for its node, and what is for all nodes. Chaos, too, reaches it on its own subjects alone.
+      // An agent receives messages for its own node and for all nodes. Fault injection also uses its own subjects.
       return {
         publish: { allow: within([`up.${name}.>`]) },
         subscribe: { allow: within([`down.${name}.>`, 'nodes.>']) },

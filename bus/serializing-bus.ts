@@ -1,4 +1,7 @@
-/** Encodes and decodes everything that goes through another bus, as between processes: tests on a memory bus then see what would not survive the wire. */
+/**
+ * A bus decorator that encodes and decodes every message, so that tests on a MemoryBus detect values that would not
+ * survive serialization.
+ */
 import type { Ask, AskHandler, AskOptions, EventHandler, Gathered, Subscription } from './bus.js';
 import { decode, encode } from './codec.js';
 import { errorOf, errorRecord } from './error-record.js';

@@ -1,8 +1,11 @@
-/** One channel of a BusStream as a Duplex of Node's: for what speaks to sockets, such as HTTP and TLS. */
+/** Adapts one channel of a BusStream to a Node Duplex, for code that expects a socket, such as HTTP and TLS. */
 import { Duplex } from 'node:stream';
 import type { BusStream } from './stream.js';
 
-/** The other side's error, also a clean end before its data has ended, is the Duplex's. Destroying it closes the stream. */
+/**
+ * An error from the peer destroys the Duplex with that error, and a clean close ends its readable side. Destroying the
+ * Duplex closes the stream.
+ */
 export function duplexOf(stream: BusStream, channel: number): Duplex {
   const frames = stream.frames[Symbol.asyncIterator]();
   const duplex = new Duplex({

@@ -1,18 +1,21 @@
-/** A duplex stream of framed bytes over the bus, with back-pressure: what logs, exec, attach and port-forward run on. */
+/** A duplex stream of byte frames over the bus, with backpressure. Logs, exec, attach and port-forward use it. */
 export interface StreamFrame {
   readonly channel: number;
   readonly data: Uint8Array;
 }
 
 export interface BusStream {
-  /** Resolves when the other side can take more. Rejects once the stream has ended. At most 64 KiB a frame; larger data is split. */
+  /**
+   * Resolves when the peer can accept more data, and rejects once the stream is closed. Data is split into frames of at
+   * most 64 KiB.
+   */
   write(channel: number, data: Uint8Array): Promise<void>;
-  /** Half-close: no more frames from this side on this channel (stdin's end, EOF of a forwarded port). */
+  /** Half-closes a channel: this side sends no more on it (end of stdin, EOF on a forwarded port). */
   end(channel: number): void;
-  /** Frames from the other side until it closes. An empty `data` marks the end of its channel. */
+  /** The peer's frames, until the stream closes. A frame with empty `data` marks the end of its channel. */
   readonly frames: AsyncIterable<StreamFrame>;
-  /** Ends both directions; `error` reaches the other side as its `closed` value. Repeatable. */
+  /** Closes both directions. The peer's `closed` resolves with `error`. Idempotent. */
   close(error?: Error): void;
-  /** Resolves with the error, or undefined for a clean end. Never rejects. */
+  /** Resolves with the error, or with undefined after a clean close. Never rejects. */
   readonly closed: Promise<Error | undefined>;
 }

@@ -1,9 +1,9 @@
-/** Which subjects a subscription names. */
+/** Matches subjects against NATS-style wildcard patterns. */
 
-// No name has these characters, so no token but a wildcard does.
+// Names never contain `*` or `>`, so these characters always indicate a wildcard.
 export const isPattern = (subject: string): boolean => subject.endsWith('.>') || subject.includes('*');
 
-/** `pattern` may end in `.>` (at least one token more), and a token may be `*` (any one). */
+/** In `pattern`, `*` matches exactly one token and a final `>` matches one or more. */
 export function matchesSubject(pattern: string, subject: string): boolean {
   if (!isPattern(pattern)) return pattern === subject;
   const wanted = pattern.split('.');

@@ -1,10 +1,13 @@
-/** Keys of NATS' users: a process keeps its seed, and the server only gets the public key, so that its files hold no secret. */
+/**
+ * NKeys of NATS users. A process keeps its seed and the server gets only the public key, so the server's configuration
+ * contains no secrets.
+ */
 import { nkeys } from '@nats-io/nats-core';
 
 export interface UserKey {
-  /** `SU…`: the secret. */
+  /** The secret seed (`SU…`). */
   readonly seed: string;
-  /** `U…` */
+  /** The public key (`U…`). */
   readonly publicKey: string;
 }
 
@@ -13,7 +16,7 @@ export function newUserKey(): UserKey {
   return { seed: new TextDecoder().decode(pair.getSeed()), publicKey: pair.getPublicKey() };
 }
 
-/** Throws for what is no seed of a user. */
+/** Throws if the text is not a user seed. */
 export function userKeyOf(seed: string): UserKey {
   const publicKey = nkeys.fromSeed(new TextEncoder().encode(seed.trim())).getPublicKey();
   if (!publicKey.startsWith('U')) throw new Error('it is the key of something else than a user');

@@ -1,4 +1,7 @@
-/** The asked side: checks what arrives, hands it to the handlers, and answers all of a turn to one asker in one message. */
+/**
+ * The server side of request/reply. It validates incoming requests and calls their handlers. Replies to the same
+ * requester in one event-loop turn are sent as one message.
+ */
 import { type AskHandler, MessageTooLargeError } from '../bus.js';
 import { MalformedMessageError } from '../codec.js';
 import { errorRecord } from '../error-record.js';
@@ -17,7 +20,10 @@ export interface AnswererParts {
   readonly turn: BusTurn;
   readonly transfer: () => string;
   readonly trouble: (message: string) => void;
-  /** The subject on which this process takes asks for all its shards. Its answers carry it. Absent in processes that serve none. */
+  /**
+   * The subject on which this process accepts requests for all its shards. It is included in every batch of replies.
+   * Absent in processes that serve no shards.
+   */
   readonly home?: string | undefined;
 }
 
@@ -28,7 +34,10 @@ export class Answerer {
     this.#answers = new TurnBatches(parts.turn, natsLimits.batchMax, (to, batch) => this.#send(to, batch));
   }
 
-  /** `handlerOf` gets the number of the ask in the message. Throws MalformedMessageError; the well-formed asks before the odd one are handled. */
+  /**
+   * Handles a batch of requests. `handlerOf` receives each request's index in the batch. Throws MalformedMessageError
+   * at the first malformed request; those before it are still handled.
+   */
   asked(handlerOf: (index: number) => AskHandler, records: unknown, wire: string, reply: string, agedMs: number): void {
     if (!this.parts.subjects.mayAnswer(wire, reply))
       throw new MalformedMessageError(`an answer is wanted on ${reply}, where the asker may not hear`);
@@ -62,7 +71,7 @@ export class Answerer {
     }
   }
 
-  /** What can't be sent is said in one ask's answer, and the others of its batch go on their own. */
+  /** Retries a failed batch one reply at a time. A reply that still cannot be sent is replaced by an error. */
   #instead(to: string, answers: readonly AnswerRecord[], error: Error): void {
     if (answers.length > 1) {
       for (const answer of answers) this.#send(to, [answer]);

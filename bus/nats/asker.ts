@@ -1,4 +1,7 @@
-/** The asking side: own multiplexing over one reply subject per process, a number per ask, and the server's word where nobody hears one. */
+/**
+ * The client side of request/reply. Requests are numbered and multiplexed over the process's reply subject. A subject
+ * without subscribers is detected by the NATS "no responders" status.
+ */
 import {
   AnswerLostError,
   type Ask,
@@ -18,15 +21,15 @@ import { packed, TurnBatches } from './turn-batches.js';
 import { type AnswerRecord, askRecord, asksEnvelope } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
 
-/** One ask under way: first for the end of the turn, then, with a number, for its answers. */
+/** A pending request. It waits for the end of the event-loop turn, is numbered and sent, and then waits for replies. */
 interface Waiting {
   readonly subject: string;
   readonly ask: Ask;
   readonly sinceMs: number;
-  /** True once nothing more is awaited. */
+  /** Receives a reply. Returns true if no more replies are expected. */
   readonly take: (said: Gathered) => boolean;
   timer: BusTimer | undefined;
-  /** The process that it was sent to, instead of the shard's subject. */
+  /** The home subject to which the request was sent, if it was not sent to the shard's subject. */
   home: string | undefined;
   number: number;
   isOver: boolean;
@@ -38,7 +41,7 @@ export interface AskerParts {
   readonly clock: BusClock;
   readonly turn: BusTurn;
   readonly transfer: () => string;
-  /** Makes sure that answers on the pattern are heard. */
+  /** Ensures that there is a subscription to the reply pattern. */
   readonly hear: (pattern: string) => void;
 }
 
@@ -55,7 +58,7 @@ export class Asker {
     parts.connection.onRefused((wire) => this.#refused(wire));
   }
 
-  /** Asks that wait for an answer. */
+  /** The number of requests that are waiting for a reply. */
   get underWay(): number {
     return this.#underWay;
   }
@@ -73,7 +76,9 @@ export class Asker {
     });
   }
 
-  /** Calls back with each answer of other processes as it comes. Resolves when `expect` have come or no more will. */
+  /**
+   * Calls `onAnswer` for each reply from another process. Resolves after `expect` replies, or when no more can arrive.
+   */
   gather(subject: string, ask: Ask, expect: number, onAnswer: (said: Gathered) => void): Promise<void> {
     if (expect <= 0 || this.#whyNot()) return Promise.resolve();
     return new Promise((resolve) => {
@@ -89,7 +94,7 @@ export class Asker {
     });
   }
 
-  /** Throws MalformedMessageError. */
+  /** Handles a batch of replies. Throws MalformedMessageError. */
   answered(records: readonly AnswerRecord[], home: unknown): void {
     for (const [number, isRefusal, value] of records) {
       const waiting = this.#numbered.get(number);
@@ -100,7 +105,10 @@ export class Asker {
     }
   }
 
-  /** Nobody hears the message whose answers were wanted on this subject: its last token names the asks, `first-count`. */
+  /**
+   * Handles a "no responders" status. The last token of the reply subject, `<first>-<count>`, identifies the affected
+   * requests.
+   */
   nobodyHears(wire: string): void {
     const token = wire.slice(wire.lastIndexOf('.') + 1);
     const [first = 0, count = 0] = token.split('-').map(Number);
@@ -173,7 +181,10 @@ export class Asker {
     this.#underWay--;
   }
 
-  /** Its last home does not serve the shard and has done nothing: whoever serves it now hears the shard's subject. */
+  /**
+   * Resends a request to the shard's subject, which reaches the current owner, because the cached host no longer serves
+   * the shard and did not execute the request. Returns false if NATS is disconnected.
+   */
   #toShard(waiting: Waiting): boolean {
     this.#homes.gone(waiting.subject);
     waiting.home = undefined;
@@ -187,7 +198,7 @@ export class Asker {
     for (const waiting of asked) this.#tell(waiting, refusal(error));
   }
 
-  /** Answers may have been under way, so the callers repeat with the same id. */
+  /** Fails all sent requests with AnswerLostError. They may have been executed, so callers retry with the same id. */
   #failAll(why: string): void {
     this.#fail([...this.#numbered.values()], new AnswerLostError(why));
   }
@@ -199,7 +210,7 @@ export class Asker {
   }
 }
 
-/** Nobody has done anything, and somebody else may. */
+/** Whether the receiver did not execute the request, so that it can be sent elsewhere. */
 function looksAgain(said: Gathered): boolean {
   return said.kind === 'refusal' && said.error instanceof NoResponderError && !(said.error instanceof AnswerLostError);
 }

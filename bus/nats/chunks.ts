@@ -1,11 +1,14 @@
-/** Messages above the server's limit, as numbered chunks of one transfer. Chunks of one publisher and subject arrive in order; a missing one loses the message. */
+/**
+ * Splits messages that exceed the server's payload limit into numbered chunks, and reassembles them. Chunks from one
+ * publisher on one subject arrive in order. If a chunk is lost, so is the message.
+ */
 import { MessageTooLargeError } from '../bus.js';
 import { MalformedMessageError } from '../codec.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import { natsLimits } from './limits.js';
 import { type Chunk, envelope, kinds } from './wire.js';
 
-/** The message itself where it fits. Throws MessageTooLargeError beyond what any object needs. */
+/** Returns the chunks, or the message itself if it fits. Throws MessageTooLargeError above `messageBytesMax`. */
 export function chunked(message: Buffer, payloadBytesMax: number, transfer: () => string): Buffer[] {
   if (message.length <= payloadBytesMax) return [message];
   if (message.length > natsLimits.messageBytesMax)
@@ -30,7 +33,7 @@ interface Assembly {
 
 export interface Assembled {
   readonly message: Uint8Array;
-  /** Since its first chunk. */
+  /** The time since the first chunk arrived. */
   readonly agedMs: number;
 }
 
@@ -44,16 +47,20 @@ export class ChunkAssembler {
     return this.#assemblies.size;
   }
 
-  /** The message, once its last chunk is there. `source` keeps the senders apart. Throws MalformedMessageError for chunks that don't fit together. */
+  /**
+   * Adds a chunk, and returns the message once it is complete. `source` distinguishes senders. Throws
+   * MalformedMessageError if the chunks are inconsistent or too large in total.
+   */
   add(source: string, chunk: Chunk): Assembled | undefined {
     const key = `${source} ${chunk.transfer}`;
     const assembly = this.#assemblies.get(key) ?? this.#begin(key, chunk);
-    if (!assembly) return undefined; // Its beginning is missing: we subscribed in the middle, or gave it up.
+    // The first chunk is missing: the subscription began mid-transfer, or the transfer was dropped.
+    if (!assembly) return undefined;
     if (chunk.index !== assembly.parts.length || chunk.count !== assembly.count) {
       this.#drop(key);
       throw new MalformedMessageError(`chunk ${chunk.index} of ${chunk.count} came after ${assembly.parts.length}`);
     }
-    assembly.parts.push(Buffer.from(chunk.bytes)); // A view would keep the whole received buffer.
+    assembly.parts.push(Buffer.from(chunk.bytes)); // Copy, because a view would retain the whole receive buffer.
     assembly.bytes += chunk.bytes.length;
     this.#bytes += chunk.bytes.length;
     if (assembly.bytes > natsLimits.messageBytesMax) {
@@ -80,7 +87,7 @@ export class ChunkAssembler {
     return assembly;
   }
 
-  /** The oldest go first: they are the likeliest to have lost a chunk. */
+  /** Enforces the limits by dropping the oldest transfers, which are the most likely to have lost a chunk. */
   #makeRoom(but: string): void {
     for (const key of this.#assemblies.keys()) {
       if (this.#bytes <= natsLimits.assemblyBytesMax && this.#assemblies.size <= natsLimits.assembliesMax) return;

@@ -1,4 +1,4 @@
-/** The first connection to NATS: how it is secured, and what is said where it can't be made. */
+/** Opens the initial connection to NATS: authentication, TLS, and the error messages for a failed attempt. */
 import type { Socket } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { Authenticator, NatsConnection } from '@nats-io/nats-core';
@@ -6,16 +6,16 @@ import { connect, credsAuthenticator, nkeyAuthenticator, tokenAuthenticator } fr
 import type { BusRandom } from '../ports.js';
 import { natsLimits } from './limits.js';
 
-/** Secrets come as values: whoever reads files and the environment is above the bus. */
+/** Secrets are passed as values, because the bus reads neither files nor the environment. */
 export type BusCredentials =
   | { readonly kind: 'password'; readonly user: string; readonly password: string }
   | { readonly kind: 'token'; readonly token: string }
-  /** The seed of an nkey, `SU…`. */
+  /** An NKey seed (`SU…`). */
   | { readonly kind: 'nkey'; readonly seed: string }
-  /** The text of a credentials file: a JWT and its seed. */
+  /** The contents of a credentials file: a JWT and its seed. */
   | { readonly kind: 'creds'; readonly text: string };
 
-/** PEM texts. */
+/** All values are PEM-encoded. */
 export interface BusTls {
   readonly ca?: string;
   readonly cert?: string;
@@ -23,23 +23,23 @@ export interface BusTls {
 }
 
 export interface ConnectOptions {
-  /** `nats://host:4222`, `tls://…`; a user and a password in it are taken for credentials. */
+  /** URLs such as `nats://host:4222` or `tls://…`. Credentials in a URL are used if `credentials` is not set. */
   readonly servers: readonly string[];
   readonly credentials?: BusCredentials | undefined;
   readonly tls?: BusTls | undefined;
-  /** How this process is called in the server's monitoring. */
+  /** The connection name that the server's monitoring shows. */
   readonly name: string;
   readonly connectTimeoutMs?: number | undefined;
   readonly pingIntervalMs?: number | undefined;
 }
 
-/** NATS can't be used as it is: the message is one line, with cause and remedy. */
+/** NATS is unreachable or misconfigured. The message is one line that gives the cause and the fix. */
 export class BusUnusableError extends Error {
   override readonly name = 'BusUnusableError';
 
   constructor(
     message: string,
-    /** It may come later, without anybody changing the configuration: the server isn't up yet. */
+    /** Whether a retry may succeed without a configuration change, for example because the server is still starting. */
     readonly mayComeLater: boolean,
     cause?: unknown,
   ) {
@@ -53,7 +53,7 @@ interface Server {
   readonly isTls: boolean;
 }
 
-/** Rejects with BusUnusableError, at the latest after the connect timeout for each server. */
+/** Connects, waiting at most the connect timeout for each server. Rejects with BusUnusableError. */
 export async function connectNats(options: ConnectOptions, random: BusRandom): Promise<NatsConnection> {
   const servers = options.servers.map(serverOf);
   const credentials = options.credentials ?? servers.find((server) => server.credentials)?.credentials;
@@ -64,7 +64,8 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     name: options.name,
     ...authentication(credentials),
     ...(secure ? { tls: withIdentity(options.tls) } : {}),
-    // Whoever names several servers names all. What these advertise may lead nowhere, like the addresses that Docker gives a machine.
+    // A list of several servers is assumed to be complete. The addresses that servers advertise may be unreachable,
+    // such as those of Docker's interfaces.
     ignoreClusterUpdates: servers.length > 1,
     noEcho: true,
     timeout: options.connectTimeoutMs ?? natsLimits.connectTimeoutMs,
@@ -72,7 +73,7 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     maxPingOut: 2,
     maxReconnectAttempts: -1,
     reconnectDelayHandler: () => natsLimits.reconnectMs * (1 + random.next()),
-    ignoreAuthErrorAbort: true, // Passwords are changed while processes run: they try on.
+    ignoreAuthErrorAbort: true, // Keep reconnecting, because passwords are rotated while processes run.
     noAsyncTraces: true,
   }).catch((error: Error) => {
     throw whyUnusable(error, where);
@@ -85,7 +86,10 @@ interface TlsConnection {
   readonly socket?: Socket;
 }
 
-/** The client names no host to Node for a server whose url has an address, and Node would then look for `localhost` in its certificate. */
+/**
+ * Verifies the server's certificate against its IP address if the URL has no host name. The NATS client passes no host
+ * to Node in that case, and Node would check for `localhost` instead.
+ */
 function withIdentity(tls: BusTls = {}): BusTls {
   const ours = {
     ...tls,
@@ -97,7 +101,7 @@ function withIdentity(tls: BusTls = {}): BusTls {
   return ours;
 }
 
-/** Throws BusUnusableError for what is no url of NATS. */
+/** Throws BusUnusableError if the text is not a NATS URL. */
 function serverOf(text: string): Server {
   const url = URL.parse(text.includes('://') ? text : `nats://${text}`);
   if (!url?.hostname || !['nats:', 'tls:'].includes(url.protocol))
@@ -111,7 +115,7 @@ function serverOf(text: string): Server {
   };
 }
 
-/** Without the password. */
+/** Quotes a URL for a message, with its credentials masked. */
 const shown = (text: string): string => JSON.stringify(text.replace(/\/\/[^@/]*@/, '//***@'));
 
 function authentication(

@@ -1,5 +1,6 @@
 /**
- * One connection to NATS. It buffers nothing while it is away and little while the server is slow, reconnects for ever, and says when messages may have been missed.
+ * A connection to NATS. It buffers nothing while disconnected and a bounded amount while the server is slow. It
+ * reconnects indefinitely, and reports when messages may have been missed.
  */
 import type { Msg, NatsConnection } from '@nats-io/nats-core';
 import { AskTimeoutError, NoResponderError, type Subscription } from '../bus.js';
@@ -11,11 +12,11 @@ import { type WantedParts, WantedSubscription } from './wanted-subscription.js';
 export type WireHandler = (bytes: Uint8Array, wire: string, reply: string) => void;
 
 export interface WireSubscription extends Subscription {
-  /** Takes what is under way already, then ends. */
+  /** Delivers the messages that are already in flight, then unsubscribes. */
   drain(): void;
 }
 
-/** What went wrong without anybody having asked for it. */
+/** Receives reports of background problems, which have no caller to fail. */
 export type TroubleListener = (message: string) => void;
 
 export class Connection {
@@ -51,18 +52,18 @@ export class Connection {
     return this.#isConnected && !this.#isClosed;
   }
 
-  /** Of the server, or of the last one while it is away. */
+  /** The server's payload limit, or the last known one while disconnected. */
   get payloadBytesMax(): number {
     this.#payloadBytesMax = this.nats.info?.max_payload ?? this.#payloadBytesMax;
     return this.#payloadBytesMax;
   }
 
-  /** Messages that were not sent, because the server was away or behind. */
+  /** The number of messages not sent because the server was unavailable or too slow. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** False, and nothing is sent, while the server is away or too far behind. */
+  /** Returns false and sends nothing if the server is unavailable or the backlog is full. */
   publish(wire: string, bytes: Uint8Array, reply?: string): boolean {
     if (!this.isConnected || this.#sentBytes - this.#takenBytes > natsLimits.backlogBytesMax) {
       this.#dropped++;
@@ -74,7 +75,10 @@ export class Connection {
     return true;
   }
 
-  /** `noResponder` is told when the server says that nobody hears what was published with this subscription as reply. One that the server refuses is asked for again until it is allowed. */
+  /**
+   * Subscribes to a wire subject. `noResponder` is called when a message that named this subject for replies had no
+   * subscribers. A subscription that the server denies is retried until it is allowed.
+   */
   subscribe(
     wire: string,
     handler: WireHandler,
@@ -92,12 +96,12 @@ export class Connection {
     return added(this.#onGap, listener);
   }
 
-  /** The server lets us publish nothing on the subject. */
+  /** Calls `listener` when the server denies publishing to a subject. */
   onRefused(listener: (wire: string) => void): Subscription {
     return added(this.#onRefused, listener);
   }
 
-  /** Through the server and back. Rejects with NoResponderError while it is away, AskTimeoutError when it takes longer. */
+  /** Makes a round trip to the server. Rejects with NoResponderError if disconnected, or AskTimeoutError on timeout. */
   roundTrip(budgetMs: number): Promise<void> {
     if (!this.isConnected) return Promise.reject(new NoResponderError('NATS is away'));
     return new Promise((resolve, reject) => {
@@ -109,7 +113,7 @@ export class Connection {
     });
   }
 
-  /** Sends what was published, then leaves; at once where the server doesn't take it. */
+  /** Flushes published messages, waiting at most `drainMs`, and closes the connection. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     if (this.isConnected) await this.roundTrip(natsLimits.drainMs).catch(() => undefined);
@@ -130,7 +134,7 @@ export class Connection {
       this.#isProbing = false;
       this.#takenBytes = Math.max(this.#takenBytes, sent);
     };
-    this.nats.flush().then(done, done); // A connection that ended holds nothing any more.
+    this.nats.flush().then(done, done); // A lost connection has no backlog either.
   }
 
   async #follow(): Promise<void> {
@@ -152,7 +156,7 @@ export class Connection {
     for (const listener of this.#onConnection) listener(isConnected);
     if (!isConnected) return;
     this.#refused.tryAgain();
-    // Whatever was published meanwhile, or was under way to a reader that was too slow, is gone.
+    // Messages published during the outage are lost, as are those in flight to a slow consumer.
     for (const listener of this.#onGap) listener();
   }
 
@@ -163,7 +167,7 @@ export class Connection {
 
   #failed(error: Error): void {
     const { operation, subject } = error as { operation?: string; subject?: string };
-    if (operation === 'subscription') return; // The subscription has said so itself.
+    if (operation === 'subscription') return; // The subscription reports this itself.
     this.trouble(`NATS: ${error.message}`);
     if (operation === 'publish' && subject) for (const listener of this.#onRefused) listener(subject);
   }
@@ -174,7 +178,10 @@ function added<T>(listeners: Set<T>, listener: T): Subscription {
   return { end: () => void listeners.delete(listener) };
 }
 
-/** A frozen server takes no bytes, and the client would wait for ever for what it has written to be taken before it hangs up. */
+/**
+ * Forces a stale connection to close. A frozen server reads nothing, and the NATS client would wait forever for its
+ * writes to drain before disconnecting.
+ */
 function destroySocket(nats: NatsConnection): void {
   const { protocol } = nats as unknown as { protocol?: { transport?: { socket?: { destroy(): void } } } };
   protocol?.transport?.socket?.destroy();

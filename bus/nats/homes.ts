@@ -1,21 +1,22 @@
 /**
- * Which process answered for a shard last. What a turn asks of one host then travels in one message, however many shards it concerns; where that process no longer serves
- * the shard, the ask goes to the shard's own subject, which whoever serves it hears.
+ * Caches which host last replied for each shard, as that host's "home" subject. All requests to one host in an
+ * event-loop turn can then share one message, whichever shards they are for. If the host no longer serves a shard, the
+ * request falls back to the shard's own subject, which reaches the current owner.
  */
 
-/** Far more than a cluster has shards: a bound, not a working set. */
+/** A safety limit, far above the number of shards in a cluster. */
 const homesMax = 65_536;
 const shards = 'ask.';
 
 export class Homes {
   readonly #homes = new Map<string, string>();
 
-  /** Undefined while nobody is known. */
+  /** Returns the cached home subject for a shard's subject, if there is one. */
   of(subject: string): string | undefined {
     return this.#homes.get(subject);
   }
 
-  /** `home` is what the answer says of its sender; only asks of shards have one. */
+  /** Records the home subject that a reply carried. Subjects other than those of shards are ignored. */
   answered(subject: string, home: unknown): void {
     if (typeof home !== 'string' || !subject.startsWith(shards)) return;
     if (this.#homes.size >= homesMax) this.#homes.clear();

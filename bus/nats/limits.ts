@@ -1,44 +1,56 @@
-/** The bounds of the bus on NATS, and why these numbers. */
+/** The limits and timeouts of the NATS bus, with their reasons. */
 export const natsLimits = {
-  /** A server that carries less isn't meant for this; frames, batches and events would all be pieces. NATS' own default is 1 MiB. */
+  /**
+   * The smallest `max_payload` that is accepted. Below it, frames, batches and events would all have to be split. The
+   * NATS default is 1 MiB.
+   */
   payloadBytesMin: 64 * 1024,
-  /** What an envelope adds to the chunk or the frame in it. */
+  /** The space reserved for the envelope around a chunk or a frame. */
   envelopeBytes: 512,
-  /** The largest command or answer, in chunks: an object of 3 MiB with its headers, merged and as patch. */
+  /** The largest chunked request or reply. It fits a 3 MiB object with its headers, both merged and as a patch. */
   messageBytesMax: 16 * 1024 * 1024,
-  /** The chunks of one message. The largest message in the smallest chunks makes a quarter of this. */
+  /** Chunks per message. The largest message in the smallest chunks needs about a quarter of this. */
   chunksMax: 1_024,
   assembliesMax: 4_096,
-  /** All messages of which chunks are still missing. */
+  /** The total size of all partly received messages. */
   assemblyBytesMax: 64 * 1024 * 1024,
-  /** Chunks follow each other closely; what is missing after this was lost. */
+  /** Chunks are sent back to back, so a message that is still incomplete after this time has lost one. */
   assemblyMs: 10_000,
-  /** Published and not yet taken by the server; beyond it asks fail and events are dropped. A frozen server must not fill our memory. */
+  /**
+   * The limit on bytes published but not yet confirmed by the server. Above it, requests fail and events are dropped,
+   * so that a frozen server cannot exhaust this process's memory.
+   */
   backlogBytesMax: 64 * 1024 * 1024,
-  /** How often the server's progress is asked for. */
+  /** The backlog at which a flush is sent to measure the server's progress. */
   backlogProbeBytes: 256 * 1024,
-  /** Commands or answers in one message: enough to make the cost of a message small beside theirs. */
+  /** Requests or replies per message. It is enough to make the overhead per message negligible. */
   batchMax: 256,
-  /** Asks that wait for answers in one process. */
+  /** Pending requests per process. */
   pendingAsksMax: 100_000,
   connectTimeoutMs: 5_000,
-  /** A server that doesn't answer two of these is gone. Agents are many and wait longer. */
+  /** A server that misses two pings is considered down. Agents ping less often, because there are many of them. */
   pingIntervalMs: 2_000,
   agentPingIntervalMs: 5_000,
-  /** Between tries to reconnect, plus as much again by chance. */
+  /** The delay between reconnection attempts. Random jitter adds up to the same amount again. */
   reconnectMs: 100,
-  /** Until a subscription that was refused is asked for again; twice as long each time, since every refusal is a line in the server's log. */
+  /**
+   * The initial delay before a denied subscription is retried. It doubles each time, because the server logs every
+   * denial.
+   */
   refusedFirstMs: 4_000,
   refusedMaxMs: 60_000,
-  /** What leaving waits for what is under way. */
+  /** How long closing waits for published messages to be flushed. */
   drainMs: 2_000,
   frameBytesMax: 48 * 1024,
-  /** What a stream's writer may send before its reader takes it. */
+  /** The flow-control window: how much a stream's writer may send ahead of its reader. */
   windowBytes: 256 * 1024,
-  /** What a stream's peer may be over its window: one frame per writer under way. More is no peer of ours. */
+  /**
+   * How far a peer may exceed the window, which allows for one frame per concurrent writer. Beyond this, the stream is
+   * closed.
+   */
   overrunBytesMax: 4 * 1024 * 1024,
   streamOpenMs: 10_000,
-  /** An end that hears nothing for three of these has lost its peer. */
+  /** A stream is closed if nothing arrives from the peer for three of these intervals. */
   keepAliveMs: 5_000,
   streamsMax: 10_000,
 } as const;

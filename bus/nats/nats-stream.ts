@@ -1,4 +1,7 @@
-/** One end of a stream over NATS: frames are numbered, a writer has credit for what its reader may hold, and silence of the peer ends it. */
+/**
+ * One side of a stream over NATS. Sequence numbers detect lost frames, credits provide flow control, and keep-alive
+ * pings detect a dead peer.
+ */
 import { errorOf, errorRecord } from '../error-record.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import type { BusStream, StreamFrame } from '../stream.js';
@@ -7,7 +10,7 @@ import { type Envelope, envelope, isNumber, kinds } from './wire.js';
 
 export interface StreamWire {
   readonly clock: BusClock;
-  /** False where nothing can be sent. */
+  /** Returns false if the frame could not be sent. */
   readonly send: (bytes: Buffer) => boolean;
   readonly frameBytesMax: () => number;
   readonly onClosed: () => void;
@@ -69,12 +72,12 @@ export class NatsStream implements BusStream {
     this.fail(error);
   }
 
-  /** The server of the stream has it. */
+  /** Notifies the opener that the stream was accepted. */
   accept(): void {
     this.#say(kinds.accept);
   }
 
-  /** A frame of the peer. Throws MalformedMessageError. */
+  /** Handles a frame from the peer. Throws MalformedMessageError. */
   heard({ kind, fields: [number, first, second] }: Envelope): void {
     if (this.#isClosed) return;
     this.#heardMs = this.wire.clock.monotonic();
@@ -85,7 +88,7 @@ export class NatsStream implements BusStream {
     else if (kind === kinds.close) this.fail(first === undefined || first === null ? undefined : errorOf(first));
   }
 
-  /** Ends this side without telling the other. */
+  /** Closes this side without notifying the peer. */
   fail(error: Error | undefined): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -103,7 +106,7 @@ export class NatsStream implements BusStream {
   }
 
   #take(channel: number, data: Uint8Array): void {
-    // A view would keep the whole received buffer; a frame may wait long.
+    // Copy, because the frame may be queued for long and a view would retain the whole receive buffer.
     this.#incoming.push({ channel, data: Buffer.from(data) });
     this.#incomingBytes += data.length;
     if (this.#incomingBytes > natsLimits.windowBytes + natsLimits.overrunBytesMax)

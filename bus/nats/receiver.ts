@@ -1,4 +1,7 @@
-/** What arrives on a subscription: put together from chunks, opened and checked. Odd messages are dropped, counted and reported, once a second at most. */
+/**
+ * Reassembles, decodes and validates incoming messages. Malformed messages are dropped and counted, and reported at
+ * most once per second.
+ */
 import type { BusClock } from '../ports.js';
 import { ChunkAssembler } from './chunks.js';
 import type { Connection, WireSubscription } from './connection.js';
@@ -8,7 +11,7 @@ export type EnvelopeHandler = (message: Envelope, wire: string, reply: string, a
 
 export interface HearOptions {
   readonly queue?: string;
-  /** The server says that nobody hears what was published with this reply subject. */
+  /** Called when a message that named this subject for replies had no subscribers. */
   readonly noResponder?: (wire: string) => void;
 }
 
@@ -28,7 +31,7 @@ export class Receiver {
     connection.onConnection(() => this.#assembler.clear());
   }
 
-  /** Messages that were dropped because they, or what handled them, failed. */
+  /** The number of messages dropped because they were malformed or their handler threw. */
   get failures(): number {
     return this.#failures;
   }

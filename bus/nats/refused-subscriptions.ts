@@ -1,18 +1,21 @@
-/** Subscriptions that the server has refused. They are asked for again until it allows them, because rights are corrected while processes run. */
+/**
+ * Retries subscriptions that the server denied, with exponential backoff, because permissions can be corrected while
+ * processes run.
+ */
 import type { BusClock, BusTimer } from '../ports.js';
 import { natsLimits } from './limits.js';
 
 export interface RefusedSubscription {
   readonly wire: string;
-  /** Asks for it again. If it is refused again, it must be added again. */
+  /** Subscribes again. If the server denies it again, the subscription must add itself again. */
   begin(): void;
 }
 
 interface RefusedParts {
   readonly clock: BusClock;
-  /** Once it resolves, the server has answered everything that was asked before. */
+  /** Resolves once the server has responded to everything that was sent before the call. */
   readonly roundTrip: () => Promise<void>;
-  /** These are heard from now on; what came before was missed. */
+  /** Called with the subjects that are now allowed. Earlier messages on them were missed. */
   readonly onAllowed: (wires: readonly string[]) => void;
 }
 
@@ -32,7 +35,7 @@ export class RefusedSubscriptions {
     this.#refused.delete(subscription);
   }
 
-  /** Now, for instance because the connection is new. */
+  /** Retries immediately, for example after reconnecting. */
   tryAgain(): void {
     this.end();
     if (this.#refused.size === 0) return;
@@ -40,14 +43,14 @@ export class RefusedSubscriptions {
     this.#refused.clear();
     this.#pauseMs = Math.min(natsLimits.refusedMaxMs, this.#pauseMs * 2);
     for (const subscription of tried) subscription.begin();
-    // If the connection ends meanwhile, all subscriptions are asked for anew, and refused again or not.
+    // If the connection is lost meanwhile, the client resubscribes to everything and the server decides again.
     this.parts.roundTrip().then(
       () => this.#answered(tried),
       () => {},
     );
   }
 
-  /** Nothing is tried any more by itself. */
+  /** Cancels the scheduled retry. */
   end(): void {
     this.#timer?.cancel();
     this.#timer = undefined;

@@ -1,4 +1,7 @@
-/** What of this process' handlers the others can ask: a subscription for each subject, which outlives a change of its handler. */
+/**
+ * Exposes this process's request handlers to other processes. Each subject has one NATS subscription, which stays in
+ * place when its handler is replaced.
+ */
 import { type AskHandler, NotServedHereError, type Subscription } from '../bus.js';
 import type { Answerer } from './answerer.js';
 import type { WireSubscription } from './connection.js';
@@ -20,14 +23,14 @@ export class WireServers {
     private readonly answerer: Answerer,
   ) {}
 
-  /** The handler takes the place of the one before. */
+  /** Registers the subject's handler, replacing any previous one. */
   serve(subject: string, handler: AskHandler, queue?: string): Subscription {
     const served = this.#served.get(subject) ?? this.#begin(subject, queue);
     served.handlers = [handler];
     return { end: () => this.#end(subject, served, handler) };
   }
 
-  /** Each of the handlers answers. */
+  /** Adds a handler to the subject. Every handler replies to each request. */
   serveGather(subject: string, handler: AskHandler): Subscription {
     const served = this.#served.get(subject) ?? this.#begin(subject);
     const own: AskHandler = (ask) => handler(ask);
@@ -35,7 +38,7 @@ export class WireServers {
     return { end: () => this.#end(subject, served, own) };
   }
 
-  /** Takes asks of whatever this process serves, each with its subject. */
+  /** Serves this process's home subject, on which each request in a batch names its own shard subject. */
   serveHome(home: string, handlerOf: (subject: string) => AskHandler): void {
     this.receiver.hear(this.subjects.toWire(home), ({ kind, fields: [records, of] }, wire, reply, agedMs) => {
       if (kind !== kinds.asks) return;
@@ -49,7 +52,7 @@ export class WireServers {
       this.subjects.toWire(subject),
       ({ kind, fields }, wire, reply, agedMs) => {
         if (kind !== kinds.asks) return;
-        // What was under way when the last handler ended is sent to look again.
+        // Requests that were in flight when the last handler was removed get an error that makes them retry.
         const handlers = served.handlers.length > 0 ? served.handlers : [nobodyServes(subject)];
         for (const handler of handlers) this.answerer.asked(() => handler, fields[0], wire, reply, agedMs);
       },

@@ -1,4 +1,7 @@
-/** Streams over NATS. An id is 128 random bits, bound to its opener by the subject; a frame that nobody hears ends the stream at once. */
+/**
+ * Opens and accepts streams over NATS. A stream's subjects contain the opener's identity and a random 128-bit id. A
+ * frame that has no subscriber closes the stream immediately.
+ */
 import { AskTimeoutError, NoResponderError, type Subscription } from '../bus.js';
 import type { BusClock, BusRandom } from '../ports.js';
 import type { BusStream } from '../stream.js';
@@ -25,7 +28,7 @@ interface Opening {
 }
 
 export class NatsStreams {
-  /** By the subject on which this end hears. */
+  /** Keyed by the subject on which this side receives. */
   readonly #streams = new Map<string, NatsStream>();
   readonly #openings = new Map<string, Opening>();
   readonly #heard = new Set<string>();
@@ -59,7 +62,7 @@ export class NatsStreams {
     });
   }
 
-  /** Streams that are open stay so after the end. */
+  /** Accepts streams on a subject. Unsubscribing rejects new streams and leaves existing ones open. */
   serve(subject: string, handler: StreamHandler): Subscription {
     const served = { isOver: false, open: 0 };
     const drained = () => served.isOver && served.open === 0 && subscription.drain();
@@ -103,7 +106,10 @@ export class NatsStreams {
     stream?.heard(message);
   }
 
-  /** `hears` is also the reply subject of what is said, so that the server tells this end when nobody hears it. */
+  /**
+   * The inbound subject is also the reply subject of outgoing frames, so that NATS reports here when the peer is no
+   * longer subscribed.
+   */
   #stream(says: string, hears: string): NatsStream {
     const { connection, clock } = this.parts;
     const stream = new NatsStream({

@@ -1,4 +1,4 @@
-/** What one turn of the event loop sends to one place travels in one message. */
+/** Collects the items sent to each destination during one event-loop turn, and sends them in batches. */
 import type { BusTurn } from '../ports.js';
 
 export class TurnBatches<T> {
@@ -17,7 +17,7 @@ export class TurnBatches<T> {
     else this.#batches.set(place, [item]);
   }
 
-  /** What is waiting is forgotten. */
+  /** Discards all queued items. */
   clear(): void {
     for (const batch of this.#batches.values()) batch.length = 0;
   }
@@ -31,7 +31,10 @@ export class TurnBatches<T> {
   }
 }
 
-/** Each message is encoded from as many items as fit: a batch that is too large is halved; one item alone may be of any size. */
+/**
+ * Encodes items into messages of at most `bytesMax`, halving any batch that is too large. A single item is returned
+ * whatever its size.
+ */
 export function packed<T>(
   items: readonly T[],
   bytesMax: number,

@@ -1,4 +1,4 @@
-/** A subscription that stands until it is ended, also where the server refuses it for a while. */
+/** A subscription that is retried whenever the server denies it, until it is cancelled. */
 import type { Msg, NatsConnection, Subscription } from '@nats-io/nats-core';
 import type { RefusedSubscription, RefusedSubscriptions } from './refused-subscriptions.js';
 
@@ -36,7 +36,7 @@ export class WantedSubscription implements RefusedSubscription {
     this.#current.unsubscribe();
   }
 
-  /** Takes what is under way already, then ends. */
+  /** Delivers the messages that are already in flight, then unsubscribes. */
   drain(): void {
     if (this.#isOver() || this.#current.isDraining()) return;
     this.#current.drain().catch(() => undefined);

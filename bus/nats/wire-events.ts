@@ -1,4 +1,4 @@
-/** Events of other processes: one subscription for each subject or pattern, however many of this process listen. */
+/** Receives events from other processes. Local listeners share one NATS subscription per subject or pattern. */
 import type { Subscription } from '../bus.js';
 import type { LocalEvents } from '../local-events.js';
 import type { WireSubscription } from './connection.js';

@@ -1,12 +1,13 @@
 /**
- * The subjects of a cluster on NATS: its name, then the bus's subject (../subjects.ts), and what only the wire needs: where answers and a stream's frames go.
- * An agent speaks on `C.up.<node>.>` and hears `C.down.<node>.>` alone, so answers to what was asked below `down.<node>` travel below `up.<node>`, and the other way round.
+ * Maps bus subjects (../subjects.ts) to NATS subjects by prefixing the cluster name, and builds the subjects for
+ * replies and stream frames. An agent may publish only on `<cluster>.up.<node>.>` and receives its own traffic on
+ * `<cluster>.down.<node>.>`. Replies to requests under `down.<node>` therefore go under `up.<node>`, and vice versa.
  */
 import { nodeToken } from '../subjects.js';
 
 export type BusRole = 'host' | 'gateway' | 'agent' | 'operator';
 
-/** Which process this is. An agent's name is its node's. */
+/** Identifies a process on the bus. An agent uses the name of its node. */
 export interface BusIdentity {
   readonly role: BusRole;
   readonly name: string;
@@ -16,12 +17,15 @@ const clusterName = /^[A-Za-z0-9][A-Za-z0-9_-]{0,62}$/;
 
 export class WireSubjects {
   readonly #prefix: string;
-  /** `host.h1` */
+  /** This process's role and name as subject tokens, such as `host.h1`. */
   readonly #self: string;
-  /** What hears all answers to asks of subjects that are below no node, as nearly all are. */
+  /** The reply pattern for subjects that are not specific to a node, which is nearly all of them. */
   readonly #replies: string;
 
-  /** `life` distinguishes this life of the process from earlier ones. Throws where the cluster's name can't be part of a subject. */
+  /**
+   * `life` distinguishes this run of the process from earlier ones. Throws if the cluster name is not a valid subject
+   * token.
+   */
   constructor(
     cluster: string,
     private readonly identity: BusIdentity,
@@ -48,12 +52,14 @@ export class WireSubjects {
     return wire.slice(this.#prefix.length);
   }
 
-  /** Where this process takes asks of whichever of its shards, all of a turn in one message. */
+  /** The subject on which this process accepts batches of requests for any of its shards. */
   home(): string {
     return `ask.home.${this.#self}.${this.life}`;
   }
 
-  /** Where answers to asks of this subject are heard, without the last token, which names the message that they answer. */
+  /**
+   * The prefix of the reply subject for requests to `subject`. The caller appends a token that identifies the batch.
+   */
   replyBase(subject: string): string {
     const [first, node] = subject.split('.');
     if (first === 'up') return `${this.#prefix}down.${node}.reply.${this.#self}.${this.life}`;
@@ -61,13 +67,16 @@ export class WireSubjects {
     return `${this.#prefix}reply.${this.#self}.${this.life}`;
   }
 
-  /** What hears all answers to asks of subjects like this one. */
+  /** The pattern that matches all replies to requests on subjects of this kind. */
   replyPattern(subject: string): string {
     const mayBeOfNode = subject.startsWith('up') || subject.startsWith('down');
     return mayBeOfNode ? this.#everyNode(this.replyBase(subject), subject, '*') : this.#replies;
   }
 
-  /** Whether a sender on this wire subject may be answered on `reply`. Nobody can make us publish where the sender itself may not. */
+  /**
+   * Whether a request received on `wire` may be answered on `reply`. This stops a sender from making this process
+   * publish on a subject that the sender itself may not use.
+   */
   mayAnswer(wire: string, reply: string): boolean {
     const [first, node] = this.fromWire(wire).split('.');
     if (first === 'up') return reply.startsWith(`${this.#prefix}down.${node}.reply.`);
@@ -75,28 +84,28 @@ export class WireSubjects {
     return reply.startsWith(`${this.#prefix}reply.`);
   }
 
-  /** Frames to the server of a stream. */
+  /** The subject for frames from a stream's opener to its server. */
   streamThere(subject: string, id: string): string {
     return `${this.#prefix}${subject}.${this.#self}.${id}`;
   }
 
-  /** Frames back to its opener. Streams go to agents: throws for a subject that isn't below `down.<node>`. */
+  /** The subject for frames back to the opener. Streams go only to agents, so `subject` must be under `down.<node>`. */
   streamBack(subject: string, id: string): string {
     return `${this.#prefix}${backSubject(subject)}.${this.#self}.${id}`;
   }
 
-  /** What hears all frames that come back for streams of subjects like this one. */
+  /** The pattern that matches all returning frames of streams on subjects of this kind. */
   streamBackPattern(subject: string): string {
     return this.#everyNode(this.streamBack(subject, '*'), subject);
   }
 
-  /** What the server of streams hears. */
+  /** The pattern to which a stream server subscribes. */
   streamServerPattern(subject: string): string {
     backSubject(subject);
     return `${this.#prefix}${subject}.*.*.*`;
   }
 
-  /** Where the frames go that answer this frame. */
+  /** The subject on which a stream server responds to a frame received on `wire`. */
   streamAnswer(subject: string, wire: string): string {
     return `${this.#prefix}${backSubject(subject)}${wire.slice(this.#prefix.length + subject.length)}`;
   }
@@ -104,7 +113,7 @@ export class WireSubjects {
   #everyNode(wire: string, subject: string, last?: string): string {
     const tokens = wire.split('.');
     const first = subject.split('.')[0];
-    // An agent asks of its own node only, and may hear nothing else.
+    // An agent may subscribe only under its own node, so it gets no wildcard.
     if ((first === 'up' || first === 'down') && this.identity.role !== 'agent') tokens[2] = '*';
     return (last ? [...tokens, last] : tokens).join('.');
   }

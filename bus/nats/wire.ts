@@ -1,4 +1,7 @@
-/** What NATS messages hold: `[version, kind, …]`, positional, so that a later version can add at the end. Everything is checked before anybody sees it. */
+/**
+ * The wire format. Each NATS message is an array `[version, kind, …fields]`. Fields are positional, so that a later
+ * version can append more. Messages are validated before they reach a handler.
+ */
 import type { Ask } from '../bus.js';
 import { exactJsonBytes, parseWritten } from '../../schemas/meta/json-bytes.js';
 import { decode, encode, MalformedMessageError } from '../codec.js';
@@ -21,11 +24,11 @@ export const kinds = {
 } as const;
 
 /**
- * `[number, id, address, method, message, budgetMs, from, isJson]`; the number is the asker's, for the answer. A message that JSON can carry travels as its JSON text:
- * the engine parses objects of the API twice as fast as msgpackr.
+ * `[number, id, address, method, message, budgetMs, from, isJson]`. The requester assigns the number to match the
+ * reply. The message is sent as JSON text if possible, because V8 parses API objects twice as fast as msgpackr.
  */
 export type AskRecord = readonly [number, string, string, string, unknown, number, 0 | 1, 0 | 1];
-/** Asks that go to a process instead of a shard are followed by the subject of each (homes.ts). */
+/** Encodes a batch of requests. A batch for a home subject also lists each request's shard subject (homes.ts). */
 export const asksEnvelope = (records: readonly AskRecord[], subjects?: readonly string[]): Buffer =>
   subjects ? envelope(kinds.asks, records, subjects) : envelope(kinds.asks, records);
 
@@ -41,13 +44,13 @@ export interface Chunk {
 
 export interface Envelope {
   readonly kind: number;
-  /** From `[version, kind]` on. */
+  /** The fields after `version` and `kind`. */
   readonly fields: readonly unknown[];
 }
 
 export const envelope = (kind: number, ...fields: readonly unknown[]): Buffer => encode([version, kind, ...fields]);
 
-/** Throws MalformedMessageError, also for a version that this process doesn't know. */
+/** Throws MalformedMessageError if the message is malformed or has an unknown version. */
 export function openEnvelope(bytes: Uint8Array): Envelope {
   const value = decode(bytes);
   if (!Array.isArray(value) || typeof value[1] !== 'number')
@@ -63,7 +66,10 @@ export function askRecord(number: number, ask: Ask, budgetMs: number): AskRecord
   return [number, ask.id, ask.address, ask.method, json ?? ask.message, Math.max(0, budgetMs), from, json ? 1 : 0];
 }
 
-/** `agedMs` is what the message used since its first byte came. Throws MalformedMessageError. */
+/**
+ * Decodes a request and subtracts `agedMs`, the time since its first chunk arrived, from its budget. Throws
+ * MalformedMessageError.
+ */
 export function askOf(record: unknown, agedMs: number): { number: number; ask: Ask } {
   if (!Array.isArray(record)) throw new MalformedMessageError('an ask is no list');
   const [number, id, address, method, sent, budgetMs, from, isJson] = record as unknown[];
