@@ -1,6 +1,6 @@
 /**
- * Where interleaving actors live (bidders, the auctioneer, node-links): activated by their first message or as residents, one instance per address, for as long as this
- * host owns their shard.
+ * Runs interleaving actors (bidders, the auctioneer, node-links). There is one instance per address. It is activated by
+ * its first message, or at once if it is a resident, and runs for as long as this host owns its shard.
  */
 import { type Ask, AnswerLostError, type Bus, type Subscription } from '../../bus/bus.js';
 import { askSubject } from '../../bus/subjects.js';
@@ -38,10 +38,10 @@ interface Living {
   lastError: string | undefined;
 }
 
-/** An actor that lives here, for whoever looks. */
+/** The status of an active actor, for admin reports. */
 export interface LivingActor {
   readonly address: string;
-  /** Messages under way. */
+  /** The number of messages being handled. */
   readonly pending: number;
   readonly crashes: number;
   readonly lastError: string | undefined;
@@ -64,11 +64,11 @@ export interface ActorHostParts {
   readonly shards: OwnedShards;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** False while what this host believes may be out of date; absent where it never is. */
+  /** Returns false while this host's lease may have expired. Absent in embedded mode, which has no lease. */
   readonly mayAct?: () => boolean;
 }
 
-/** What differs between actors; the rest of a context is the host's. */
+/** Creates the context of the actor with this type, name and fencing token. */
 export type ContextOf = (type: string, name: string, token: string) => ActorContext;
 
 export class ActorHost implements ShardServer {
@@ -84,12 +84,15 @@ export class ActorHost implements ShardServer {
     return [...this.#definitions.keys()];
   }
 
-  /** Knows the type from here on; serves nothing of it yet. */
+  /** Registers an actor type without serving any of its shards yet. */
   define(definition: ActorDefinition): void {
     this.#definitions.set(definition.type, definition);
   }
 
-  /** Serves all shards of a type that this process owns; resolves when its residents have started, and rejects if one can't. */
+  /**
+   * Serves all shards of the type that this process owns. Resolves when their residents have started, and rejects if
+   * one fails to.
+   */
   async serve(definition: ActorDefinition): Promise<void> {
     this.define(definition);
     const tokens = new Map<number, OwnerToken>();
@@ -100,9 +103,10 @@ export class ActorHost implements ShardServer {
     await Promise.all(this.#open(definition, tokens));
   }
 
-  /** Residents start meanwhile, and again if they can't. */
+  /** Serves newly claimed shards. Their residents start in the background and are retried if they fail. */
   async open(type: string, tokens: ReadonlyMap<number, OwnerToken>): Promise<void> {
-    for (const started of this.#open(this.#definitions.get(type)!, tokens)) started.catch(() => {}); // Logged, tried again.
+    // A failed start is logged and retried by #activate.
+    for (const started of this.#open(this.#definitions.get(type)!, tokens)) started.catch(() => {});
   }
 
   #open(definition: ActorDefinition, tokens: ReadonlyMap<number, OwnerToken>): Promise<Actor>[] {
@@ -129,14 +133,14 @@ export class ActorHost implements ShardServer {
     shard.subscription = this.parts.bus.serve(askSubject(type, slot), (ask) => this.#admit(shard, ask));
   }
 
-  /** Names of what lives here, by type. */
+  /** Returns the names of the type's actors on this host. */
   names(type: string): string[] {
     return [...this.#shards.values()].flatMap(({ definition, living }) =>
       definition.type === type ? [...living.keys()] : [],
     );
   }
 
-  /** What lives in one shard. */
+  /** Returns the status of each actor in one shard. */
   living(type: string, slot: number): LivingActor[] {
     const { living } = this.#shards.get(`${type}#${slot}`) ?? {};
     return [...(living ?? [])].map(([name, { pending, crashes, lastError }]) => ({
@@ -147,7 +151,10 @@ export class ActorHost implements ShardServer {
     }));
   }
 
-  /** As if a broken invariant had ended it: the instance is thrown away, its pause and its return follow. False where none lives here, or it only starts. */
+  /**
+   * Crashes an actor as a failed invariant would: the instance is discarded and restarts after a backoff. Returns false
+   * if the actor is not running here or is still starting.
+   */
   crash(type: string, name: string, error: Error): boolean {
     const shard = this.#shardOf(type, name);
     const living = shard?.living.get(name);
@@ -265,16 +272,23 @@ export class ActorHost implements ShardServer {
     return actor;
   }
 
-  /** A broken invariant: the instance is thrown away, and the next message makes a new one, later with each crash; a resident comes back by itself. */
+  /**
+   * Handles a failed invariant by discarding the instance. After an exponential backoff, the next message creates a new
+   * one. A resident restarts without waiting for a message.
+   */
   #crashed(shard: ActorShard, address: string, living: Living, error: Error): void {
-    if (!shard.isOurs || living.notBeforeMs > 0) return; // Nobody's any more, or known: messages that waited for it fail with it.
+    // The shard was lost, or this crash was already handled: every message that awaited the actor fails with it.
+    if (!shard.isOurs || living.notBeforeMs > 0) return;
     this.parts.logger.error({ address, error: error.stack }, 'an actor failed and will be started anew');
     end(living);
     living.crashes++;
     this.#again(shard, address, living, error, limits.restartFirstMs * 2 ** (living.crashes - 1));
   }
 
-  /** The store or another actor is away: no fault of this one, and it must not wait long after they are back. */
+  /**
+   * Handles a start that failed because the store or another actor is unavailable. The retry delay is fixed, so that
+   * the actor starts soon after they recover.
+   */
   #couldNotStart(shard: ActorShard, address: string, living: Living, error: Error): void {
     if (!shard.isOurs || living.notBeforeMs > 0) return;
     this.parts.logger.warn({ address, error: error.message }, 'an actor could not start yet');
@@ -289,7 +303,8 @@ export class ActorHost implements ShardServer {
     const name = address.slice(shard.definition.type.length + 1);
     if (!shard.definition.resident?.includes(name)) return;
     this.parts.clock.after(pauseMs, () => {
-      living.notBeforeMs = Math.min(living.notBeforeMs, this.parts.clock.monotonic()); // Timers may be early by a part of a millisecond.
+      // Timers can fire a fraction of a millisecond early.
+      living.notBeforeMs = Math.min(living.notBeforeMs, this.parts.clock.monotonic());
       if (shard.isOurs && shard.living.get(name) === living) this.#activate(shard, name).started.catch(() => {});
     });
   }
@@ -300,7 +315,10 @@ function end({ actor, context }: Living): void {
   context.end?.();
 }
 
-/** The answer to the caller for an error that comes from outside of the actor, such as a store that is away. Undefined for an error that breaks an invariant. */
+/**
+ * Maps an expected error, such as an unavailable store, to the StatusError for the caller. Returns undefined for any
+ * other error, which counts as a failed invariant.
+ */
 function ofTheWorld(error: unknown): StatusError | undefined {
   if (error instanceof StatusError) return error;
   if (error instanceof UnknownOutcomeError) return new TimeoutError(error.message);
@@ -309,5 +327,5 @@ function ofTheWorld(error: unknown): StatusError | undefined {
   return undefined;
 }
 
-/** The actor began with it: what came of it, its next owner is to be asked. */
+/** The actor had started handling the request, so the caller must retry with the next owner to learn the outcome. */
 const lost = (ask: Ask): AnswerLostError => new AnswerLostError(`${ask.address} has moved meanwhile`);

@@ -1,4 +1,7 @@
-/** Where resource actors find and keep their state. Embedded it is the type's cache itself; in the cluster it is loaded with each claim, shard by shard (owned-states.ts). */
+/**
+ * The port through which resource actors read and update their state. In embedded mode it is the type's cache. In
+ * cluster mode it is loaded per shard with each claim (owned-states.ts).
+ */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { CacheEntry } from '../views/resource-cache.js';
@@ -8,18 +11,21 @@ export interface ActorStates {
   readonly type: string;
   readonly definition: KindDefinition;
 
-  /** As last committed, if it is here. */
+  /** Returns the object as last committed, if it is in memory. */
   get(key: ObjectKey): CacheEntry | undefined;
 
-  /** All that are here. */
+  /** Returns all objects that are in memory. */
   entries(): Iterable<CacheEntry>;
 
-  /** Takes commits in, in revision order. Returns the entry of each (the deleted one for a delete). */
+  /** Applies commits in revision order. Returns the entry for each commit; for a delete, that is the deleted object. */
   fold(commits: readonly Committed[]): readonly (CacheEntry | undefined)[];
 
-  /** Reads a key that is not here yet, alone; undefined where `get` knows already. Absent where everything is always here. */
+  /**
+   * Reads a single key that has not been loaded yet. Returns undefined if `get` is already accurate for the key. Absent
+   * if all objects are always in memory.
+   */
   missing?(key: ObjectKey): Promise<void> | undefined;
 
-  /** What we believe of the key is not what the store has: reads it anew. */
+  /** Rereads a key whose state in memory no longer matches the store. */
   reload?(key: ObjectKey): Promise<void>;
 }

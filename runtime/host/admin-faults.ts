@@ -1,4 +1,7 @@
-/** What an operator may break in one host, where its cluster allows that: single actors, and its right to a shard. Both are what any crash and any lost answer do. */
+/**
+ * Fault injection on one host, for clusters that allow it. An operator can kill an actor, which simulates a crash, or
+ * drop a shard, which simulates a lost reply from the store.
+ */
 import type { Done } from '../../schemas/messages/chaos.js';
 import { slotOf } from '../shards/slots.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
@@ -18,7 +21,10 @@ export class AdminFaults {
     this.#reports = new AdminReports(host, () => []);
   }
 
-  /** Its instance and what is believed of its state are thrown away; it comes back from the snapshot, or looks at everything anew. */
+  /**
+   * Discards an actor's instance and in-memory state. An actor reloads from the store; a controller resyncs all its
+   * objects.
+   */
   async killActor(address: string): Promise<Done> {
     const type = this.#reports.controllerShard(address);
     if (type) return this.#done(this.host.controllers.restart(type), address, 'started anew');
@@ -31,7 +37,7 @@ export class AdminFaults {
     return this.#done(isThere, address, 'killed, and its state read anew');
   }
 
-  /** As after an answer of the store that did not come: nothing of the shard is answered until it is claimed anew. */
+  /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */
   killShard(type: string, slot: number): Done {
     const { shards } = this.host;
     const token = shards.token(type, slot);

@@ -1,4 +1,4 @@
-/** Reports to operators what one host runs (schemas/messages/admin.ts). It reads the parts of a running host, which go on meanwhile. */
+/** Builds the reports that show operators what a running host is doing (schemas/messages/admin.ts). */
 import type {
   ActorReport,
   LivingReport,
@@ -13,13 +13,13 @@ import type { RunningHost } from './start-host.js';
 
 export type ReportedHost = Pick<RunningHost, 'shards' | 'membership' | 'resources' | 'actors' | 'controllers'>;
 
-/** How many living actors one host lists in one report. */
+/** The maximum number of active actors listed in one host's report. */
 const livingMax = 200;
 
 export class AdminReports {
   constructor(
     private readonly host: ReportedHost,
-    /** The types of stored kinds, as they are now. */
+    /** Returns the current list of stored resource types. */
     private readonly resourceTypes: () => readonly string[],
   ) {}
 
@@ -43,7 +43,7 @@ export class AdminReports {
     ];
   }
 
-  /** `address`: `pods/default/web-0`, `bidder/pool-1`, `replicaset-controller`. */
+  /** Reports on one actor. Examples of `address`: `pods/default/web-0`, `bidder/pool-1`, `replicaset-controller`. */
   actor(address: string): ActorReport {
     const controller = this.#controller(address);
     if (controller) return controller;
@@ -57,7 +57,10 @@ export class AdminReports {
     return this.#resource(address, type, slot, token, name);
   }
 
-  /** The type of a controller's shard, by its own name or that of its group; undefined for what is none, or doesn't run here. */
+  /**
+   * Returns the shard type of a controller, given its name or the name of its group. Returns undefined if the address
+   * is not a controller, or names a member of a group that does not run here.
+   */
   controllerShard(address: string): string | undefined {
     const name = address.replace(/^controller-/, '');
     const { controllers } = this.host;

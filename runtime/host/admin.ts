@@ -1,4 +1,4 @@
-/** Answers operators who ask this host what it runs: on the subject that all hosts serve together, and on its own. */
+/** Serves operators' queries about this host, both on the subject shared by all hosts and on this host's own. */
 import type { Ask, Bus, Subscription } from '../../bus/bus.js';
 import { adminHostSubject, adminSubject } from '../../bus/subjects.js';
 import { BadRequestError } from '../../schemas/errors.js';
@@ -11,7 +11,7 @@ export interface AdminParts {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly host: Omit<RunningHost, 'leave'>;
-  /** The types of stored kinds, as they are now. */
+  /** Returns the current list of stored resource types. */
   readonly resourceTypes: () => readonly string[];
   readonly pid: number;
 }

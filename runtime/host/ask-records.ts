@@ -1,25 +1,30 @@
 /**
- * The record of asks: a repeated ask gets its first answer. Asks under way are joined; answered ones are known until no caller can repeat them any more: of what was
- * committed, here or by earlier owners, only its revision, since the log has the rest. Only asks with an id are recorded: a bus that loses nothing needs none.
+ * Deduplicates requests: a retry gets the result of the first attempt. A retry of a request in progress shares its
+ * promise. A finished request is remembered until no caller can retry it. If it committed, on this host or an earlier
+ * owner, only the revision is kept, because the change log has the rest. Requests without an id are not recorded; a
+ * lossless bus needs no ids.
  */
 import { InternalError, StatusError } from '../../schemas/errors.js';
 import type { Clock } from '../process/clock.js';
 import type { AskRecord } from '../snapshots/snapshot-store.js';
 
 const keptMs = 60_000;
-/** Longer than a copy of a message is on its way after its twin; not much longer, since controllers derive ids, and what was refused may be possible by now. */
+/**
+ * How long a rejection is remembered. It must exceed the delay of a duplicate message, but not by much: controllers
+ * derive their ids deterministically, and a rejected request may have become valid.
+ */
 const refusalsKeptMs = 5_000;
 
-/** The record of asks of one shard, for one claim of it. */
+/** The deduplication records of one shard, for the duration of one claim. */
 export class AskRecords {
-  /** The answer, or the revision that was committed for it. */
+  /** By request id: the reply, or the revision that the request committed. */
   readonly #known = new Expiring<Promise<unknown> | number>(keptMs);
-  /** The revisions that asks under way have written so far, by the asks' ids. */
+  /** By request id: the revision written so far by a request that is still in progress. */
   readonly #wrote = new Map<string, number>();
   readonly #committed = new Map<string, AskRecord>();
   readonly #committedUntilMs: number;
 
-  /** `committed`: by owners before this claim. */
+  /** `committed` lists the requests that earlier owners of the shard committed. */
   constructor(
     private readonly clock: Clock,
     committed: readonly AskRecord[] = [],
@@ -33,18 +38,18 @@ export class AskRecords {
     return typeof known === 'number' ? undefined : known;
   }
 
-  /** The revision that was committed for this ask, which has been answered or had an earlier owner. */
+  /** Returns the revision that the request committed, if it has finished or was handled by an earlier owner. */
   committed(id: string): number | undefined {
     const known = this.#known.get(id);
     return typeof known === 'number' ? known : this.#committed.get(id)?.revision;
   }
 
-  /** The ask, which is under way, has committed this revision. */
+  /** Records that a request in progress has committed `revision`. */
   wrote(id: string, revision: number): void {
     this.#wrote.set(id, revision);
   }
 
-  /** A refusal is not kept here: it wrote nothing. */
+  /** Records a new request. The record is removed if the request fails; RefusedAsks remembers rejections. */
   begin(id: string, answer: Promise<unknown>): void {
     const nowMs = this.clock.monotonic();
     if (nowMs > this.#committedUntilMs) this.#committed.clear();
@@ -58,7 +63,9 @@ export class AskRecords {
     );
   }
 
-  /** An answer holds its object: a minute's worth of them would be most of the process's memory. */
+  /**
+   * Replaces the reply with its revision. Replies hold whole objects, and a minute of them would dominate memory use.
+   */
   #answered(id: string): void {
     const revision = this.#wrote.get(id);
     if (revision === undefined) return;
@@ -68,8 +75,9 @@ export class AskRecords {
 }
 
 /**
- * Refusals of one host, whatever became of the shard since. A caller that was refused must not find later that a copy of its ask was judged anew and done. And a message on
- * which an actor broke is refused, unseen, for as long as it may be repeated.
+ * The requests that this host rejected, remembered across changes of shard ownership. Otherwise a duplicate of a
+ * rejected request could be evaluated again and succeed. A request that crashed an actor is rejected without being
+ * delivered for as long as it may be retried.
  */
 export class RefusedAsks {
   readonly #recent = new Expiring<StatusError>(refusalsKeptMs);
@@ -77,7 +85,10 @@ export class RefusedAsks {
 
   constructor(private readonly clock: Clock) {}
 
-  /** The error that the first try was answered with, if it is still known. It is kept for as long again from now on, because only now the caller hears of it. */
+  /**
+   * Returns the error of the first attempt, if it is still known. The retention of an ordinary rejection restarts,
+   * because the caller may only now learn of it.
+   */
   refusal(id: string): StatusError | undefined {
     const nowMs = this.clock.monotonic();
     const recent = this.#recent.get(id, nowMs);
@@ -88,7 +99,7 @@ export class RefusedAsks {
     return this.#poisonous.get(id, nowMs) ?? recent;
   }
 
-  /** `error` is the answer that the caller got. An error that says nothing about the outcome is not kept. */
+  /** Records the error that the caller received, unless it leaves the outcome unknown. */
   note(id: string, error: unknown): void {
     if (!(error instanceof StatusError) || error.code === 504) return;
     const kept = error instanceof InternalError ? this.#poisonous : this.#recent;
@@ -96,7 +107,7 @@ export class RefusedAsks {
   }
 }
 
-/** Entries in the order in which they were made, each kept for the same time. */
+/** A map whose entries all have the same time to live, so that they expire in insertion order. */
 class Expiring<T> {
   readonly #entries = new Map<string, { value: T; readonly untilMs: number }>();
 
@@ -115,7 +126,7 @@ class Expiring<T> {
     this.#entries.set(id, { value, untilMs: nowMs + this.keptMs });
   }
 
-  /** Is kept no longer than what was there. */
+  /** Replaces a value without extending its lifetime. */
   replace(id: string, value: T): void {
     const entry = this.#entries.get(id);
     if (entry) entry.value = value;

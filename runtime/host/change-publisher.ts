@@ -1,4 +1,7 @@
-/** Publishes what this host has committed: one message per turn and type, in the order of its commits. The process's own caches get the changes directly. */
+/**
+ * Publishes this host's commits in commit order, as one message per event-loop turn and type. The caches of this
+ * process receive the changes directly.
+ */
 import type { Bus } from '../../bus/bus.js';
 import { changesSubject } from '../../bus/subjects.js';
 import { feed as limits } from '../../schemas/limits.js';
@@ -12,13 +15,13 @@ export class ChangePublisher implements CommitListener {
   constructor(
     private readonly bus: Pick<Bus, 'publish'>,
     private readonly logger: Logger,
-    /** The feeds of this process, if it has caches. */
+    /** This process's change feeds, if it has caches. */
     private readonly own?: Pick<ChangeFeeds, 'offer'>,
   ) {}
 
-  /** Never throws: whoever misses an event finds the commit in the log. */
+  /** Never throws, because a reader that misses an event finds the commit in the change log. */
   committed(type: string, commits: readonly PublishedCommit[]): void {
-    // First, since here the objects needn't be parsed again; what comes back over the bus is then known.
+    // Update the local caches first, while the objects are still parsed. The copy from the bus is then a duplicate.
     if (this.own)
       for (const run of byGeneration(commits)) this.own.offer(type, run[0]!.storeGeneration, run.map(folded));
     for (const message of messagesOf(type, commits)) {
@@ -31,7 +34,7 @@ export class ChangePublisher implements CommitListener {
   }
 }
 
-/** Several where one would weigh too much for most buses. */
+/** Splits commits into messages by store generation and by size, so that each fits the usual payload limit. */
 function messagesOf(type: string, commits: readonly PublishedCommit[]): ChangesMessage[] {
   const messages: ChangesMessage[] = [];
   for (const run of byGeneration(commits)) {
@@ -79,19 +82,21 @@ function folded(commit: PublishedCommit): Committed {
   return { kind: kindOf(commit), storeGeneration, revision, key, bytes: bytesOf(commit), object, uid, selectables };
 }
 
-/** A check takes no revision, so it never comes here. */
+/** A check has no revision, so it is never published. */
 const kindOf = ({ entry }: PublishedCommit) => entry.write.kind as ChangeEntry['kind'];
 
 const bytesOf = ({ entry }: PublishedCommit): Uint8Array | undefined =>
   'bytes' in entry.write ? entry.write.bytes : undefined;
 
-/** What still fits where the objects don't: readers look into the log. */
+/** The fallback for a message that is too large. Readers fetch the omitted objects from the change log. */
 const withoutBytes = ({ entries, ...message }: ChangesMessage): ChangesMessage => ({
   ...message,
   entries: entries.map(({ revision, kind, key, previousRevision }) => ({ revision, kind, key, previousRevision })),
 });
 
-/** A batch is of one generation; a turn's batches need not be. */
+/**
+ * Splits commits into runs of one store generation. One batch has a single generation, but a turn's batches may differ.
+ */
 function byGeneration(commits: readonly PublishedCommit[]): PublishedCommit[][] {
   const runs: PublishedCommit[][] = [];
   for (const commit of commits) {

@@ -1,4 +1,7 @@
-/** Controllers as shards: each runs on the one host that owns its shard, as a new instance that knows nothing of earlier ones and looks at everything once. */
+/**
+ * Runs controllers as shards, so that each runs only on the host that owns its shard. Every start creates a new
+ * instance, which keeps no state from earlier ones and reconciles all its objects once.
+ */
 import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Controller } from '../reconcile/controller.js';
@@ -6,18 +9,18 @@ import type { ControllerShard } from '../reconcile/controller-shard.js';
 import type { ShardServer } from '../shards/shard-server.js';
 import { controllerType } from '../shards/slots.js';
 
-/** The controllers of one shard, being run. */
+/** The running controllers of one shard. */
 export interface RunningController {
-  /** May take as long as its views need. */
+  /** May take as long as the controllers' views need to load. */
   start(): Promise<void>;
   stop(): void;
-  /** What it does, for whoever looks. */
+  /** Returns statistics for admin reports. */
   figures?(): readonly ControllerFigures[];
 }
 
 export interface ControllerFigures {
   readonly name: string;
-  /** Keys that wait. */
+  /** The number of keys in the work queue. */
   readonly depth: number;
   readonly runs: number;
   readonly lastError: string | undefined;
@@ -26,9 +29,9 @@ export interface ControllerFigures {
 export interface ControllerHostParts {
   readonly clock: Clock;
   readonly logger: Logger;
-  /** All of the cluster. */
+  /** All controller shards in the cluster. */
   readonly shards: readonly ControllerShard[];
-  /** Given new controllers, which it does not start yet. */
+  /** Wraps newly created controllers without starting them. */
   readonly run: (controllers: readonly Controller[]) => RunningController;
 }
 
@@ -45,22 +48,22 @@ export class ControllerHost implements ShardServer {
     this.types = [...this.#shards.keys()];
   }
 
-  /** Names of those that run here. */
+  /** The names of the controller shards that run on this host. */
   get running(): string[] {
     return [...this.#running.keys()].map((type) => this.#shards.get(type)!.name);
   }
 
-  /** The figures of the controllers that share one shard; empty if the shard isn't ours. */
+  /** Returns statistics for the controllers of one shard, or none if this host does not own it. */
   figures(type: string): readonly ControllerFigures[] {
     return this.#running.get(type)?.figures?.() ?? [];
   }
 
-  /** Since this process began. */
+  /** Returns the number of restarts since this process started. */
   restarts(type: string): number {
     return this.#restarts.get(type) ?? 0;
   }
 
-  /** A new instance takes the place of the one that runs: it knows nothing of it. False where none runs here. */
+  /** Replaces the running instance with a new one. Returns false if none is running here. */
   restart(type: string): boolean {
     if (!this.#running.has(type)) return false;
     this.#restarts.set(type, this.restarts(type) + 1);
@@ -80,7 +83,7 @@ export class ControllerHost implements ShardServer {
     this.#running.set(type, controller);
     try {
       await controller.start();
-      if (this.#running.get(type) !== controller) controller.stop(); // Dropped while it started.
+      if (this.#running.get(type) !== controller) controller.stop(); // The shard was dropped during the start.
     } catch (error) {
       if (this.#running.get(type) !== controller) return;
       this.parts.logger.warn({ controller: name, error: (error as Error).message }, 'a controller could not start');
@@ -98,7 +101,7 @@ export class ControllerHost implements ShardServer {
     controller?.stop();
   }
 
-  /** A controller that stops leaves nothing undone: the next one looks at everything. */
+  /** Stops the controller without waiting. No work is lost, because its successor reconciles everything. */
   async drain(type: string): Promise<void> {
     this.drop(type);
   }

@@ -1,6 +1,7 @@
 /**
- * Group commit: everything that a turn commits goes to the store as one batch, and while batches are on their way to the disk the next one collects. Outcomes are
- * folded into the caches in revision order before anybody is answered, so an acknowledged write is in every cache of this process.
+ * Group commit. All commits of one event-loop turn go to the store as one batch, and the next batch accumulates while
+ * earlier ones are being written. Results are applied in revision order before any caller gets a reply, so an
+ * acknowledged write is already in this process's caches.
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { commit as limits } from '../../schemas/limits.js';
@@ -15,13 +16,13 @@ import type { CacheEntry } from '../views/resource-cache.js';
 import type { Committed } from '../views/type-cache.js';
 import type { ActorStates } from './actor-states.js';
 
-/** What became of a commit; `entry` is the object as the cache now has it (the deleted one for a delete). */
+/** The result of a commit. `entry` is the object as now cached; for a delete, it is the deleted object. */
 export interface CommitResult {
   readonly outcome: CommitOutcome;
   readonly entry: CacheEntry | undefined;
 }
 
-/** Called with what was committed, in revision order, before any caller is answered. Other processes hear of commits in this way. */
+/** Receives commits in revision order, before any caller gets a reply. This is how they reach other processes. */
 export interface CommitListener {
   committed(type: string, commits: readonly PublishedCommit[]): void;
 }
@@ -30,7 +31,7 @@ export interface PublishedCommit {
   readonly entry: CommitEntry;
   readonly storeGeneration: number;
   readonly revision: number;
-  /** The parsed form of the bytes, with no resourceVersion of this commit. */
+  /** The parsed form of the bytes. It does not have this commit's resourceVersion. */
   readonly object: KubeObject | undefined;
 }
 
@@ -43,7 +44,7 @@ interface Pending {
 }
 
 export class GroupCommit {
-  /** By type. */
+  /** Queued commits by type. */
   readonly #waiting = new Map<string, Pending[]>();
   #scheduled = false;
   #flushes = 0;
@@ -55,12 +56,15 @@ export class GroupCommit {
     private readonly listener?: CommitListener,
   ) {}
 
-  /** Revisions made so far, for metrics. */
+  /** The number of revisions committed so far, for metrics. */
   get commits(): number {
     return this.#commits;
   }
 
-  /** `object` is the parsed form of the bytes, not shared with anybody: the states keep it. Rejects with UnknownOutcomeError. */
+  /**
+   * Queues a commit. `object` is the parsed form of the bytes; `states` takes ownership of it, so it must not be
+   * shared. Rejects with UnknownOutcomeError.
+   */
   commit(states: ActorStates, entry: CommitEntry, object?: KubeObject): Promise<CommitResult> {
     return new Promise((resolve, reject) => {
       const pending = { states, entry, object, resolve, reject };
@@ -96,7 +100,7 @@ export class GroupCommit {
     }
   }
 
-  /** As much of what waits as one batch may hold, by type; the rest stays in order. */
+  /** Takes one batch per type from the front of the queues. */
   #take(): Map<string, Pending[]> {
     const batches = new Map<string, Pending[]>();
     for (const [type, waiting] of this.#waiting) {
@@ -124,7 +128,7 @@ export class GroupCommit {
   }
 }
 
-/** At least one, however big it is. */
+/** Returns how many queued commits fit into a batch. That is at least one, whatever its size. */
 function countOfBatch(waiting: readonly Pending[]): number {
   let bytes = 0;
   for (const [i, { entry }] of waiting.entries()) {
@@ -134,7 +138,9 @@ function countOfBatch(waiting: readonly Pending[]): number {
   return waiting.length;
 }
 
-/** Folds the batch's revisions into the states that they belong to; answers index in the batch → entry, in revision order. */
+/**
+ * Applies a batch's commits to their states. Returns the resulting entries by index in the batch, in revision order.
+ */
 function fold(pending: readonly Pending[], outcomes: readonly CommitOutcome[]): Map<number, CacheEntry | undefined> {
   const groups = new Map<ActorStates, { commits: Committed[]; indices: number[] }>();
   const entries = new Map<number, CacheEntry | undefined>();

@@ -1,7 +1,7 @@
 /**
- * The newest revision of each type (its head), so that readers notice even the loss of a host's last event. The owner of the type's slot 0 publishes it once a second if it
- * grew, and repeats it a few times, because this message can be lost as well. Heads are always read from the store: what a host remembers of its own commits says nothing
- * about those of other hosts, or of the next owner.
+ * Publishes the latest revision of each type (its head), so that readers can detect even the loss of a host's last
+ * event. The owner of a type's slot 0 publishes the head once per second if it has advanced, and repeats it a few times
+ * because this message can be lost too. Heads are always read from the store, since a host knows only its own commits.
  */
 import type { Bus } from '../../bus/bus.js';
 import { headsSubject } from '../../bus/subjects.js';
@@ -14,15 +14,18 @@ export interface HeadsParts {
   readonly clock: Clock;
   readonly store: Pick<SnapshotStore, 'newest'>;
   readonly bus: Pick<Bus, 'publish'>;
-  /** The types whose slot 0 this host owns now. */
+  /** Returns the types whose slot 0 this host currently owns. */
   readonly ownedTypes: () => readonly string[];
-  /** Types whose store is another server than the one that they were written on. */
+  /**
+   * Called with the types that need a generation bump, because the store is no longer the server process that they were
+   * written to.
+   */
   readonly onRaiseDue: (types: readonly string[]) => void;
 }
 
-/** How often the same head is published, a second apart. */
+/** How many times the same head is published, one second apart. */
 const repeatsMax = 3;
-/** After this many seconds all heads are published, even those that have not grown. */
+/** All heads are published at this interval in seconds, even if they have not advanced. */
 const roundTicks = 30;
 
 export class Heads {
@@ -44,7 +47,10 @@ export class Heads {
     this.#timer?.cancel();
   }
 
-  /** A shard of these types has just been claimed: the last commits of its former owner may never have been published. Never rejects. */
+  /**
+   * Publishes the heads of newly claimed types, because the previous owner may not have published its last commits.
+   * Never rejects.
+   */
   async claimed(types: readonly string[]): Promise<void> {
     if (types.length > 0) await this.#tell(types, () => true);
   }
@@ -80,7 +86,7 @@ export class Heads {
       this.parts.bus.publish(headsSubject, { heads } satisfies HeadsMessage);
       for (const head of heads) this.#remember(head);
     } catch {
-      // The store or the bus is away. The next second tries again.
+      // The store or the bus is unavailable. The next tick retries.
     }
   }
 

@@ -1,4 +1,7 @@
-/** What a resource actor's handler works with: its object as last committed, and commits under the token of the shard's claim. */
+/**
+ * The context in which a resource actor handles one message. It provides the object as last committed, and commits
+ * under the shard's fencing token.
+ */
 import type { Ask } from '../../bus/bus.js';
 import { NotServedHereError } from '../../bus/bus.js';
 import { InternalError, RequestEntityTooLargeError, ServiceUnavailableError } from '../../schemas/errors.js';
@@ -11,19 +14,19 @@ import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
 import type { ResourceContext, ResourceHostParts, ServedShard } from './resource-host.js';
 
-/** Nobody here may answer for the address: look again, with the same id. */
+/** This host does not own the address. The caller must find the owner and retry with the same id. */
 export class MovedError extends NotServedHereError {
   constructor(address: string) {
     super(`${address} is not served here`);
   }
 }
 
-/** The store has another revision than we believed, under our own token. */
+/** The store has a different revision than the one in memory, although this host still owns the shard. */
 export class StaleStateError extends Error {
   override readonly name = 'StaleStateError';
 }
 
-/** A little less than a batch holds, so that what is stored can also be marked as deleted. */
+/** Slightly below the store's limit, which leaves room to mark a stored object for deletion. */
 const OBJECT_BYTES_MAX = STORE_LIMITS.entryBytesMax - 4_096;
 
 type Write = { kind: 'put' | 'delete'; bytes: Uint8Array } | { kind: 'check' };
@@ -109,9 +112,9 @@ export class LiveResourceContext implements ResourceContext {
   }
 }
 
-/** Defaults and managed fields can make it larger than the request was. */
+/** Defaults and managed fields can make the stored object larger than the request. */
 const tooLarge = (bytes: number) =>
   new RequestEntityTooLargeError(`as stored, the object has ${bytes} bytes, the limit is ${OBJECT_BYTES_MAX}`);
 
-/** The same text in memory of its own: a slice of an address would keep all of that for as long as the object is there. */
+/** Copies a string. A V8 slice of the address would retain the whole address for as long as the object exists. */
 const ownText = (text: string): string => [text.slice(0, 1), text.slice(1)].join('');

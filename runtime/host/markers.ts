@@ -1,19 +1,22 @@
-/** Marker commits: a type that was written to lately also gets a revision without an object every five minutes, so that idle types advance and continue tokens expire. */
+/**
+ * Commits a marker, which is a revision without an object, every five minutes for each type that was written to since
+ * its last marker. This advances the resourceVersion of idle types, so that continue tokens expire.
+ */
 import { log as limits } from '../../schemas/limits.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { ActorStates } from './actor-states.js';
 import type { GroupCommit } from './group-commit.js';
 
-/** A type with its newest revision. */
+/** A type's states, with its latest revision. */
 export type MarkedType = ActorStates & { readonly revision: number };
 
 export class Markers {
-  /** Type → the revision that its last marker made. */
+  /** By type: the revision of its last marker. */
   readonly #marked = new Map<string, number>();
   #timer: Timer | undefined;
 
-  /** `types`: those whose slot 0 may be ours, as they are now. */
+  /** `types` returns the types whose slot 0 this host may currently own. */
   constructor(
     private readonly clock: Clock,
     private readonly commits: GroupCommit,
@@ -21,7 +24,10 @@ export class Markers {
     private readonly types: () => Iterable<MarkedType> | Promise<Iterable<MarkedType>>,
   ) {}
 
-  /** `known`: types with what they were when they were loaded; all others count as written to once. */
+  /**
+   * `known` lists types with the revisions at which they were loaded. Any other type that has a revision gets a first
+   * marker.
+   */
   start(known: Iterable<MarkedType> = []): void {
     for (const { type, revision } of known) this.#marked.set(type, revision);
     this.#next();
@@ -43,7 +49,7 @@ export class Markers {
       for (const type of await this.types())
         if (type.revision !== (this.#marked.get(type.type) ?? 0)) void this.#mark(type);
     } catch {
-      // The store is away: the next tick marks.
+      // The store is unavailable. The next tick retries.
     }
   }
 
@@ -62,7 +68,7 @@ export class Markers {
       else if (outcome.kind === 'not-owner' || outcome.kind === 'generation')
         this.shards.lost(states.type, 0, token, outcome.kind);
     } catch {
-      // An unknown outcome costs nothing here: the next tick marks again.
+      // An unknown outcome is harmless, because the next tick commits another marker.
     }
   }
 }

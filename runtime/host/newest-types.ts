@@ -1,10 +1,13 @@
-/** Where commits reach the caches over the bus, marker commits are made from what the store says: they touch no object's state. */
+/**
+ * Supplies the types for marker commits in cluster mode, where commits reach the caches over the bus. Revisions are
+ * read from the store, and the states are empty because a marker changes no object.
+ */
 import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { OwnedShards } from '../shards/owned-shards.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { MarkedType } from './markers.js';
 
-/** The types whose slot 0 this host owns, with their newest revisions. */
+/** Returns the types whose slot 0 this host owns, with their latest revisions. */
 export async function newestTypes(
   store: SnapshotStore,
   kinds: KindCatalog,

@@ -1,4 +1,7 @@
-/** The state of one resource actor where the process has no view of it: the stored bytes; all else is made when a message needs it. */
+/**
+ * The state of a resource actor whose object is not in a cache of this process. It holds the stored bytes and derives
+ * everything else on demand.
+ */
 import { parseCanonical, splice, spliceOffsetIn } from '../../schemas/meta/canonical.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { type KubeObject, type ObjectKey, splitKey, type Ties, tiesOf } from '../../schemas/meta/object.js';
@@ -6,7 +9,7 @@ import { resourceVersionOf } from '../views/cache-entry.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
 
-/** Keeps at most so many entries parsed; the oldest is forgotten first. */
+/** Limits how many entries keep their parsed object. The oldest is evicted first. */
 export class RecentlyParsed {
   readonly #ring: (OwnedEntry | undefined)[];
   #next = 0;
@@ -26,7 +29,7 @@ export interface OwnedState {
   readonly key: ObjectKey;
   readonly storeGeneration: number;
   readonly revision: number;
-  /** Canonical, without resourceVersion. */
+  /** The canonical encoding, without resourceVersion. */
   readonly bytes: Uint8Array;
 }
 
@@ -37,7 +40,7 @@ export class OwnedEntry implements CacheEntry {
   readonly #stored: Uint8Array;
   #object: KubeObject | undefined;
 
-  /** `object`, if given, is what the bytes say. */
+  /** `object`, if given, is the parsed form of the bytes. */
   constructor(
     state: OwnedState,
     private readonly definition: KindDefinition,
@@ -87,7 +90,7 @@ export class OwnedEntry implements CacheEntry {
     return this.#object ?? this.#keep(parseCanonical(this.bytes));
   }
 
-  /** Frees the parsed form; it comes back when asked for. */
+  /** Frees the parsed object. It is parsed again on the next access. */
   forget(): void {
     this.#object = undefined;
   }

@@ -1,6 +1,7 @@
 /**
- * The states of one shard's actors, for one claim of it. While they are being loaded, a message that comes before its key reads that key alone. Since our token has
- * been recorded nobody else writes here, so what is known first stays: a page of the load never replaces what a message read or wrote meanwhile.
+ * The states of one shard's actors, for the duration of one claim. While the shard is loading, a message for a key that
+ * has not arrived yet reads that key separately. No other host can write to the shard once it is claimed, so the first
+ * value wins: a loaded page never replaces what a message has read or written in the meantime.
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -13,13 +14,13 @@ import { OwnedEntry, type OwnedState, type RecentlyParsed } from './owned-entry.
 export interface StatesParts {
   readonly store: SnapshotStore;
   readonly parsed: RecentlyParsed;
-  /** This process's view of the type, if it has one: what it holds too is not held twice. */
+  /** Returns this process's cache of the type, if there is one. Its entries are shared to avoid a second copy. */
   readonly view: (type: string) => ResourceCache | undefined;
 }
 
 export class OwnedStates implements ActorStates {
   readonly type: string;
-  /** While loading, null says that the key is known to be absent. */
+  /** While the shard is loading, null marks a key that is known not to exist. */
   readonly #entries = new Map<ObjectKey, CacheEntry | null>();
   #isLoaded = false;
 
@@ -57,24 +58,24 @@ export class OwnedStates implements ActorStates {
 
   async #read(key: ObjectKey): Promise<void> {
     const snapshot = await this.parts.store.get(this.type, key);
-    if (this.#entries.has(key)) return; // The load was faster.
+    if (this.#entries.has(key)) return; // The shard load delivered the key first.
     if (snapshot) this.admit(snapshot);
     else if (!this.#isLoaded) this.#entries.set(key, null);
   }
 
-  /** A snapshot of this shard, as a page of its load brings it. */
+  /** Adds a loaded snapshot, unless its key is already known. */
   admit(snapshot: StoredSnapshot): void {
     if (this.#entries.has(snapshot.key)) return;
     this.#entries.set(snapshot.key, this.#shared(snapshot) ?? this.#entry(snapshot));
   }
 
-  /** Everything has been admitted. */
+  /** Marks the shard as fully loaded. */
   loaded(): void {
     this.#isLoaded = true;
     for (const [key, entry] of this.#entries) if (entry === null) this.#entries.delete(key);
   }
 
-  /** The process's view has this entry now: if it is the one that we hold, its bytes serve both. */
+  /** Replaces the held entry with the cache's if both are the same revision, so that the bytes are kept only once. */
   share(entry: CacheEntry): void {
     if (isSame(this.#entries.get(entry.key) ?? undefined, entry)) this.#entries.set(entry.key, entry);
   }
@@ -108,7 +109,7 @@ function isSame(
   return a !== undefined && a.revision === b.revision && a.storeGeneration === b.storeGeneration;
 }
 
-/** Loads several shards of one type in one pass over its pages. Rejects if the store stops answering on the way. */
+/** Loads several shards of one type in a single pass. Rejects if the store becomes unavailable. */
 export async function loadShards(
   type: string,
   shards: ReadonlyMap<number, OwnedStates>,

@@ -1,4 +1,4 @@
-/** Guards that an actor writes beside another type's objects, in its own name. */
+/** Lets an actor write guards on another type, fenced by the actor's ownership of its own shard. */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { slotOf } from '../shards/slots.js';
 import { formatToken, type SnapshotStore } from '../snapshots/snapshot-store.js';
@@ -6,17 +6,21 @@ import { formatToken, type SnapshotStore } from '../snapshots/snapshot-store.js'
 export interface GuardOwner {
   readonly type: string;
   readonly name: string;
-  /** Formatted, as the actor was given it. */
+  /** The formatted fencing token from the actor's context. */
   readonly token: string;
 }
 
-/** Others write the same guards only when they take them over, so a second try meets nobody again. */
+/** Other hosts write the same guards only during a takeover, so repeated contention is unlikely. */
 const triesMax = 4;
 
 /**
- * Writes the guards if the actor still owns its shard. Owner and guards are in different tags of the store, so no script sees both: the guards are read first, then the
- * owner, and they are written only where they are still as they were read. So a successor's guards are never written over, however long we slept in between: it
- * became the owner after our look at the owner, and wrote its guards after that. Throws ServiceUnavailableError for an actor that is none any more. Repeatable.
+ * Writes the guards if the actor still owns its shard. Idempotent. Throws ServiceUnavailableError if the actor has
+ * moved.
+ *
+ * The owner and the guards have different hash tags in the store, so no script can access both. This function reads the
+ * guards, then checks the owner, then writes the guards with compare-and-swap. It can never overwrite a successor's
+ * guards, however long it is paused: a successor takes over after the owner check and writes its guards later still,
+ * which makes the swap fail.
  */
 export async function setOwnersGuards(
   store: Pick<SnapshotStore, 'owner' | 'guard' | 'swapGuards'>,

@@ -1,6 +1,8 @@
 /**
- * Where resource actors live. An actor is a flyweight: a cell exists while messages for its address are pending, its state is an entry of its shard's states, and it has
- * at most one commit in flight. Admit (bounded mailboxes) → activate (state here) → deliver, one message at a time → evict (the cell goes with its last message).
+ * Runs resource actors, one per API object. An actor is a flyweight: its state is an entry in its shard's states, and
+ * its mailbox (a cell) exists only while it has messages. A message is admitted to the bounded mailbox, the state is
+ * loaded if necessary, and the handler runs. Messages are handled one at a time, so an actor has at most one commit in
+ * flight.
  */
 import { type Ask, AnswerLostError, type Bus, NoResponderError, type Subscription } from '../../bus/bus.js';
 import { askSubject } from '../../bus/subjects.js';
@@ -30,41 +32,49 @@ import { AskRecords, RefusedAsks } from './ask-records.js';
 import type { GroupCommit } from './group-commit.js';
 import { LiveResourceContext, MovedError, StaleStateError } from './live-resource-context.js';
 
-/** An object in one of its versions. */
+/** One version of an object. */
 export type SeenObject = Pick<CacheEntry, 'uid' | 'resourceVersion' | 'bytes' | 'object'>;
 
-/** What a resource actor's handler may use, for one message. */
+/** What a resource actor's handler may use while it handles one message. */
 export interface ResourceContext {
   readonly definition: KindDefinition;
   readonly key: ObjectKey;
   /** The object as last committed. */
   readonly current: SeenObject | undefined;
-  /** Only the merged object is wanted: whether it is valid is judged later. */
+  /** If true, only the merged object is needed; it is validated later. */
   readonly isDraft?: boolean;
-  /** Commits `next` in place of `current`, with the JSON of its managedFields. Throws ConflictError and the like; UnknownOutcomeError becomes 504. */
+  /**
+   * Replaces `current` with `next`; `managedFields` is JSON text. Throws a StatusError such as ConflictError, or
+   * UnknownOutcomeError, which becomes a 504.
+   */
   put(next: KubeObject, managedFields: string, guards?: readonly Guard[]): Promise<SeenObject>;
-  /** Commits the object's end; answers its last state with the deletion's resourceVersion. */
+  /** Deletes the object. Returns its last state with the resourceVersion of the deletion. */
   remove(last: KubeObject, managedFields: string): Promise<SeenObject>;
-  /** Proves, without writing, that `current` is what the store holds under our ownership: every answer that rests on it and writes nothing needs this. */
+  /**
+   * Verifies, without writing, that this host still owns the shard and that the store holds `current`. Required before
+   * any reply that depends on `current` but commits nothing.
+   */
   check(): Promise<void>;
-  /** Whether the store is to get `current` anew although nothing changes; undefined where it never is. */
+  /**
+   * Whether `current` must be rewritten even if it is unchanged. Returns undefined if the store never requires that.
+   */
   isOutdated?(): Promise<boolean> | undefined;
 }
 
-/** The behaviour of resource actors, for all kinds. */
+/** The message handlers of resource actors, shared by all kinds. */
 export interface ResourceBehaviour {
   handle(method: string, message: unknown, context: ResourceContext): Promise<unknown>;
-  /** Turns a refused guard into the error its caller is to see. */
+  /** Converts a failed guard into the error for the caller. */
   guardError(guard: Guard, context: ResourceContext): StatusError;
-  /** The answer that the ask got, or would have got, when an earlier owner made this commit for it. */
+  /** Reconstructs the reply to a request that was already committed, possibly by an earlier owner. */
   repeated(method: string, commit: RepeatedCommit): unknown;
 }
 
-/** What an ask has committed, as read from the log. */
+/** A request's commit, as read from the change log. */
 export interface RepeatedCommit {
   readonly kind: LogEntry['kind'];
   readonly previousRevision: number;
-  /** Canonical, without resourceVersion. */
+  /** The canonical encoding, without resourceVersion. */
   readonly bytes: Uint8Array;
   readonly storeGeneration: number;
   readonly revision: number;
@@ -75,7 +85,7 @@ interface Cell {
   users: number;
 }
 
-/** One shard as it is served here, for one claim of it. */
+/** A shard that this host serves, for the duration of one claim. */
 export interface ServedShard {
   readonly slot: number;
   readonly token: OwnerToken;
@@ -83,9 +93,9 @@ export interface ServedShard {
   readonly records: AskRecords;
   readonly cells: Map<string, Cell>;
   subscription: Subscription | undefined;
-  /** False once it is lost: nothing of it is answered or committed any more. */
+  /** False once the shard is lost. It then accepts no requests and makes no commits. */
   isOurs: boolean;
-  /** Called when no message is left. */
+  /** Called when the shard has no messages left. */
   onIdle: (() => void) | undefined;
 }
 
@@ -97,7 +107,7 @@ export interface ResourceHostParts {
   readonly behaviour: ResourceBehaviour;
   readonly logger: Logger;
   readonly clock: Clock;
-  /** False while what this host believes may be out of date; absent where it never is. */
+  /** Returns false while this host's lease may have expired. Absent in embedded mode, which has no lease. */
   readonly mayAct?: () => boolean;
 }
 
@@ -108,14 +118,14 @@ export interface ActorFailures {
 
 const failuresKeptMax = 1_000;
 
-/** Once for each state that turned out stale: more often than this is a bug, not a race. */
+/** How often one message may reload a stale state. Needing more indicates a bug rather than a race. */
 const reloadsMax = 3;
 
 export class ResourceHost {
-  /** Type → by slot. */
+  /** Shards by type, indexed by slot. */
   readonly #served = new Map<string, (ServedShard | undefined)[]>();
   readonly #refused: RefusedAsks;
-  /** Address → handlers that failed on a broken invariant: the oldest are forgotten. */
+  /** Failed invariants by address. The oldest entries are evicted. */
   readonly #failures = new Map<string, ActorFailures>();
   #pending = 0;
 
@@ -123,12 +133,12 @@ export class ResourceHost {
     this.#refused = new RefusedAsks(parts.clock);
   }
 
-  /** Asks under way and waiting. */
+  /** The number of requests being handled. */
   get pending(): number {
     return this.#pending;
   }
 
-  /** Serves the shards of a type that this process owns, all with the same states. */
+  /** Serves all shards of a type that this process owns. They share `states`. */
   serve(states: ActorStates): void {
     for (let slot = 0; slot < slotsOf(states.type); slot++) {
       const token = this.parts.shards.token(states.type, slot);
@@ -136,7 +146,7 @@ export class ResourceHost {
     }
   }
 
-  /** Serves one shard from here on. `committed`: asks that its earlier owners have committed. */
+  /** Starts serving a shard. `committed` lists the requests that its earlier owners committed. */
   open(states: ActorStates, slot: number, token: OwnerToken, committed: readonly AskRecord[] = []): void {
     this.drop(states.type, slot);
     const records = new AskRecords(this.parts.clock, committed);
@@ -156,29 +166,32 @@ export class ResourceHost {
     shard.subscription = this.parts.bus.serve(askSubject(states.type, slot), (ask) => this.#admit(shard, ask));
   }
 
-  /** The states of a shard that is served. */
+  /** Returns the states of a shard, if this host serves it. */
   states(type: string, slot: number): ActorStates | undefined {
     return this.#served.get(type)?.[slot]?.states;
   }
 
-  /** The objects of the shards that are served. */
+  /** Yields the type's objects in all shards that this host serves. */
   *owned(type: string): Iterable<CacheEntry> {
     for (const states of new Set(this.#served.get(type)?.map((shard) => shard?.states)))
       if (states) yield* states.entries();
   }
 
-  /** Messages under way and waiting in one shard's actors, by address. */
+  /** Returns the number of queued and running messages of each actor in a shard, by address. */
   mailboxes(type: string, slot: number): Map<string, number> {
     const cells = this.#served.get(type)?.[slot]?.cells ?? new Map<string, Cell>();
     return new Map([...cells].map(([address, { queue }]) => [address, queue.length + 1]));
   }
 
-  /** Since this process began, by address. */
+  /** Actor failures since this process started, by address. */
   get failures(): ReadonlyMap<string, ActorFailures> {
     return this.#failures;
   }
 
-  /** As if the actor had failed: what is believed of its state is thrown away and read anew. False where its shard isn't served here. */
+  /**
+   * Simulates an actor failure by discarding its state and reloading it. Returns false if this host does not serve the
+   * shard.
+   */
   async crash(type: string, slot: number, key: ObjectKey, error: Error): Promise<boolean> {
     const states = this.states(type, slot);
     if (!states) return false;
@@ -187,7 +200,7 @@ export class ResourceHost {
     return true;
   }
 
-  /** Nothing of the shard is answered any more. Repeatable. */
+  /** Stops serving the shard immediately. Idempotent. */
   drop(type: string, slot: number): void {
     const shard = this.#served.get(type)?.[slot];
     if (!shard) return;
@@ -200,7 +213,7 @@ export class ResourceHost {
     for (let slot = 0; slot < slotsOf(type); slot++) this.drop(type, slot);
   }
 
-  /** Admits nothing more; resolves when everything that was admitted is answered. */
+  /** Stops accepting requests for the shard, and resolves when all accepted ones have finished. */
   drain(type: string, slot: number): Promise<void> {
     const shard = this.#served.get(type)?.[slot];
     shard?.subscription?.end();
@@ -210,7 +223,7 @@ export class ResourceHost {
     });
   }
 
-  /** Admits nothing more; what was admitted is finished. */
+  /** Stops accepting requests for all shards. Accepted requests still finish. */
   stop(): void {
     for (const served of this.#served.values()) for (const shard of served) shard?.subscription?.end();
   }
@@ -219,7 +232,7 @@ export class ResourceHost {
     const { mayAct } = this.parts;
     if (!shard.isOurs || (mayAct && !mayAct())) return Promise.reject(new MovedError(ask.address));
     const answer = (ask.id ? this.#repeated(shard, ask) : undefined) ?? this.#begin(shard, ask);
-    // If the process paused for longer than its lease, the answer is not sent. The record keeps it for a repeat of the ask.
+    // Withhold the reply if the process was paused for longer than its lease. It stays recorded for a retry.
     return mayAct ? answer.finally(() => assertMayAct(ask, mayAct)) : answer;
   }
 
@@ -243,14 +256,17 @@ export class ResourceHost {
     return refusal && Promise.reject(refusal);
   }
 
-  /** Answers a repeated ask without running it again. If the log no longer shows what the ask did, its outcome stays unknown to the caller. */
+  /**
+   * Replies to a retried request from the change log, without executing it again. If the log no longer has the commit,
+   * the caller gets an unknown outcome.
+   */
   async #answerFromLog(shard: ServedShard, ask: Ask, revision: number): Promise<unknown> {
     const { type } = shard.states;
     const read = await this.parts.store.readLog(type, revision - 1, 1).catch((error: Error) => {
       throw new AnswerLostError(`${ask.address}: ${error.message}`);
     });
     const entry = read.kind === 'entries' ? read.entries[0] : undefined;
-    // The store has lost that commit since, and given its number to another: the shard's next owner knows.
+    // The store lost that commit and reused its revision number. The caller must retry with the shard's next owner.
     if (entry && entry.storeGeneration > shard.token.storeGeneration)
       throw new AnswerLostError(`${ask.address}: the store has lost what it had committed`);
     if (entry?.revision !== revision || !entry.bytes) throw unknownOutcome(ask);
@@ -318,15 +334,15 @@ export class ResourceHost {
     }
   }
 
-  /** The error that the caller gets. */
+  /** Maps a handler's error to the error for the caller, and gives up the shard if the error requires it. */
   #refusal(shard: ServedShard, ask: Ask, error: Error): Error {
     if (error instanceof StatusError || error instanceof NoResponderError) return error;
     if (error instanceof UnknownOutcomeError) {
       this.#lost(shard, 'unknown');
-      // With an id it is repeated: the next claim shuts out what may still be under way, and knows what it did.
+      // A request with an id is retried. The next claim fences off any write still in flight and reads its outcome.
       return ask.id ? new AnswerLostError(`${ask.address}: the store did not answer`) : unknownOutcome(ask);
     }
-    // Nothing was done. With an id it is tried again: another machine may be about to take the store over.
+    // Nothing was written. A request with an id is retried, because the store may be about to fail over.
     if (error instanceof StoreAwayError)
       return ask.id
         ? new NoResponderError(`${ask.address}: the store is away`)
@@ -335,7 +351,8 @@ export class ResourceHost {
       this.#lost(shard, 'generation');
       return new MovedError(ask.address);
     }
-    // A broken invariant: the state is the last commit's, so nothing needs to be undone; the message is refused for good.
+    // A failed invariant. The state is still that of the last commit, so nothing needs to be rolled back. Retries of
+    // the message are rejected too.
     const { address, method } = ask;
     this.#failed(address, error);
     this.parts.logger.error({ address, method, error: error.stack }, 'a resource actor failed');
@@ -356,7 +373,7 @@ export class ResourceHost {
 
 const keyOfAsk = (states: ActorStates, ask: Ask): ObjectKey => ask.address.slice(states.type.length + 1);
 
-/** Whatever was decided meanwhile may have been committed. */
+/** Throws AnswerLostError if the lease may have expired, because the request may or may not have been committed. */
 function assertMayAct(ask: Ask, mayAct: () => boolean): void {
   if (!mayAct()) throw new AnswerLostError(`${ask.address}: its host was out of touch with the store`);
 }

@@ -1,4 +1,7 @@
-/** Serves the shards of resource types as they are claimed: the record of asks first, then messages, then the rest of the state in pages. */
+/**
+ * Starts serving resource shards as they are claimed. It reads the deduplication records first, then accepts requests
+ * while the objects load in pages.
+ */
 import { cache as limits } from '../../schemas/limits.js';
 import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { Logger } from '../process/logger.js';
@@ -17,7 +20,7 @@ export interface ResourceShardsParts {
   readonly host: ResourceHost;
   readonly logger: Logger;
   readonly kinds: KindCatalog;
-  /** This process's views, if it has any. */
+  /** This process's caches, if it has any. */
   readonly caches?: ResourceCaches;
 }
 
@@ -31,7 +34,7 @@ export class ResourceShards implements ShardServer {
     parts.kinds.onChange((type) => this.#redefined(type));
   }
 
-  /** Grows and shrinks with the definitions of custom types. */
+  /** The stored types. The list changes as CRDs are created and deleted. */
   get types(): readonly string[] {
     return this.parts.kinds.stored.map(({ type }) => type);
   }
@@ -53,7 +56,8 @@ export class ResourceShards implements ShardServer {
     if (!definition) throw new Error(`${type} is no longer defined`);
     const loading = new Map<number, OwnedStates>();
     for (const [slot, token] of tokens) {
-      if (this.parts.shards.token(type, slot) !== token) continue; // Lost again while the asks were read.
+      // The shard was lost while the records were being read.
+      if (this.parts.shards.token(type, slot) !== token) continue;
       const states = new OwnedStates(definition, this.#states);
       loading.set(slot, states);
       host.open(states, slot, token, asks.get(slot));
@@ -82,7 +86,7 @@ export class ResourceShards implements ShardServer {
     }
   }
 
-  /** The view of a type, whose entries the states share from the first look on. */
+  /** Returns the type's cache if it is loaded. From the first call on, the actors' states share its entries. */
   #view(type: string): ResourceCache | undefined {
     const view = this.parts.caches?.loaded(type);
     if (view && !this.#sharing.has(view)) {

@@ -1,6 +1,6 @@
 /**
- * A host's part in a cluster: it keeps a lease, claims its share of the shards, and opens each one where it is served. The composition root makes the parts;
- * this says how they work together.
+ * Joins a host to the cluster: it maintains a lease, claims its share of the shards and serves them. The composition
+ * root creates the components; this file connects them and orders their start and stop.
  */
 import type { Bus } from '../../bus/bus.js';
 import type { KindCatalog } from '../kinds/kind-catalog.js';
@@ -21,13 +21,13 @@ import type { Markers } from './markers.js';
 import type { ResourceHost } from './resource-host.js';
 import { ResourceShards } from './resource-shards.js';
 
-/** What serves a host's shards, and what operators look at. */
+/** The components that serve a host's shards. Admin reports read them too. */
 interface HostParts {
   readonly membership: HostMembership;
   readonly shards: OwnedShards;
   readonly commits: GroupCommit;
   readonly resources: ResourceHost;
-  /** It knows its actors' definitions already. */
+  /** Its actor types must already be defined. */
   readonly actors: ActorHost;
   readonly controllers: ControllerHost;
   readonly homes: Homes;
@@ -39,18 +39,21 @@ export interface StartedWith extends HostParts {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly kinds: KindCatalog;
-  /** This process's caches: the actors' states share their entries. */
+  /** This process's caches, whose entries the actors' states share. */
   readonly caches: ResourceCaches;
   readonly markers: Markers;
 }
 
 export interface RunningHost extends HostParts {
   readonly claims: ShardClaims;
-  /** Gives back what it owns as others take it over, then ends its lease: no request is lost. */
+  /** Hands all shards over to other hosts, then releases the lease. No request is lost. */
   leave(): Promise<void>;
 }
 
-/** Resolves once it takes part; what it owns then depends on the others. Rejects only for what no retry can mend. */
+/**
+ * Resolves once the host is running, which may be before it owns any shard. Rejects only for errors that a retry cannot
+ * fix.
+ */
 export async function startHost(parts: StartedWith): Promise<RunningHost> {
   const { membership, shards, commits, resources, actors, controllers, homes } = parts;
   const { bus, store, clock, logger, kinds, caches, markers } = parts;

@@ -1,10 +1,10 @@
-/** Whether a host is in touch with the others over the bus: its own echo must come back again and again. */
+/** Checks that a host is connected to the bus, by making repeated round trips to the server. */
 import type { Bus } from '../../bus/bus.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { Clock } from '../process/clock.js';
 
 export class BusEcho {
-  /** When the last echo that came back was sent. */
+  /** When the last successful probe was sent. */
   #heardMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
 
@@ -13,12 +13,12 @@ export class BusEcho {
     private readonly clock: Clock,
   ) {}
 
-  /** Before the first echo too. */
+  /** Whether no probe has succeeded recently. Also true before the first one. */
   get isDeaf(): boolean {
     return this.clock.monotonic() - this.#heardMs > limits.echoMaxMs;
   }
 
-  /** Sends one, unless one is under way; never rejects. */
+  /** Sends a probe unless one is in flight. Never rejects. */
   async listen(): Promise<void> {
     if (this.#isAsking) return;
     this.#isAsking = true;
@@ -27,7 +27,7 @@ export class BusEcho {
       await this.bus.roundTrip(limits.echoMaxMs);
       this.#heardMs = sentMs;
     } catch {
-      // That it did not come is what there is to know.
+      // A failure only needs to leave the time of the last success unchanged.
     } finally {
       this.#isAsking = false;
     }

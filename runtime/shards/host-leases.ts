@@ -1,33 +1,42 @@
 /**
- * The port to the leases of hosts (docs/protocol.md, Ownership): one key per process life, named by its incarnation and kept alive by its host. The store's clock decides when
- * it has ended. It serves liveness alone: safety rests on the owner tokens.
+ * The port for host leases (docs/protocol.md, Ownership). Each incarnation of a host has one key, which the host keeps
+ * renewing and which expires by the store's clock. Leases provide only liveness; safety depends on the owner tokens.
  */
 export interface HostLeases {
-  /** Begins the lease of a new process life. Rejects if the incarnation has been used. */
+  /** Creates the lease of a new incarnation. Rejects if the incarnation was used before. */
   begin(incarnation: string, ttlMs: number): Promise<void>;
 
-  /** False once it has ended: an ended lease never comes back. Rejects if the answer did not come. */
+  /** Extends the lease. Returns false if it has expired, which is permanent. Rejects if the store does not reply. */
   renew(incarnation: string, ttlMs: number): Promise<boolean>;
 
-  /** Ends it early. Repeatable. */
+  /** Releases the lease before it expires. Idempotent. */
   end(incarnation: string): Promise<void>;
 
-  /** The incarnations whose leases live, in no promised order. */
+  /** Returns the incarnations that hold a lease, in no particular order. */
   living(): Promise<readonly string[]>;
 
-  /** Records for `forMs` that this host hears nobody on the bus, since it has no other way to let the others know. Repeated while that lasts. */
+  /**
+   * Records for `forMs` that this host is cut off from the bus; the store is its only way to inform the other hosts.
+   * The host repeats the call while that lasts.
+   */
   noteDeaf(incarnation: string, forMs: number): Promise<void>;
 
-  /** The incarnations that have noted that, in no promised order; whether their leases live is not looked at. */
+  /**
+   * Returns the incarnations recorded as cut off from the bus, in no particular order, whether or not they hold a
+   * lease.
+   */
   deaf(): Promise<readonly string[]>;
 }
 
-/** `<host>~<random>`: the host's stable name, by which it is ranked for shards, and a random part that is new in each of its lives. */
+/**
+ * Formats an incarnation as `<host>~<random>`: the host's stable name, by which it is ranked for shards, and a random
+ * part that changes with each lease.
+ */
 export function incarnationOf(host: string, random: string): string {
   return `${host}~${random}`;
 }
 
-/** The stable name in an incarnation. */
+/** Returns the stable host name of an incarnation. */
 export function hostOf(incarnation: string): string {
   return incarnation.slice(0, incarnation.lastIndexOf('~'));
 }

@@ -1,7 +1,10 @@
 /**
- * One host among others (docs/protocol.md, Ownership): it keeps a lease, knows whose leases live, and may say nothing once its own has not been renewed for a lease's length by its
- * own monotonic clock. An ended lease never comes back: the host goes on as a new incarnation. A host that hears nobody on the bus gives its lease up while another one
- * hears, since callers would only wait for it; where all are deaf it is the bus that is away, and nothing is gained by moving.
+ * A host's membership in the cluster (docs/protocol.md, Ownership). The host renews its lease and tracks the leases of
+ * the others. It must not act once its last renewal is older than the lease TTL by its own monotonic clock. An expired
+ * lease is never revived; the host continues as a new incarnation.
+ *
+ * A host that is cut off from the bus releases its lease if another host is still connected, because requests to its
+ * shards would only time out. If all hosts are cut off, the bus itself is down and moving shards would not help.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
@@ -19,17 +22,17 @@ export interface MembershipParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Stable over restarts: what ranks this host. */
+  /** The host's name, which is stable across restarts and ranks it for shards. */
   readonly host: string;
 }
 
 export class HostMembership {
   #incarnation = '';
-  /** When the last renewal that succeeded was sent, by our monotonic clock. */
+  /** When the last successful renewal was sent, by the local monotonic clock. */
   #renewedMs = Number.NEGATIVE_INFINITY;
   #incarnations: readonly string[] = [];
   #living: ReadonlySet<string> = new Set();
-  /** Host → when its lease was last seen alive, or it was last heard. */
+  /** By host: when its lease or its announcement was last seen. */
   readonly #seenMs = new Map<string, number>();
   readonly #announced = new Map<string, Announced & { readonly atMs: number }>();
   readonly #onEnded: (() => void)[] = [];
@@ -44,13 +47,13 @@ export class HostMembership {
   #lost = 0;
   #storeFailed = false;
   readonly #echo: BusEcho;
-  /** Renewals in a row at which we were deaf. */
+  /** The number of consecutive renewals at which the bus was unreachable. */
   #deafRenewals = 0;
-  /** The lease was given up, and begins again when somebody is heard. */
+  /** The lease was released because the bus is unreachable. A new one is acquired after reconnecting. */
   #isWithdrawn = false;
-  /** Shards that this host waits for while their owners live; others read it in the announcement. */
+  /** The number of shards that this host is waiting to take over from live owners. It is announced to the others. */
   moving = 0;
-  /** The highest store generation that this host, or any that it has heard, knows of. */
+  /** The highest store generation that this host has seen, directly or in another host's announcement. */
   seenGeneration = 0;
 
   constructor(private readonly parts: MembershipParts) {
@@ -61,12 +64,12 @@ export class HostMembership {
     return this.parts.host;
   }
 
-  /** The name of this life. It changes after a lease was lost. */
+  /** The current incarnation. It changes after a lease is lost, and is empty while there is no lease. */
   get incarnation(): string {
     return this.#incarnation;
   }
 
-  /** Leases that ended although this host lives. */
+  /** How many times the lease expired while this process was running. */
   get leasesLost(): number {
     return this.#lost;
   }
@@ -75,65 +78,66 @@ export class HostMembership {
     return this.#isLeaving;
   }
 
-  /** False: what this host believes may be out of date, so it answers nobody and asks nobody. */
+  /** Whether the lease is certainly still valid. If not, the host must neither send nor answer requests. */
   mayAct(): boolean {
     return this.parts.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;
   }
 
-  /** The stable names of the hosts that are ranked: those whose leases live and that aren't leaving. */
+  /** Returns the hosts that are eligible for shards: those that hold a lease and are not leaving. */
   ranked(): string[] {
     return [...this.#living].filter((host) => !this.#leaves(host));
   }
 
-  /** Stable names of all that lived in the last minute and didn't leave. */
+  /** Returns the hosts that were alive in the last minute and are not leaving. */
   seen(): string[] {
     const sinceMs = this.parts.clock.monotonic() - limits.seenMs;
     for (const [host, atMs] of this.#seenMs) if (atMs < sinceMs) this.#seenMs.delete(host);
     return [...this.#seenMs.keys()].filter((host) => !this.#leaves(host));
   }
 
-  /** Others that wait for shards of living owners, by their last word. */
+  /** Returns the other hosts that last announced that they are waiting for shard handovers. */
   movers(): string[] {
     return [...this.#announced.values()]
       .filter(({ host, moving }) => moving > 0 && host !== this.host && this.#living.has(host))
       .map(({ host }) => host);
   }
 
-  /** Calls back when the lease has ended, before the next life begins. */
+  /** Calls `listener` when the lease is lost or withdrawn, before the next incarnation starts. */
   onEnded(listener: () => void): void {
     this.#onEnded.push(listener);
   }
 
-  /** Calls back after each renewal, when other hosts may have come or gone. */
+  /** Calls `listener` after each renewal attempt, and when another host's lease is found to have expired. */
   onRound(listener: () => void): void {
     this.#onRound.push(listener);
   }
 
-  /** Calls back when the store answers again after it did not. */
+  /** Calls `listener` when the store becomes available again after a failure. */
   onStoreBack(listener: () => void): void {
     this.#onStoreBack.push(listener);
   }
 
-  /** Resolves after the first try to begin a lease; it is tried again at every interval. */
+  /** Resolves after the first attempt to acquire a lease. A failed attempt is retried in the background. */
   async start(): Promise<void> {
     this.#subscription = this.parts.bus.subscribe(hostsSubject, (message) => this.#hear(message as HostMessage));
     await this.#tick();
   }
 
-  /** Others stop ranking this host; its lease goes on until `stop`. */
+  /** Announces that this host is leaving, so that the others stop ranking it. The lease is renewed until `stop`. */
   leave(): void {
     this.#isLeaving = true;
     this.announce();
   }
 
-  /** Ends the lease, so that what is left of ours may be claimed at once. */
+  /** Releases the lease, so that other hosts can claim any remaining shards immediately. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
     this.#look?.cancel();
     this.#subscription?.end();
     this.#renewedMs = Number.NEGATIVE_INFINITY;
-    if (this.#incarnation !== '') await this.parts.leases.end(this.#incarnation).catch(() => {}); // It ends by itself.
+    // If this fails, the lease expires anyway.
+    if (this.#incarnation !== '') await this.parts.leases.end(this.#incarnation).catch(() => {});
   }
 
   #leaves(host: string): boolean {
@@ -180,7 +184,10 @@ export class HostMembership {
     if (!this.#isStopped) this.#timer = this.parts.clock.after(ms, () => void this.#tick());
   }
 
-  /** The store is slow to answer, and time goes on against us: a busy machine alone must not cost us our shards. */
+  /**
+   * Sends an extra renewal while the previous tick is still waiting for the store, so that load alone does not cost
+   * this host its shards.
+   */
   async #prolong(): Promise<void> {
     const incarnation = this.#incarnation;
     if (incarnation === '') return;
@@ -189,7 +196,10 @@ export class HostMembership {
     if (isOurs && incarnation === this.#incarnation) this.#renewedMs = Math.max(this.#renewedMs, sentMs);
   }
 
-  /** A host that has gone silent may have died. Its lease is watched until it ends or the host is heard again, so that its shards need not wait for our next renewal. */
+  /**
+   * Polls the leases while a host has stopped announcing itself and may have died, so that its shards can be claimed
+   * before this host's next renewal.
+   */
   #lookOut(): void {
     this.#look?.cancel();
     if (this.#isStopped || !this.#incarnations.some((incarnation) => this.#isSilent(incarnation))) return;
@@ -204,7 +214,7 @@ export class HostMembership {
   }
 
   async #lookAgain(): Promise<void> {
-    if (this.#isBusy || !this.mayAct()) return; // The next renewal looks.
+    if (this.#isBusy || !this.mayAct()) return; // The next renewal checks the leases.
     const living = await this.parts.leases.living().catch(() => undefined);
     if (this.#isStopped || living === undefined) return;
     const hasEnded = this.#incarnations.some((incarnation) => !living.includes(incarnation));
@@ -227,7 +237,7 @@ export class HostMembership {
     this.#deafRenewals = 0;
   }
 
-  /** The others learn from the store that we are deaf, and we whether they are. */
+  /** Records in the store that this host is cut off from the bus, and withdraws it if another host is not. */
   async #judgeHearing(): Promise<void> {
     if (!this.#echo.isDeaf || this.#incarnation === '' || this.#isLeaving) {
       this.#deafRenewals = 0;
@@ -249,7 +259,7 @@ export class HostMembership {
       'the host lease is given up, since the bus is out of reach for us alone',
     );
     this.#drop();
-    await this.parts.leases.end(incarnation).catch(() => {}); // It ends by itself.
+    await this.parts.leases.end(incarnation).catch(() => {}); // If this fails, the lease expires anyway.
   }
 
   #drop(): void {
@@ -276,11 +286,11 @@ export class HostMembership {
     this.#incarnations = incarnations;
     this.#living = new Set(incarnations.map(hostOf));
     for (const host of this.#living) this.#seenMs.set(host, nowMs);
-    // A host that came back after it left speaks for itself again; silence must not rank it out for ever.
+    // Expire old announcements. Otherwise a host that left and came back could stay marked as leaving forever.
     for (const [host, { atMs }] of this.#announced) if (nowMs - atMs > limits.leaseTtlMs) this.#announced.delete(host);
   }
 
-  /** Publishes at once what every renewal publishes. */
+  /** Publishes this host's announcement now. Every renewal publishes one too. */
   announce(): void {
     if (!this.mayAct()) return;
     const { host, incarnation, moving, seenGeneration: storeGeneration } = this;

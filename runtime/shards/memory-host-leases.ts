@@ -1,9 +1,12 @@
-/** Leases of hosts inside one process: for the simulation and tests. Its clock is the store's, which alone decides when a lease has ended. */
+/**
+ * In-memory host leases for the simulation and tests. `clock` stands for the store's clock, which decides when a lease
+ * expires.
+ */
 import type { Clock } from '../process/clock.js';
 import type { HostLeases } from './host-leases.js';
 
 export class MemoryHostLeases implements HostLeases {
-  /** Incarnation → when its lease ends; an ended one stays, so that it can't begin again. */
+  /** Expiry times by incarnation. Expired entries are kept, so that an incarnation cannot be reused. */
   readonly #endsMs = new Map<string, number>();
 
   readonly #deafUntilMs = new Map<string, number>();

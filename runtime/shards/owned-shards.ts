@@ -1,9 +1,15 @@
-/** The shards that this process owns, with their tokens. In the embedded setting it owns all of them from start to end; in the cluster, what its claims were granted. */
+/**
+ * The shards that this process owns, with their fencing tokens. In embedded mode it owns all shards for its whole
+ * lifetime; in cluster mode, those that it has claimed.
+ */
 import { sameToken } from '../snapshots/claims.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import { slotsOf } from './slots.js';
 
-/** Why a shard is no longer ours. `generation`: the store's process is another one, and wants a raise first. */
+/**
+ * Why a shard was lost. `unknown`: the outcome of a store operation is unknown. `generation`: the store is a different
+ * server process and needs a generation bump first.
+ */
 export type LossReason = 'not-owner' | 'unknown' | 'generation' | 'lease';
 
 export class OwnedShards {
@@ -16,7 +22,7 @@ export class OwnedShards {
     readonly incarnation: string,
   ) {}
 
-  /** Claims every slot of the types, all at once; what has been claimed so is not claimed again. */
+  /** Claims every slot of the given types concurrently, skipping types that an earlier call claimed. */
   async claimAll(types: readonly string[]): Promise<void> {
     await Promise.all(types.map((type) => this.#claimOnce(type)));
   }
@@ -46,19 +52,22 @@ export class OwnedShards {
     return this.#tokens.get(type)?.[slot];
   }
 
-  /** This token is no longer ours, or may not be. Later callers for the shard are sent to look for its owner again. A newer claim of the same shard stays valid. */
+  /**
+   * Reports that `token` is or may be invalid, so that later requests for the shard must find its owner again. Has no
+   * effect if the shard was claimed again with a newer token.
+   */
   lost(type: string, slot: number, token: OwnerToken, reason: LossReason): void {
     if (!sameToken(this.token(type, slot), token)) return;
     this.#tokens.get(type)![slot] = undefined;
     for (const listener of this.#listeners) listener(type, slot, reason);
   }
 
-  /** All shards of all types are lost, because the lease has ended. */
+  /** Reports every shard as lost, for example because the lease expired. */
   lostAll(reason: LossReason): void {
     for (const [type, slot, token] of this.all()) this.lost(type, slot, token, reason);
   }
 
-  /** The shard was given back on purpose. Nobody is notified. */
+  /** Forgets a shard that was released deliberately, without notifying listeners. */
   released(type: string, slot: number): void {
     const tokens = this.#tokens.get(type);
     if (tokens) tokens[slot] = undefined;

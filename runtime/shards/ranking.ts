@@ -1,22 +1,26 @@
-/** Rendezvous hashing: every host ranks all hosts for a shard the same way, and a host that comes or goes moves only the shards for which it ranks first. */
+/**
+ * Assigns shards to hosts by rendezvous hashing. All hosts compute the same ranking, and a host that joins or leaves
+ * moves only the shards for which it ranks first.
+ */
 import { controllerType, slotOf } from './slots.js';
 
 /**
- * The home of every actor and controller that looks into each change of a pod. They live on one host, because parsing such a change costs more than keeping it unread,
- * which is all that the other hosts then have to do. The text is hashed: another one would move these shards in the middle of a rolling upgrade.
+ * The home of all actors and controllers that inspect every pod change. Placing them on one host spares the other hosts
+ * from parsing those changes. Do not edit the text: it is hashed, so a change would move these shards during a rolling
+ * upgrade.
  */
 export const podsHome = 'followers of pods';
 
-/** The home of each shard (`type#slot`) that names one. Shards of one home rank the same host first. */
+/** Maps a shard (`type#slot`) to its home, if it has one. Shards with the same home are placed on the same host. */
 export type Homes = ReadonlyMap<string, string>;
 
 interface Housed {
   readonly type: string;
-  /** By actor name. */
+  /** Homes by actor name. */
   readonly homes?: Readonly<Record<string, string>>;
 }
 
-/** Collects what actors and controllers declare about their homes. */
+/** Collects the homes that actors and controllers declare. */
 export function homesOf(
   actors: Iterable<Housed>,
   controllers: Iterable<{ readonly name: string; readonly home?: string | undefined }>,
@@ -28,7 +32,10 @@ export function homesOf(
   return homes;
 }
 
-/** The host that should own the shard. `hosts` are stable names in any order; undefined if there are none. */
+/**
+ * Returns the host that should own the shard, or undefined if there are no hosts. `hosts` are stable names, in any
+ * order.
+ */
 export function firstRanked(hosts: Iterable<string>, type: string, slot: number, homes: Homes): string | undefined {
   const shard = `${type}#${slot}`;
   const ranked = homes.get(shard) ?? shard;
@@ -43,7 +50,7 @@ export function firstRanked(hosts: Iterable<string>, type: string, slot: number,
   return first;
 }
 
-/** FNV-1a, then a finalizer that spreads the last characters' bits over all: neighbouring slots must not rank alike. */
+/** FNV-1a with a finalizer that mixes the last characters into all bits, so that adjacent slots rank independently. */
 function scoreOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);

@@ -1,6 +1,7 @@
 /**
- * Leases of hosts as keys that expire by Redis' clock. A lease is set once and then only prolonged: at maxmemory a SET is refused while PEXPIRE works, and a key
- * that has expired must not come back. It has a connection of its own, so that no commit and no large read delays a renewal.
+ * Host leases as expiring Redis keys. A lease is set once and then only extended with PEXPIRE, which works at maxmemory
+ * where SET does not, and cannot revive an expired key. Leases use their own connection, so that commits and large
+ * reads do not delay renewals.
  */
 import { clusterTag, leaseKey } from '../snapshots/redis/redis-keys.js';
 import { type LinkOptions, RedisLink } from '../snapshots/redis/redis-link.js';
@@ -8,16 +9,19 @@ import { redisScript } from '../snapshots/redis/redis-script.js';
 import type { HostLeases } from './host-leases.js';
 
 export interface RedisHostLeasesOptions extends Omit<LinkOptions, 'scripts' | 'name'> {
-  /** The store's name of the cluster. */
+  /** The cluster's name in the store. */
   readonly cluster: string;
 }
 
-/** A renewal that has not been answered for a lease's time is of no use. */
+/** A renewal is useless if its reply takes longer than the lease TTL. */
 const ANSWER_MAX_MS = 2_000;
-/** How long a used incarnation is remembered at least. */
+/** The minimum time for which a used incarnation is remembered. */
 const REMEMBERED_MS = 600_000;
 
-/** KEYS[1]: the cluster's tag. ARGV: incarnation · ttl · ms for which used ones are remembered. Answers 0 if it has been used. */
+/**
+ * KEYS[1]: the cluster's tag. ARGV: incarnation, TTL, how long used incarnations are remembered (ms). Returns 0 if the
+ * incarnation was used before.
+ */
 const BEGIN = redisScript(
   'begin-lease',
   'frees',
@@ -35,7 +39,7 @@ return 1
 `,
 );
 
-/** KEYS[1]: the cluster's tag. ARGV: what keys of incarnations begin with. Answers the incarnations that have one. */
+/** KEYS[1]: the cluster's tag. ARGV: a key prefix. Returns the incarnations that have a key with that prefix. */
 const THOSE_WITH = redisScript(
   'hosts-with',
   'reads',
@@ -48,7 +52,7 @@ return found
 `,
 );
 
-/** KEYS[1]: the cluster's tag. ARGV: incarnation · ms. Above maxmemory too: it goes by itself. */
+/** KEYS[1]: the cluster's tag. ARGV: incarnation, TTL (ms). Allowed above maxmemory, because the key expires. */
 const NOTE_DEAF = redisScript(
   'note-deaf',
   'frees',
@@ -64,7 +68,7 @@ export class RedisHostLeases implements HostLeases {
     private readonly cluster: string,
   ) {}
 
-  /** Throws StoreUnusableError, within bounded time; later losses of the connection are repaired. */
+  /** Connects, or throws StoreUnusableError within a bounded time. Reconnects automatically afterwards. */
   static async open(options: RedisHostLeasesOptions): Promise<RedisHostLeases> {
     const name = `troupe-${options.cluster}-leases`;
     const link = await RedisLink.open({
@@ -106,7 +110,7 @@ export class RedisHostLeases implements HostLeases {
     return found.map(String);
   }
 
-  /** Ends no lease. */
+  /** Closes the connection without releasing any lease. */
   async close(): Promise<void> {
     await this.link.end();
   }

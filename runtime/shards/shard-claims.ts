@@ -1,7 +1,10 @@
 /**
- * Which shards this host claims, and when (docs/protocol.md, Ownership). In rounds, after each renewal and when something was lost or given back: of the shards for which this host
- * ranks first and that it doesn't own, it looks at the recorded owner, claims those whose owner is gone by swapping the token that it saw, and asks living owners for the
- * rest. Safety rests on the swap and on the token alone; all else decides how soon, and how often shards move.
+ * Decides which shards this host claims, and when (docs/protocol.md, Ownership). A round runs after each lease renewal
+ * and whenever a shard is lost or released. It reads the recorded owner of each shard for which this host ranks first
+ * but which it does not own. If the owner is gone, the shard is claimed by compare-and-swap on the token; otherwise the
+ * owner is asked to hand it over.
+ *
+ * Safety depends only on the swap and the token. Everything else affects only how soon and how often shards move.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { hostsSubject, raiseSubject } from '../../bus/subjects.js';
@@ -27,9 +30,9 @@ import { ShardMoves } from './shard-moves.js';
 import type { ShardServer } from './shard-server.js';
 import { slotsOf } from './slots.js';
 
-/** What is lost or given back together is looked at together. */
+/** The pause between rounds, so that shards lost or released together are handled in one round. */
 const roundPauseMs = 10;
-/** All of a host's share of a thousand shards within a few seconds, at a cost that the store doesn't feel. */
+/** Enough to verify a thousand shards within a few seconds, at negligible cost to the store. */
 const verifiedPerRound = 64;
 
 export interface ClaimsParts {
@@ -49,15 +52,15 @@ export class ShardClaims {
   readonly #subscriptions: Subscription[] = [];
   readonly #onServed: ((type: string, slots: readonly number[]) => void)[] = [];
   #waitUntilMs = 0;
-  /** The rounds after that, and after a failure. */
+  /** Timers for the round after the grace period, and for the retry after a failure. */
   #waited: Timer | undefined;
   #again: Timer | undefined;
   #raiseDue = false;
-  /** It may be another server now, which is asked before a hundred claims are refused. */
+  /** The store has just recovered and may be a different server. This is checked first, to avoid many failed claims. */
   #isStoreBack = false;
   #startedMs = 0;
   #raisedMs = Number.NEGATIVE_INFINITY;
-  /** How far the look at what we own has come. */
+  /** The position in the list of owned shards at which verification continues. */
   #verified = 0;
   #isRunning = false;
   #isDue = false;
@@ -69,12 +72,12 @@ export class ShardClaims {
     this.#moves = new ShardMoves(parts, (type) => this.#servers.get(type)!);
   }
 
-  /** Claims made so far, for metrics. */
+  /** The number of shards claimed so far, for metrics. */
   get claimed(): number {
     return this.#claimed;
   }
 
-  /** Calls back when shards have just been claimed and are served. */
+  /** Calls `listener` when newly claimed shards are being served. */
   onServed(listener: (type: string, slots: readonly number[]) => void): void {
     this.#onServed.push(listener);
   }
@@ -97,7 +100,7 @@ export class ShardClaims {
     this.round();
   }
 
-  /** Gives everything back, as the others take it over, and claims nothing more. */
+  /** Hands all shards over to other hosts and stops claiming. */
   async leave(): Promise<void> {
     this.parts.membership.leave();
     await this.#moves.releaseAll();
@@ -111,14 +114,14 @@ export class ShardClaims {
     for (const subscription of this.#subscriptions.splice(0)) subscription.end();
   }
 
-  /** Somebody has seen another store process than the one that is recorded. Repeatable. */
+  /** Requests a generation bump, because the store is not the recorded server process. Idempotent. */
   raise(): void {
     this.#raiseDue = true;
-    // Where a raise has just not helped, the next renewal is soon enough to try again.
+    // If a bump has just run without helping, wait for the next renewal.
     if (this.parts.clock.monotonic() - this.#raisedMs >= limits.renewIntervalMs) this.round();
   }
 
-  /** Looks again at what to claim; repeatable. */
+  /** Schedules a round. Calls during a round are coalesced into one more. */
   round(): void {
     this.#isDue = true;
     if (!this.#isRunning) void this.#run();
@@ -137,7 +140,7 @@ export class ShardClaims {
     }
   }
 
-  /** Tried again soon; after a raise, if that is all that was missing, at once. */
+  /** Retries a failed round soon, or immediately if it only lacked a generation bump. */
   #failed(error: Error): void {
     const isRaiseMissing = error instanceof RaiseNeededError && !this.#raiseDue;
     this.#raiseDue ||= error instanceof RaiseNeededError;
@@ -149,7 +152,7 @@ export class ShardClaims {
     this.#again = this.parts.clock.after(limits.lookIntervalMs, () => this.round());
   }
 
-  /** From here on shards that others may want back are left to them for a while. */
+  /** Starts a grace period, during which shards that other hosts may reclaim are left to them. */
   #wait(ms: number = limits.backWithinMs): void {
     this.#waitUntilMs = this.parts.clock.monotonic() + ms;
     this.#waited?.cancel();
@@ -166,7 +169,7 @@ export class ShardClaims {
     const life = membership.incarnation;
     const wanted = this.#wanted();
     const moving: ShardName[] = [];
-    // In the servers' order: who waits for an object to be written shouldn't wait for controllers that begin.
+    // Claim in the order of the servers, so that pending writes do not wait for controllers to start.
     for (const { types } of this.parts.servers) {
       const claims = types.flatMap((type) => {
         const slots = wanted.get(type);
@@ -183,7 +186,10 @@ export class ShardClaims {
     this.#isStoreBack = false;
   }
 
-  /** Custom types come and go. What is recorded as ours of one that is gone may stay so: should it come back, its first-ranked host asks for it. */
+  /**
+   * Refreshes the list of types, and drops the shards of deleted custom types. Their claims may stay in the store: if
+   * the type returns, its first-ranked host requests a handover.
+   */
   #renewTypes(): void {
     const { shards, servers } = this.parts;
     const before = this.#servers;
@@ -196,8 +202,9 @@ export class ShardClaims {
   }
 
   /**
-   * Looks whether some of what we own is still recorded as ours, a part in each round. A claim that ended behind our back (a raise by another host, a release that
-   * arrived late) shows at the next commit; this is for shards that nobody asks anything, and for actors that commit nothing.
+   * Checks a part of the owned shards against the store in each round. A claim can be voided without this host
+   * noticing, by another host's generation bump or by a delayed release. The next commit would reveal that, but idle
+   * shards and actors that commit nothing need this check.
    */
   async #verify(): Promise<void> {
     const { shards } = this.parts;
@@ -213,8 +220,9 @@ export class ShardClaims {
   }
 
   /**
-   * Undefined where the store did not answer: then this shard waits for the next round, and no other does. With hundreds of shards some answer is always missing where
-   * one in thirty is. That the store as a whole was away is noticed by the renewals.
+   * Reads a shard's recorded owner. Returns undefined if the store did not reply, so that only this shard waits for the
+   * next round: with hundreds of shards, even a low loss rate would otherwise fail every round. Lease renewals detect a
+   * complete outage.
    */
   async #ownerOf(type: string, slot: number): Promise<RecordedOwner | undefined> {
     try {
@@ -225,7 +233,7 @@ export class ShardClaims {
     }
   }
 
-  /** Shards for which this host ranks first, and that it doesn't own, by type. */
+  /** Returns the slots, by type, for which this host ranks first but which it does not own. */
   #wanted(): Map<string, number[]> {
     const { membership, shards, homes } = this.parts;
     const ranked = membership.ranked();
@@ -239,7 +247,7 @@ export class ShardClaims {
     return wanted;
   }
 
-  /** Claims what is free; answers what living owners hold. */
+  /** Claims the free shards, and returns those that a live owner holds. */
   async #claimType(type: string, slots: readonly number[], life: string): Promise<ShardName[]> {
     const { store, membership } = this.parts;
     const owners = await Promise.all(slots.map((slot) => this.#ownerOf(type, slot)));
@@ -253,14 +261,17 @@ export class ShardClaims {
     });
     if (seen.size === 0 || membership.incarnation !== life || !membership.mayAct()) return moving;
     const granted = await store.claim(type, [...seen.keys()], life, seen, membership.seenGeneration);
-    // Nothing at all is granted where the store's process is another one than the record says.
+    // The store grants nothing if it is not the recorded server process.
     if (granted.size === 0) this.raise();
-    // If our life has ended meanwhile, its lease is gone, and any host may replace these tokens.
+    // If the incarnation changed meanwhile, its lease is gone and any host may replace these tokens.
     if (membership.incarnation === life && granted.size > 0) await this.#open(type, granted);
     return moving;
   }
 
-  /** Only the host that ranks first among all recent hosts may claim, or the last owner: no other host is expected to want the shard. */
+  /**
+   * During the grace period, only the last owner or the host that ranks first among all recently seen hosts may claim a
+   * shard, because no other host is expected to want it.
+   */
   #mayClaim(type: string, slot: number, { last }: RecordedOwner): boolean {
     const { membership, clock } = this.parts;
     if (clock.monotonic() >= this.#waitUntilMs) return true;
@@ -291,14 +302,17 @@ export class ShardClaims {
     if (reason !== 'lease') this.round();
   }
 
-  /** A store generation must never be used twice, even if the store has lost it. So a host that has just started first listens to the others for the newest one. */
+  /**
+   * A store generation must never be reused, even if the store has lost it. A host that has just started therefore
+   * waits for the others to announce the highest one.
+   */
   #mayRaise(): boolean {
     const { membership, clock } = this.parts;
     const isAlone = membership.ranked().every((host) => host === membership.host);
     return isAlone || clock.monotonic() - this.#startedMs >= 2 * limits.renewIntervalMs;
   }
 
-  /** A new store process voids all claims; those that we don't know to be void yet are dropped here. */
+  /** Bumps the store generation, which voids all earlier claims, and drops the shards that this affects. */
   async #raise(): Promise<void> {
     const { store, shards, membership } = this.parts;
     const types = [...this.#servers.keys()];
@@ -321,7 +335,7 @@ export class ShardClaims {
     membership.seenGeneration = Math.max(membership.seenGeneration, storeGeneration);
   }
 
-  /** Sent by a process that reads: what it has seen may be known to no host any more. */
+  /** Handles a reader's request for a generation bump. The reader may have seen a generation that no host remembers. */
   #asked({ storeGeneration }: RaiseMessage): void {
     this.#saw(storeGeneration);
     this.raise();
@@ -338,7 +352,10 @@ function byType(servers: readonly ShardServer[]): ReadonlyMap<string, ShardServe
   return new Map(servers.flatMap((server) => server.types.map((type) => [type, server] as const)));
 }
 
-/** Nobody's, or ours already: the answer to an earlier claim or commit did not come, and only a new epoch shuts out what is left of it. */
+/**
+ * Whether the shard has no live owner, or is recorded for this incarnation already. In the latter case the reply to an
+ * earlier claim or commit was lost, and only a new epoch fences off what may still be in flight.
+ */
 function isFree({ token, leaseEnded }: RecordedOwner, life: string): boolean {
   return token === undefined || leaseEnded || token.incarnation === life;
 }

@@ -1,4 +1,7 @@
-/** Shards that change hands while their owner lives: a joining host asks for what it ranks first for, some at a time; an owner gives them back without losing a request. */
+/**
+ * Hands shards over between live hosts. A joining host requests the shards for which it ranks first, in batches. The
+ * owner drains and releases them without losing a request.
+ */
 import type { Bus } from '../../bus/bus.js';
 import { hostsSubject } from '../../bus/subjects.js';
 import { hosts as limits } from '../../schemas/limits.js';
@@ -24,7 +27,7 @@ export interface MovesParts {
 const nameOf = ({ type, slot }: ShardName): string => `${type}#${slot}`;
 
 export class ShardMoves {
-  /** What was asked for and has not come yet: the next are asked for when all of these are served. */
+  /** The shards requested but not yet received. The next batch is requested once this one is empty. */
   #batch = new Map<string, ShardName>();
   readonly #leaving = new Set<string>();
 
@@ -33,7 +36,7 @@ export class ShardMoves {
     private readonly serverOf: (type: string) => ShardServer,
   ) {}
 
-  /** Asks living owners for these, in turn with other joining hosts and at most so many at a time. */
+  /** Requests these shards from their owners, at most `movesMax` at a time. Joining hosts take turns in name order. */
   ask(moving: readonly ShardName[]): void {
     const { membership, bus } = this.parts;
     membership.moving = moving.length;
@@ -45,7 +48,7 @@ export class ShardMoves {
     bus.publish(hostsSubject, wanted);
   }
 
-  /** Another host wants these: it gets those for which it does rank first. */
+  /** Handles another host's request by releasing those shards for which that host ranks first. */
   async give({ host, shards }: Wanted): Promise<void> {
     const { membership, homes } = this.parts;
     if (!membership.mayAct()) return;
@@ -55,15 +58,18 @@ export class ShardMoves {
     await this.#release(due);
   }
 
-  /** What the record says is ours although we gave it back, or lost it without knowing how: the answer of a release or a claim did not come. */
+  /**
+   * Releases shards that the store may still record for this host although it does not serve them, because the reply to
+   * a release or a claim was lost.
+   */
   async #releaseAgain(asked: readonly ShardName[]): Promise<void> {
     const { shards } = this.parts;
     const due = asked.filter((shard) => !shards.token(shard.type, shard.slot) && !this.#leaving.has(nameOf(shard)));
     for (const [type, group] of Map.groupBy(due, (shard) => shard.type))
-      await this.#giveBack(type, group).catch(() => {}); // Asked again soon.
+      await this.#giveBack(type, group).catch(() => {}); // The other host repeats its request soon.
   }
 
-  /** Gives everything back, some at a time, so that each shard is away only for a moment. */
+  /** Releases all shards in batches, so that each is unavailable only briefly. */
   async releaseAll(): Promise<void> {
     const shards = this.parts.shards.all().map(([type, slot]): ShardName => ({ type, slot }));
     for (let i = 0; i < shards.length; i += limits.movesMax) await this.#release(shards.slice(i, i + limits.movesMax));
@@ -86,7 +92,10 @@ export class ShardMoves {
     }
   }
 
-  /** Waits for asks under way, but not longer than a lease. Those that are still waiting then are refused at their commit, and their callers ask the next owner. */
+  /**
+   * Waits for requests in progress, for at most the lease TTL. Any that remain fail at their commit, and their callers
+   * retry with the next owner.
+   */
   async #drain({ type, slot }: ShardName): Promise<void> {
     const server = this.serverOf(type);
     await Promise.race([server.drain(type, slot), sleep(this.parts.clock, limits.leaseTtlMs)]);

@@ -1,16 +1,19 @@
-/** Serves the shards of some actor types on this host. shard-claims.ts decides which shards it owns; it never decides that itself. */
+/** Serves the shards of some actor types on this host. Ownership is decided by shard-claims.ts, not here. */
 import type { OwnerToken } from '../snapshots/snapshot-store.js';
 
 export interface ShardServer {
-  /** As they are now. */
+  /** The types that it serves. The list can change at run time. */
   readonly types: readonly string[];
 
-  /** The shards have just been claimed. Resolves once they are served, before all their state is here. Rejects if the store did not answer: then the claim is given up. */
+  /**
+   * Starts serving newly claimed shards. Resolves once they accept requests, which may be before their state is loaded.
+   * Rejects if the store did not reply; the claims are then given up.
+   */
   open(type: string, tokens: ReadonlyMap<number, OwnerToken>): Promise<void>;
 
-  /** The shard is lost, or may be: nothing of it may be answered any more. Repeatable. */
+  /** Stops serving a shard immediately, because it is or may be lost. Idempotent. */
   drop(type: string, slot: number): void;
 
-  /** Admits nothing more, and resolves when everything that was admitted has its answer. */
+  /** Stops accepting requests, and resolves when all accepted ones have finished. */
   drain(type: string, slot: number): Promise<void>;
 }
