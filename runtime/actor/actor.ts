@@ -1,4 +1,7 @@
-/** An interleaving actor of the control plane (bidder, auctioneer, node-link): a single-threaded object with a name, that others ask over the bus. */
+/**
+ * Interleaving actors of the control plane (bidder, auctioneer, node-link). An actor is a named, single-threaded object
+ * that receives requests over the bus. While one handler awaits, others may run.
+ */
 import type { Random } from '../process/random.js';
 import type { Clock } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
@@ -6,24 +9,29 @@ import type { EventRecorder, ResourceClient } from '../admission/resource-client
 import type { Views } from '../views/view.js';
 import type { Bus } from '../../bus/bus.js';
 
-/** An actor's protocol, seen from a caller: each method returns a promise. */
+/** An actor's protocol as callers see it: every method returns a promise. */
 export type Ref<P> = {
   readonly [M in keyof P]: P[M] extends (message: infer In) => infer Out
     ? (message: In, budgetMs?: number) => Promise<Awaited<Out>>
     : never;
 };
 
-/** Finds actors by address and asks them; retries while an owner is being found, inside the budget, with one id. */
+/** Sends requests to actors by address. While an actor has no owner, it retries within the budget with the same id. */
 export abstract class Directory {
-  /** `type` is the actor type (`bidder`, `auctioneer`, `node-link`, or a resource type), `name` the rest of the address. */
+  /**
+   * Returns a proxy for the actor at `<type>/<name>`. `type` is `bidder`, `auctioneer`, `node-link` or a resource type.
+   */
   abstract ref<P>(type: string, name: string): Ref<P>;
 }
 
-/** What an actor is given when it is activated. After an await, state must be read again: other messages ran meanwhile. */
+/**
+ * What an actor receives when it is activated. A handler must reread state after each await, because other messages may
+ * have been handled meanwhile.
+ */
 export interface ActorContext {
   readonly type: string;
   readonly name: string;
-  /** The fencing token of the actor's shard, formatted: the value of its guards. */
+  /** The formatted fencing token of the actor's shard. The actor uses it as the value of its guards. */
   readonly token: string;
   readonly directory: Directory;
   readonly client: ResourceClient;
@@ -33,13 +41,16 @@ export interface ActorContext {
   readonly random: Random;
   readonly turn: Turn;
   readonly bus: Bus;
-  /** Writes guards beside a type's objects (`node/<name>` beside pods), fenced by this actor's token. */
+  /** Writes guards on a type, such as `node/<name>` on pods, fenced by this actor's token. */
   setGuards(type: string, guards: ReadonlyMap<string, string | null>): Promise<void>;
-  /** The host calls it when the actor has ended, or could not start. */
+  /** Called by the host when the actor has stopped or failed to start. */
   end?(): void;
 }
 
-/** `start` runs before the first message; `stop` at release or shutdown. Handlers are the protocol's methods. */
+/**
+ * `start` runs before the first message, and `stop` when the shard is released or the host shuts down. The methods of
+ * the actor's protocol are its message handlers.
+ */
 export interface Actor {
   start?(): Promise<void>;
   stop?(): void;
@@ -47,9 +58,12 @@ export interface Actor {
 
 export interface ActorDefinition {
   readonly type: string;
-  /** Actors that live without being asked (the auctioneer, bidders of existing pools, node-links of existing nodes are named by their keeper). */
+  /**
+   * The names of actors that start as soon as their shard is claimed, without waiting for a message, such as the
+   * auctioneer.
+   */
   readonly resident?: readonly string[];
-  /** By actor name: what lives on the same host as everything else that names the same home. */
+  /** Homes by actor name. All actors and controllers with the same home run on the same host. */
   readonly homes?: Readonly<Record<string, string>>;
   create(context: ActorContext): Actor;
 }

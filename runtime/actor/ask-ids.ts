@@ -1,7 +1,7 @@
-/** Ids with which an actor's owner, also the next one, recognises an ask that is repeated. */
+/** Request ids, by which an actor's current or next owner recognizes a retry. */
 import type { Random } from '../process/random.js';
 
-/** Unique in the cluster, and cheap: a random part per process and a counter. */
+/** Returns a generator of cheap, cluster-wide unique ids: a random prefix per process and a counter. */
 export function askIds(random: Random): () => string {
   const process = Buffer.from(random.bytes(9)).toString('base64url');
   let count = 0;

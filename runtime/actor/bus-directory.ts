@@ -1,6 +1,7 @@
 /**
- * Directory over the bus: asks are repeated while an owner is being found or an answer does not come, inside the budget. Where messages can be lost each ask has an id,
- * with which its owner, also the next one, knows a repeat.
+ * The Directory implementation on top of the bus. It retries a request within its budget while the actor has no owner
+ * or no reply arrives. On a bus that can lose messages, each request has an id, by which the current or next owner
+ * recognizes a retry.
  */
 import {
   type Ask,
@@ -19,7 +20,9 @@ import { Directory, type Ref } from './actor.js';
 import { unknownOutcome } from './unknown-outcome.js';
 
 const firstPauseMs = 20;
-/** A take-over lasts two to three seconds: the caller of a shard that is served again has waited at most this much longer. */
+/**
+ * The longest pause between attempts. A takeover lasts two to three seconds, and callers wait at most this much longer.
+ */
 const pauseMaxMs = 200;
 
 export interface AskParameters {
@@ -30,14 +33,14 @@ export interface AskParameters {
   readonly from: 'system' | 'user';
   readonly budgetMs?: number;
   readonly id?: string;
-  /** True once somebody else acts in the caller's place: then nothing more is sent, and the caller never hears an answer. */
+  /** Returns true once the caller has been superseded. Nothing more is then sent, and the request never settles. */
   readonly isOver?: (() => boolean) | undefined;
 }
 
 export interface DirectoryOptions {
-  /** Makes an id for each ask that has none: where the bus can lose messages. */
+  /** Generates an id for each request that has none. Needed on a bus that can lose messages. */
   readonly newId?: () => string;
-  /** False while this process may not speak, because what it believes may be out of date. */
+  /** Returns false while this process must not send, because its lease may have expired. */
   readonly mayAct?: () => boolean;
 }
 
@@ -59,7 +62,11 @@ export class BusDirectory extends Directory {
     });
   }
 
-  /** Throws the handler's StatusError; ServiceUnavailableError if nobody served the address, or the ask changes nothing; TimeoutError if its outcome is unknown. */
+  /**
+   * Sends a request, with retries. Rejects with the handler's StatusError, or with ServiceUnavailableError if no host
+   * served the address. An unknown outcome is a TimeoutError, or a ServiceUnavailableError for a request that writes
+   * nothing.
+   */
   ask(parameters: AskParameters): Promise<unknown> {
     const subject = this.#subjectOf(parameters.type, parameters.name);
     const ask = this.#message(parameters);
@@ -82,7 +89,7 @@ export class BusDirectory extends Directory {
     };
   }
 
-  /** One try. */
+  /** Makes a single attempt. */
   send(subject: string, ask: Ask, waitMs: number | undefined): Promise<unknown> {
     const { mayAct } = this.options;
     if (mayAct && !mayAct()) return Promise.reject(new NoResponderError('this process is out of touch with the store'));
@@ -107,18 +114,18 @@ export class BusDirectory extends Directory {
   }
 }
 
-/** Nobody keeps it, so what waits for it goes with it. */
+/** A promise that never settles. Nothing references it, so it is garbage-collected along with whatever awaits it. */
 const unanswered = (): Promise<never> => new Promise(() => {});
 
-/** The tries of one ask. */
+/** The retry loop of one request. */
 class Attempts {
   readonly #deadlineMs: number;
   readonly #begunMs: number;
   #pauseMs = firstPauseMs;
   #waitMs: number | undefined;
-  /** A try was sent, and it is not known what became of it. */
+  /** An attempt was sent, and its reply timed out or was lost. */
   #isUncertain = false;
-  /** One that did not serve it has answered a try: another may have heard it too, whose answer came later or never. */
+  /** A host that does not own the shard rejected an attempt. The real owner may also have received and executed it. */
   #isPerhapsDone = false;
 
   constructor(
@@ -129,7 +136,7 @@ class Attempts {
   ) {
     this.#begunMs = directory.monotonic();
     this.#deadlineMs = this.#begunMs + ask.budgetMs;
-    // Only what its owner knows again may be sent again without an answer.
+    // A request may be resent before its reply arrives only if it has an id for deduplication.
     this.#waitMs = ask.id === '' ? undefined : limits.tryFirstMs;
   }
 
@@ -158,10 +165,10 @@ class Attempts {
     return this.directory.send(this.subject, { ...this.ask, budgetMs }, this.#waitMs);
   }
 
-  /** Resolves when the ask may be tried again; throws the error for its caller. */
+  /** Waits until the request may be retried, or throws the final error. */
   async #judge(failure: unknown): Promise<void> {
     const { directory, ask } = this;
-    // Refused without a look at the actor: what an earlier try did is still not known.
+    // These rejections occur before the actor sees the request, so an earlier attempt's outcome is still unknown.
     const isUnseen = failure instanceof StatusError && [429, 503].includes(failure.code);
     if (isUnseen && (this.#isUncertain || this.#isPerhapsDone)) throw unknownOutcome(ask);
     const isLost = failure instanceof AskTimeoutError || failure instanceof AnswerLostError;
@@ -170,7 +177,7 @@ class Attempts {
     this.#isPerhapsDone ||= failure instanceof NotServedHereError && ask.id !== '';
     if (isLost && ask.id === '') throw unknownOutcome(ask);
     const nowMs = directory.monotonic();
-    // Nobody there for longer than any take-over lasts: the caller had better hear of it while it still waits.
+    // There has been no owner for longer than a takeover lasts. Fail now, while the caller is still waiting.
     const isHopeless = !this.#isUncertain && nowMs - this.#begunMs >= limits.nobodyMs;
     if (isHopeless || nowMs + this.#pauseMs >= this.#deadlineMs)
       throw this.#isUncertain || this.#isPerhapsDone
@@ -178,7 +185,7 @@ class Attempts {
         : new ServiceUnavailableError(`nobody serves ${ask.address} now`);
     await directory.pause(this.#pauseMs);
     this.#pauseMs = Math.min(pauseMaxMs, this.#pauseMs * 2);
-    // A take-over is over by then, and whoever is asked has much to do.
+    // Any takeover has finished by now, so the owner is probably overloaded. Wait longer for each reply.
     const isBusy = isLost && nowMs - this.#begunMs >= limits.nobodyMs;
     if (isBusy && this.#waitMs !== undefined) this.#waitMs = Math.min(limits.tryMaxMs, this.#waitMs * 2);
   }

@@ -1,9 +1,9 @@
-/** What a caller is told where nobody knows what became of an ask. */
+/** The error for a request whose outcome is unknown. */
 import type { Ask } from '../../bus/bus.js';
 import { ServiceUnavailableError, type StatusError, TimeoutError } from '../../schemas/errors.js';
 import { writesNothing } from '../../schemas/messages/resource.js';
 
-/** 504, which clients don't repeat; 503 for an ask that would have changed nothing, which they do. */
+/** Returns a 504, which clients do not retry. A request that writes nothing gets a 503, which they do retry. */
 export const unknownOutcome = ({ address, method, message }: Ask): StatusError =>
   writesNothing(method, message)
     ? new ServiceUnavailableError(`${address} does not answer now`)

@@ -1,4 +1,4 @@
-/** What an APIService says of a group and version that another server answers for. Pure. */
+/** Reads from an APIService which extension API server serves a group and version. Pure. */
 import type { IAPIServiceSpec, IAPIServiceStatus } from 'kubernetes-models/apiregistration.k8s.io/v1';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
@@ -12,21 +12,21 @@ export type ApiService = KubeObject & { readonly spec?: IAPIServiceSpec; readonl
 export interface RemoteApi {
   readonly group: string;
   readonly version: string;
-  /** `metrics.k8s.io/v1beta1` */
+  /** For example `metrics.k8s.io/v1beta1`. */
   readonly apiVersion: string;
   readonly service: ServicePlace;
-  /** The machine's authorities where absent. */
+  /** The CA bundle. If absent, the system's root CAs are used. */
   readonly caPem: string | undefined;
-  /** Whoever answers is taken for the server. */
+  /** If true, the server's certificate is not verified (`insecureSkipTLSVerify`). */
   readonly isUnchecked: boolean;
-  /** As it was when somebody last looked. */
+  /** The APIService's `Available` condition, as of the last check. */
   readonly isAvailable: boolean;
-  /** Clients prefer groups, and versions of a group, with greater ones. */
+  /** Clients prefer groups, and versions within a group, that have a higher priority. */
   readonly groupPriority: number;
   readonly versionPriority: number;
 }
 
-/** Undefined for what this server answers itself. */
+/** Returns undefined for a local APIService, which this server handles itself. */
 export function remoteApiOf({ spec, status }: ApiService): RemoteApi | undefined {
   if (!spec?.service) return undefined;
   const { group = '', version = '', caBundle = '', service } = spec;
@@ -43,5 +43,5 @@ export function remoteApiOf({ spec, status }: ApiService): RemoteApi | undefined
   };
 }
 
-/** The name that its server must prove. */
+/** The name that the server's certificate must be valid for. */
 export const serverNameOf = ({ service }: RemoteApi): string => `${service.name}.${service.namespace}.svc`;

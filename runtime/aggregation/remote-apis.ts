@@ -1,4 +1,4 @@
-/** The groups and versions that other servers answer for, kept in step with the APIServices of the cluster. */
+/** The group versions served by extension API servers, kept in sync with the cluster's APIServices. */
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { API_SERVICES, type RemoteApi, remoteApiOf } from './remote-api.js';
@@ -11,7 +11,10 @@ export class RemoteApis {
 
   constructor(private readonly caches: ResourceCaches) {}
 
-  /** Resolves once all are known. Repeatable, also after it has thrown because the store was away. */
+  /**
+   * Resolves once all APIServices are loaded. May be called again, including after it failed because the store was
+   * unavailable.
+   */
   start(): Promise<void> {
     this.#started ??= this.#follow().catch((error: unknown) => {
       this.#started = undefined;
@@ -20,7 +23,7 @@ export class RemoteApis {
     return this.#started;
   }
 
-  /** Mostly there is none. */
+  /** The number of aggregated APIs, which is usually zero. */
   get size(): number {
     return this.#byVersion.size;
   }

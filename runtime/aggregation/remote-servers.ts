@@ -1,4 +1,4 @@
-/** The way to the servers that answer for groups of their own, with the certificate by which they know us. */
+/** Connects to extension API servers, authenticating with the front-proxy client certificate. */
 import type { Bus } from '../../bus/bus.js';
 import type { Random } from '../process/random.js';
 import type { Destination } from '../services/destination.js';
@@ -8,14 +8,14 @@ import type { ResourceCaches } from '../views/resource-cache.js';
 import { type RemoteApi, serverNameOf } from './remote-api.js';
 import { type RemoteUser, userHeaders } from './remote-user.js';
 
-/** PEM. */
+/** All values are PEM-encoded. */
 export interface FrontProxyCertificates {
   readonly caPem: string;
   readonly certificatePem: string;
   readonly keyPem: string;
 }
 
-/** Whoever has them may speak for any user. */
+/** Provides the front-proxy certificates. Their holder can impersonate any user. */
 export interface FrontProxy {
   certificates(): Promise<FrontProxyCertificates>;
 }
@@ -37,7 +37,7 @@ const ASK_MS = 5_000;
 export class RemoteServers {
   constructor(private readonly parts: RemoteServerParts) {}
 
-  /** One of those that answer for it now. Throws an Error with what is missing. */
+  /** Picks a ready endpoint of the API's Service. Throws an Error that says what is missing. */
   async serverOf(api: RemoteApi): Promise<RemoteServer> {
     const { caches, random, frontProxy } = this.parts;
     const to = await wayTo(api.service, caches, random);
@@ -46,7 +46,7 @@ export class RemoteServers {
     return { to, tls: { cert, key, servername: serverNameOf(api), ...trust } };
   }
 
-  /** For this process itself. Throws an Error where there is no answer. */
+  /** Makes a request on behalf of this process. Throws an Error if there is no response. */
   async ask(
     api: RemoteApi,
     path: string,

@@ -1,4 +1,7 @@
-/** How another API server is told who asks: by headers, which it believes whoever has the certificate of a front proxy. Pure. */
+/**
+ * Builds the `X-Remote-*` headers that identify the user to an extension API server, which trusts them from any client
+ * that has a front-proxy certificate. Pure.
+ */
 
 export interface RemoteUser {
   readonly name: string;
@@ -7,19 +10,19 @@ export interface RemoteUser {
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
-/** What this server itself asks others as. */
+/** The identity that the API server uses for its own requests. */
 export const AGGREGATOR: RemoteUser = { name: 'system:kube-aggregator', groups: ['system:masters'] };
 
-/** What a controller of the control plane asks others as. */
+/** The identity that a control-plane controller uses for its requests. */
 export const controllerUser = (name: string): RemoteUser => ({
   name: `system:serviceaccount:kube-system:${name}`,
   groups: ['system:serviceaccounts', 'system:serviceaccounts:kube-system', 'system:authenticated'],
 });
 
-/** Node writes a character as one byte; others read UTF-8. */
+/** Encodes a header value as UTF-8. Node writes each character as one byte, but other servers read UTF-8. */
 const inHeader = (text: string): string => Buffer.from(text).toString('latin1');
 
-/** What a header's name can't have is escaped as in URLs, and so is the sign of that. */
+/** Percent-encodes the characters that a header name cannot contain, and `%` itself. */
 const inHeaderName = (key: string): string =>
   key.replace(/[^!#$&'*+.^_`|~\w-]/gu, (sign) =>
     [...Buffer.from(sign)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`).join(''),

@@ -1,24 +1,27 @@
-/** What a process makes of a CustomResourceDefinition. */
+/** Derives the kind definitions of a custom resource from its CustomResourceDefinition. */
 import { customKinds } from '../../schemas/custom/custom-kinds.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 
-/** A custom type as its definition says it is now. */
+/** A custom resource type, as its CRD currently defines it. */
 export interface CustomType {
-  /** The CustomResourceDefinition, which is named as the type is. */
+  /** The CRD. Its name is also the type's name. */
   readonly definition: CustomResourceDefinition;
-  /** Each version, and which of them are the same objects as before where nothing was changed that concerns them. */
+  /** One definition per version. The same instances are reused until `shape` changes. */
   readonly versions: readonly KindDefinition[];
-  /** The version that is stored, which need not be served. */
+  /** The storage version, which need not be served. */
   readonly stored: KindDefinition;
-  /** Those that clients may use; none before the definition is established. */
+  /** The versions that clients may use. Empty until the CRD is established. */
   readonly served: readonly KindDefinition[];
   readonly isTerminating: boolean;
-  /** Differs where `versions` do. */
+  /** A fingerprint of the CRD that changes whenever `versions` must be rebuilt. */
   readonly shape: string;
 }
 
-/** Answers `before` itself where nothing has changed. Objects are stored, and looked after, from the first moment on. */
+/**
+ * Returns `before` itself if nothing relevant has changed. The type has a storage version even before its CRD is
+ * established.
+ */
 export function customTypeOf(definition: CustomResourceDefinition, before?: CustomType): CustomType {
   const { metadata, spec, status } = definition;
   const names = status?.acceptedNames?.kind ? status.acceptedNames : spec.names;

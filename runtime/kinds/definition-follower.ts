@@ -1,4 +1,4 @@
-/** Keeps a process's catalog in step with the CustomResourceDefinitions of the cluster. */
+/** Keeps a process's kind catalog in sync with the cluster's CustomResourceDefinitions. */
 import { type Clock, sleep } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
@@ -23,7 +23,7 @@ export class DefinitionFollower {
 
   constructor(private readonly parts: FollowerParts) {}
 
-  /** Resolves once the catalog has every type that was defined; that is tried again while the store is away. Repeatable. */
+  /** Resolves once the catalog has all existing custom types, retrying while the store is unavailable. Idempotent. */
   start(): Promise<void> {
     this.#started ??= this.#follow();
     return this.#started;
@@ -43,7 +43,7 @@ export class DefinitionFollower {
     }
   }
 
-  /** No more tries. */
+  /** Stops retrying the initial load. */
   stop(): void {
     this.#isStopped = true;
   }

@@ -1,6 +1,6 @@
 /**
- * The kinds that a process knows: the built-in ones from the start, and custom types as their definitions come, change and go. Listeners
- * hear of every change.
+ * The kinds that a process knows: the built-in ones, and custom types as their CRDs are created, changed and deleted.
+ * Listeners are notified of every change.
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
@@ -13,7 +13,9 @@ export interface GroupVersion {
   readonly kinds: readonly KindDefinition[];
 }
 
-/** Called after the catalog has changed. `before`: what the type was, if it is not new. */
+/**
+ * Called after the catalog has changed. `before` is the type's previous definition, or undefined if the type is new.
+ */
 export type KindListener = (type: string, before: CustomType | undefined) => void;
 
 export class KindCatalog {
@@ -24,7 +26,7 @@ export class KindCatalog {
   #groupVersions: readonly GroupVersion[] | undefined;
   #offered: (defined: ReadonlyMap<string, CustomType>) => readonly KindDefinition[] = () => [];
 
-  /** `builtIn` in discovery's order. `hidden` are stored like the others, and served to nobody. */
+  /** `builtIn` must be in discovery order. `hidden` kinds are stored like the others but not served. */
   constructor(
     private readonly builtIn: readonly KindDefinition[],
     private readonly hidden: readonly KindDefinition[] = [],
@@ -32,44 +34,44 @@ export class KindCatalog {
     this.#ownTypes = new Set([...builtIn, ...hidden].map(({ type }) => type));
   }
 
-  /** All that are served, each version for itself: the built-in ones first, then by group and preferred version. */
+  /** All served kinds, one per version: the built-in ones first, then the others by group and version preference. */
   get kinds(): readonly KindDefinition[] {
     return this.#found.kinds;
   }
 
-  /** One for each type of the store. */
+  /** One kind for each type in the store. */
   get stored(): readonly KindDefinition[] {
     return this.#found.stored;
   }
 
-  /** What discovery shows: with what is offered. */
+  /** The group versions that discovery lists, including those added by `offer`. */
   get groupVersions(): readonly GroupVersion[] {
     const { kinds } = this.#found;
     this.#groupVersions ??= versionsIn([...kinds, ...this.#offered(this.#custom)]);
     return this.#groupVersions;
   }
 
-  /** Types that somebody defines when they are first asked for. Until then they are shown, and are nothing else. */
+  /** Registers types whose CRDs are created on first use. Until then they appear only in discovery. */
   offer(missing: (defined: ReadonlyMap<string, CustomType>) => readonly KindDefinition[]): void {
     this.#offered = missing;
   }
 
-  /** As it is stored. */
+  /** Returns the storage version of a type. */
   byType(type: string): KindDefinition | undefined {
     return this.#found.byType.get(type);
   }
 
-  /** What an owner reference means, whose version may be any. */
+  /** Returns the storage version of a kind. Used to resolve owner references, which may name any version. */
   byGroupAndKind(group: string, kind: string): KindDefinition | undefined {
     return this.#found.byKind.get(`${group}/${kind}`);
   }
 
-  /** All versions in which clients see the type; none for what is hidden. */
+  /** Returns all served versions of a type; none for a hidden type. */
   versionsOf(type: string): readonly KindDefinition[] {
     return this.#found.kinds.filter((kind) => kind.type === type);
   }
 
-  /** By the plural of a URL. */
+  /** Looks up a kind by the group, version and plural name in a URL. */
   byResource(group: string, version: string, plural: string): KindDefinition | undefined {
     return this.#found.byPlural.get(apiVersionOf({ group, version }))?.get(plural);
   }
@@ -82,7 +84,7 @@ export class KindCatalog {
     return this.#custom.get(type);
   }
 
-  /** `custom` undefined: the type is gone. A built-in type can't be replaced. */
+  /** Adds or replaces a custom type, or removes it if `custom` is undefined. Built-in types cannot be replaced. */
   learn(type: string, custom: CustomType | undefined): void {
     const before = this.#custom.get(type);
     if (this.#ownTypes.has(type) || before === custom) return;
@@ -93,13 +95,13 @@ export class KindCatalog {
     for (const listener of this.#listeners) listener(type, before);
   }
 
-  /** Returns what ends it. */
+  /** Registers a listener, and returns a function that removes it. */
   onChange(listener: KindListener): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Made when somebody looks: many definitions may come at once. */
+  /** The index is rebuilt lazily, because many CRDs may arrive at once. */
   get #found(): CatalogIndex {
     this.#index ??= indexOf(this.builtIn, this.hidden, [...this.#custom.values()]);
     return this.#index;
@@ -110,7 +112,7 @@ interface CatalogIndex {
   readonly kinds: readonly KindDefinition[];
   readonly stored: readonly KindDefinition[];
   readonly byType: ReadonlyMap<string, KindDefinition>;
-  /** As stored, by `group/Kind` of any version. */
+  /** Storage versions by `group/Kind`. */
   readonly byKind: ReadonlyMap<string, KindDefinition>;
   /** By apiVersion, then by plural. */
   readonly byPlural: ReadonlyMap<string, ReadonlyMap<string, KindDefinition>>;

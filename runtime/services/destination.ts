@@ -1,4 +1,4 @@
-/** Where a connection of the cluster's own goes, and how it gets there. */
+/** Opens the control plane's connections to pods and other servers. */
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
@@ -8,14 +8,17 @@ import { nodeStreamSubject } from '../../bus/subjects.js';
 import { InternalError } from '../../schemas/errors.js';
 import { type StreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
 
-/** To what the agent of a node reaches, which is the one way to pods that works from every machine; or to an address that is no pod's. */
+/**
+ * Either a stream through a node's agent, which is the only route to pods that works from every machine, or a direct
+ * address that does not belong to a pod.
+ */
 export type Destination =
   | { readonly node: string; readonly open: StreamOpen }
   | { readonly address: string; readonly port: number };
 
 const CONNECT_MS = 5_000;
 
-/** Throws InternalError where the node's agent isn't there. */
+/** Throws InternalError if the node's agent is unreachable. */
 export async function openNodeStream(bus: Pick<Bus, 'openStream'>, node: string, open: StreamOpen): Promise<BusStream> {
   try {
     return await bus.openStream(nodeStreamSubject(node), open);
@@ -26,7 +29,7 @@ export async function openNodeStream(bus: Pick<Bus, 'openStream'>, node: string,
   }
 }
 
-/** An error of the connection after that is the Duplex's. */
+/** Connects to the destination. Later connection errors are emitted by the Duplex. */
 export async function connectTo(bus: Pick<Bus, 'openStream'>, to: Destination): Promise<Duplex> {
   if (!('node' in to)) return dial(to.address, to.port);
   return duplexOf(await openNodeStream(bus, to.node, to.open), streamChannel.data);

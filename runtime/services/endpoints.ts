@@ -1,4 +1,7 @@
-/** What is behind a Service. Whoever asks looks by itself, since it need not be on a machine that knows the cluster's addresses. */
+/**
+ * Resolves a Service to its endpoints from the caches, because this process may run on a machine that cannot reach
+ * cluster IPs.
+ */
 import type { EndpointSlice } from '../../schemas/kinds/networking/endpoint-slice.js';
 import { keyOf, type Pod, type Service } from '../../schemas/meta/object.js';
 import type { Random } from '../process/random.js';
@@ -7,11 +10,11 @@ import type { Destination } from './destination.js';
 
 export type ServicePort = NonNullable<NonNullable<Service['spec']>['ports']>[number];
 
-/** One that takes connections. */
+/** A ready endpoint of a Service. */
 export interface Endpoint {
   readonly address: string;
   readonly port: number;
-  /** Undefined for what is no pod. */
+  /** Undefined if the endpoint is not a pod. */
   readonly pod: CacheEntry | undefined;
 }
 
@@ -34,7 +37,9 @@ function targetPortOf(pod: Pod, { port, targetPort = port }: ServicePort): numbe
   return ports.find(({ name }) => name === targetPort)?.containerPort;
 }
 
-/** As the Service's EndpointSlices say; where nobody has made any yet, the ready pods that it selects. */
+/**
+ * Returns the ready endpoints from the Service's EndpointSlices or, if it has none yet, the ready pods that it selects.
+ */
 export async function endpointsOf(service: Service, port: ServicePort, cacheOf: CacheOf): Promise<Endpoint[]> {
   const { namespace = '', name } = service.metadata;
   const [pods, all] = [await cacheOf('pods'), await cacheOf(SLICES)];
@@ -65,16 +70,18 @@ function selectedBy({ metadata, spec }: Service, port: ServicePort, pods: Resour
   });
 }
 
-/** The way to a port of a pod. Undefined for one that is on no node. */
+/** Returns the destination for a pod's port, or undefined if the pod is not bound to a node. */
 export function podPort({ object, namespace = '', name, uid }: CacheEntry, port: number): Destination | undefined {
   const { nodeName } = (object as Pod).spec;
   return nodeName ? { node: nodeName, open: { kind: 'portForward', namespace, pod: name, uid, port } } : undefined;
 }
 
-/** The way to one of a Service's endpoints. Throws an Error with what is missing. */
+/** Resolves a Service to one randomly chosen endpoint. Throws an Error that says what is missing. */
 export const wayTo = async (...asked: Parameters<typeof waysTo>): Promise<Destination> => (await waysTo(...asked))[0];
 
-/** The ways to all of them, beginning with one that is chosen by chance. Throws an Error with what is missing. */
+/**
+ * Resolves a Service to all its ready endpoints, starting at a random one. Throws an Error that says what is missing.
+ */
 export async function waysTo(
   { namespace, name, port }: ServicePlace,
   caches: ResourceCaches,

@@ -1,4 +1,4 @@
-/** One request that a process makes for itself: HTTPS, but where somebody has named a server by `http:`. */
+/** Makes one HTTPS request on behalf of this process, or a plain HTTP request if the URL starts with `http:`. */
 import { once } from 'node:events';
 import { type OutgoingHttpHeaders, request } from 'node:http';
 import { isIP } from 'node:net';
@@ -8,22 +8,25 @@ import type { Bus } from '../../bus/bus.js';
 import { connectTo, type Destination } from './destination.js';
 import type { KeptConnections } from './kept-connections.js';
 
-/** How both sides prove who they are. PEM; the machine's authorities where `ca` is absent. */
+/** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
 
 export interface HttpsCall {
   readonly method: 'GET' | 'POST' | 'DELETE';
-  /** As the configuration says, for people: `to` may be another address. Its host is the name that the server must prove. */
+  /**
+   * The configured URL, which error messages show. The server's certificate is verified against its host, even if `to`
+   * is a different address.
+   */
   readonly url: string;
   readonly to: Destination;
-  /** Are tried in turn where `to` takes no connection. */
+  /** Fallbacks that are tried in order if connecting to `to` fails. */
   readonly others?: readonly Destination[] | undefined;
-  /** Without them the call has a connection of its own. With them it must be safe to repeat. */
+  /** The connection pool. With a pool, the request must be safe to retry. Without one, it uses a new connection. */
   readonly kept?: KeptConnections;
   readonly tls: TlsIdentity;
   readonly headers?: OutgoingHttpHeaders;
   readonly body?: Uint8Array;
-  /** From the first step to the last byte. */
+  /** The timeout for the whole call, from connecting to the last byte of the response. */
   readonly timeoutMs: number;
   readonly answerBytesMax?: number;
 }
@@ -33,13 +36,13 @@ export interface HttpsAnswer {
   readonly body: Buffer;
 }
 
-/** The longest page of objects is much smaller. */
+/** Far larger than the largest page of a list. */
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Nothing of an answer has come, so the call may be made once more. */
+/** No response was received, so the request may be retried once. */
 class UnansweredError extends Error {}
 
-/** Rejects with an Error in Go's words, as users of Kubernetes know them. */
+/** Rejects with an Error worded like those of Go's HTTP client, which Kubernetes users recognize. */
 export async function httpsCall(bus: Pick<Bus, 'openStream'>, call: HttpsCall): Promise<HttpsAnswer> {
   const late = AbortSignal.timeout(call.timeoutMs);
   try {
@@ -64,7 +67,7 @@ async function answerAt(to: Destination, others: readonly Destination[], calling
     if (idle) return await answerOf(idle, key, call, late);
   } catch (error) {
     call.kept?.closeAll(key);
-    // The server may have closed the connection just when the request was on its way.
+    // The server may have closed the idle connection just as the request was sent.
     if (!(error instanceof UnansweredError)) throw error;
   }
   const [next, ...rest] = others;
@@ -74,17 +77,19 @@ async function answerAt(to: Destination, others: readonly Destination[], calling
   );
 }
 
-/** Waits for the handshake too: on the way through a node's agent, that is when a pod's refusal comes. */
+/**
+ * Connects and waits for the TLS handshake. Through a node's agent, a pod's refusal shows only during the handshake.
+ */
 async function opened(to: Destination, { bus, call, late }: Calling): Promise<Duplex> {
   const { hostname, protocol } = new URL(call.url);
   const name = hostname.replace(/^\[|\]$/g, '');
-  const servername = isIP(name) ? '' : name; // TLS knows no names that are addresses.
+  const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
   const socket = await connectedBefore(late, connectTo(bus, to));
-  socket.on('error', () => undefined); // TLS reports it.
+  socket.on('error', () => undefined); // The TLS socket reports the error.
   if (protocol === 'http:') return socket;
-  // Whose name is an address is checked by that.
+  // `host` makes Node verify the certificate against the IP address when there is no server name.
   const secured = tlsConnect({ socket, host: name, servername, ...call.tls });
-  secured.on('error', () => undefined); // Between two calls nobody else listens.
+  secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
   try {
     await once(secured, 'secureConnect', { signal: late });
     return secured;
@@ -94,7 +99,7 @@ async function opened(to: Destination, { bus, call, late }: Calling): Promise<Du
   }
 }
 
-/** A connection that comes too late is closed. */
+/** Rejects when the signal aborts, and closes a connection that is established after that. */
 function connectedBefore(late: AbortSignal, connecting: Promise<Duplex>): Promise<Duplex> {
   return new Promise((resolve, reject) => {
     const giveUp = () => reject(late.reason as Error);
@@ -118,7 +123,7 @@ function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSig
       signal,
     });
     let isAnswered = false;
-    // Node frees a connection after the answer, unless the server has said that it closes it.
+    // Node emits `free` after the response, unless the server announced that it closes the connection.
     if (kept) socket.once('free', () => kept.keep(key, socket));
     sent.on('error', (error) => {
       socket.destroy();

@@ -1,28 +1,31 @@
-/** Connections that have brought an answer and wait for the next call. A key names all that makes one fit for a call: where it leads, and what was proved. */
+/**
+ * A pool of idle keep-alive connections. The key must cover everything that makes a connection reusable: its
+ * destination and its TLS settings.
+ */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { webhookConnections as limits } from '../../schemas/limits.js';
 
 interface Idle {
   readonly socket: Socket;
-  /** Ends the wait, and leaves the connection open. */
+  /** Removes the connection from the pool without closing it. */
   readonly leave: () => void;
 }
 
-/** A server that says anything unasked is closing the connection, or broken. */
+/** Any of these events on an idle connection means that the server is closing it or is misbehaving. */
 const ENDS = ['data', 'end', 'error', 'close'];
 
 export class KeptConnections {
   readonly #idle = new Map<string, Idle[]>();
 
-  /** The one that was used last, which its server is least likely to be closing. */
+  /** Takes the most recently used connection, which the server is least likely to be closing. */
   take(key: string): Duplex | undefined {
     const idle = this.#idle.get(key)?.at(-1);
     idle?.leave();
     return idle?.socket;
   }
 
-  /** A connection that waits keeps no process alive. */
+  /** Returns a connection to the pool. Idle connections do not keep the process alive. */
   keep(key: string, socket: Duplex): void {
     const all = this.#idle.get(key) ?? [];
     if (!(socket instanceof Socket) || !socket.writable || all.length >= limits.idleMax) return void socket.destroy();
@@ -46,7 +49,7 @@ export class KeptConnections {
     this.#idle.set(key, all);
   }
 
-  /** Where one connection has failed, the others to the same place have most likely failed too. */
+  /** Closes all idle connections for a key. When one has failed, the others have most likely failed too. */
   closeAll(key: string): void {
     for (let socket = this.take(key); socket; socket = this.take(key)) socket.destroy();
   }

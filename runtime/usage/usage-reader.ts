@@ -1,4 +1,4 @@
-/** Asks node-links what their nodes and the pods on them use. */
+/** Queries node-link actors for the resource usage of nodes and their pods. */
 import { usage as limits } from '../../schemas/limits.js';
 import type { NodeLinkProtocol } from '../../schemas/messages/node-link.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
@@ -7,7 +7,7 @@ import type { Directory } from '../actor/actor.js';
 export class UsageReader {
   constructor(private readonly directory: Directory) {}
 
-  /** Undefined where nobody says it: the agent is away, or of a release that doesn't know. Never rejects. */
+  /** Returns undefined if the agent is unreachable or too old to report usage. Never rejects. */
   async of(node: string): Promise<NodeUsage | undefined> {
     try {
       return await this.directory.ref<NodeLinkProtocol>('node-link', node).usage({}, limits.linkBudgetMs);
@@ -16,7 +16,7 @@ export class UsageReader {
     }
   }
 
-  /** Those that say it, by name. Never rejects. */
+  /** Returns the usage by node name, omitting nodes that report none. Never rejects. */
   async ofAll(nodes: Iterable<string>): Promise<ReadonlyMap<string, NodeUsage>> {
     const found = new Map<string, NodeUsage>();
     const names = new Set(nodes);

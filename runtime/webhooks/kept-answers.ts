@@ -1,4 +1,7 @@
-/** Answers of another server that are not asked for again for a while. What they are asked for comes from clients, so there is an end to how many are kept, and to how long a question may be. */
+/**
+ * A TTL cache of responses from another server. Its keys derive from client input, so both the number of entries and
+ * the key length are limited.
+ */
 import type { Clock } from '../process/clock.js';
 
 const ANSWERS_MAX = 8_192;

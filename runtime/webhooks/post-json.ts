@@ -1,31 +1,34 @@
-/** One HTTPS request to a webhook: JSON there, JSON back. */
+/** Posts JSON to a webhook over HTTPS and parses the JSON response. */
 import type { Bus } from '../../bus/bus.js';
 import { parseJson } from '../../schemas/decoding/parse-json.js';
 import type { Destination } from '../services/destination.js';
 import { type HttpsAnswer, httpsCall } from '../services/https-call.js';
 import { KeptConnections } from '../services/kept-connections.js';
 
-/** Of an error page, which may be long, so much is told. */
+/** How much of an error response's body is included in the error message. */
 const TOLD_BYTES_MAX = 2_048;
 
 export interface WebhookRequest {
-  /** As the configuration says. */
+  /** The configured URL. */
   readonly url: string;
   readonly to: Destination;
-  /** Are tried in turn where `to` takes no connection. */
+  /** Fallbacks that are tried in order if connecting to `to` fails. */
   readonly others?: readonly Destination[] | undefined;
-  /** PEM; the machine's authorities where absent. */
+  /** The PEM-encoded CA bundle. If absent, the system's root CAs are used. */
   readonly caPem?: string | undefined;
   readonly timeoutMs: number;
   readonly answerBytesMax?: number | undefined;
 }
 
-/** Asks one server that an administrator has named, and answers its JSON. Rejects with an Error for all else. */
+/**
+ * Posts a review to a server that an administrator configured, and returns its JSON response. Rejects with an Error on
+ * any failure.
+ */
 export type PostReview = (review: object, timeoutMs: number) => Promise<unknown>;
 
 export type PostJson = (to: WebhookRequest, body: unknown) => Promise<unknown>;
 
-/** Rejects with an Error in Go's words, as users of Kubernetes know them. */
+/** Creates a PostJson function. Its errors are worded like those of Kubernetes' Go client. */
 export const postJsonOver =
   (bus: Pick<Bus, 'openStream'>, kept = new KeptConnections()): PostJson =>
   async ({ url, to, others, caPem, timeoutMs, answerBytesMax }, value) => {
@@ -42,7 +45,7 @@ export const postJsonOver =
     }
   };
 
-/** The words that Go's client has for an answer that is none. */
+/** Returns the message that Kubernetes' Go client gives for an unsuccessful response. */
 function refusalOf({ status, body }: HttpsAnswer): string {
   if (status === 404) return 'the server could not find the requested resource';
   const told = JSON.stringify(body.toString('utf8', 0, TOLD_BYTES_MAX).trim() || 'unknown');

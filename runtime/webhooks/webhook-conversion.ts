@@ -1,4 +1,7 @@
-/** Conversion by a webhook (ConversionReview): objects go out together, and what comes back is held to what a conversion may change. */
+/**
+ * Converts custom resources by webhook. Objects are sent in one ConversionReview, and the response is checked against
+ * what a conversion may change.
+ */
 import type { Random } from '../process/random.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
@@ -8,7 +11,7 @@ import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
 import type { PostJson } from './post-json.js';
 import { type WebhookClientConfig, webhookTarget } from './webhook-target.js';
 
-/** Turns objects into those of `apiVersion`, in the same order. */
+/** Converts objects to `apiVersion`, preserving their order. */
 export type Convert = (objects: readonly KubeObject[], apiVersion: string) => Promise<readonly KubeObject[]>;
 
 export interface WebhookParts {
@@ -29,7 +32,7 @@ interface Review {
 
 const group = 'apiextensions.k8s.io';
 
-/** Rejects with a StatusError in Kubernetes' words. */
+/** Creates the conversion function for a CRD. It rejects with a StatusError worded as in Kubernetes. */
 export function webhookConversion(definition: KubeObject, parts: WebhookParts): Convert {
   const { webhook } = (definition as unknown as CustomResourceDefinition).spec.conversion!;
   const reviewVersion = webhook!.conversionReviewVersions.find((version) => version === 'v1' || version === 'v1beta1');
@@ -54,7 +57,7 @@ async function ask(config: WebhookClientConfig, review: object, parts: WebhookPa
   return (await parts.post(await webhookTarget(config, parts, limits.conversionMs), review)) as Review;
 }
 
-/** Throws an Error with why there are none. */
+/** Returns the converted objects of a response. Throws an Error if the response is invalid or reports a failure. */
 function answered({ apiVersion, kind, response }: Review, uid: string, expected: string): readonly KubeObject[] {
   const isStrict = expected.endsWith('/v1');
   if (isStrict && (apiVersion !== expected || kind !== 'ConversionReview'))
@@ -69,7 +72,7 @@ function answered({ apiVersion, kind, response }: Review, uid: string, expected:
   return response.convertedObjects ?? [];
 }
 
-/** The converted object with the metadata of the original, but for labels and annotations. */
+/** Validates a converted object and restores the original's metadata, except for labels and annotations. */
 function accepted(original: KubeObject, object: KubeObject, apiVersion: string, about: string, index: number) {
   const refuse = (why: string) =>
     failed(`conversion webhook for ${about} returned invalid converted object at index ${index}: ${why}`);

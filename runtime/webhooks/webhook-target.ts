@@ -1,11 +1,11 @@
-/** Where a webhook is: what `clientConfig` says, with a Service led to one of its endpoints. */
+/** Resolves a webhook's `clientConfig` to a destination: its URL, or the endpoints of its Service. */
 import { webhookConnections as limits } from '../../schemas/limits.js';
 import type { Random } from '../process/random.js';
 import { waysTo } from '../services/endpoints.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { WebhookRequest } from './post-json.js';
 
-/** As in CustomResourceDefinitions and webhook configurations. */
+/** The `clientConfig` field of CustomResourceDefinitions and webhook configurations. */
 export interface WebhookClientConfig {
   readonly url?: string;
   readonly service?: {
@@ -14,7 +14,7 @@ export interface WebhookClientConfig {
     readonly path?: string;
     readonly port?: number;
   };
-  /** PEM in base64. */
+  /** Base64-encoded PEM. */
   readonly caBundle?: string;
 }
 
@@ -23,7 +23,7 @@ interface TargetParts {
   readonly random: Pick<Random, 'next'>;
 }
 
-/** Throws an Error with what is missing. */
+/** Throws an Error if there is neither a URL nor a Service with a ready endpoint. */
 export async function webhookTarget(
   { url, service, caBundle }: WebhookClientConfig,
   { caches, random }: TargetParts,
