@@ -9,7 +9,7 @@ import { defaultConfiguration, type SchedulerConfiguration } from '../actors/sch
 import type { ActorDefinition } from '../runtime/actor/actor.js';
 import type { FrontProxy } from '../runtime/aggregation/remote-servers.js';
 import { TypeCaches } from '../runtime/views/type-caches.js';
-import type { PoolSpan } from '../schemas/network/balancer-pool.js';
+import type { BalancerSetting } from '../schemas/network/balancer-pool.js';
 import type { PodRanges } from '../schemas/network/pod-ranges.js';
 import type { Wiring } from './wiring.js';
 
@@ -27,7 +27,7 @@ export interface ClusterFacts {
   /** The usual one where absent. */
   readonly serviceRange?: string;
   readonly podRanges?: PodRanges | undefined;
-  readonly balancerPool?: readonly PoolSpan[] | undefined;
+  readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   /** How long nothing is awarded while agents report what they run, once the store may have lost its tail. Absent where it loses nothing. */
   readonly holdAfterRaiseMs?: number;

@@ -14,7 +14,7 @@ import { StoreUnusableError } from '../runtime/snapshots/snapshot-store.js';
 import { LmdbStore } from '../runtime/snapshots/lmdb-store.js';
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { EdgeSwitch } from '../schemas/edge/edge-record.js';
-import type { PoolSpan } from '../schemas/network/balancer-pool.js';
+import type { BalancerSetting } from '../schemas/network/balancer-pool.js';
 import { apiServiceOf, type ServiceRanges } from '../schemas/network/service-ranges.js';
 import type { AccessFlags } from './access/access-flags.js';
 import { openGates } from './access/api-gates.js';
@@ -57,7 +57,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly access?: AccessFlags | undefined;
   readonly network?: NetworkSwitch | undefined;
   readonly edge?: EdgeSwitch | undefined;
-  readonly balancerPool?: readonly PoolSpan[] | undefined;
+  readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
   /** See writes after the cluster's own. */

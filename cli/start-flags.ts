@@ -37,6 +37,7 @@ function flagsOf(options: UpOptions): Flags {
     ...accessFlagsIn(options),
     '--encryption-config': options.encryptionConfig,
     '--network': options.network,
+    '--load-balancer': options.loadBalancer,
     '--load-balancer-pool': options.loadBalancerPool,
     '--service-cidr': options.serviceCidr,
     '--service-driver': options.serviceDriver,

@@ -149,6 +149,7 @@ async function startCluster(
         network: options.network,
         ...(options.serviceCidr !== undefined && { serviceCidr: options.serviceCidr }),
         ...(options.edge && { edge: options.edge }),
+        loadBalancer: options.loadBalancer,
         ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
         nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
         ...(encryptionConfig !== undefined && { encryptionConfig }),

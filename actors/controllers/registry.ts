@@ -3,7 +3,7 @@ import { hiddenKinds, kinds as builtInKinds } from '../../schemas/kinds/registry
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import type { UsageReader } from '../../runtime/usage/usage-reader.js';
-import type { PoolSpan } from '../../schemas/network/balancer-pool.js';
+import type { BalancerSetting } from '../../schemas/network/balancer-pool.js';
 import type { PodRanges } from '../../schemas/network/pod-ranges.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
@@ -32,6 +32,7 @@ import { EphemeralClaimsController } from './storage/ephemeral-claims-controller
 import { FolderProvisioner } from './storage/folder-provisioner.js';
 import { GarbageCollector } from './cleanup/garbage-collector.js';
 import { BalancerPoolController } from './networking/balancer-pool-controller.js';
+import { BalancerReleaseController } from './networking/balancer-release-controller.js';
 import { GatewayController } from './networking/gateway-controller.js';
 import { IngressController } from './networking/ingress-controller.js';
 import { LoadBalancerController } from './networking/load-balancer-controller.js';
@@ -88,7 +89,7 @@ export interface ControllerDependencies {
   /** Where nodes' ranges come from; the usual where absent. */
   readonly podRanges?: PodRanges | undefined;
   /** Addresses for load balancers; they have those of nodes where absent. */
-  readonly balancerPool?: readonly PoolSpan[] | undefined;
+  readonly balancerPool?: BalancerSetting | undefined;
   /** How long a node may be silent; 20 s where absent. */
   readonly nodeGraceMs?: number | undefined;
 }
@@ -132,9 +133,9 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new ClaimProtectionController()]),
     new ControllerShard(() => [new VolumeProtectionController()]),
     new ControllerShard(() => [new ServiceCidrController()]),
-    new ControllerShard(() => [balancerPool ? new BalancerPoolController(balancerPool) : new LoadBalancerController()]),
+    new ControllerShard(() => [balancerController(balancerPool)]),
     new ControllerShard(() => [new IngressController(records)]),
-    new ControllerShard(() => [new GatewayController(kinds, records, balancerPool)]),
+    new ControllerShard(() => [new GatewayController(kinds, records, balancerPool === 'off' ? [] : balancerPool)]),
     new ControllerShard(() => [new VolumeBindingController()]),
     new ControllerShard(() => [new AttachDetachController()]),
     new ControllerShard(() => [new EphemeralClaimsController()]),
@@ -153,6 +154,11 @@ export function controllerShards(dependencies: ControllerDependencies): readonly
     new ControllerShard(() => [new AvailabilityController(servers)]),
     new ControllerShard(() => [new PolicyStatusController(kinds)]),
   ];
+}
+
+function balancerController(setting: BalancerSetting | undefined): Controller {
+  if (setting === 'off') return new BalancerReleaseController();
+  return setting ? new BalancerPoolController(setting) : new LoadBalancerController();
 }
 
 /** New ones of all shards, not started: for a process that runs them all. */

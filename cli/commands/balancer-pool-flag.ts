@@ -1,19 +1,30 @@
-/** Addresses for Services of type LoadBalancer: a flag of whoever runs controllers. */
-import type { Command } from 'commander';
-import { balancerPoolOf, type PoolSpan } from '../../schemas/network/balancer-pool.js';
+/** Flags of the built-in load balancer, for every command that runs controllers. */
+import { type Command, Option } from 'commander';
+import { type BalancerSetting, balancerPoolOf } from '../../schemas/network/balancer-pool.js';
 
 export interface BalancerPoolFlag {
+  readonly loadBalancer?: 'on' | 'off' | undefined;
   readonly loadBalancerPool?: string;
 }
 
 export const withBalancerPool = (command: Command): Command =>
-  command.option(
-    '--load-balancer-pool <ranges>',
-    "free addresses of the nodes' network for Services of type LoadBalancer, e.g. 192.168.1.240-192.168.1.250 (default: the nodes' own)",
-  );
+  command
+    .addOption(
+      new Option(
+        '--load-balancer <switch>',
+        'off leaves Services of type LoadBalancer to another controller, such as MetalLB (default: on)',
+      ).choices(['on', 'off']),
+    )
+    .option(
+      '--load-balancer-pool <ranges>',
+      "free addresses of the nodes' network for Services of type LoadBalancer, e.g. 192.168.1.240-192.168.1.250 (default: the nodes' own)",
+    );
 
-/** Undefined: the nodes' own. Throws an Error of one line. */
-export function balancerPoolIn({ loadBalancerPool }: BalancerPoolFlag): readonly PoolSpan[] | undefined {
+/** Returns undefined for the default, the nodes' own addresses. Throws a one-line Error for invalid flags. */
+export function balancerPoolIn({ loadBalancer, loadBalancerPool }: BalancerPoolFlag): BalancerSetting | undefined {
+  if (loadBalancer === 'off' && loadBalancerPool !== undefined)
+    throw new Error('--load-balancer-pool has no effect with --load-balancer off: remove one of the two flags');
+  if (loadBalancer === 'off') return 'off';
   const pool = loadBalancerPool === undefined ? undefined : balancerPoolOf(loadBalancerPool);
   if (typeof pool === 'string') throw new Error(pool);
   return pool;

@@ -10,6 +10,7 @@ import { takenPortsOf } from './node-network-condition.js';
 /** A status that names more is of no use to anybody. */
 const ADDRESSES_MAX = 100;
 const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers';
+const SIMULATED = 'node.troupe.dev/simulated';
 
 /** A node that can serve. */
 export interface BalancerNode {
@@ -29,12 +30,21 @@ export interface BalancedService {
   readonly addresses: readonly string[];
 }
 
+export const internalAddressOf = ({ status }: Node): string | undefined =>
+  status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+
 /** Undefined for one that isn't ready, has no service network, or is to be passed over. */
-export function balancerNode(node: Node): BalancerNode | undefined {
+export const balancerNode = (node: Node): BalancerNode | undefined => eligibleNode(node, takenPortsOf(node));
+
+export const isSimulatedNode = ({ metadata }: Node): boolean => metadata.labels?.[SIMULATED] === 'true';
+
+/** Like `balancerNode`, for a simulated node: it has no service network, and no ports that could be in use. */
+export const simulatedBalancerNode = (node: Node): BalancerNode | undefined => eligibleNode(node, []);
+
+function eligibleNode(node: Node, taken: readonly string[] | undefined): BalancerNode | undefined {
   const { metadata, status } = node;
-  const taken = takenPortsOf(node);
   const isReady = status?.conditions?.some(({ type, status: state }) => type === 'Ready' && state === 'True');
-  const address = status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
+  const address = internalAddressOf(node);
   if (!taken || !isReady || !address || address.startsWith('127.')) return undefined;
   if (metadata.deletionTimestamp || metadata.labels?.[EXCLUDED] !== undefined) return undefined;
   return { name: metadata.name, address, taken };

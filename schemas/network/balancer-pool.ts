@@ -24,6 +24,9 @@ export interface PoolSpan {
   readonly last: bigint;
 }
 
+/** The built-in load balancer's address pool, or `off` if it is disabled. */
+export type BalancerSetting = readonly PoolSpan[] | 'off';
+
 /** `192.168.1.240-192.168.1.250,192.168.2.0/28`; a text says what is wrong with it. */
 export function balancerPoolOf(text: string): readonly PoolSpan[] | string {
   const spans = text.split(',').map((part) => spanOf(part.trim()));

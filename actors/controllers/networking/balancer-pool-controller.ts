@@ -1,6 +1,12 @@
 /** Gives each Service of type LoadBalancer an address of its own out of a pool, and one node the task to answer for it on the local network. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
-import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import {
+  again,
+  type Controller,
+  type ControllerContext,
+  done,
+  type Outcome,
+} from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { edgeOf } from '../../../schemas/edge/node-edge-condition.js';
 import { edgeNodeFeed } from '../../../schemas/messages/edge-node-feed.js';
@@ -21,6 +27,7 @@ import {
   type PoolSpan,
 } from '../../../schemas/network/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
+import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
 
 interface SeenNode extends PoolNode {
@@ -43,6 +50,7 @@ export class BalancerPoolController implements Controller {
   readonly name = 'service-controller';
   readonly concurrency = 1;
   #context!: ControllerContext;
+  #contention!: BalancerContention;
   #nodes!: View<SeenNode>;
   #services!: View<PooledService>;
   #slices!: View<ServedNodes>;
@@ -51,6 +59,7 @@ export class BalancerPoolController implements Controller {
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
+    this.#contention = new BalancerContention(context.clock);
     this.#nodes = await context.views.of(nodesView);
     this.#slices = await context.views.of(servedNodesView);
     this.#services = await context.views.of({
@@ -73,7 +82,15 @@ export class BalancerPoolController implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const service = this.#services.get(key);
-    if (!service) return done;
+    if (!service) {
+      this.#contention.forget(key);
+      return done;
+    }
+    const yieldMs = this.#contention.observe(service, listOf(service.address));
+    if (yieldMs > 0) {
+      await this.#yield(service, client);
+      return again(yieldMs);
+    }
     const others = Array.from(this.#services.all(), ([, other]) => other).filter((other) => other.key !== key);
     const address = addressFor(this.pool, service, new Set(others.flatMap((other) => other.address ?? [])));
     const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
@@ -82,15 +99,25 @@ export class BalancerPoolController implements Controller {
     if (address === undefined) this.#say(service, 'Warning', 'SyncLoadBalancerFailed', whyNone(service));
     if (address === service.address && announcer === service.announcer) return done;
     const now = formatTime(this.#context.clock.now());
-    await unlessGone(
-      client.updateStatus<Service>('services', key, service.uid, (stored) =>
-        statusWith(stored, address, announcer, now),
+    await this.#contention.assign(service, listOf(address), () =>
+      unlessGone(
+        client.updateStatus<Service>('services', key, service.uid, (stored) =>
+          statusWith(stored, address, announcer, now),
+        ),
       ),
     );
     await this.#services.fresh(); // The next Service must see which address this one has.
     if (address !== undefined && address !== service.address)
       this.#say(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     return done;
+  }
+
+  /** Stops announcing, or a node would answer for the address that the other controller assigns. */
+  async #yield(service: PooledService, client: ResourceClient): Promise<void> {
+    this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
+    if (service.announcer === undefined) return;
+    const unannounced = (stored: Service) => ({ ...stored.status, conditions: conditionsBesides(stored) });
+    await unlessGone(client.updateStatus<Service>('services', service.key, service.uid, unannounced));
   }
 
   /** Undefined where any node may answer. */
@@ -104,6 +131,8 @@ export class BalancerPoolController implements Controller {
     this.#context.events.record({ apiVersion: 'v1', kind: 'Service', metadata }, type, reason, message);
   }
 }
+
+const listOf = (address: string | undefined): readonly string[] => (address === undefined ? [] : [address]);
 
 /** An edge that has a problem at its node's own address may still serve at another, so it is the last choice. */
 function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {

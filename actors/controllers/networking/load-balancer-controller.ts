@@ -1,21 +1,47 @@
 /** Gives Services of type LoadBalancer the addresses of the nodes that serve them, where no load balancer of its own was asked for. Kubernetes leaves that to clouds. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
-import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import {
+  again,
+  type Controller,
+  type ControllerContext,
+  done,
+  type Outcome,
+} from '../../../runtime/reconcile/controller.js';
 import type { View, ViewChange, ViewSpec } from '../../../runtime/views/view.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import {
   type BalancedService,
   type BalancerNode,
+  type BalancerPlan,
   balancedService,
   balancerNode,
+  isSimulatedNode,
   planBalancer,
+  simulatedBalancerNode,
 } from '../../../schemas/network/balancer-addresses.js';
 import { conditionsBesides } from '../../../schemas/network/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
+import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';
 
-const nodesView: ViewSpec<BalancerNode> = { type: 'nodes', project: (node) => balancerNode(node as Node) };
+interface SeenNode {
+  readonly isSimulated: boolean;
+  /** Undefined while the node cannot serve. */
+  readonly serving: BalancerNode | undefined;
+}
+
+const nodesView: ViewSpec<SeenNode> = {
+  type: 'nodes',
+  project(object) {
+    const node = object as Node;
+    const isSimulated = isSimulatedNode(node);
+    return { isSimulated, serving: isSimulated ? simulatedBalancerNode(node) : balancerNode(node) };
+  },
+};
+
+const NO_NODE =
+  'no node can serve it: a node must be Ready, run the service network (see `troupe network`) and lack the label node.kubernetes.io/exclude-from-external-load-balancers';
 
 const balancedView: ViewSpec<BalancedService> = {
   type: 'services',
@@ -28,7 +54,8 @@ export class LoadBalancerController implements Controller {
   readonly name = 'service-controller';
   readonly concurrency = 1;
   #context!: ControllerContext;
-  #nodes!: View<BalancerNode>;
+  #contention!: BalancerContention;
+  #nodes!: View<SeenNode>;
   #services!: View<BalancedService>;
   /** Opened when the first Service needs it: most clusters have none. */
   #slices: View<ServedNodes> | undefined;
@@ -36,6 +63,7 @@ export class LoadBalancerController implements Controller {
 
   async start(context: ControllerContext): Promise<void> {
     this.#context = context;
+    this.#contention = new BalancerContention(context.clock);
     this.#nodes = await context.views.of(nodesView);
     this.#services = await context.views.of(balancedView);
     context.watch(this.#services, (_, key) => [key]);
@@ -58,27 +86,31 @@ export class LoadBalancerController implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const service = this.#services.get(key);
-    if (!service) return done;
-    const served = service.isLocal ? await this.#servedBy(key) : undefined;
-    const nodes = Array.from(this.#nodes.all(), ([, node]) => node);
-    const { addresses, hurdles } = planBalancer(service, nodes, this.#rivalsOf(service), served);
+    if (!service) {
+      this.#contention.forget(key);
+      return done;
+    }
+    const yieldMs = this.#contention.observe(service, service.addresses);
+    if (yieldMs > 0) {
+      this.#say(service, 'Warning', YIELD_REASON, YIELD_MESSAGE);
+      return again(yieldMs);
+    }
+    const { addresses, hurdles } = this.#plan(service, service.isLocal ? await this.#servedBy(key) : undefined);
     if (hurdles.length > 0) this.#warn(service, addresses.length > 0, hurdles);
     if (deepEqual(addresses, service.addresses)) return done;
-    const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' }));
-    await unlessGone(
-      client.updateStatus<Service>('services', key, service.uid, (now) =>
-        balancedService(key, now)
-          ? {
-              ...now.status,
-              ...(now.status?.conditions && { conditions: conditionsBesides(now) }),
-              loadBalancer: ingress.length > 0 ? { ingress } : {},
-            }
-          : undefined,
-      ),
-    );
+    await this.#contention.assign(service, addresses, () => writeAddresses(client, service, addresses));
     await this.#services.fresh(); // The next Service must see which ports this one has.
     if (service.addresses.length === 0) this.#say(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     return done;
+  }
+
+  /** Nothing answers at a simulated node's address, so these count only in a cluster that has no real node. */
+  #plan(service: BalancedService, served: ReadonlySet<string> | undefined): BalancerPlan {
+    const all = Array.from(this.#nodes.all(), ([, node]) => node);
+    const real = all.filter(({ isSimulated }) => !isSimulated);
+    const nodes = (real.length > 0 ? real : all).flatMap(({ serving }) => serving ?? []);
+    if (nodes.length === 0) return { addresses: [], hurdles: all.length > 0 ? [NO_NODE] : [] };
+    return planBalancer(service, nodes, real.length > 0 ? this.#rivalsOf(service) : [], served);
   }
 
   #rivalsOf({ key, ports }: BalancedService): readonly BalancedService[] {
@@ -110,4 +142,23 @@ export class LoadBalancerController implements Controller {
     const metadata = { namespace, name, uid };
     this.#context.events.record({ apiVersion: 'v1', kind: 'Service', metadata }, type, reason, message);
   }
+}
+
+function writeAddresses(
+  client: ResourceClient,
+  { key, uid }: BalancedService,
+  addresses: readonly string[],
+): Promise<boolean> {
+  const ingress = addresses.map((ip) => ({ ip, ipMode: 'Proxy' }));
+  return unlessGone(
+    client.updateStatus<Service>('services', key, uid, (now) =>
+      balancedService(key, now)
+        ? {
+            ...now.status,
+            ...(now.status?.conditions && { conditions: conditionsBesides(now) }),
+            loadBalancer: ingress.length > 0 ? { ingress } : {},
+          }
+        : undefined,
+    ),
+  );
 }

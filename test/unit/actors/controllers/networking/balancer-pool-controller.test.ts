@@ -70,3 +70,22 @@ test('for the address of a Gateway answers an edge node, and one that serves whe
   t.is(await announcerWith(anEdge('b', 'HAProxy is missing')), 'b after a');
   t.is(await announcerWith(anEdge('c')), 'c after b');
 });
+
+test('it stops assigning and announcing when another controller has replaced its address twice', async (t) => {
+  const pool = balancerPoolOf('192.0.2.200');
+  if (typeof pool === 'string') return t.fail(pool);
+  const [stage, controller] = [new Stage(), new BalancerPoolController(pool)];
+  stage.store.put('nodes', aNode('a'));
+  stage.store.put('services', aService('web', { type: 'LoadBalancer' }));
+  await stage.start(controller);
+  await stage.run(controller);
+  const loadBalancer = { ingress: [{ ip: '198.51.100.9', ipMode: 'VIP' }] };
+  const overwrite = async () => {
+    const service = stage.get('services', 'default', 'web');
+    stage.store.put('services', { ...service, status: { ...service.status, loadBalancer } });
+    await stage.run(controller);
+    return stage.get('services', 'default', 'web').status;
+  };
+  t.is((await overwrite()).loadBalancer.ingress[0].ip, '192.0.2.200');
+  t.deepEqual(await overwrite(), { loadBalancer, conditions: [] });
+});

@@ -1,4 +1,6 @@
 import test from 'ava';
+import { BalancerReleaseController } from '../../../../../actors/controllers/networking/balancer-release-controller.js';
+import { ANNOUNCED } from '../../../../../schemas/network/balancer-pool.js';
 import { LoadBalancerController } from '../../../../../actors/controllers/networking/load-balancer-controller.js';
 import { networkSaid, NETWORK_CONDITION } from '../../../../../schemas/network/node-network-condition.js';
 import { Stage } from '../fakes.js';
@@ -85,4 +87,72 @@ test('with externalTrafficPolicy Local it has the addresses of nodes with ready 
   t.deepEqual(addressesOf('web'), ['192.0.2.1']);
   await put('endpointslices.discovery.k8s.io', slice('b'));
   t.deepEqual(addressesOf('web'), ['192.0.2.2']);
+});
+
+const aSimulatedNode = (name: string, address: string) => ({
+  apiVersion: 'v1',
+  kind: 'Node',
+  metadata: { name, labels: { 'node.troupe.dev/simulated': 'true' } },
+  status: { addresses: [{ type: 'InternalIP', address }], conditions: [{ type: 'Ready', status: 'True' }] },
+});
+
+test('simulated nodes serve every Service, also at the same port, until a real node joins', async (t) => {
+  const { put, addressesOf } = await start();
+  await put('nodes', aSimulatedNode('sim', '10.0.0.1'));
+  await put('services', balanced('one'));
+  await put('services', balanced('two'));
+  t.deepEqual([addressesOf('one'), addressesOf('two')], [['10.0.0.1'], ['10.0.0.1']]);
+  await put('nodes', aNode('a', '192.0.2.1'));
+  t.deepEqual([addressesOf('one'), addressesOf('two')], [['192.0.2.1'], []]);
+});
+
+test('an event explains why a Service is pending when no node runs the service network', async (t) => {
+  const { stage, put } = await start();
+  await put('nodes', { ...aSimulatedNode('a', '192.0.2.1'), metadata: { name: 'a' } });
+  await put('services', balanced('web'));
+  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .*no node can serve it/);
+});
+
+for (const [what, loadBalancer, theirs] of [
+  ['clears', {}, []],
+  ['replaces', { ingress: [{ ip: '198.51.100.9', ipMode: 'Proxy' }] }, ['198.51.100.9']],
+] as const)
+  test(`it yields for an hour to a controller that ${what} its address twice`, async (t) => {
+    const { stage, run, put, addressesOf } = await start();
+    const overwrite = () => put('services', { ...stage.get('services', 'default', 'web'), status: { loadBalancer } });
+    await put('nodes', aNode('a', '192.0.2.1'));
+    await put('services', balanced('web'));
+    await overwrite();
+    t.deepEqual(addressesOf('web'), ['192.0.2.1']);
+    await overwrite();
+    await put('nodes', aNode('b', '192.0.2.2'));
+    t.deepEqual(addressesOf('web'), theirs);
+    t.regex(stage.messages.at(-1)!, /^LoadBalancerYielded: .*--load-balancer off$/);
+    t.deepEqual(stage.outcomes.at(-1), { kind: 'again', afterMs: 3_600_000 });
+    await stage.clock.advance(3_600_000);
+    stage.queue.add('default/web');
+    await run();
+    t.deepEqual(addressesOf('web'), ['192.0.2.1', '192.0.2.2']);
+  });
+
+test('a load balancer that is switched off removes its own addresses, keeps others, and assigns none', async (t) => {
+  const [stage, controller] = [new Stage(), new BalancerReleaseController()];
+  const announced = [{ type: ANNOUNCED, status: 'True', message: 'a' }];
+  const before = {
+    node: { loadBalancer: { ingress: [{ ip: '192.0.2.1', ipMode: 'Proxy' }] } },
+    pool: { loadBalancer: { ingress: [{ ip: '192.0.2.200', ipMode: 'VIP' }] }, conditions: announced },
+    metallb: { loadBalancer: { ingress: [{ ip: '192.0.2.201', ipMode: 'VIP' }] } },
+    cloud: { loadBalancer: { ingress: [{ ip: '198.51.100.9', ipMode: 'Proxy' }] } },
+    pending: { loadBalancer: {} },
+  };
+  stage.store.put('nodes', aNode('a', '192.0.2.1'));
+  for (const [name, status] of Object.entries(before)) stage.store.put('services', { ...balanced(name), status });
+  await stage.start(controller);
+  await stage.run(controller);
+  const released = { loadBalancer: {}, conditions: [] };
+  t.deepEqual(Object.fromEntries(stage.list('services').map(({ metadata, status }) => [metadata.name, status])), {
+    ...before,
+    node: released,
+    pool: released,
+  });
 });

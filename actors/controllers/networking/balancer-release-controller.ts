@@ -1,0 +1,52 @@
+/** Runs instead of the built-in load balancer when that is switched off, and removes the addresses it had assigned. */
+import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
+import type { View, ViewSpec } from '../../../runtime/views/view.js';
+import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
+import { internalAddressOf } from '../../../schemas/network/balancer-addresses.js';
+import { announcerIn, conditionsBesides } from '../../../schemas/network/balancer-pool.js';
+import { unlessGone } from '../write-errors.js';
+
+const nodeAddressesView: ViewSpec<string> = {
+  type: 'nodes',
+  project: (node) => internalAddressOf(node as Node),
+  indexes: { address: (address) => [address] },
+};
+
+const serviceUidsView: ViewSpec<string> = {
+  type: 'services',
+  concerns: (_, fields) => fields['spec.type'] === 'LoadBalancer',
+  project: ({ metadata }) => metadata.uid,
+};
+
+export class BalancerReleaseController implements Controller {
+  readonly name = 'service-controller';
+  readonly concurrency = 1;
+  #nodes!: View<string>;
+  #services!: View<string>;
+
+  /** Watches nothing: every address that is assigned after this start belongs to another controller. */
+  async start(context: ControllerContext): Promise<void> {
+    this.#nodes = await context.views.of(nodeAddressesView);
+    this.#services = await context.views.of(serviceUidsView);
+    for (const [key] of this.#services.all()) context.enqueue(key);
+  }
+
+  async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
+    const uid = this.#services.get(key);
+    if (uid === undefined) return done;
+    const released = (service: Service) =>
+      this.#hasOwnAddress(service)
+        ? { ...service.status, loadBalancer: {}, conditions: conditionsBesides(service) }
+        : undefined;
+    await unlessGone(client.updateStatus<Service>('services', key, uid, released), [404]);
+    return done;
+  }
+
+  #hasOwnAddress(service: Service): boolean {
+    if (announcerIn(service) !== undefined) return true;
+    if (service.spec?.loadBalancerClass) return false;
+    const ingress = service.status?.loadBalancer?.ingress ?? [];
+    return ingress.some(({ ip = '', ipMode }) => ipMode === 'Proxy' && !this.#nodes.by('address', ip).next().done);
+  }
+}
