@@ -70,8 +70,10 @@ export const backendPolicyFeed: NodeFeed<PolicyItem> = {
   type: typeOf('backendtlspolicies'),
   isCustom: true,
   project(object) {
-    const { targetRefs = [], validation } = object['spec'] ?? {};
-    return object.metadata.deletionTimestamp || !validation ? undefined : { ...ageOf(object), targetRefs, validation };
+    const { targetRefs = [], validation, options } = object['spec'] ?? {};
+    return object.metadata.deletionTimestamp || !validation
+      ? undefined
+      : { ...ageOf(object), targetRefs, validation, ...(options && { options }) };
   },
 };
 

@@ -1,8 +1,9 @@
 /** The certificate that a Gateway shows to pods that ask for one (GEP-3155). Pure. */
 import type { PlannedPool } from '../edge-plan.js';
-import type { EdgeCertificate, EdgeRule, EdgeTarget } from '../edge-table.js';
+import type { EdgeCertificate, EdgeTarget } from '../edge-table.js';
 import { GATEWAY_GROUP, type GatewayItem } from './gateway-objects.js';
 import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
+import type { RankedRule } from './precedence.js';
 
 export type BackendCertificate =
   | { readonly certificate: EdgeCertificate & { readonly id: string } }
@@ -32,10 +33,10 @@ export function backendCertificate(
 
 /** The same rules and pools for one Gateway: those whose pods speak TLS are its own. */
 export function withCertificate(
-  rules: readonly EdgeRule[],
+  rules: readonly RankedRule[],
   pools: Readonly<Record<string, PlannedPool>>,
   certificate: string,
-): { readonly rules: readonly EdgeRule[]; readonly pools: Readonly<Record<string, PlannedPool>> } {
+): { readonly rules: readonly RankedRule[]; readonly pools: Readonly<Record<string, PlannedPool>> } {
   const mark = certificate.slice(0, 8);
   const own: Record<string, PlannedPool> = {};
   const targetOf = (target: EdgeTarget): EdgeTarget => {
@@ -45,7 +46,7 @@ export function withCertificate(
     own[id] = { ...pool, trust: { ...pool.trust, certificate } };
     return { ...target, pool: id };
   };
-  const changed = rules.map((rule): EdgeRule => {
+  const changed = rules.map((rule): RankedRule => {
     if (rule.action.kind !== 'forward') return rule;
     const { targets } = rule.action;
     if (!targets.some((target) => 'pool' in target && pools[target.pool]?.trust)) return rule;

@@ -2,8 +2,9 @@
 import type { ObjectKey } from '../../meta/object.js';
 import type { EdgeTrust } from '../edge-pool.js';
 import { isHostName } from '../edge-texts.js';
-import { GATEWAY_GROUP, type GatewayCondition, type PolicyItem } from './gateway-objects.js';
+import { type ConditionCause, GATEWAY_GROUP, type GatewayCondition, type PolicyItem } from './gateway-objects.js';
 import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
+import { conditionUnless, describeIgnored } from './route-conditions.js';
 import { type TrustedAuthorities, trustedAuthorities } from './trusted-authorities.js';
 
 export interface PolicyStatus {
@@ -15,7 +16,8 @@ export interface PolicyStatus {
 interface Policy {
   readonly item: PolicyItem;
   readonly authorities: TrustedAuthorities;
-  readonly isValid: boolean;
+  readonly invalid: ConditionCause | undefined;
+  readonly missingTarget: ConditionCause | undefined;
   readonly gateways: Set<ObjectKey>;
   /** An older one has a target of its. */
   isLate: boolean;
@@ -30,11 +32,10 @@ export class BackendPolicies {
   constructor(sources: GatewaySources) {
     for (const [key, item] of [...sources.policies].sort(byAge)) {
       const namespace = namespaceOf(key);
-      const { caCertificateRefs, wellKnownCACertificates, hostname } = item.validation;
       const from = { group: GATEWAY_GROUP, kind: 'BackendTLSPolicy', namespace };
-      const authorities = trustedAuthorities(sources, from, caCertificateRefs);
-      const isValid = isHostName(hostname) && (authorities.pem !== '' || wellKnownCACertificates === 'System');
-      const policy: Policy = { item, authorities, isValid, gateways: new Set(), isLate: false };
+      const authorities = trustedAuthorities(sources, from, item.validation.caCertificateRefs);
+      const [invalid, missingTarget] = [validatePolicy(item, authorities), findMissingPort(sources, namespace, item)];
+      const policy: Policy = { item, authorities, invalid, missingTarget, gateways: new Set(), isLate: false };
       this.#policies.set(key, policy);
       for (const { group = '', kind, name, sectionName } of item.targetRefs)
         if (group === '' && kind === 'Service') this.#aim(policy, `${namespace}/${name}`, sectionName);
@@ -53,7 +54,7 @@ export class BackendPolicies {
     const policy = this.#byTarget.get(`${service}:${port}`) ?? this.#byTarget.get(service);
     if (!policy) return undefined;
     const { hostname, subjectAltNames = [] } = policy.item.validation;
-    if (!policy.isValid) return 'invalid';
+    if (policy.invalid) return 'invalid';
     const names = subjectAltNames.map(({ type, hostname: host = '', uri = '' }) =>
       type === 'URI' ? ({ kind: 'uri', value: uri } as const) : ({ kind: 'host', value: host } as const),
     );
@@ -79,21 +80,41 @@ export class BackendPolicies {
   }
 }
 
-function conditionsOf({ isLate, isValid, authorities: { flaw } }: Policy): GatewayCondition[] {
-  const accepted = isLate
-    ? { reason: 'Conflicted', message: 'an older BackendTLSPolicy has one of its targets' }
-    : isValid
-      ? undefined
-      : { reason: 'NoValidCACertificate', message: flaw?.message ?? 'its hostname is none' };
-  const resolved = flaw && {
+function validatePolicy({ validation }: PolicyItem, { pem, flaw }: TrustedAuthorities): ConditionCause | undefined {
+  const { hostname, wellKnownCACertificates: wellKnown } = validation;
+  if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
+  if (wellKnown && wellKnown !== 'System')
+    return { reason: 'Invalid', message: `wellKnownCACertificates ${wellKnown} is not supported; use System` };
+  if (pem || wellKnown) return undefined;
+  return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'it specifies no CA certificate' };
+}
+
+/** A misspelled port name would otherwise leave the connections unencrypted while the policy looks accepted. */
+function findMissingPort(
+  { services }: GatewaySources,
+  namespace: string,
+  policy: PolicyItem,
+): ConditionCause | undefined {
+  const target = policy.targetRefs.find(
+    ({ kind, name, sectionName }) =>
+      kind === 'Service' &&
+      sectionName !== undefined &&
+      services.get(`${namespace}/${name}`)?.ports.every((port) => port.name !== sectionName),
+  );
+  return (
+    target && { reason: 'TargetNotFound', message: `Service ${target.name} has no port named ${target.sectionName}` }
+  );
+}
+
+function conditionsOf({ item, isLate, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
+  const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has one of its targets' };
+  const unresolved = flaw && {
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
     message: flaw.message,
   };
-  const said = (type: string, wrong: typeof accepted): GatewayCondition => ({
-    type,
-    status: wrong ? 'False' : 'True',
-    reason: wrong?.reason ?? type,
-    message: wrong?.message ?? '',
-  });
-  return [said('Accepted', accepted), said('ResolvedRefs', resolved)];
+  const ignored = describeIgnored(Object.keys(item.options ?? {}).map((name) => `spec.options[${name}]`));
+  return [
+    conditionUnless('Accepted', isLate ? conflict : (invalid ?? missingTarget), ignored),
+    conditionUnless('ResolvedRefs', unresolved),
+  ];
 }

@@ -1,6 +1,12 @@
 /** Whether a Gateway asks clients for a certificate, port by port (GEP-91). Pure. */
 import type { ObjectKey } from '../../meta/object.js';
-import { type ClientValidation, GATEWAY_GROUP, type GatewayItem, type GatewayListener } from './gateway-objects.js';
+import {
+  type ClientValidation,
+  type ConditionCause,
+  GATEWAY_GROUP,
+  type GatewayItem,
+  type GatewayListener,
+} from './gateway-objects.js';
 import { type GatewaySources, namespaceOf } from './gateway-sources.js';
 import { trustedAuthorities } from './trusted-authorities.js';
 
@@ -11,19 +17,14 @@ const reasons = {
   forbidden: 'RefNotPermitted',
 } as const;
 
-interface Flaw {
-  readonly reason: string;
-  readonly message: string;
-}
-
 export interface AskedClients {
   /** PEM of authorities. Absent: everybody may come. */
   readonly clients?: string;
   /** The same, where clients are asked for a certificate and get in without a good one, too. */
   readonly invited?: string;
-  readonly unresolved?: Flaw;
+  readonly unresolved?: ConditionCause;
   /** Nobody could come, so it serves nothing. */
-  readonly refused?: Flaw;
+  readonly refused?: ConditionCause;
 }
 
 const validationsOf = ({ tls }: Pick<GatewayItem, 'tls'>): readonly (ClientValidation | undefined)[] => [

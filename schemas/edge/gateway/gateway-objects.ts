@@ -16,7 +16,11 @@ export interface GatewayListener {
   readonly hostname?: string;
   readonly port: number;
   readonly protocol: string;
-  readonly tls?: { readonly mode?: string; readonly certificateRefs?: readonly ObjectReference[] };
+  readonly tls?: {
+    readonly mode?: string;
+    readonly certificateRefs?: readonly ObjectReference[];
+    readonly options?: Readonly<Record<string, string>>;
+  };
   readonly allowedRoutes?: {
     readonly namespaces?: AllowedNamespaces;
     readonly kinds?: readonly { readonly group?: string; readonly kind: string }[];
@@ -109,6 +113,7 @@ export interface RouteFilter {
   };
   readonly cors?: CorsFilter;
   readonly urlRewrite?: { readonly hostname?: string; readonly path?: PathModifier };
+  readonly extensionRef?: ObjectReference;
 }
 
 export interface BackendReference extends ObjectReference {
@@ -136,6 +141,8 @@ export interface RouteRule {
   readonly filters?: readonly RouteFilter[];
   readonly backendRefs?: readonly BackendReference[];
   readonly timeouts?: { readonly request?: string; readonly backendRequest?: string };
+  readonly retry?: object;
+  readonly sessionPersistence?: object;
 }
 
 export type RouteKind = 'HTTPRoute' | 'GRPCRoute' | 'TLSRoute' | 'TCPRoute';
@@ -157,11 +164,18 @@ export interface PolicyItem extends Item {
     readonly wellKnownCACertificates?: string;
     readonly subjectAltNames?: readonly { readonly type: string; readonly hostname?: string; readonly uri?: string }[];
   };
+  readonly options?: Readonly<Record<string, string>>;
 }
 
 export interface GrantItem {
   readonly from: readonly { readonly group: string; readonly kind: string; readonly namespace: string }[];
   readonly to: readonly { readonly group: string; readonly kind: string; readonly name?: string }[];
+}
+
+/** Why a condition is not in its normal state. */
+export interface ConditionCause {
+  readonly reason: string;
+  readonly message: string;
 }
 
 /** Without its time and the object's generation, which whoever writes it adds. */

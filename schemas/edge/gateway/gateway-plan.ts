@@ -5,14 +5,21 @@ import type { EdgeCertificate, EdgeHost, EdgeListener, EdgeRule, EdgeServerName,
 import { type BackendCertificate, backendCertificate, withCertificate } from './backend-certificate.js';
 import { BackendPolicies, type PolicyStatus } from './backend-policies.js';
 import { isInsecure } from './client-validation.js';
-import { GATEWAY_GROUP, type GatewayCondition, type ParentReference, type RouteItem } from './gateway-objects.js';
+import {
+  type ConditionCause,
+  GATEWAY_GROUP,
+  type GatewayCondition,
+  type ParentReference,
+  type RouteItem,
+} from './gateway-objects.js';
 import { wireOf } from './gateway-places.js';
 import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
 import { common, takersOf } from './hostnames.js';
 import { type OwnSet, ownGateways, ownSets } from './listener-sets.js';
 import { isServed, type SeenListener, seenListeners } from './listeners.js';
-import { byPrecedence, unshadowed } from './precedence.js';
-import { type ReadRoute, readRoute } from './route-rules.js';
+import { type RankedRule, sortByPrecedence, unshadowed } from './precedence.js';
+import { isInvalid, routeConditions } from './route-conditions.js';
+import { compileRoute } from './route-rules.js';
 
 export interface ParentStatus {
   readonly parentRef: ParentReference;
@@ -37,7 +44,7 @@ export interface OwnGateway {
 }
 
 /** Of one listener: hostname → rules. */
-type Attached = Map<string, EdgeRule[]>;
+type Attached = Map<string, RankedRule[]>;
 
 export function gatewayPlan(sources: GatewaySources): GatewayPlan {
   const sets = ownSets(sources);
@@ -61,28 +68,32 @@ export function gatewayPlan(sources: GatewaySources): GatewayPlan {
     const key = name.slice(name.indexOf('/') + 1);
     const own = route.parentRefs.filter((one) => owners.has(ownerOf(one, key)));
     if (own.length === 0) continue;
-    const read = readRoute(sources, policies, key, route);
-    parents.set(
-      name,
-      own.map((parentRef) => {
-        const found = read.unsupported
-          ? unsupported(read.unsupported)
-          : hostsFor(sources, listeners, parentRef, key, route);
-        if (!('reason' in found)) {
-          for (const [listener, hosts] of found) {
-            for (const service of servicesOf(key, route)) policies.note(service, listener.gateway);
-            const shown = gateways.get(listener.gateway)?.backendCertificate;
-            const own =
-              shown && 'certificate' in shown ? withCertificate(read.rules, read.pools, shown.certificate.id) : read;
-            Object.assign(pools, read.pools, own.pools);
-            counts.set(listener, (counts.get(listener) ?? new Set()).add(name));
-            const rules = attached.get(listener)!;
-            for (const host of hosts) rules.set(host, [...(rules.get(host) ?? []), ...own.rules]);
-          }
-        }
-        return { parentRef, conditions: routeConditions('reason' in found ? found : undefined, read) };
-      }),
-    );
+    const context = { sources, policies, key, kind: route.kind };
+    const compiled = compileRoute({ ...context, terminatesTls: false }, route);
+    const compileFor = ({ listener }: SeenListener) =>
+      listener.protocol === 'TLS' && listener.tls?.mode !== 'Passthrough'
+        ? compileRoute({ ...context, terminatesTls: true }, route)
+        : compiled;
+    const statuses = own.map((parentRef) => {
+      const found = hostsFor(sources, listeners, parentRef, key, route);
+      if ('reason' in found) return { parentRef, conditions: routeConditions(found, compiled) };
+      let reported = compiled;
+      for (const [listener, hosts] of found) {
+        const read = compileFor(listener);
+        if (read.unresolved.length > 0) reported = read;
+        for (const service of servicesOf(key, route)) policies.note(service, listener.gateway);
+        const shown = gateways.get(listener.gateway)?.backendCertificate;
+        const own =
+          shown && 'certificate' in shown ? withCertificate(read.rules, read.pools, shown.certificate.id) : read;
+        Object.assign(pools, read.pools, own.pools);
+        // An invalid route does not count as attached, but its rules stay so that their requests receive an error.
+        if (!isInvalid(read)) counts.set(listener, (counts.get(listener) ?? new Set()).add(name));
+        const rules = attached.get(listener)!;
+        for (const host of hosts) rules.set(host, [...(rules.get(host) ?? []), ...own.rules]);
+      }
+      return { parentRef, conditions: routeConditions(undefined, reported) };
+    });
+    parents.set(name, statuses);
   }
   const served = listeners.filter(isServed);
   const shown = [...gateways.values()].flatMap(({ backendCertificate: one }) =>
@@ -117,16 +128,6 @@ function ownerOf(
   return group === GATEWAY_GROUP ? `${kind}/${namespace ?? namespaceOf(route)}/${name}` : '';
 }
 
-interface Refusal {
-  readonly reason: string;
-  readonly message: string;
-}
-
-const unsupported = (type: string): Refusal => ({
-  reason: 'UnsupportedValue',
-  message: `the filter ${type} is not served here`,
-});
-
 /** The listeners that take the route, each with the hosts that both have. */
 function hostsFor(
   { labelsOf }: GatewaySources,
@@ -134,7 +135,7 @@ function hostsFor(
   parent: ParentReference,
   key: ObjectKey,
   { kind, hostnames }: RouteItem,
-): Map<SeenListener, readonly string[]> | Refusal {
+): Map<SeenListener, readonly string[]> | ConditionCause {
   const { sectionName, port } = parent;
   const named = listeners.filter(
     ({ owner, listener }) =>
@@ -157,16 +158,6 @@ function hostsFor(
   return fitting.length > 0
     ? new Map(fitting)
     : { reason: 'NoMatchingListenerHostname', message: 'no listener has one of its hostnames' };
-}
-
-function routeConditions(refusal: Refusal | undefined, { unresolved }: ReadRoute): GatewayCondition[] {
-  const said = (type: string, flaw: Refusal | undefined): GatewayCondition => ({
-    type,
-    status: flaw ? 'False' : 'True',
-    reason: flaw?.reason ?? type,
-    message: flaw?.message ?? '',
-  });
-  return [said('Accepted', refusal), said('ResolvedRefs', unresolved)];
 }
 
 const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
@@ -236,6 +227,6 @@ function hostOf(
   const takers = takersOf(name);
   const hostname = takers.find((taker) => listeners.some((one) => one.hostname === taker))!;
   const owner = listeners.find((one) => one.hostname === hostname)!;
-  const groups = takers.map((taker) => (attached.get(owner)!.get(taker) ?? []).toSorted(byPrecedence));
+  const groups = takers.map((taker) => sortByPrecedence(attached.get(owner)!.get(taker) ?? []));
   return { ...nameOf(name), scope: hostname || '*', rules: unshadowed(groups.flat()) };
 }

@@ -5,6 +5,7 @@ import type { PolicyStatus } from './backend-policies.js';
 import type { GatewayPlan, OwnGateway, ParentStatus } from './gateway-plan.js';
 import type { OwnSet } from './listener-sets.js';
 import { listenerConditions } from './listeners.js';
+import { conditionUnless } from './route-conditions.js';
 
 export interface StoredCondition extends GatewayCondition {
   readonly observedGeneration?: number;
@@ -17,13 +18,16 @@ export interface Saying {
   readonly now: string;
 }
 
+/** The specification allows these conditions only while they are true. */
+const TRANSIENT: readonly string[] = ['PartiallyInvalid', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'];
+
 /** Conditions of other types stay. */
 function said(
   wanted: readonly GatewayCondition[],
   before: readonly StoredCondition[] = [],
   { generation, now }: Saying,
 ): StoredCondition[] {
-  const others = before.filter(({ type }) => !wanted.some((one) => one.type === type));
+  const others = before.filter(({ type }) => !TRANSIENT.includes(type) && !wanted.some((one) => one.type === type));
   const own = wanted.map((one) => {
     const earlier = before.find(({ type }) => type === one.type);
     const lastTransitionTime = earlier?.status === one.status ? earlier.lastTransitionTime : now;
@@ -81,11 +85,22 @@ const FEATURES = [
   'TLSRouteModeTerminate',
 ];
 
-export const classStatus = (before: ClassStatus | undefined, saying: Saying) => ({
-  ...before,
-  supportedFeatures: FEATURES.map((name) => ({ name })),
-  conditions: said([{ type: 'Accepted', status: 'True', reason: 'Accepted', message: '' }], before?.conditions, saying),
-});
+/** No kind of parameters is supported, so a class with a `parametersRef` is not accepted. */
+export function classStatus(
+  before: ClassStatus | undefined,
+  saying: Saying,
+  parametersRef?: { readonly kind: string },
+) {
+  const cause = parametersRef && {
+    reason: 'InvalidParameters',
+    message: `parameters of kind ${parametersRef.kind} are not supported and have no effect; remove spec.parametersRef`,
+  };
+  return {
+    ...before,
+    supportedFeatures: FEATURES.map((name) => ({ name })),
+    conditions: said([conditionUnless('Accepted', cause)], before?.conditions, saying),
+  };
+}
 
 export interface GatewayStatus extends ClassStatus {
   readonly addresses?: readonly { readonly type?: string; readonly value: string }[];
@@ -98,28 +113,22 @@ const ADDRESSES_MAX = 16;
 
 type Seen = GatewayPlan['listenersSeen'];
 
-/** What of a Gateway isn't about its listeners. Each is said only where it was ever true. */
-function ownConditions(
-  { backendCertificate, isInsecure }: OwnGateway,
-  before: readonly StoredCondition[] = [],
-): GatewayCondition[] {
-  const wasSaid = (type: string) => before.some((one) => one.type === type);
+const namesOf = (seen: Seen): string => seen.map(({ listener }) => listener.name).join(', ');
+
+/** The conditions of a Gateway besides Accepted and Programmed. */
+function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: Seen): GatewayCondition[] {
   const flaw = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
-  const resolved = { type: 'ResolvedRefs', status: 'True', reason: 'ResolvedRefs', message: '' } as const;
-  const mode = { type: 'InsecureFrontendValidationMode', reason: 'ConfigurationChanged' } as const;
+  const names = namesOf(seen.filter(({ unresolved }) => unresolved));
+  const ofListeners = { reason: 'ListenersNotResolved', message: `listeners with unresolved references: ${names}` };
+  const insecure = {
+    type: 'InsecureFrontendValidationMode',
+    status: 'True',
+    reason: 'ConfigurationChanged',
+    message: 'clients are admitted without a valid certificate',
+  } as const;
   return [
-    ...(backendCertificate || wasSaid(resolved.type)
-      ? [{ ...resolved, ...(flaw && { ...flaw, status: 'False' as const }) }]
-      : []),
-    ...(isInsecure || wasSaid(mode.type)
-      ? [
-          {
-            ...mode,
-            status: isInsecure ? ('True' as const) : ('False' as const),
-            message: isInsecure ? 'clients get in without a good certificate' : '',
-          },
-        ]
-      : []),
+    conditionUnless('ResolvedRefs', flaw ?? (names ? ofListeners : undefined)),
+    ...(isInsecure ? [insecure] : []),
   ];
 }
 
@@ -140,21 +149,15 @@ export function gatewayStatus(
   const why = holder ? `Gateway ${holder} has a port and hostname that it wants` : 'no node serves it yet';
   const isOpen = !holder && !misplaced && addresses.length > 0;
   const shown = isOpen ? (own ? [own] : addresses.slice(0, ADDRESSES_MAX)) : [];
-  const valid = seen.filter(({ refused, conflict }) => !refused && !conflict);
+  const invalid = seen.filter(({ refused, conflict }) => refused ?? conflict);
+  const ofListeners = { reason: 'ListenersNotValid', message: `listeners that are not accepted: ${namesOf(invalid)}` };
+  const cause = isStrange ? misplaced : invalid.length > 0 ? ofListeners : undefined;
+  const isAccepted = !isStrange && (invalid.length < seen.length || seen.length === 0);
+  const pending = isOpen ? undefined : (misplaced ?? { reason: 'AddressNotAssigned', message: why });
   const conditions: GatewayCondition[] = [
-    {
-      type: 'Accepted',
-      status: !isStrange && (valid.length > 0 || seen.length === 0) ? 'True' : 'False',
-      reason: isStrange ? misplaced.reason : valid.length === seen.length ? 'Accepted' : 'ListenersNotValid',
-      message: isStrange ? misplaced.message : '',
-    },
-    {
-      type: 'Programmed',
-      status: isOpen ? 'True' : 'False',
-      reason: isOpen ? 'Programmed' : isStrange ? 'Invalid' : (misplaced?.reason ?? 'AddressNotAssigned'),
-      message: isOpen ? '' : (misplaced?.message ?? why),
-    },
-    ...ownConditions(gateway, before?.conditions),
+    { ...conditionUnless('Accepted', cause), status: isAccepted ? 'True' : 'False' },
+    conditionUnless('Programmed', isAccepted ? pending : { reason: 'Invalid', message: cause!.message }),
+    ...ownConditions(gateway, seen),
   ];
   return {
     ...before,
@@ -177,7 +180,7 @@ const listenerStatuses = (seen: Seen, before: GatewayStatus | undefined, saying:
     };
   });
 
-const isSound = ({ refused, conflict, unresolved }: Seen[number]): boolean => !refused && !conflict && !unresolved;
+const isSound = ({ refused, conflict, isUnusable }: Seen[number]): boolean => !refused && !conflict && !isUnusable;
 
 /** `seen`: its listeners. */
 export const isSetAccepted = ({ flaw }: OwnSet, seen: Seen): boolean => !flaw && seen.some(isSound);

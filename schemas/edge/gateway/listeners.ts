@@ -4,6 +4,7 @@ import type { EdgeCertificate } from '../edge-table.js';
 import { isHostName } from '../edge-texts.js';
 import { askedClients } from './client-validation.js';
 import {
+  type ConditionCause,
   GATEWAY_GROUP,
   type GatewayCondition,
   type GatewayItem,
@@ -13,12 +14,9 @@ import {
 import { type GatewayPlace, GatewayPlaces, wireOf } from './gateway-places.js';
 import { gatewayServiceKey } from './gateway-service.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
+import { common } from './hostnames.js';
 import { type OwnSet, ownGateways } from './listener-sets.js';
-
-interface Flaw {
-  readonly reason: string;
-  readonly message: string;
-}
+import { describeIgnored } from './route-conditions.js';
 
 export interface SeenListener extends GatewayPlace {
   readonly gateway: ObjectKey;
@@ -32,13 +30,17 @@ export interface SeenListener extends GatewayPlace {
   readonly clients?: string;
   readonly invited?: string;
   /** It serves nothing. */
-  readonly refused?: Flaw;
-  readonly conflict?: Flaw;
-  readonly unresolved?: Flaw;
+  readonly refused?: ConditionCause;
+  readonly conflict?: ConditionCause;
+  readonly unresolved?: ConditionCause;
+  /** Its certificates or CAs are unresolved, or it supports none of its route kinds, so it cannot be served. */
+  readonly isUnusable: boolean;
+  /** The name of another TLS listener on its port that matches some of the same hostnames. */
+  readonly overlapping?: string;
 }
 
 export const isServed = (seen: SeenListener): boolean =>
-  !seen.refused && !seen.conflict && !seen.unresolved && !seen.holder && !seen.misplaced;
+  !seen.refused && !seen.conflict && !seen.isUnusable && !seen.holder && !seen.misplaced;
 
 /** Which routes a listener may have. */
 const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
@@ -79,8 +81,19 @@ export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectK
       gateway,
       seen.filter((one) => !one.refused && !one.conflict),
     );
-    return seen.map((one) => ({ ...one, ...place }));
+    return seen.map((one) => ({ ...one, ...place, ...findOverlap(one, seen) }));
   });
+}
+
+function findOverlap(one: SeenListener, all: readonly SeenListener[]): Pick<SeenListener, 'overlapping'> {
+  const isTls = ({ listener, conflict }: SeenListener) => wireOf(listener.protocol) === 'TLS' && !conflict;
+  const overlaps = (other: SeenListener) =>
+    other !== one &&
+    isTls(other) &&
+    other.listener.port === one.listener.port &&
+    common(one.hostname, other.hostname) !== undefined;
+  const other = isTls(one) ? all.find(overlaps) : undefined;
+  return other ? { overlapping: other.listener.name } : {};
 }
 
 function seenListener(
@@ -88,16 +101,18 @@ function seenListener(
   gateway: GatewayItem,
   whose: Pick<SeenListener, 'gateway' | 'owner'>,
   listener: GatewayListener,
-  conflict: Flaw | undefined,
+  conflict: ConditionCause | undefined,
 ): SeenListener {
   const hostname = (listener.protocol !== 'TCP' && listener.hostname?.toLowerCase()) || '';
   const kinds = kindsOf(listener);
   const asked = askedClients(sources, whose.gateway, gateway, listener);
   const refused = refusalOf(listener, hostname) ?? asked.refused;
   const { certificates, flaw = asked.unresolved } = certificatesOf(sources, whose.owner, listener);
-  const isWrongKind = (listener.allowedRoutes?.kinds?.length ?? 0) > kinds.length;
-  const unresolved = isWrongKind
-    ? { reason: 'InvalidRouteKinds', message: 'some kinds of routes are not served here' }
+  const wrongKind = listener.allowedRoutes?.kinds?.find(
+    ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((one) => one === kind),
+  );
+  const unresolved = wrongKind
+    ? { reason: 'InvalidRouteKinds', message: `route kind ${wrongKind.kind} is not supported on this listener` }
     : flaw;
   return {
     ...whose,
@@ -105,6 +120,7 @@ function seenListener(
     hostname,
     kinds,
     certificates,
+    isUnusable: flaw !== undefined || kinds.length === 0,
     ...(asked.clients && { clients: asked.clients }),
     ...(asked.invited && { invited: asked.invited }),
     ...(refused && { refused }),
@@ -113,7 +129,7 @@ function seenListener(
   };
 }
 
-function refusalOf({ protocol }: GatewayListener, hostname: string): Flaw | undefined {
+function refusalOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
   if (!Object.hasOwn(kindsOfProtocol, protocol))
     return { reason: 'UnsupportedProtocol', message: `${protocol} is not served here` };
   return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'its hostname is none' } : undefined;
@@ -129,8 +145,11 @@ function kindsOf({ protocol, allowedRoutes }: GatewayListener): readonly RouteKi
 }
 
 /** Of a Gateway's own, both are refused: neither was there first. */
-function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]): Flaw | undefined {
-  const others = all.filter((one) => one !== listener && one.port === listener.port);
+function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]): ConditionCause | undefined {
+  // A listener with an unsupported protocol, such as UDP beside TCP, opens no port.
+  const opensPort = ({ protocol }: GatewayListener) => Object.hasOwn(kindsOfProtocol, protocol);
+  if (!opensPort(listener)) return undefined;
+  const others = all.filter((one) => one !== listener && one.port === listener.port && opensPort(one));
   if (others.some(({ protocol }) => wireOf(protocol) !== wireOf(listener.protocol)))
     return { reason: 'ProtocolConflict', message: `another listener has port ${listener.port} with another protocol` };
   if (others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')))
@@ -142,7 +161,7 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
   const certificates: (EdgeCertificate & { id: string })[] = [];
   const [ownerKind = '', ownNamespace = ''] = owner.split('/');
   const from = { group: GATEWAY_GROUP, kind: ownerKind, namespace: ownNamespace };
-  let flaw: Flaw | undefined;
+  let flaw: ConditionCause | undefined;
   const isEnded = protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
   if (isEnded && !tls?.certificateRefs?.length)
     flaw = { reason: 'InvalidCertificateRef', message: 'it names no certificate' };
@@ -161,21 +180,29 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
 
 /** Its conditions, in the API's words. */
 export function listenerConditions(seen: SeenListener): GatewayCondition[] {
-  const { refused, conflict, unresolved, holder, misplaced } = seen;
-  const said = (type: string, flaw: Flaw | undefined, good: string, isBad = false): GatewayCondition => ({
+  const { refused, conflict, unresolved, holder, misplaced, isUnusable, overlapping } = seen;
+  const said = (type: string, flaw: ConditionCause | undefined, good: string, isBad = false): GatewayCondition => ({
     type,
     status: (flaw === undefined) === isBad ? 'False' : 'True',
     reason: flaw?.reason ?? good,
     message: flaw?.message ?? '',
   });
   const invalid =
-    conflict ?? ((unresolved ?? refused ?? misplaced) && { reason: 'Invalid', message: 'see its other conditions' });
+    conflict ??
+    (isUnusable || refused || misplaced ? { reason: 'Invalid', message: 'see its other conditions' } : undefined);
   const waiting =
     holder === undefined ? undefined : { reason: 'Pending', message: `Gateway ${holder} has its port and hostname` };
+  const accepted = said('Accepted', refused ?? conflict, 'Accepted');
+  const options = Object.keys(seen.listener.tls?.options ?? {}).map((name) => `tls.options[${name}]`);
+  const overlap = {
+    reason: 'OverlappingHostnames',
+    message: `its hostname overlaps with that of listener ${overlapping}`,
+  };
   return [
-    said('Accepted', refused ?? conflict, 'Accepted'),
+    { ...accepted, message: accepted.message || describeIgnored(options) },
     said('Programmed', invalid ?? waiting, 'Programmed'),
     said('ResolvedRefs', unresolved, 'ResolvedRefs'),
     said('Conflicted', conflict, 'NoConflicts', true),
+    ...(overlapping === undefined ? [] : [said('OverlappingTLSConfig', overlap, '', true)]),
   ];
 }

@@ -1,17 +1,18 @@
 /** Which of several rules takes a request, as the Gateway API has it. Pure. */
 import type { EdgePath, EdgeRule } from '../edge-table.js';
 
-const ranks = { exact: 2, regex: 1, prefix: 0 } as const;
+/** The specification's criteria for a match, the most significant first. Higher values win. */
+export type Rank = readonly [number, number, number, number, number];
 
-/** Exact paths first, then the longest, then those that ask for more. Others keep their order, which is that of age. */
-export function byPrecedence(a: EdgeRule, b: EdgeRule): number {
-  return (
-    ranks[b.path.kind] - ranks[a.path.kind] ||
-    b.path.value.length - a.path.value.length ||
-    Number(Boolean(b.method)) - Number(Boolean(a.method)) ||
-    (b.headers?.length ?? 0) - (a.headers?.length ?? 0) ||
-    (b.query?.length ?? 0) - (a.query?.length ?? 0)
-  );
+export type RankedRule = EdgeRule & { readonly rank: Rank };
+
+/** Rules of equal rank keep their order, which is that of age. */
+export const sortByPrecedence = (rules: readonly RankedRule[]): EdgeRule[] =>
+  rules.toSorted(compareRanks).map(({ rank: _, ...rule }) => rule);
+
+function compareRanks({ rank: a }: RankedRule, { rank: b }: RankedRule): number {
+  const index = a.findIndex((value, i) => value !== b[i]);
+  return index < 0 ? 0 : b[index]! - a[index]!;
 }
 
 /** Without those that never get a request, since an earlier one takes all of theirs. What is left may be looked up by its path in any order. */

@@ -1,169 +1,132 @@
-/** The rules of routes, as an edge table has them, each with its place among the others. Pure. */
-import { hash } from 'node:crypto';
-import { parseDuration } from '../../cel/values/time.js';
-import type { EdgeValueMatch } from '../edge-filters.js';
+/** Compiles the rules of a route to proxy rules, and collects what its status must report. Pure. */
 import type { PlannedPool } from '../edge-plan.js';
-import type { EdgeAction, EdgePath, EdgeRule, EdgeTarget } from '../edge-table.js';
-import { isFieldName, isLine, isToken } from '../edge-texts.js';
-import type { BackendPolicies } from './backend-policies.js';
-import {
-  type BackendReference,
-  GATEWAY_GROUP,
-  type RouteItem,
-  type RouteMatch,
-  type RouteRule,
-  type ValueMatch,
-} from './gateway-objects.js';
-import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
-import { readFilters } from './route-filters.js';
+import type { EdgeAnswer, EdgeRule, EdgeTarget } from '../edge-table.js';
+import type { BackendReference, ConditionCause, RouteFilter, RouteItem, RouteRule } from './gateway-objects.js';
+import type { RankedRule } from './precedence.js';
+import { type RouteContext, resolveBackend } from './route-backends.js';
+import { compileFilters, validateFilters } from './route-filters.js';
+import { compileMatch, validateMatch } from './route-matches.js';
 
-export interface ReadRoute {
-  readonly rules: readonly EdgeRule[];
+export interface CompiledRoute {
+  readonly rules: readonly RankedRule[];
   readonly pools: Readonly<Record<string, PlannedPool>>;
-  /** Why something that it names isn't there. */
-  readonly unresolved?: { readonly reason: string; readonly message: string };
-  readonly unsupported?: string;
+  /** References that cannot be resolved. */
+  readonly unresolved: readonly ConditionCause[];
+  /** Rules and matches that cannot be applied, each with its field path and the cause. */
+  readonly invalid: readonly string[];
+  /** Some part of it is served as written. */
+  readonly hasValidRule: boolean;
+  /** Field paths of settings that have no effect. */
+  readonly ignored: readonly string[];
 }
 
-/** `key`: `namespace/name`. */
-export function readRoute(
-  sources: GatewaySources,
-  policies: BackendPolicies,
-  key: string,
-  route: RouteItem,
-): ReadRoute {
-  const pools: Record<string, PlannedPool> = {};
-  const missing: { reason: string; message: string }[] = [];
-  const strange: string[] = [];
-  const rules = route.rules.flatMap((rule, index) => {
-    const read = readFilters(rule.filters);
-    if (read.unsupported) strange.push(read.unsupported);
-    const targets = (rule.backendRefs ?? []).map((reference) => {
-      const found = targetOf(sources, policies, { key, route, rule }, reference);
-      if ('reason' in found) missing.push(found);
-      else Object.assign(pools, found.pools);
-      return 'reason' in found
-        ? { weight: reference.weight ?? 1, answer: { status: 500, reason: 'no-backend' } as const }
-        : found.target;
-    });
-    const hasTarget = targets.some(({ weight }) => weight > 0);
-    const action: EdgeAction =
-      read.redirect ??
-      (hasTarget ? { kind: 'forward', targets } : { kind: 'answer', status: 500, reason: 'no-backend' });
-    const filters = Object.keys(read.filters).length > 0 ? { filters: read.filters } : {};
-    return (rule.matches?.length ? rule.matches : [{}]).flatMap((match, place) => {
-      const matched = readMatch(match);
-      // Two dots, since rules of Ingresses begin with a namespace, and no name begins with a dot.
-      const id = `${route.kind.toLowerCase()}..${key.replace('/', '.')}.${index}.${place}`;
-      return matched ? [{ id, source: `${route.kind}/${key}`, ...matched, ...filters, action }] : [];
-    });
-  });
-  const [[unresolved], [unsupported]] = [missing, strange];
-  return { rules, pools, ...(unresolved && { unresolved }), ...(unsupported && { unsupported }) };
+interface CompiledAction extends Pick<CompiledRoute, 'pools' | 'unresolved'> {
+  readonly effect: Pick<EdgeRule, 'action' | 'filters'>;
 }
 
-type Found = { readonly target: EdgeTarget; readonly pools: Record<string, PlannedPool> };
+/** They exist only in the experimental channel. A rule is safe to serve without them. */
+const IGNORED_FIELDS = ['retry', 'sessionPersistence'] as const;
 
-function targetOf(
-  { grants, services }: GatewaySources,
-  policies: BackendPolicies,
-  { key, route, rule }: { readonly key: string; readonly route: RouteItem; readonly rule: RouteRule },
-  {
-    group = '',
-    kind = 'Service',
-    name,
-    namespace = namespaceOf(key),
-    port: wanted,
-    weight = 1,
-    filters,
-  }: BackendReference,
-): Found | { reason: string; message: string } {
-  if (group !== '' || kind !== 'Service')
-    return { reason: 'InvalidKind', message: `nothing serves ${kind} ${name} here` };
-  const from = { group: GATEWAY_GROUP, kind: route.kind, namespace: namespaceOf(key) };
-  const service = `${namespace}/${name}`;
-  if (!isGranted(grants, from, { group, kind, name, namespace }))
-    return { reason: 'RefNotPermitted', message: `no ReferenceGrant lets it have Service ${service}` };
-  const known = services.get(service);
-  const port = known?.ports.find((one) => one.protocol === 'TCP' && one.port === wanted);
-  if (!port || known?.type === 'ExternalName')
-    return { reason: 'BackendNotFound', message: `there is no Service ${service} with a port ${wanted}` };
-  const plain = protocolOf(route.kind, port.appProtocol);
-  const trust = plain === 'tcp' ? undefined : policies.trustOf(service, port.name);
-  if (trust === 'invalid') return { target: { weight, answer: { status: 500, reason: 'no-authority' } }, pools: {} };
-  const protocol = trust ? 'https' : plain;
-  if (!protocol)
-    return {
-      reason: 'UnsupportedProtocol',
-      message: `port ${wanted} of Service ${service} speaks ${port.appProtocol}`,
-    };
-  const requestMs = durationMs(rule.timeouts?.request) ?? durationMs(rule.timeouts?.backendRequest);
-  const id = `${namespace}.${name}.${wanted}${protocol === 'http' ? '' : `.${protocol}`}${requestMs ? `.${requestMs}ms` : ''}${trust ? `.${hash('sha256', JSON.stringify(trust)).slice(0, 8)}` : ''}`;
-  const pool = {
-    source: `${service}:${wanted}`,
-    protocol,
-    service,
-    port: port.name,
-    ...(requestMs && { timeouts: { requestMs } }),
-    ...(trust && { trust }),
-  } as const;
-  const { requestHeaders, responseHeaders } = readFilters(filters).filters;
-  const own = { ...(requestHeaders && { requestHeaders }), ...(responseHeaders && { responseHeaders }) };
-  return { target: { weight, pool: id, ...(Object.keys(own).length > 0 && { filters: own }) }, pools: { [id]: pool } };
-}
-
-/** By what the Service says of its port (GEP-1911). Names of other makers are taken for what the route speaks. */
-function protocolOf(kind: RouteItem['kind'], said = ''): PlannedPool['protocol'] | undefined {
-  if (kind === 'TLSRoute' || kind === 'TCPRoute') return 'tcp';
-  if (kind === 'GRPCRoute' || said === 'kubernetes.io/h2c') return 'h2c';
-  return said === 'kubernetes.io/wss' ? undefined : 'http';
-}
-
-/** `1m30s` (GEP-2257). Undefined for none, and for `0s`, which is no limit. */
-function durationMs(text = ''): number | undefined {
-  return Number((parseDuration(text)?.nanos ?? 0n) / 1_000_000n) || undefined;
-}
-
-/** Undefined where it has what no request could match, or what no file may have. */
-function readMatch({
-  path,
-  headers,
-  queryParams,
-  method,
-}: RouteMatch): Omit<EdgeRule, 'id' | 'source' | 'action'> | undefined {
-  const read = typeof method === 'object' ? grpcPath(method) : pathOf(path);
-  const [ofHeaders, ofQuery] = [valuesOf(headers), valuesOf(queryParams)];
-  if (!isToken(read.value) || !ofHeaders || !ofQuery) return undefined;
+export function compileRoute(context: RouteContext, route: RouteItem): CompiledRoute {
+  const all = route.rules.map((rule, index) => compileRule(context, rule, index));
   return {
-    path: read,
-    ...(typeof method === 'string' && { method }),
-    ...(ofHeaders.length > 0 && { headers: ofHeaders }),
-    ...(ofQuery.length > 0 && { query: ofQuery }),
+    rules: all.flatMap(({ rules }) => rules),
+    pools: Object.assign({}, ...all.map(({ pools }) => pools)),
+    unresolved: all.flatMap(({ unresolved }) => unresolved),
+    invalid: all.flatMap(({ invalid }) => invalid),
+    hasValidRule: all.some(({ hasValidRule }) => hasValidRule),
+    ignored: all.flatMap(({ ignored }) => ignored),
   };
 }
 
-function pathOf({ type = 'PathPrefix', value = '/' }: NonNullable<RouteMatch['path']> = {}): EdgePath {
-  if (type === 'Exact') return { kind: 'exact', value };
-  if (type === 'RegularExpression') return { kind: 'regex', value: `${value}$` };
-  return { kind: 'prefix', value: value.replace(/(?<=.)\/$/, '') };
+/**
+ * A rule whose filters cannot be applied keeps its matches and answers with an error. If it were left out, a broader
+ * rule could forward the same requests without the filter, which may be a login.
+ */
+function compileRule(context: RouteContext, written: RouteRule, index: number): CompiledRoute {
+  const { kind, key } = context;
+  const field = `spec.rules[${index}]`;
+  const rule = hoistBackendFilters(written);
+  const problem = validateRule(rule);
+  const { effect, pools, unresolved } = problem ? refuseRequests(context, rule) : compileAction(context, rule);
+  const invalid = problem ? [`${field}: ${problem}, so its requests receive an error`] : [];
+  const rules = (rule.matches?.length ? rule.matches : [{}]).flatMap((match, place) => {
+    const cause = validateMatch(match);
+    if (cause) invalid.push(`${field}.matches[${place}]: ${cause}, so it matches no request`);
+    // The id has two dots because the ids of Ingress rules begin with a namespace, and no name begins with a dot.
+    const id = `${kind.toLowerCase()}..${key.replace('/', '.')}.${index}.${place}`;
+    return cause ? [] : [{ id, source: `${kind}/${key}`, ...compileMatch(match), ...effect }];
+  });
+  const ignored = IGNORED_FIELDS.filter((name) => rule[name]).map((name) => `${field}.${name}`);
+  return { rules, pools, unresolved, invalid, hasValidRule: !problem && rules.length > 0, ignored };
 }
 
-function grpcPath({ type = 'Exact', service, method }: Exclude<RouteMatch['method'], string | undefined>): EdgePath {
-  if (type === 'Exact' && service && method) return { kind: 'exact', value: `/${service}/${method}` };
-  if (type === 'Exact' && service) return { kind: 'prefix', value: `/${service}` };
-  if (!service && !method) return { kind: 'prefix', value: '/' };
-  return { kind: 'regex', value: `/${service ?? '[^/]+'}/${method ?? '[^/]+'}$` };
+const modifiesHeaders = ({ requestHeaderModifier, responseHeaderModifier }: RouteFilter): boolean =>
+  Boolean(requestHeaderModifier ?? responseHeaderModifier);
+
+/** The proxy applies only header modifiers per backend. With a single backend, its other filters are the rule's. */
+function hoistBackendFilters(rule: RouteRule): RouteRule {
+  const [only, ...others] = rule.backendRefs ?? [];
+  if (!only?.filters || only.weight === 0 || others.length > 0) return rule;
+  return {
+    ...rule,
+    filters: [...(rule.filters ?? []), ...only.filters.filter((one) => !modifiesHeaders(one))],
+    backendRefs: [{ ...only, filters: only.filters.filter(modifiesHeaders) }],
+  };
 }
 
-/** Of several for one name, the first counts. */
-function valuesOf(all: readonly ValueMatch[] = []): EdgeValueMatch[] | undefined {
-  const first = new Map(all.toReversed().map((one) => [one.name.toLowerCase(), one]));
-  const isSound = all.every(({ name, value }) => isFieldName(name) && isLine(value));
-  return isSound
-    ? Array.from(first.values(), ({ type, name, value }) => ({
-        name,
-        kind: type === 'RegularExpression' ? 'regex' : 'exact',
-        value,
-      }))
-    : undefined;
+function validateRule({ filters = [], backendRefs = [], matches = [] }: RouteRule): string | undefined {
+  const ofBackends = backendRefs.map((one) => one.filters ?? []);
+  const problem = [filters, ...ofBackends].map(validateFilters).find(Boolean);
+  if (problem) return problem;
+  const perBackend = ofBackends.flat().find((one) => !modifiesHeaders(one));
+  if (perBackend) return `filter ${perBackend.type} is not supported on one of several backendRefs`;
+  const replacesPrefix = filters.some(
+    (one) => (one.urlRewrite ?? one.requestRedirect)?.path?.type === 'ReplacePrefixMatch',
+  );
+  const hasOtherMatch = matches.some(({ path }) => (path?.type ?? 'PathPrefix') !== 'PathPrefix');
+  return replacesPrefix && hasOtherMatch ? 'ReplacePrefixMatch requires a PathPrefix match' : undefined;
+}
+
+/** gRPC clients read 503 as UNAVAILABLE, which the specification demands, and 500 as UNKNOWN. */
+const errorAnswer = ({ kind }: RouteContext, reason: string): EdgeAnswer => ({
+  status: kind === 'GRPCRoute' ? 503 : 500,
+  reason,
+});
+
+function refuseRequests(context: RouteContext, { filters = [], backendRefs = [] }: RouteRule): CompiledAction {
+  const all = [...filters, ...backendRefs.flatMap((one) => one.filters ?? [])];
+  const unresolved = all
+    .flatMap(({ extensionRef }) => extensionRef ?? [])
+    .map(({ kind, name }) => ({ reason: 'InvalidKind', message: `extension filter ${kind} ${name} is not supported` }));
+  return { effect: { action: { kind: 'answer', ...errorAnswer(context, 'invalid-filter') } }, pools: {}, unresolved };
+}
+
+function compileAction(context: RouteContext, rule: RouteRule): CompiledAction {
+  const pools: Record<string, PlannedPool> = {};
+  const unresolved: ConditionCause[] = [];
+  const targets = (rule.backendRefs ?? []).map((reference): EdgeTarget => {
+    const backend = resolveBackend(context, rule, reference);
+    const share = compileShare(reference);
+    if (backend.kind === 'untrusted') return { ...share, answer: errorAnswer(context, 'no-authority') };
+    if (backend.kind === 'unresolved') {
+      unresolved.push(backend.cause);
+      return { ...share, answer: errorAnswer(context, 'no-backend') };
+    }
+    pools[backend.id] = backend.pool;
+    return { ...share, pool: backend.id };
+  });
+  const { filters, redirect } = compileFilters(rule.filters ?? []);
+  const forward: EdgeRule['action'] = targets.some(({ weight }) => weight > 0)
+    ? { kind: 'forward', targets }
+    : { kind: 'answer', ...errorAnswer(context, 'no-backend') };
+  return {
+    effect: { ...(Object.keys(filters).length > 0 && { filters }), action: redirect ?? forward },
+    pools,
+    unresolved,
+  };
+}
+
+function compileShare({ weight = 1, filters = [] }: BackendReference): Pick<EdgeTarget, 'weight' | 'filters'> {
+  return { weight, ...(filters.length > 0 && { filters: compileFilters(filters).filters }) };
 }

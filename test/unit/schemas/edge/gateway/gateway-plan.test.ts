@@ -1,86 +1,27 @@
 import test from 'ava';
 import { parse } from 'yaml';
-import { tableOf } from '../../../../../schemas/edge/edge-plan.js';
 import type { EdgeTable } from '../../../../../schemas/edge/edge-table.js';
 import type {
   GatewayItem,
-  GrantItem,
   ListenerSetItem,
   PolicyItem,
   RouteItem,
 } from '../../../../../schemas/edge/gateway/gateway-objects.js';
-import { gatewayPlan } from '../../../../../schemas/edge/gateway/gateway-plan.js';
 import { listenerConditions } from '../../../../../schemas/edge/gateway/listeners.js';
-import { edgeSecret } from '../../../../../schemas/edge/ingress/ingress-sources.js';
-import { readAuthorities } from '../../../../../schemas/edge/read-authorities.js';
+import { anIngress, edgeTable } from '../../../../harness/edge-parts.js';
 import { flawsOf } from '../../../../harness/edge-table-flaws.js';
-import { anIngress, aService, edgeTable, outcomeOf, tlsData } from '../../../../harness/edge-parts.js';
-
-const item = { created: '2026-01-01T00:00:00Z', generation: 1 };
-const aGateway = (listeners: string, more: Partial<GatewayItem> = {}): GatewayItem => ({
-  ...item,
-  className: 'troupe',
-  listeners: parse(listeners),
-  ...more,
-});
-const aRoute = (spec: string, more: Partial<RouteItem> = {}): RouteItem => ({
-  ...item,
-  kind: 'HTTPRoute',
-  parentRefs: [{ name: 'gw' }],
-  hostnames: [],
-  rules: [],
-  ...parse(spec),
-  ...more,
-});
-
-interface World {
-  readonly gateways: Readonly<Record<string, GatewayItem>>;
-  readonly routes?: Readonly<Record<string, RouteItem>>;
-  readonly grants?: Readonly<Record<string, GrantItem>>;
-  readonly sets?: Readonly<Record<string, ListenerSetItem>>;
-  readonly policies?: Readonly<Record<string, PolicyItem>>;
-  /** Of the nodes. */
-  readonly addresses?: readonly string[];
-}
-
-const secrets = new Map([['shop/tls', edgeSecret(tlsData('a.example'))]]);
-const trusted = { 'ca.crt': Buffer.from(tlsData('ca.example')['tls.crt']!, 'base64').toString() };
-const authorities = new Map([
-  ['shop/ca', readAuthorities(trusted)],
-  ['shop/empty', readAuthorities({})],
-]);
-const services = new Map(['shop/web', 'shop/next', 'other/web'].map((key) => [key, aService()]));
-
-function planOf({ gateways, routes = {}, grants = {}, sets = {}, policies = {}, addresses = ['192.0.2.1'] }: World) {
-  return gatewayPlan({
-    gateways: Object.entries(gateways),
-    classes: new Set(['troupe']),
-    routes: Object.entries(routes).map(([key, route]) => [`${route.kind}/${key}`, route]),
-    grants: Object.entries(grants),
-    sets: Object.entries(sets),
-    addresses,
-    labelsOf: (namespace) => ({ team: namespace }),
-    services,
-    secrets,
-    policies: Object.entries(policies),
-    authorities,
-  });
-}
-
-function outcomesOf(world: World) {
-  const table = tableOf(planOf(world), services, () => [], { node: 'a' });
-  return { table, outcome: (host: string, path = '/', more = {}) => outcomeOf(table, { host, path, ...more }) };
-}
-
-/** `Accepted=True` … of the only parent. */
-function conditionsOf(world: World, route = 'HTTPRoute/shop/r'): string[] {
-  const [parent] = planOf(world).parents.get(route) ?? [];
-  return (parent?.conditions ?? []).map(({ type, status, reason }) => `${type}=${status} ${reason}`);
-}
-
-const plain = aGateway('[{ name: http, port: 80, protocol: HTTP }]');
-const toWeb = 'backendRefs: [{ name: web, port: 8080 }]';
-const toNext = 'backendRefs: [{ name: next, port: 8080 }]';
+import {
+  aGateway,
+  aRoute,
+  conditionsOf,
+  item,
+  outcomesOf,
+  plain,
+  planOf,
+  toNext,
+  toWeb,
+  type World,
+} from '../../../../harness/gateway-parts.js';
 
 test('a route leads from the hosts that it shares with the listener to its Service', (t) => {
   const world: World = {
@@ -381,7 +322,7 @@ test('filters change requests, send them elsewhere, or are refused', (t) => {
   });
   const mirror = world('{ type: RequestMirror, requestMirror: {} }');
   t.is(conditionsOf(mirror)[0], 'Accepted=False UnsupportedValue');
-  t.is(outcomesOf(mirror).outcome('x', '/a'), '404 no-route');
+  t.is(outcomesOf(mirror).outcome('x', '/a'), '500 invalid-filter');
 });
 
 test('a GRPCRoute goes by service and method, over HTTP/2', (t) => {

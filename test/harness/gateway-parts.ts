@@ -1,0 +1,87 @@
+/** Gateways and routes as the Gateway API's compiler receives them, written briefly. */
+import { parse } from 'yaml';
+import { tableOf } from '../../schemas/edge/edge-plan.js';
+import type {
+  GatewayItem,
+  GrantItem,
+  ListenerSetItem,
+  PolicyItem,
+  RouteItem,
+} from '../../schemas/edge/gateway/gateway-objects.js';
+import { gatewayPlan } from '../../schemas/edge/gateway/gateway-plan.js';
+import { edgeSecret } from '../../schemas/edge/ingress/ingress-sources.js';
+import { readAuthorities } from '../../schemas/edge/read-authorities.js';
+import { aService, outcomeOf, tlsData } from './edge-parts.js';
+
+export const item = { created: '2026-01-01T00:00:00Z', generation: 1 };
+export const aGateway = (listeners: string, more: Partial<GatewayItem> = {}): GatewayItem => ({
+  ...item,
+  className: 'troupe',
+  listeners: parse(listeners),
+  ...more,
+});
+export const aRoute = (spec: string, more: Partial<RouteItem> = {}): RouteItem => ({
+  ...item,
+  kind: 'HTTPRoute',
+  parentRefs: [{ name: 'gw' }],
+  hostnames: [],
+  rules: [],
+  ...parse(spec),
+  ...more,
+});
+
+export interface World {
+  readonly gateways: Readonly<Record<string, GatewayItem>>;
+  readonly routes?: Readonly<Record<string, RouteItem>>;
+  readonly grants?: Readonly<Record<string, GrantItem>>;
+  readonly sets?: Readonly<Record<string, ListenerSetItem>>;
+  readonly policies?: Readonly<Record<string, PolicyItem>>;
+  /** Of the nodes. */
+  readonly addresses?: readonly string[];
+}
+
+const secrets = new Map([['shop/tls', edgeSecret(tlsData('a.example'))]]);
+const trusted = { 'ca.crt': Buffer.from(tlsData('ca.example')['tls.crt']!, 'base64').toString() };
+const authorities = new Map([
+  ['shop/ca', readAuthorities(trusted)],
+  ['shop/empty', readAuthorities({})],
+]);
+const services = new Map(['shop/web', 'shop/next', 'other/web'].map((key) => [key, aService()]));
+
+export function planOf({
+  gateways,
+  routes = {},
+  grants = {},
+  sets = {},
+  policies = {},
+  addresses = ['192.0.2.1'],
+}: World) {
+  return gatewayPlan({
+    gateways: Object.entries(gateways),
+    classes: new Set(['troupe']),
+    routes: Object.entries(routes).map(([key, route]) => [`${route.kind}/${key}`, route]),
+    grants: Object.entries(grants),
+    sets: Object.entries(sets),
+    addresses,
+    labelsOf: (namespace) => ({ team: namespace }),
+    services,
+    secrets,
+    policies: Object.entries(policies),
+    authorities,
+  });
+}
+
+export function outcomesOf(world: World) {
+  const table = tableOf(planOf(world), services, () => [], { node: 'a' });
+  return { table, outcome: (host: string, path = '/', more = {}) => outcomeOf(table, { host, path, ...more }) };
+}
+
+/** `Accepted=True` … of the only parent. */
+export function conditionsOf(world: World, route = 'HTTPRoute/shop/r'): string[] {
+  const [parent] = planOf(world).parents.get(route) ?? [];
+  return (parent?.conditions ?? []).map(({ type, status, reason }) => `${type}=${status} ${reason}`);
+}
+
+export const plain = aGateway('[{ name: http, port: 80, protocol: HTTP }]');
+export const toWeb = 'backendRefs: [{ name: web, port: 8080 }]';
+export const toNext = 'backendRefs: [{ name: next, port: 8080 }]';
