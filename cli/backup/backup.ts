@@ -2,10 +2,11 @@
 import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
-import { ownControl, storeHost } from '../../schemas/fleet/machines.js';
+import { ownControl } from '../../schemas/fleet/machines.js';
 import { askStore } from '../fleet/ask-store.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
-import { storeAccess, withFormat } from '../fleet/store-access.js';
+import { describeLostAddress } from '../fleet/own-address.js';
+import { adminStoreHost, storeAccess, withFormat } from '../fleet/store-access.js';
 import { Progress } from '../progress.js';
 import { troupeVersion } from '../version.js';
 import { writeBackup } from './backup-file.js';
@@ -22,12 +23,14 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   const file = path.resolve(name);
   if (existsSync(file) && !isBackup(file)) throw new Error(`${file} is there, and is no backup: name another file`);
   const progress = new Progress();
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) progress.say(`Warning: ${lostAddress}`);
   const own = privateBeside(file);
   try {
     const copy = path.join(own, 'store.rdb');
     const made = new Date().toISOString();
     // All that was acknowledged before, as a new replica gets it.
-    await progress.step('Copying the store', () => askStore(folder, storeHost(fleet), ['--rdb', copy]));
+    await progress.step('Copying the store', () => askStore(folder, adminStoreHost(fleet), ['--rdb', copy]));
     const secrets = {
       ca: folder.secret('ca'),
       caKey: folder.secret('caKey'),

@@ -122,6 +122,15 @@ export class FleetRecords {
   }
 }
 
+/**
+ * The `since` of a joining control-plane node: later than that of all others, even if the clock was ahead when they
+ * joined. It decides which node has the Redis primary, and an empty node that came first would erase the store.
+ */
+export function nextJoinTime(machines: readonly MachineRecord[], nowMs: number): string {
+  const others = machines.flatMap(({ address, since }) => (address === undefined ? [] : Date.parse(since) + 1));
+  return new Date(Math.max(nowMs, ...others)).toISOString();
+}
+
 const ofMachines = { labelSelector: `${FLEET_LABEL}=machine` };
 
 const valueIn = <T>({ data }: Secret): T => JSON.parse(Buffer.from(data?.['record'] ?? 'e30=', 'base64').toString());

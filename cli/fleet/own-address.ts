@@ -1,16 +1,40 @@
 /** Where this machine is on the network that the fleet's machines share. */
+import { BlockList, isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../command-line.js';
 import { machineAddress } from '../machine-address.js';
+
+const localAddresses = () => Object.values(networkInterfaces()).flatMap((list) => list ?? []);
 
 /** The address by which the others reach this machine. Throws one line. */
 export function ownAddress(given: string | undefined): string {
   const own = given ?? machineAddress();
   if (own === undefined)
     throw new Error('this machine has no address that others could reach: --address 10.0.0.1 names one');
-  const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
+  const all = localAddresses();
   if (!all.some(({ address }) => address === own))
     throw new Error(`${own} is no address of this machine: it has ${all.map(({ address }) => address).join(', ')}`);
   return own;
+}
+
+/** One line with the cause and the fix if this is a control-plane node that no longer has its address. */
+export function describeLostAddress(fleet: Fleet): string | undefined {
+  const own = ownControl(fleet)?.address;
+  if (own === undefined || localAddresses().some(({ address }) => address === own)) return undefined;
+  const command = commandLine('change-address', [machineAddress() ?? 'ADDRESS']);
+  return `the control plane on ${fleet.machine} cannot run because this machine no longer has its IP address ${own}: restore that address, or run \`${command}\``;
+}
+
+/** Whether `other` is on the subnet of `own`, which is an IPv4 address of this machine. */
+export function isOnSubnetOf(own: string, other: string): boolean {
+  const prefix = localAddresses()
+    .find(({ address }) => address === own)
+    ?.cidr?.split('/')[1];
+  if (prefix === undefined || !isIPv4(own)) return false;
+  const subnet = new BlockList();
+  subnet.addSubnet(own, Number(prefix));
+  return subnet.check(other);
 }
 
 /** Shared addresses go where this machine's own one is. */

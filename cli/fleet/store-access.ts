@@ -2,7 +2,7 @@
 import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
-import { type Fleet, ownControl, storeHost } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasKeepers, ownControl, storeHost } from '../../schemas/fleet/machines.js';
 import { assertClusterName, storeSettings } from '../cluster/settings.js';
 import { processPorts } from '../process-ports.js';
 import { Progress } from '../progress.js';
@@ -23,6 +23,10 @@ export interface StoreAccess extends RedisAccess {
   readonly fleet?: Fleet;
 }
 
+/** Where commands reach the Redis primary: over loopback if it is always on this node, whose address may have changed. */
+export const adminStoreHost = (fleet: Fleet): string =>
+  !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
+
 /** Throws one line where the options lead to no store. */
 export function storeAccess(options: StoreOptions): StoreAccess {
   const { store, cluster = 'troupe' } = options;
@@ -38,7 +42,7 @@ export function storeAccess(options: StoreOptions): StoreAccess {
   const fleet = folder.read();
   if (!ownControl(fleet)) throw new Error(`${fleet.machine} runs pods alone: type this on a control machine`);
   return {
-    url: `rediss://${hostIn(storeHost(fleet))}:${fleet.ports.redis}`,
+    url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,
     username: 'troupe.admin',
     password: folder.secret('redisAdmin'),
     ca: folder.secret('ca'),

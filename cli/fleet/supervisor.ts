@@ -60,6 +60,11 @@ export class Supervisor {
     }
   }
 
+  /** Does nothing if no program has that name. */
+  async restart(name: string): Promise<void> {
+    await this.#kept.get(name)?.restart();
+  }
+
   stop(): Promise<void> {
     return this.run([]);
   }
@@ -86,6 +91,10 @@ class KeptProgram {
       launcher.writeFiles(program);
       return this.#running.reload(program).catch((error: Error) => say(`${program.name}: ${error.message}`));
     }
+    await this.restart();
+  }
+
+  async restart(): Promise<void> {
     await this.stop();
     this.#start();
   }

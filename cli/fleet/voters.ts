@@ -1,5 +1,5 @@
-/** The voters of a fleet's control machines, when another machine takes the place of one of them. */
-import { sleep } from '../../runtime/process/clock.js';
+/** The voters of a fleet's control machines, when one of them is replaced or changes its address. */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { type KnownFleet, registerOf } from '../keeper/register-of.js';
@@ -29,9 +29,23 @@ export async function letVoterIn(machine: string, { folder, fleet, clock }: Plac
   const { controlMachines, ports } = fleet();
   const urlOf = ({ address }: Fleet['controlMachines'][0]) => voterUrl(address, ports);
   const beginner = urlOf(controlMachines.find(({ name }) => name === machine)!);
-  for (const endMs = clock.monotonic() + patienceMs; ; await sleep(clock, retryMs)) {
+  return retry(clock, () => register.letIn(beginner, controlMachines.map(urlOf)));
+}
+
+/** Gives this node's etcd member another address. Can be repeated. Rejects if etcd has no quorum. */
+export function moveVoter(address: string, { folder, fleet, clock }: Place): Promise<void> {
+  const register = registerOf(knownFleet(folder, fleet), clock);
+  const { machine, ports } = fleet();
+  return retry(clock, () => register.moveMember(machine, voterUrl(address, ports))).catch((error: Error) => {
+    throw new Error(`cannot update the etcd member ${machine}: ${error.message}. Run the command again`);
+  });
+}
+
+async function retry(clock: Clock, work: () => Promise<void>): Promise<void> {
+  // Unlike the clock's timers, this pause keeps a command's process alive.
+  for (const endMs = clock.monotonic() + patienceMs; ; await pause(retryMs)) {
     try {
-      return await register.letIn(beginner, controlMachines.map(urlOf));
+      return await work();
     } catch (error) {
       if (clock.monotonic() > endMs) throw error;
     }

@@ -83,6 +83,15 @@ export class EtcdRegister implements ViewRegister {
       await this.#ask('/v3/cluster/member/add', { peerURLs: [beginner] });
   }
 
+  /** Changes the peer URL of the member with that name. Can be repeated, and should be if it throws. */
+  async moveMember(name: string, peerUrl: string): Promise<void> {
+    const { members = [] } = (await this.#ask('/v3/cluster/member/list', {})) as { members?: readonly Voter[] };
+    const member = members.find((one) => one.name === name);
+    if (!member) throw new Error(`etcd has no member ${name}`);
+    if (member.peerURLs?.includes(peerUrl) !== true)
+      await this.#ask('/v3/cluster/member/update', { ID: member.ID, peerURLs: [peerUrl] });
+  }
+
   async #ask(path: string, body: object): Promise<unknown> {
     const [own, ...others] = this.options.servers;
     const failures = this.#failures;
