@@ -158,7 +158,9 @@ export class AskingClient extends ResourceClient {
   ): Promise<Written> {
     const message: Patch = { preconditions: {}, fieldManager: this.originator.fieldManager, ...patch };
     const definition = this.#kind(type);
-    return message.patchType === 'apply' && message.target === ''
+    // A precondition refers to an existing object. Creating one instead would undo a deletion that has just happened.
+    const mayCreate = !message.preconditions.uid && !message.preconditions.resourceVersion;
+    return message.patchType === 'apply' && message.target === '' && mayCreate
       ? this.#apply(definition, key, message, options)
       : this.#change(definition, key, { method: 'patch', message }, options);
   }

@@ -73,6 +73,7 @@ export abstract class ResourceClient {
     object: KubeObject,
     options?: AskOptions & Partial<Omit<Replace, 'object'>>,
   ): Promise<Written>;
+  /** A server-side apply creates a missing object, unless it has preconditions: then it throws NotFoundError. */
   abstract patch(
     type: string,
     key: ObjectKey,

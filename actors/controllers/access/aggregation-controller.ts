@@ -6,6 +6,7 @@ import type { View, ViewChange, ViewSpec } from '../../../runtime/views/view.js'
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
+import { unlessGone } from '../write-errors.js';
 
 const TYPE = 'clusterroles.rbac.authorization.k8s.io';
 
@@ -66,14 +67,15 @@ export class AggregationController implements Controller {
     if (deepEqual(rules, role.rules ?? [])) return done;
     const patch = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'ClusterRole', metadata: { name: key }, rules };
     const preconditions = { uid: role.metadata.uid };
-    await client.patch(TYPE, key, {
+    const apply = {
       patchType: 'apply',
       force: true,
       fieldManager: this.name,
       patch,
       target: '',
       preconditions,
-    });
+    } as const;
+    await unlessGone(client.patch(TYPE, key, apply));
     return done;
   }
 }
