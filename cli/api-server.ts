@@ -28,8 +28,9 @@ import type { Draft } from '../runtime/admission/resource-client.js';
 import { PEOPLE } from '../schemas/kinds/access/people.js';
 import type { ApiGates } from './access/api-gates.js';
 import { bootstrapObjects } from '../schemas/kinds/core/bootstrap-objects.js';
+import { joinHostPort, localHostOf } from '../schemas/network/listen-address.js';
 import { apiServiceOf } from '../schemas/network/service-ranges.js';
-import { keepApiService } from './api-service-keeper.js';
+import { type ApiServiceKeeper, keepApiService } from './api-service-keeper.js';
 import type { Authorization } from './authorization.js';
 import { keepFlowControl } from './flow-control-keeper.js';
 import { addressForPods } from './machine-address.js';
@@ -109,26 +110,28 @@ export async function serveApi(
   wiring: Wiring,
   facts: ApiFacts,
   ends: Ends,
-): Promise<ServedApi & { server: GatewayServer; port: number }> {
+): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceKeeper }> {
   const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
   const server = apiServer(wiring, facts);
   await wiring.get(RemoteApis).start();
   await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
   await wiring.get(TypeCaches).of(PEOPLE.type); // Whose certificates are refused must be known before the first request.
-  const port = await listen(server, host, ports);
+  const machineAddress = addressForPods();
+  const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
   ends.push(() => server.stop());
   const caCertificatePem = trustedPem(certificates.ca);
   const place = {
     apiHost: host,
     apiPort: port,
-    machineAddress: addressForPods(),
+    machineAddress,
     serviceAddress: apiServiceOf(serviceRange).host,
   };
   const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
   await ensure(bootstrapObjects(known));
   const keeping = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
-  ends.push(await keepApiService(keeping, known), await keepFlowControl(keeping));
-  return { server, port, url: apiUrl(host, port), certificates };
+  const apiService = await keepApiService(keeping, known);
+  ends.push(() => apiService.stop(), await keepFlowControl(keeping));
+  return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
 }
 
 /** Tries the ports in order; the last one's error is thrown. Resolves with the one that it listens on. */
@@ -145,10 +148,6 @@ export async function listen(
     }
   }
   return server.start(host, ports.at(-1)!);
-}
-
-function apiUrl(host: string, port: number): string {
-  return `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
 function platform(): string {

@@ -34,7 +34,7 @@ import { type NetworkSwitch, networkSwitch } from './machine-network.js';
 import { nodePortsOf } from './node-port.js';
 import { foundServiceRange, keptServiceRange6 } from './service-ranges.js';
 import { podTokens } from './pod-tokens.js';
-import { podsApiOf } from './pods-api.js';
+import { podsApiOf, publishPodListener } from './pods-api.js';
 import { endAll, type Life, processPorts } from './process-ports.js';
 import { policiesAreOn } from './policy-switch.js';
 import type { Progress } from './progress.js';
@@ -98,9 +98,9 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   await keepEdgeSwitch(store, options.edge);
   const { range: asked, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await foundServiceRange({ store, asked, progress: options.progress });
-  const certificates = await new Certificates(store, clock, random).ensure(
-    serverNames(host, apiServiceOf(serviceRange).host),
-  );
+  const issuer = new Certificates(store, clock, random);
+  const ensureCertificates = () => issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host));
+  const certificates = await ensureCertificates();
   const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
   const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
   const { plugInChoice, auditedClient } = gates;
@@ -133,7 +133,9 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   await tellOfStoredIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
   const openPort = nodePortsOf(served.server, life.logger);
   // Where whoever is authenticated may do everything, no pod gets there unless the user has opened a way.
-  const openPodsApi = authorization?.isClosed ? podsApiOf(served.server, life.logger) : undefined;
+  const openPodsApi = authorization?.isClosed
+    ? podsApiOf(served.server, life.logger, (listener) => publishPodListener(served, listener, ensureCertificates))
+    : undefined;
   const edge = { host, isOff: await edgeIsOff(store) };
   const place = {
     clusterId,

@@ -3,7 +3,7 @@ import type { Draft, ResourceClient } from '../runtime/admission/resource-client
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import { AlreadyExistsError, ConflictError } from '../schemas/errors.js';
 import { relocated } from '../schemas/kinds/core/api-service-objects.js';
-import type { NewObject } from '../schemas/kinds/core/bootstrap-objects.js';
+import { type NewObject, withDialableServer } from '../schemas/kinds/core/bootstrap-objects.js';
 import { reconciledRole } from '../schemas/kinds/access/reconciled-role.js';
 import { reconciledFlow } from '../schemas/kinds/flow-control/reconciled-flow.js';
 import { withSecondRange } from '../schemas/kinds/networking/service-cidr.js';
@@ -42,7 +42,8 @@ async function update(client: ResourceClient, type: string, existing: KubeObject
   const role = reconciledRole(existing, object as NewObject);
   const flow = reconciledFlow(existing, object);
   const ranges = withSecondRange(existing, object);
-  const wanted = [role, flow, ranges].find((one) => one !== existing) ?? relocated(existing, object);
+  const info = withDialableServer(existing, object as NewObject);
+  const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? relocated(existing, object);
   if (wanted === existing) return;
   const { uid, resourceVersion } = existing.metadata;
   if (wanted !== object) {

@@ -5,14 +5,13 @@ import type { Bus, Subscription } from '../bus/bus.js';
 import { apiCallsSubject } from '../bus/subjects.js';
 import { connectTo } from '../runtime/services/destination.js';
 import type { ApiCall } from '../schemas/messages/node-link.js';
-
-const EVERYWHERE = new Set(['0.0.0.0', '::']);
+import { localHostOf } from '../schemas/network/listen-address.js';
 
 /** `host`, `port`: where this gateway listens. */
 export const serveFarPods = (bus: Bus, host: string, port: number): Subscription =>
   bus.serveQueue(apiCallsSubject, async ({ message }) => {
     const { node, id } = message as ApiCall; // Hosts alone may say it.
     const pod = await connectTo(bus, { node, open: { kind: 'api', id } });
-    const api = connect({ host: EVERYWHERE.has(host) ? '127.0.0.1' : host, port, allowHalfOpen: true });
+    const api = connect({ host: localHostOf(host), port, allowHalfOpen: true });
     void Promise.all([pipeline(pod, api), pipeline(api, pod)]).catch(() => {}); // Either side may leave.
   });

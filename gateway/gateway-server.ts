@@ -14,6 +14,7 @@ import { HttpsServer, type TlsFiles } from './http/https-server.js';
 import { LateHttpsServer } from './http/late-https-server.js';
 import { NodeServer } from './nodes/node-server.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
+import { advertisedHostOf, joinHostPort } from '../schemas/network/listen-address.js';
 import type { GatewayParts } from './resource-call.js';
 import { WatchHubs } from './watch/watch-hubs.js';
 
@@ -107,10 +108,13 @@ export class GatewayServer {
     tls.proxies?.onChange(() => this.renewCertificates(this.#tls));
   }
 
-  /** Resolves with the port that it listens on; port 0 picks one. Throws ListenError (`code` EADDRINUSE, one line). */
-  async start(host: string, port: number): Promise<number> {
+  /**
+   * Resolves with the port that it listens on; port 0 picks one. Discovery publishes `machineAddress` in place of a
+   * wildcard host. Throws ListenError (`code` EADDRINUSE, one line).
+   */
+  async start(host: string, port: number, machineAddress?: string): Promise<number> {
     const chosen = await this.#https.start(host, port);
-    this.core.address = host.includes(':') ? `[${host}]:${chosen}` : `${host}:${chosen}`;
+    this.core.address = joinHostPort(advertisedHostOf(host, machineAddress), chosen);
     return chosen;
   }
 

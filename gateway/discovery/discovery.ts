@@ -95,7 +95,7 @@ export class Discovery {
       ['/version', () => jsonResponse(200, this.version)],
     ]);
     if (!signer) return pages;
-    pages.set(CONFIGURATION_PATH, () => configurationAnswer(signer, this.address()));
+    pages.set(CONFIGURATION_PATH, (request) => configurationAnswer(signer, request, this.address()));
     return pages.set(KEYS_PATH, () => keysAnswer(signer));
   }
 

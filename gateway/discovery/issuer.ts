@@ -1,5 +1,6 @@
 /** OpenID Connect discovery: how others verify the tokens of service accounts by themselves. */
-import type { ApiResponse } from '../api-request.js';
+import { hostOfAuthority, isWildcardHost } from '../../schemas/network/listen-address.js';
+import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { bytesResponse } from '../respond.js';
 
 /** Signs service account tokens. */
@@ -14,11 +15,19 @@ export interface TokenSigner {
 export const CONFIGURATION_PATH = '/.well-known/openid-configuration';
 export const KEYS_PATH = '/openid/v1/jwks';
 
-/** `address`: `host:port`, as clients reach the server. */
-export function configurationAnswer({ issuer, keys, keysUrl }: TokenSigner, address: string): ApiResponse {
+/** The name under which the client has reached this server. Pods and users outside the cluster may share no address. */
+function dialledAddress({ headers }: ApiRequest): string | undefined {
+  const authority = headers[':authority'] ?? headers['host'];
+  if (typeof authority !== 'string') return undefined;
+  return isWildcardHost(hostOfAuthority(authority) ?? '') ? undefined : authority;
+}
+
+/** `advertised` is the server's `host:port`, for requests that name no usable host. */
+export function configurationAnswer(signer: TokenSigner, request: ApiRequest, advertised: string): ApiResponse {
+  const { issuer, keys, keysUrl } = signer;
   return answer('application/json', {
     issuer,
-    jwks_uri: keysUrl ?? `https://${address}${KEYS_PATH}`,
+    jwks_uri: keysUrl ?? `https://${dialledAddress(request) ?? advertised}${KEYS_PATH}`,
     response_types_supported: ['id_token'],
     subject_types_supported: ['public'],
     id_token_signing_alg_values_supported: [...new Set(keys.map((key) => (key as { alg?: string }).alg))],

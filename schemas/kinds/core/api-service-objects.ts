@@ -9,11 +9,12 @@ const PORT_NAME = 'https';
 const SERVICE_PORT = 443;
 
 /** One of each kind. */
-export const apiServiceObjects = (facts: BootstrapFacts): readonly NewObject[] => [
-  apiService(facts),
-  apiEndpointSlice(facts),
-  apiEndpoints(facts),
-];
+export function apiServiceObjects(facts: BootstrapFacts): readonly NewObject[] {
+  const { podListener } = facts;
+  const reachable =
+    podListener && !isOpen(facts) ? { ...facts, apiHost: podListener.address, apiPort: podListener.port } : facts;
+  return [apiService(reachable), apiEndpointSlice(reachable), apiEndpoints(reachable)];
+}
 
 function apiService({ serviceAddress, apiPort }: BootstrapFacts): NewObject {
   return {

@@ -2,6 +2,8 @@
 import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
+import type { KubeObject } from '../../meta/object.js';
+import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from '../../network/listen-address.js';
 import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../network/service-ranges.js';
 
 export interface BootstrapFacts {
@@ -12,6 +14,8 @@ export interface BootstrapFacts {
   readonly apiPort: number;
   /** Where pods reach the machine, if they do. */
   readonly machineAddress?: string | undefined;
+  /** Where the API listens for this machine's pods, in addition to `apiHost`. */
+  readonly podListener?: { readonly address: string; readonly port: number } | undefined;
   /** The first address of the service range: that of the Service default/kubernetes. */
   readonly serviceAddress: string;
   /** The usual one where absent. */
@@ -95,16 +99,14 @@ function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRan
   };
 }
 
-const inUrl = (host: string) => (host.includes(':') ? `[${host}]` : host);
-
 /** A kubeconfig without users: what a joining node may know. */
-function clusterInfo({ caCertificatePem, apiHost, apiPort }: BootstrapFacts): NewObject {
+function clusterInfo({ caCertificatePem, apiHost, apiPort, machineAddress }: BootstrapFacts): NewObject {
   const lines = [
     'apiVersion: v1',
     'clusters:',
     '- cluster:',
     `    certificate-authority-data: ${Buffer.from(caCertificatePem).toString('base64')}`,
-    `    server: https://${inUrl(apiHost)}:${apiPort}`,
+    `    server: https://${joinHostPort(advertisedHostOf(apiHost, machineAddress), apiPort)}`,
     '  name: ""',
     'contexts: null',
     'current-context: ""',
@@ -118,6 +120,19 @@ function clusterInfo({ caCertificatePem, apiHost, apiPort }: BootstrapFacts): Ne
     metadata: { name: 'cluster-info', namespace: 'kube-public' },
     data: { kubeconfig: `${lines.join('\n')}\n` },
   };
+}
+
+const SERVER_LINE = /server: https:\/\/(\S+)/;
+
+/** Replaces the wildcard address that earlier versions wrote into cluster-info. Returns any other object unchanged. */
+export function withDialableServer(existing: KubeObject, expected: NewObject): KubeObject {
+  const { name, namespace } = existing.metadata;
+  if (expected.kind !== 'ConfigMap' || name !== 'cluster-info' || namespace !== 'kube-public') return existing;
+  const kubeconfig: string = existing['data']?.kubeconfig ?? '';
+  const host = hostOfAuthority(SERVER_LINE.exec(kubeconfig)?.[1] ?? '/');
+  if (host === undefined || !isWildcardHost(host)) return existing;
+  const [line] = SERVER_LINE.exec((expected['data'] as { kubeconfig: string }).kubeconfig)!;
+  return { ...existing, data: { ...existing['data'], kubeconfig: kubeconfig.replace(SERVER_LINE, line) } };
 }
 
 /** In the order in which they can be created; each only if it isn't there. */

@@ -25,7 +25,7 @@ test('the Service of the API is there again, at its address, after all Services 
   const { caches } = controlPlane;
   await controlPlane.ensure(bootstrapObjects(facts));
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
-  const end = await keepApiService({ caches, clock, logger: silentLogger, ensure }, facts);
+  const keeper = await keepApiService({ caches, clock, logger: silentLogger, ensure }, facts);
   const client = controlPlane.clientFor('test');
   const types = ['services', 'endpointslices.discovery.k8s.io', 'endpoints'];
   const find = () => types.map((type) => caches.loaded(type)!.get('default/kubernetes'));
@@ -35,7 +35,7 @@ test('the Service of the API is there again, at its address, after all Services 
   await clock.advance(1_000);
   t.true(await settled(() => find().every((entry) => entry !== undefined)));
   t.is(find()[0]?.object['spec'].clusterIP, '10.96.0.1');
-  end();
+  keeper.stop();
   await clear();
   await clock.advance(120_000);
   t.deepEqual(find(), [undefined, undefined, undefined], 'what has ended makes nothing');

@@ -77,6 +77,17 @@ test('who verifies tokens elsewhere finds the issuer and its keys', async (t) =>
   t.is((await aGateway(controlPlane)('GET', '/openid/v1/jwks')).status, 404);
 });
 
+test('the keys are published under the name that the client has used, unless that cannot be dialled', async (t) => {
+  const { controlPlane } = await startStage();
+  const ask = aGateway(controlPlane, { tokens: { issuer: 'https://us', keys: [] } as never });
+  const keysFor = async (headers: Record<string, string>) =>
+    ((await ask('GET', '/.well-known/openid-configuration', undefined, headers)).body as { jwks_uri: string }).jwks_uri;
+  t.is(await keysFor({ host: 'kubernetes.default.svc' }), 'https://kubernetes.default.svc/openid/v1/jwks');
+  t.is(await keysFor({ ':authority': '[2001:db8::1]:6443' }), 'https://[2001:db8::1]:6443/openid/v1/jwks');
+  for (const host of ['0.0.0.0:6443', '[::]:6443', '', 'a.example/path', 'user@a.example'])
+    t.is(await keysFor({ host }), 'https://localhost:6443/openid/v1/jwks', host);
+});
+
 test('where no API is served there is a page that says so, and an unknown type of one that is has a Status', async (t) => {
   const { controlPlane } = await startStage();
   const core = new GatewayCore(gatewayOptions(controlPlane));

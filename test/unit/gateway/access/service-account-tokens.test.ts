@@ -116,6 +116,6 @@ test('with another key and name, tokens of the former ones go on as long as thei
   t.deepEqual([await isGood(now, old), await isGood(now, fresh)], [true, true]);
   t.deepEqual([await isGood(after, old), await isGood(after, fresh)], [false, true]);
   t.false(await isGood(former, fresh));
-  const { body } = configurationAnswer(now, 'here:6443') as unknown as { body: Buffer };
+  const { body } = configurationAnswer(now, { headers: {} } as never, 'here:6443') as unknown as { body: Buffer };
   t.like(JSON.parse(body.toString()), { issuer: login, jwks_uri: `${login}/keys` });
 });

@@ -50,3 +50,32 @@ test('a start at another address or port says so in the Service, its EndpointSli
   t.deepEqual(said(), [6443, ['2001:db8::1', 6443], ['2001:db8::1', 6443]]);
   t.is(entry(types[1]).object['addressType'], 'IPv6');
 });
+
+test('an API on the loopback address publishes its listener for pods as the ready endpoint', (t) => {
+  const podListener = { address: '10.200.0.1', port: 7443 };
+  const [service, slice, endpoints] = apiServiceObjects({ ...facts, apiHost: '127.0.0.1', podListener });
+  const ports = [{ name: 'https', protocol: 'TCP', port: 7443 }];
+  t.like(service, { spec: { ports: [{ port: 443, targetPort: 7443 }] } });
+  t.like(slice, { endpoints: [{ addresses: ['10.200.0.1'], conditions: { ready: true } }], ports });
+  t.like(endpoints, { subsets: [{ addresses: [{ ip: '10.200.0.1' }], ports }] });
+  const open = { ...facts, apiHost: '0.0.0.0' };
+  t.deepEqual(apiServiceObjects({ ...open, podListener }), apiServiceObjects(open));
+});
+
+test('cluster-info names no wildcard address, also where an earlier version wrote one, and keeps any other', async (t) => {
+  const { controlPlane } = await startStage();
+  const start = () => controlPlane.ensure(bootstrapObjects({ ...facts, apiHost: '0.0.0.0' }));
+  const info = () => controlPlane.caches.loaded('configmaps')!.get('kube-public/cluster-info')!.object;
+  const server = () => /server: (\S+)/.exec(info()['data'].kubeconfig)?.[1];
+  const afterStartWith = async (url: string) => {
+    const kubeconfig = info()['data'].kubeconfig.replace(/server: \S+/, `server: ${url}`);
+    await controlPlane.clientFor('test').replace('configmaps', { ...info(), data: { kubeconfig } });
+    await start();
+    return server();
+  };
+  await start();
+  t.is(server(), 'https://192.0.2.7:6443');
+  t.is(await afterStartWith('https://0.0.0.0:6443'), 'https://192.0.2.7:6443');
+  t.is(await afterStartWith('https://[::]:6443'), 'https://192.0.2.7:6443');
+  t.is(await afterStartWith('https://api.example.com'), 'https://api.example.com');
+});
