@@ -1,4 +1,4 @@
-/** The one entry per object that the resource actor, the watch cache and the views of a process share. */
+/** The cache entry of an object. A process has one per object, shared by the resource actor, watches and views. */
 import {
   type AlikeMetadata,
   metadataIn,
@@ -17,8 +17,9 @@ interface Parsed {
 }
 
 /**
- * Which entries keep their parsed form. Those of new objects are kept shortly, for whoever looks at once: what lives longer is copied by the collector, which costs as
- * much as to parse it again. An object that was changed or looked at later will be again.
+ * Limits which entries keep their parsed object. New objects keep it only briefly, for immediate readers: if it lived
+ * longer, the garbage collector would copy it, which costs as much as parsing it again. Objects that are updated or
+ * read later are tracked separately, because they are likely to be used again.
  */
 export class ParsedObjects {
   readonly #created: ParsedRing;
@@ -29,7 +30,7 @@ export class ParsedObjects {
     this.#created = new ParsedRing(createdMax);
   }
 
-  /** Also for the last state of one that is deleted. */
+  /** Tracks the entry of a new object, or the last state of a deleted one. */
   created(entry: Parsed): void {
     this.#created.remember(entry);
   }
@@ -39,7 +40,7 @@ export class ParsedObjects {
   }
 }
 
-/** The oldest is forgotten first. */
+/** A ring buffer that evicts the oldest parsed object first. */
 class ParsedRing {
   readonly #ring: (Parsed | undefined)[];
   #next = 0;
@@ -63,28 +64,34 @@ export interface EntryFacts {
   readonly fields: Readonly<Record<string, string>> | undefined;
 }
 
-/** What is known of an object without a parsed form: `created` if it is new and not all listeners have been called yet, `untied` if nothing ties it to other objects. */
+/**
+ * What is known about an object that is not parsed. `created`: it is new and listeners are still being called.
+ * `untied`: it has no owner references, finalizers or deletion timestamp.
+ */
 type Unparsed = 'created' | 'untied';
 
-/** Fetches bytes that were left in the store, and hands them over by `hold`. */
+/** Lazily loads bytes that were left in the store, and passes them to the entry's `hold`. */
 export interface LeftBytes {
   fetch(entry: SlabEntry): void;
 }
 
-/** There may be a hundred thousand of these, so nothing is kept that can be derived from the rest. */
+/** A cache entry whose bytes are in a slab. There may be 100,000 of them, so it stores nothing that can be derived. */
 export class SlabEntry implements CacheEntry {
   readonly key: ObjectKey;
   readonly namespace: string | undefined;
   readonly labels: Readonly<Record<string, string>> | undefined;
-  /** Made anew where the type's definition changes. */
+  /** Recomputed when the type's definition changes. */
   fields: Readonly<Record<string, string>> | undefined;
   length = 0;
-  /** Undefined while the bytes are `left` in the store. */
+  /** Undefined until lazily loaded bytes have been fetched from the store. */
   slab: Slab | undefined;
   #offset = 0;
   #object: KubeObject | Unparsed | undefined;
 
-  /** Without `left`, `hold` must follow. `object`, if given, has its resourceVersion, and `parsed` must be informed that this entry keeps it. */
+  /**
+   * Unless `left` is given, the caller must call `hold` next. A parsed `object` must include its resourceVersion, and
+   * the caller must register the entry with `parsed`.
+   */
   constructor(
     facts: Omit<EntryFacts, 'uid'>,
     readonly storeGeneration: number,
@@ -100,7 +107,7 @@ export class SlabEntry implements CacheEntry {
     this.#object = object;
   }
 
-  /** Copies canonical bytes without resourceVersion. */
+  /** Copies canonical bytes into the arena, inserting the resourceVersion. */
   hold(bytes: Uint8Array, arena: SlabArena, prefixLength = spliceOffsetIn(bytes)): void {
     const { resourceVersion } = this;
     this.length = splicedLength(bytes, resourceVersion);
@@ -130,7 +137,7 @@ export class SlabEntry implements CacheEntry {
     return this.slab!.buffer.subarray(this.#offset, this.#offset + this.length);
   }
 
-  /** Callers keep the result. If nothing ties the object to others, it is the entry itself, which costs no memory. */
+  /** Callers retain the result, so an object without ties returns the entry itself, which costs no extra memory. */
   get ties(): Ties {
     if (this.#object === 'untied') return this;
     const metadata = this.#metadata;
@@ -148,18 +155,21 @@ export class SlabEntry implements CacheEntry {
     return object;
   }
 
-  /** All listeners have been called with this new object. Until then its parsed form is kept for them, even if there is no room for its whole batch. */
+  /**
+   * Called after all listeners have seen this new object. Until then its parsed form is exempt from eviction, even if
+   * its batch is larger than the limit.
+   */
   announced(): void {
     if (typeof this.#object === 'object') this.parsed.created(this);
     else if (this.#object === 'created') this.#object = undefined;
   }
 
-  /** Frees the parsed form; it comes back when asked for. */
+  /** Frees the parsed object. It is parsed again on the next access. */
   forget(): void {
     this.#object = undefined;
   }
 
-  /** Copies the bytes to another slab; slices handed out before stay valid. */
+  /** Copies the bytes to another slab. Slices returned earlier stay valid. */
   move(arena: SlabArena): void {
     const { slab, length, bytes } = this;
     this.slab = arena.reserve(length);

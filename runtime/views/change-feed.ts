@@ -1,7 +1,10 @@
 /**
- * Keeps one type's cache in step with commits that are made in many processes (docs/protocol.md, Changes). Events are hints: they are folded in strictly by revision, what arrives
- * ahead of its turn is held for a moment, and whatever is missing then is read from the log, once for all holes, one read at a time. A new store generation is learnt
- * from the store before anything of it is folded in; a cache that holds what the store has lost is loaded anew.
+ * Keeps one type's cache in sync with commits from many processes (docs/protocol.md, Changes).
+ *
+ * Events are only hints. They are applied strictly in revision order, and those that arrive early are buffered briefly.
+ * Any gaps that remain are filled from the change log, with one read at a time for all gaps. The history of a new store
+ * generation is read from the store before any of its events are applied. If the cache holds commits that the store has
+ * lost, it is reloaded.
  */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { feed as limits, freshness as freshnessLimits } from '../../schemas/limits.js';
@@ -22,7 +25,7 @@ export interface FeedParts {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
-  /** Has a host raise the type's generation; as often as you like. */
+  /** Requests that a host bump the type's store generation. May be called any number of times. */
   readonly askToRaise: (type: string) => void;
 }
 
@@ -30,14 +33,17 @@ const freshTriesMax = 3;
 
 export class ChangeFeed {
   readonly #held = new HeldChanges();
-  /** The highest store generation that was heard of. Changes of a lower one are dropped. */
+  /** The highest store generation seen. Changes from a lower one are dropped. */
   #seen = 0;
-  /** The store generation up to which the cache knows the store's history. Nothing is folded in while it is behind `#seen`. */
+  /**
+   * The store generation up to which the cache knows the store's history. No changes are applied while it is behind the
+   * highest one seen.
+   */
   #learnt = -1;
-  /** The highest revision of store generation `#seen` that is known to exist. */
+  /** The highest revision known to exist in the highest store generation seen. */
   #known = 0;
   #timer: Timer | undefined;
-  /** Where the cache stood when the timer was set: a hole that has been filled since starts no read. */
+  /** The cache's revision when the timer was set. If the cache has advanced since, the timer starts no read. */
   #holeAt = 0;
   #isLoading = false;
   #isStopped = false;
@@ -55,9 +61,12 @@ export class ChangeFeed {
     return this.#seen;
   }
 
-  /** Loads the cache; what is offered meanwhile is held. Throws ServiceUnavailableError, also for a store that is away. */
+  /**
+   * Loads the cache, buffering the changes that arrive meanwhile. Throws ServiceUnavailableError, including when the
+   * store is unavailable.
+   */
   async start(): Promise<void> {
-    // Whoever wants to catch up meanwhile waits for it: of two loads, the older could end last.
+    // Catch-ups wait for this load. If two loads ran concurrently, the older one could finish last.
     this.#work = this.#load().finally(() => {
       this.#work = undefined;
     });
@@ -76,7 +85,9 @@ export class ChangeFeed {
     this.#held.clear();
   }
 
-  /** Commits of one store generation, from the bus or of this process itself, in any order, as often as they come. */
+  /**
+   * Accepts commits of one store generation, from the bus or from this process. They may be unordered or duplicated.
+   */
   offer(storeGeneration: number, changes: readonly Committed[]): void {
     if (this.#isStopped || !this.#isOfNewest(storeGeneration)) return;
     let fits = true;
@@ -89,20 +100,20 @@ export class ChangeFeed {
     if (!fits) this.#catchUpAlone();
   }
 
-  /** The newest revision, which some process has read from the store. */
+  /** Accepts a head: the type's latest revision, as some process read it from the store. */
   head(storeGeneration: number, revision: number): void {
     if (this.#isStopped || !this.#isOfNewest(storeGeneration)) return;
     this.#known = Math.max(this.#known, revision);
     this.#drain();
   }
 
-  /** Something may have been lost: the bus was away, or dropped what was too much. */
+  /** Checks the change log after a random delay, because the bus was disconnected or dropped events. */
   lookAgain(): void {
     if (this.#isStopped) return;
     this.parts.clock.after(this.parts.random.next() * limits.retryFirstMs, () => this.#catchUpAlone());
   }
 
-  /** See Freshness.fresh. Calls that share the read of the newest revision share the wait. */
+  /** See Freshness.fresh. Calls that share a read of the latest revision also share the wait. */
   fresh(): Promise<void> {
     const read = this.parts.newest.of(this.cache.type);
     if (read !== this.#sharedRead || !this.#sharedWait) {
@@ -125,7 +136,7 @@ export class ChangeFeed {
 
   async #catchUpTo(storeGeneration: number, revision: number): Promise<void> {
     for (let tries = 1; !this.#holds(revision); tries++) {
-      // What was newest may be lost by now.
+      // After a generation bump, the awaited revision may no longer exist.
       if (this.#seen > storeGeneration || tries > freshTriesMax) throw this.#behind();
       try {
         await this.#catchUp();
@@ -146,7 +157,7 @@ export class ChangeFeed {
     return new ServiceUnavailableError(`what is known of ${this.cache.type} here is behind the store`);
   }
 
-  /** A server that does not know that another has taken over. */
+  /** The error for a stale store server that does not know it has been replaced. */
   #past(): ServiceUnavailableError {
     return new ServiceUnavailableError(`the store answers for ${this.cache.type} from its past`);
   }
@@ -160,7 +171,7 @@ export class ChangeFeed {
     return this.#learnt === this.#seen && !this.#isLoading && this.cache.revision >= revision;
   }
 
-  /** False for changes of a store generation that has ended. A new one voids what is held of the one before. */
+  /** Records a store generation, and returns false if it is outdated. A new one discards the buffered changes. */
   #isOfNewest(storeGeneration: number): boolean {
     if (storeGeneration > this.#seen) {
       this.#seen = storeGeneration;
@@ -170,7 +181,7 @@ export class ChangeFeed {
     return storeGeneration === this.#seen;
   }
 
-  /** Folds in what follows, and sees to what is missing. */
+  /** Applies the buffered changes that are next in order, and schedules a catch-up if any are missing. */
   #drain(): void {
     if (this.#isLoading) return;
     if (this.#learnt === this.#seen) {
@@ -190,7 +201,7 @@ export class ChangeFeed {
     const { clock, random, turn } = this.parts;
     const mayComeYet = this.#learnt === this.#seen && !this.#held.lacksBytesAfter(this.cache.revision);
     const waitMs = (mayComeYet ? limits.holeMs : limits.holdMs) + random.next() * limits.holdJitterMs;
-    // A process that was busy finds what has come meanwhile only after its timers.
+    // A busy process runs its timers before reading pending messages, so let the turn finish first.
     const timer = clock.after(waitMs, () => turn.afterThisTurn(() => this.#timer === timer && this.#waited()));
     this.#timer = timer;
   }
@@ -209,10 +220,10 @@ export class ChangeFeed {
   }
 
   #catchUpAlone(): void {
-    this.#catchUp().catch(() => {}); // It has been logged, and is tried again.
+    this.#catchUp().catch(() => {}); // The failure is already logged and a retry is scheduled.
   }
 
-  /** One at a time. */
+  /** Catches up with the store. Concurrent calls share one run. */
   #catchUp(): Promise<void> {
     if (this.#isStopped) return Promise.reject(this.#behind());
     this.#work ??= this.#run().finally(() => {
@@ -244,7 +255,7 @@ export class ChangeFeed {
     });
   }
 
-  /** Reads the log from the cache's revision to its end. */
+  /** Applies the change log from the cache's revision to its end. */
   async #follow(): Promise<void> {
     const { cache, parts } = this;
     for (;;) {
@@ -267,7 +278,7 @@ export class ChangeFeed {
       );
       if (isPast) throw this.#past();
       this.#foldAll(read.entries.filter((entry) => entry.revision > cache.revision));
-      // A log that ends before a revision that was heard of has lost its tail.
+      // If the log ends before an announced revision, the store may have lost its tail.
       if (read.newest < expected && !(await this.#isCut(expected))) return;
       if (read.newest <= cache.revision) return;
     }
@@ -281,7 +292,10 @@ export class ChangeFeed {
     if (ready.length > 0) cache.fold(ready);
   }
 
-  /** True if another store generation has begun, which must be learnt. Revisions that were heard of and don't exist are forgotten. */
+  /**
+   * Checks the store after the log ended before `expected`. Returns true if reading must continue, because a new
+   * generation has begun or the revision exists after all. Otherwise forgets the announced revisions.
+   */
   async #isCut(expected: number): Promise<boolean> {
     const newest = await this.#readNewest();
     if (newest.storeGeneration > this.#learnt) return true;

@@ -1,4 +1,7 @@
-/** The feeds of all types that a process follows: what comes over the bus is handed to the type that it is about. For processes that share a store with others. */
+/**
+ * The change feeds of all types that a process caches. Routes each bus message to its type's feed. Used only by
+ * processes that share the store with others.
+ */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { changesSubject, headsSubject, raiseSubject } from '../../bus/subjects.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
@@ -23,14 +26,14 @@ export interface FeedPorts {
   readonly logger: Logger;
 }
 
-/** Between two looks at whether the store is back. */
+/** The retry interval of a consistent read while the store is unavailable. */
 const AGAIN_MS = 100;
 
 export class ChangeFeeds implements Freshness {
   readonly #feeds = new Map<string, ChangeFeed>();
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #parts: FeedParts;
-  /** Type → when a raise was last wished for, monotonic ms. */
+  /** By type: when a generation bump was last requested, by the monotonic clock. */
   readonly #wished = new Map<string, number>();
 
   constructor(private readonly ports: FeedPorts) {
@@ -39,7 +42,10 @@ export class ChangeFeeds implements Freshness {
     this.#parts = { store, newest, clock, random, turn, logger, askToRaise: (type) => this.#askToRaise(type) };
   }
 
-  /** Loads the cache and keeps it in step from then on. Throws ServiceUnavailableError and what the store throws; may be repeated then, with a new cache. */
+  /**
+   * Loads the cache and keeps it in sync from then on. Throws ServiceUnavailableError or the store's error, after which
+   * it may be called again with a new cache.
+   */
   async follow(cache: TypeCache): Promise<void> {
     const { type } = cache;
     const feed = new ChangeFeed(cache, this.#parts);
@@ -54,7 +60,7 @@ export class ChangeFeeds implements Freshness {
     }
   }
 
-  /** A store that is away may be on its way to another machine. Reads wait for it as long as writes do. */
+  /** See Freshness.fresh. An unavailable store may be failing over, so reads wait for it as long as writes do. */
   fresh(type: string): Promise<void> {
     const beganMs = this.ports.clock.monotonic();
     return this.#fresh(type).catch((error: unknown) => this.#freshLater(type, beganMs, error));
@@ -78,12 +84,12 @@ export class ChangeFeeds implements Freshness {
     }
   }
 
-  /** What this process itself has committed: it need not wait for the bus. */
+  /** Accepts this process's own commits directly, without waiting for the bus. */
   offer(type: string, storeGeneration: number, commits: readonly Committed[]): void {
     this.#feeds.get(type)?.offer(storeGeneration, commits);
   }
 
-  /** The bus was away, or has dropped what was too much for it. */
+  /** Makes every feed check the change log, because the bus was disconnected or dropped events. */
   lookAgain(): void {
     for (const feed of this.#feeds.values()) feed.lookAgain();
   }
@@ -99,7 +105,7 @@ export class ChangeFeeds implements Freshness {
     this.#subscriptions.set(subject, this.ports.bus.subscribe(subject, handler));
   }
 
-  /** The type is followed no more. Repeatable. */
+  /** Stops following a type. Idempotent. */
   end(type: string): void {
     this.#feeds.get(type)?.stop();
     this.#feeds.delete(type);

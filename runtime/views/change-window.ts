@@ -1,4 +1,7 @@
-/** The recent changes of a type, newest last: what watches resume from and what pages at an earlier revision are made with. Bounded by count and bytes. */
+/**
+ * The recent changes of a type, oldest first, bounded by count and by size. Watches resume from them, and lists at an
+ * earlier revision are reconstructed from them.
+ */
 import type { ChangeEvent } from './change.js';
 import type { CacheEntry } from './resource-cache.js';
 
@@ -7,7 +10,7 @@ export interface WindowedChange extends ChangeEvent {
   readonly before: CacheEntry | undefined;
 }
 
-/** Stands in for a change, whose entries would keep whole slabs. */
+/** Replaces an evicted change, whose entries would otherwise retain whole slabs. */
 const DROPPED: WindowedChange = {
   kind: 'marker',
   storeGeneration: 0,
@@ -19,7 +22,7 @@ const DROPPED: WindowedChange = {
 };
 
 export class ChangeWindow {
-  /** Those before the first are dropped: the list is cut only now and then. */
+  /** Elements before `#first` are evicted. The array is only compacted occasionally. */
   #changes: WindowedChange[] = [];
   #first = 0;
   #bytes = 0;
@@ -36,7 +39,10 @@ export class ChangeWindow {
     while (this.#changes.length - this.#first > this.changesMax || this.#bytes > this.bytesMax) this.#dropOldest();
   }
 
-  /** Changes with a revision above `revision`; undefined if some of them are no longer here. `newest` is the type's newest revision. */
+  /**
+   * Returns the changes after `revision`, or undefined if any of them were evicted. `newest` is the type's latest
+   * revision.
+   */
   since(revision: number, newest: number): readonly WindowedChange[] | undefined {
     const wanted = newest - revision;
     if (wanted <= 0) return [];

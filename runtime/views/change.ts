@@ -1,4 +1,7 @@
-/** One change of one object, as caches, views and watches see it. Events are hints; their order and completeness come from the revisions. */
+/**
+ * One change to one object, as caches, views and watches receive it. Revisions, rather than delivery, establish the
+ * order and completeness of changes.
+ */
 import type { Selectables } from '../snapshots/snapshot-store.js';
 import type { CacheEntry } from './resource-cache.js';
 
@@ -7,7 +10,10 @@ export interface ChangeEvent {
   readonly storeGeneration: number;
   readonly revision: number;
   readonly key: string;
-  /** As it is after the change; the last state, with the deletion's resourceVersion, for `deleted`; undefined for markers. */
+  /**
+   * The object after the change. For `deleted`, it is the last state with the deletion's resourceVersion. Undefined for
+   * markers.
+   */
   readonly entry: CacheEntry | undefined;
   /** Labels and selectable fields before the change. */
   readonly previous: Selectables | undefined;

@@ -1,6 +1,7 @@
 /**
- * A type in another version than the stored one: a cache of its own, made when somebody first asks for that version, which follows the stored one from then on. Each
- * state is converted once, whoever reads it, and the stored version costs nothing for it.
+ * A cache of a type in an API version other than the storage version. It is created on the first request for that
+ * version and then follows the storage version's cache. Each state of an object is converted once for all readers, and
+ * readers of the storage version pay nothing.
  */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -13,14 +14,14 @@ import type { ChangeEvent } from './change.js';
 import type { ResourceCache } from './resource-cache.js';
 import { type CacheParts, type Committed, TypeCache } from './type-cache.js';
 
-/** How objects become those of one version of their type. */
+/** Converts stored objects to one API version of their type. */
 export interface ShownVersion {
   readonly definition: KindDefinition;
-  /** In the same order. Rejects with the error for clients. */
+  /** Converts the objects, preserving their order. Rejects with an error that is fit for clients. */
   shown(objects: readonly KubeObject[]): Promise<readonly KubeObject[]>;
 }
 
-/** Changes that are converted together. */
+/** The maximum number of changes converted in one batch. */
 const batchMax = 500;
 
 interface Row {
@@ -38,7 +39,10 @@ export class ConvertedCache {
   #isWorking = false;
   #loaded: Promise<void> | undefined;
 
-  /** `onBroken`: a conversion failed, or the type is defined otherwise now. Nothing more comes into the cache then. */
+  /**
+   * `onBroken` is called when a conversion fails or the type's definition changes. The cache is no longer updated after
+   * that.
+   */
   constructor(
     private readonly stored: ResourceCache,
     private readonly version: ShownVersion,
@@ -55,20 +59,20 @@ export class ConvertedCache {
     });
   }
 
-  /** Resolves once everything is converted. */
+  /** Resolves once all objects are converted. */
   async load(): Promise<TypeCache> {
     void this.#work();
     this.#loaded ??= this.#fresh();
     try {
       await this.#loaded;
     } catch (error) {
-      this.#loaded = undefined; // The conversion goes on. A later call may find it done.
+      this.#loaded = undefined; // The conversion continues, so a later call may find it finished.
       throw error;
     }
     return this.cache;
   }
 
-  /** Repeatable. */
+  /** Stops updating the cache and fails pending reads with `error`. May be called more than once. */
   end(error: Error = new ServiceUnavailableError(`${this.cache.type} has just been defined anew`)): void {
     this.#unsubscribe();
     this.#broken.reject(error);
@@ -78,7 +82,7 @@ export class ConvertedCache {
   async #fresh(): Promise<void> {
     await this.stored.fresh();
     const { revision, storeGeneration } = this.stored;
-    // A store generation that began without a commit is announced by no change.
+    // A new store generation that has no commits yet produces no change event.
     if (this.cache.storeGeneration < storeGeneration && !this.#isWorking) {
       this.#isReloadDue = true;
       void this.#work();
@@ -117,7 +121,7 @@ export class ConvertedCache {
     cache.fold(changes.map((change, i) => committed(change, objects[i])));
   }
 
-  /** Undefined stays undefined. */
+  /** Converts the objects, leaving undefined elements in place. */
   async #shown(objects: readonly (KubeObject | undefined)[]): Promise<(KubeObject | undefined)[]> {
     const given = objects.filter((object) => object !== undefined);
     const shown = given.length > 0 ? await this.version.shown(given) : given;
@@ -125,7 +129,7 @@ export class ConvertedCache {
     return objects.map((object) => object && shown[next++]);
   }
 
-  /** What the store would answer if it held this version. */
+  /** Wraps the store, so that reads return objects in this version. */
   #converting(store: StoreReads): StoreReads {
     const converted = <R extends Row>(rows: readonly R[]) => this.#rows(rows);
     return {

@@ -1,4 +1,7 @@
-/** An entry that is nobody's current one: a deleted object, a state from the log. Parsed when somebody asks, which few do. */
+/**
+ * An entry that is not an object's current state: a deleted object, or a state from the change log. It is parsed on
+ * demand, which is rare.
+ */
 import { metadataIn, parseCanonical } from '../../schemas/meta/canonical.js';
 import { type KubeObject, type ObjectKey, splitKey, type Ties, tiesOf } from '../../schemas/meta/object.js';
 import type { EntryFacts } from './cache-entry.js';
@@ -12,7 +15,7 @@ export class DetachedEntry implements CacheEntry {
   readonly fields: Readonly<Record<string, string>> | undefined;
   #object: KubeObject | undefined;
 
-  /** `bytes` have the resourceVersion in them, and so has `object`, if given. */
+  /** `bytes`, and `object` if it is given, must include the resourceVersion. */
   constructor(
     { key, namespace, uid, labels, fields }: EntryFacts,
     readonly storeGeneration: number,
@@ -37,7 +40,7 @@ export class DetachedEntry implements CacheEntry {
     return tiesOf(this.key, this.#object?.metadata ?? metadataIn(this.bytes));
   }
 
-  /** Frees the parsed form; it comes back when asked for. */
+  /** Frees the parsed object. It is parsed again on the next access. */
   forget(): void {
     this.#object = undefined;
   }

@@ -1,4 +1,4 @@
-/** Makes the entries of one type from committed bytes. */
+/** Creates the cache entries of one type from committed bytes. */
 import {
   type AlikeMetadata,
   LikeMetadata,
@@ -30,7 +30,10 @@ import type { CacheEntry } from './resource-cache.js';
 import { RecentTexts, SharedTexts } from './shared-texts.js';
 import type { SlabArena } from './slab-arena.js';
 
-/** One state of one object. `object`, if given, is what `bytes` say, parsed; so are `uid` and `selectables`, which together spare to parse them. */
+/**
+ * One state of an object. The optional fields repeat what is in `bytes`: either `object`, or both `uid` and
+ * `selectables`, makes it unnecessary to parse them.
+ */
 export interface CommittedState {
   readonly key: ObjectKey;
   readonly storeGeneration: number;
@@ -41,17 +44,20 @@ export interface CommittedState {
   readonly selectables?: Selectables | undefined;
 }
 
-/** What an entry is made of that has only been read. */
+/** The parts of a loaded object that its entry needs. */
 interface Loaded {
   readonly metadata: AlikeMetadata;
   readonly fields?: Readonly<Record<string, string>> | undefined;
 }
 
-/** How many sets of labels are remembered for one type: enough for the labels of as many workloads. */
+/** How many distinct label sets are interned per type. A workload's objects usually share one. */
 const textSetsMax = 1_024;
 
 export class EntryMaker {
-  /** Undefined where objects may be stored in several versions. */
+  /**
+   * The offset at which the resourceVersion is inserted. Undefined for custom types, whose objects may be stored in
+   * several versions.
+   */
   readonly #prefixLength: number | undefined;
   readonly #hasFields: boolean;
   #namespace: string | undefined;
@@ -68,7 +74,11 @@ export class EntryMaker {
     this.#prefixLength = definition.custom ? undefined : spliceOffset(definition.kind, apiVersionOf(definition));
   }
 
-  /** The entry of a commit that was just made. It keeps a parsed object that comes with the commit, since listeners are about to read it; otherwise the first reader parses it. For a new object, call the entry's `announced` after the listeners. */
+  /**
+   * Creates the entry for a new commit. It keeps the commit's parsed object, if there is one, because listeners are
+   * about to read it; otherwise the first reader parses it. For a new object, call the entry's `announced` after the
+   * listeners.
+   */
   committed(state: CommittedState, before: CacheEntry | undefined): SlabEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
@@ -85,7 +95,11 @@ export class EntryMaker {
     return entry;
   }
 
-  /** The entry of a state that is being loaded; `left`, if given, will know where its bytes are. Throws StoreUnusableError where what is needed of its bytes is damaged: the metadata, and the rest if it has selectable fields. */
+  /**
+   * Creates the entry for a loaded snapshot. With `left`, the bytes are not copied now but fetched on demand. Throws
+   * StoreUnusableError if the part that must be parsed is corrupt: the metadata, or the whole object if the kind has
+   * selectable fields.
+   */
   loaded({ key, storeGeneration, revision, bytes }: Omit<StoredSnapshot, 'slot'>, left?: LeftBytes): SlabEntry {
     const { metadata, fields } = this.#read(key, bytes);
     const labels = this.#labels.shared(metadata.labels);
@@ -96,7 +110,7 @@ export class EntryMaker {
     return entry;
   }
 
-  /** An entry that is nobody's current one: a deleted object, a state from the log. */
+  /** Creates an entry that is not an object's current state: a deleted object, or a state from the change log. */
   detached(state: CommittedState): DetachedEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
@@ -106,7 +120,7 @@ export class EntryMaker {
     return new DetachedEntry(facts, storeGeneration, revision, resourceVersion, bytes, object);
   }
 
-  /** The change that an entry of the log describes. */
+  /** Converts a change log entry to a change event. */
   changeOf({ kind, key, bytes, storeGeneration, revision, previous, previousRevision }: LogEntry): ChangeEvent {
     return {
       kind: kind === 'put' ? (previousRevision > 0 ? 'modified' : 'added') : kind === 'delete' ? 'deleted' : 'marker',
@@ -122,17 +136,17 @@ export class EntryMaker {
     return this.#prefixLength ?? spliceOffsetIn(bytes);
   }
 
-  /** What a selector sees of an object. */
+  /** Returns the values of an object's selectable fields. */
   fieldsOf(object: KubeObject): Readonly<Record<string, string>> | undefined {
     return this.#fields.shared(fieldsOf(this.definition, object));
   }
 
-  /** The entry is no longer anybody's current one. */
+  /** Releases the slab space of an entry that is no longer current. */
   release(entry: SlabEntry): void {
     if (entry.slab) this.arena.release(entry.slab, entry.length);
   }
 
-  /** One of the two ways to know them must be there. */
+  /** Requires either `object`, or `uid` and `selectables` in `state`. */
   #factsOf(state: KnownState, object: KubeObject | undefined, before: CacheEntry | undefined): EntryFacts {
     const namespace = before ? before.namespace : this.#namespaceOf(state.key);
     const key = before?.key ?? state.key;
@@ -143,7 +157,7 @@ export class EntryMaker {
     return { key, namespace, uid, labels: this.#labels.shared(labels), fields: this.#fields.shared(fields) };
   }
 
-  /** One text for all that come in a row from the same. */
+  /** Returns the key's namespace, reusing one string for consecutive keys in the same namespace. */
   #namespaceOf(key: ObjectKey): string | undefined {
     const { namespace } = splitKey(key);
     if (namespace !== this.#namespace) this.#namespace = namespace;
@@ -162,10 +176,10 @@ export class EntryMaker {
   }
 }
 
-/** Undefined where nobody needs it yet. */
+/** Returns the parsed object with its resourceVersion, or undefined if parsing can be deferred. */
 function objectOf(state: CommittedState, resourceVersion: string): KubeObject | undefined {
   const committed = state.object ?? (knownFacts(state) ? undefined : parseCanonical(state.bytes));
-  // The committed object may share its metadata with the one before it.
+  // Copy the metadata, which the committed object may share with its previous state.
   return committed && { ...committed, metadata: { ...committed.metadata, resourceVersion } };
 }
 
@@ -174,7 +188,7 @@ type KnownState = Pick<CommittedState, 'key' | 'uid' | 'selectables'>;
 const knownFacts = (state: KnownState): state is KnownState & { uid: string; selectables: Selectables } =>
   state.uid !== undefined && state.selectables !== undefined;
 
-/** Values of the kind's selectable fields; undefined if there are none. */
+/** Returns the non-empty values of the kind's selectable fields, or undefined if there are none. */
 export function fieldsOf(definition: KindDefinition, object: KubeObject): Record<string, string> | undefined {
   let fields: Record<string, string> | undefined;
   for (const field in definition.selectableFields) {

@@ -1,4 +1,7 @@
-/** Controllers start together, and each view that they open looks at all objects of its type. A cache keeps too few of them parsed to spare the next view that work. */
+/**
+ * Shares parsed objects between views that are initialized together. Controllers start at the same time, and each new
+ * view reads all objects of its type. The cache itself keeps too few parsed objects to avoid parsing them again.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { CacheEntry, ResourceCache } from './resource-cache.js';
 
@@ -6,14 +9,14 @@ export type ObjectOf = (entry: CacheEntry) => KubeObject;
 
 export const ownObject: ObjectOf = (entry) => entry.object;
 
-/** So many objects of one type take some tens of megabytes. */
+/** This many parsed objects of one type take some tens of megabytes. */
 const PARSED_MAX = 8_192;
 
 export class FirstLooks {
-  /** Held weakly, so they stay at least to the end of the turn, and nobody has to say when the last view has begun. */
+  /** Weak references last at least until the end of the turn, and need no signal that the last view is initialized. */
   readonly #parsed = new WeakMap<ResourceCache, WeakRef<Map<CacheEntry, KubeObject>>>();
 
-  /** For one pass over the cache, and not to be kept. */
+  /** Returns a parsing function for one pass over the cache. Do not retain it. */
   at(cache: ResourceCache): ObjectOf {
     const parsed = this.#parsed.get(cache)?.deref() ?? new Map<CacheEntry, KubeObject>();
     this.#parsed.set(cache, new WeakRef(parsed));

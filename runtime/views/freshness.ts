@@ -1,14 +1,20 @@
-/** What differs between settings in how a read learns that the process's caches hold everything that was committed before it. */
+/**
+ * The port through which a consistent read waits until the caches hold every earlier commit. Embedded and cluster mode
+ * implement it differently.
+ */
 export interface Freshness {
-  /** Nobody has to wait: `fresh` has always resolved. */
+  /** True if the caches are always current, so that callers may skip `fresh`. */
   readonly isConstant?: true;
-  /** Resolves when everything of the type that was committed before the call is folded in. Throws ServiceUnavailableError; never a guess. */
+  /**
+   * Resolves when the cache holds all of the type's commits from before the call. Throws ServiceUnavailableError if
+   * that cannot be confirmed.
+   */
   fresh(type: string): Promise<void>;
 }
 
 const settled = Promise.resolve();
 
-/** For the store's only writer: each commit is folded in before any caller gets its answer. */
+/** For the store's only writer, whose caches are always current: it applies each commit before replying. */
 export class SoleWriterFreshness implements Freshness {
   readonly isConstant = true;
 

@@ -1,4 +1,7 @@
-/** Changes of one type that arrived before their turn, by revision. Bounded: what doesn't fit comes from the log. */
+/**
+ * A bounded buffer, by revision, of one type's changes that arrived out of order. Changes that do not fit are read from
+ * the change log.
+ */
 import { feed as limits } from '../../schemas/limits.js';
 import type { Committed } from './type-cache.js';
 
@@ -10,7 +13,7 @@ export class HeldChanges {
     return this.#held.size;
   }
 
-  /** False if there is no room. A revision that is here already stays as it is. */
+  /** Returns false if the buffer is full. Duplicates are ignored. */
   add(change: Committed): boolean {
     if (this.#held.has(change.revision)) return true;
     const bytes = change.bytes?.length ?? 0;
@@ -20,7 +23,7 @@ export class HeldChanges {
     return true;
   }
 
-  /** Takes what follows on from `revision` without a hole, as far as it has its bytes. */
+  /** Removes and returns the consecutive changes after `revision`, up to the first gap or change without bytes. */
   takeAfter(revision: number): Committed[] {
     const taken: Committed[] = [];
     for (let next = this.#held.get(revision + 1); next && isWhole(next); next = this.#held.get(next.revision + 1)) {
@@ -30,13 +33,13 @@ export class HeldChanges {
     return taken;
   }
 
-  /** Has what follows on from `revision` come without its bytes? Then only the log has them. */
+  /** Whether the change after `revision` arrived without its bytes, which must then be read from the change log. */
   lacksBytesAfter(revision: number): boolean {
     const next = this.#held.get(revision + 1);
     return next !== undefined && !isWhole(next);
   }
 
-  /** Forgets what has been reached by another way. */
+  /** Discards the changes up to `revision`, which the cache received another way. */
   dropUpTo(revision: number): void {
     for (const change of this.#held.values()) if (change.revision <= revision) this.#remove(change);
   }
@@ -52,5 +55,5 @@ export class HeldChanges {
   }
 }
 
-/** An object that the bus could not carry must be read from the log. */
+/** False for a change whose object was too large for the bus and must be read from the change log. */
 const isWhole = ({ kind, bytes }: Committed): boolean => kind === 'marker' || bytes !== undefined;

@@ -1,6 +1,7 @@
 /**
- * Objects that a start has read and left where they are, in the store's file: of a hundred thousand few are asked for soon, and memory that nobody has touched yet is what
- * a copy costs most. Whoever writes an object must have looked at it: what is left is current.
+ * Lazily loads the bytes of objects that were scanned at startup but left in the store's file. Few of 100,000 objects
+ * are needed soon, and most of the cost of copying them is page faults on fresh memory. A writer must read an object
+ * before changing it, so that the store still has the bytes of every entry that has not been fetched.
  */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -16,11 +17,11 @@ export class LeftObjects implements LeftBytes {
     private readonly arena: SlabArena,
   ) {}
 
-  /** Gives the entry its bytes, and those that lie beside it theirs. */
+  /** Loads the entry's bytes, and those of the objects stored next to it. */
   fetch(entry: SlabEntry): void {
     for (const { key, storeGeneration, bytes } of this.store.near!(this.type, entry.key)) {
       const found = key === entry.key ? entry : this.entryOf(key);
-      // Whatever was written after the start is of a later generation.
+      // Anything written since startup has a later store generation.
       if (found && !found.slab && found.storeGeneration === storeGeneration) found.hold(bytes, this.arena);
     }
     if (!entry.slab)

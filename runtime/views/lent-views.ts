@@ -1,4 +1,7 @@
-/** The views of one actor or controller. What nobody else looks at ends with it, since a view costs its host a part of each change. */
+/**
+ * The views that one actor or controller uses. They are released when it stops, because every open view adds to the
+ * cost of each change.
+ */
 import type { LiveViews, Loan } from './live-views.js';
 import { type View, Views, type ViewSpec } from './view.js';
 
@@ -17,7 +20,7 @@ export class LentViews extends Views {
     return loan.view as Promise<View<unknown>> as Promise<View<P>>;
   }
 
-  /** What is still asked for afterwards, by work that was under way, may be behind. Repeatable. */
+  /** Releases all views. Idempotent. A view that unfinished work requests afterwards may be stale. */
   end(): void {
     this.#isOver = true;
     for (const loan of this.#loans.values()) loan.giveBack();

@@ -1,4 +1,4 @@
-/** Which resourceVersions belong to the history that the store still has. */
+/** Determines which resourceVersions belong to the history that the store still has. */
 import type { GenerationRecord } from '../snapshots/snapshot-store.js';
 import { STORE_LIMITS } from '../snapshots/store-limits.js';
 
@@ -8,8 +8,8 @@ export interface Position {
 }
 
 /**
- * Is what was seen at `position` part of the history of generation `current`? Only if its generation is on record (a restored backup knows nothing of the generations
- * that came after it) and no later generation began below it.
+ * Whether `position` is part of the history of generation `current`. Its generation must be on record (a restored
+ * backup lacks later generations), and no later generation may have started below its revision.
  */
 export function isKept(generations: readonly GenerationRecord[], current: number, position: Position): boolean {
   const { storeGeneration, revision } = position;
@@ -23,7 +23,10 @@ export function isKept(generations: readonly GenerationRecord[], current: number
   return later.length > 0 && later.every(({ startedAfter }) => revision <= startedAfter);
 }
 
-/** The generation of a cache that has reached `revision`: a later one begins with the revision that it started after. */
+/**
+ * Returns the store generation of a cache at this position. A generation begins at its `startedAfter` revision, even
+ * before its first commit.
+ */
 export function storeGenerationAt(
   generations: readonly GenerationRecord[],
   { storeGeneration, revision }: Position,

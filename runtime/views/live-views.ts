@@ -1,4 +1,4 @@
-/** Views over this process's caches. */
+/** Implements views on top of this process's caches. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ChangeEvent } from './change.js';
@@ -7,26 +7,26 @@ import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 
 const catchUpMs = 60_000;
-/** A controller or an actor that failed is back before that, and finds its views as they were. */
+/** How long an unused view stays open. A failed controller or actor restarts within this time and reuses its views. */
 const unusedMs = 10_000;
 const NONE = {};
 const NO_VALUES: readonly string[] = [];
 
 interface Held {
   readonly view: Promise<LiveView<unknown>>;
-  /** What it is fed by, once that is loaded. */
+  /** The cache that feeds the view, once it is loaded. */
   cache?: ResourceCache;
-  /** How many borrowers have yet to give it back. */
+  /** The number of borrowers that have not released the view. */
   borrowers: number;
-  /** Whether there is a user that never gives it back. */
+  /** Whether the view was requested through `of`, and so stays open permanently. */
   isKept: boolean;
   unused: Timer | undefined;
 }
 
-/** A view for as long as it is used. */
+/** A counted reference to a view. */
 export interface Loan {
   readonly view: Promise<View<unknown>>;
-  /** Once. */
+  /** Releases the reference. Call it only once. */
   giveBack(): void;
 }
 
@@ -34,7 +34,7 @@ export class LiveViews extends Views {
   readonly #views = new Map<ViewSpec<unknown>, Held>();
   readonly #firstLooks = new FirstLooks();
 
-  /** `clock` for views that are lent. */
+  /** `clock` is needed only to close views that were borrowed through `lend`. */
   constructor(
     private readonly caches: ResourceCaches,
     private readonly clock?: Clock,
@@ -48,7 +48,7 @@ export class LiveViews extends Views {
     return held.view as Promise<View<unknown>> as Promise<View<P>>;
   }
 
-  /** Ends a while after everybody has given it back. */
+  /** Borrows a view. It is closed some time after the last borrower releases it. */
   lend<P>(spec: ViewSpec<P>): Loan {
     const held = this.#held(spec as ViewSpec<unknown>);
     held.borrowers++;
@@ -65,12 +65,12 @@ export class LiveViews extends Views {
   #end(spec: ViewSpec<unknown>, held: Held): void {
     if (held.borrowers > 0 || held.isKept) return;
     if (this.#views.get(spec) === held) this.#views.delete(spec);
-    held.view.then((view) => view.end()).catch(() => {}); // It never began.
+    held.view.then((view) => view.end()).catch(() => {}); // A view that failed to open needs no closing.
   }
 
   #held(spec: ViewSpec<unknown>): Held {
     const held = this.#views.get(spec);
-    // A custom type that was gone and came back has another cache.
+    // A custom type that was deleted and recreated has a new cache.
     return held && (!held.cache || held.cache === this.caches.loaded(spec.type)) ? held : this.#open(spec);
   }
 
@@ -81,7 +81,7 @@ export class LiveViews extends Views {
     });
     const held: Held = { view, borrowers: 0, isKept: false, unused: undefined };
     this.#views.set(spec, held);
-    view.catch(() => this.#views.delete(spec)); // Whoever asks next tries again.
+    view.catch(() => this.#views.delete(spec)); // The next caller retries.
     return held;
   }
 }
@@ -97,12 +97,15 @@ interface Index<P> {
 class LiveView<P> implements View<P> {
   readonly type: string;
   readonly #items = new Map<ObjectKey, P>();
-  /** Each from when it is first asked: most never are, of types that have many objects. A list, since each change of each object goes through it. */
+  /**
+   * Indexes are built on first use, because most are never queried and types can be large. They are kept in an array,
+   * because every change iterates over them.
+   */
   readonly #indexes: Index<P>[] = [];
   readonly #listeners = new Set<Listener<P>>();
-  /** Index → value. */
+  /** Listeners by index name, then by value. */
   readonly #listenersOf = new Map<string, Map<string, Set<Listener<P>>>>();
-  /** It is fed no longer. */
+  /** Stops updating the view. */
   readonly end: () => void;
 
   constructor(
@@ -165,7 +168,7 @@ class LiveView<P> implements View<P> {
   }
 
   async reached(revision: number): Promise<void> {
-    // The revision was committed, so it comes, unless the store has lost it; a view that is behind is no reason to act on less.
+    // A committed revision arrives eventually unless the store loses it, so keep waiting rather than act on stale data.
     const { storeGeneration } = this.cache;
     while (!(await this.cache.reached(revision, catchUpMs)) && this.cache.storeGeneration === storeGeneration);
   }
@@ -201,7 +204,7 @@ class LiveView<P> implements View<P> {
     for (const { valuesOf, keys } of this.#indexes) {
       const were = before === undefined ? NO_VALUES : valuesOf(before);
       const are = after === undefined ? NO_VALUES : valuesOf(after);
-      if (were.length === are.length && were.every((value, i) => value === are[i])) continue; // As mostly.
+      if (were.length === are.length && were.every((value, i) => value === are[i])) continue; // The common case.
       for (const value of were) unindex(keys, value, key);
       for (const value of are) addTo(keys, value, key);
     }

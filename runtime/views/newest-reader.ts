@@ -1,6 +1,6 @@
 /**
- * The newest revisions of types, read from the store after they were asked for. All that is asked for while a read is being sent shares it: the types of a turn go
- * out in one pipeline, and while too many reads are under way the next one collects.
+ * Reads the latest revisions of types from the store, always after they were requested. The requests of one event-loop
+ * turn share one pipelined read. While too many reads are in flight, new requests accumulate for the next one.
  */
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { freshness as limits } from '../../schemas/limits.js';
@@ -12,7 +12,7 @@ interface Read {
   readonly types: Set<StoreType>;
   readonly answer: Promise<ReadonlyMap<StoreType, Newest>>;
   readonly send: () => void;
-  /** One promise per type, so that callers that share a read can also share what follows from it. */
+  /** One promise per type, so that callers that share a read can also share the work that follows it. */
   readonly shared: Map<StoreType, Promise<Newest>>;
 }
 
@@ -28,7 +28,10 @@ export class NewestReader {
     private readonly turn: Turn,
   ) {}
 
-  /** The read is sent after this call. Callers that share it get the same promise. Rejects with ServiceUnavailableError if the store does not answer. */
+  /**
+   * Returns the type's latest revision from a read that is sent after this call. Callers that share the read get the
+   * same promise. Rejects with ServiceUnavailableError if the store does not reply.
+   */
   of(type: StoreType): Promise<Newest> {
     const read = (this.#collecting ??= this.#begin());
     let shared = read.shared.get(type);

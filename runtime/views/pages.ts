@@ -1,4 +1,4 @@
-/** Parts of a type's sorted objects, now and as they were. */
+/** Pagination over a type's sorted objects, at the current revision or an earlier one. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { WindowedChange } from './change-window.js';
 import type { CacheEntry, Page, PageQuery } from './resource-cache.js';
@@ -18,12 +18,15 @@ export function pageOf(all: readonly CacheEntry[], query: PageQuery): Page {
     const entry = entries[at]!;
     if (!query.matches || query.matches(entry)) picked.push(entry);
   }
-  // The page ends at its last match, but more may follow only if something after it matches.
+  // There is a next page only if a later entry matches.
   const more = query.matches ? entries.slice(at).some(query.matches) : at < entries.length;
   return { entries: picked, next: more ? picked.at(-1)?.key : undefined, remaining: more ? entries.length - at : 0 };
 }
 
-/** The sorted objects as they were before `newer`, and before the changes whose objects are in `past`, which came earlier. */
+/**
+ * Returns the sorted objects with the changes in `newer` undone. `past` holds the states from before still earlier
+ * changes, and takes precedence.
+ */
 export function undone(
   entries: readonly CacheEntry[],
   newer: readonly WindowedChange[],

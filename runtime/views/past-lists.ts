@@ -1,42 +1,45 @@
 /**
- * For lists that are continued, or asked for at an earlier revision, after a restart: what has changed since is no longer in memory, but in the store's log. What was read of it is kept
- * for a while, since most lists have more pages.
+ * Supports lists at an earlier revision, including continued lists, when the changes since then are no longer in
+ * memory, as after a restart. The old states are read from the change log and cached for a while, because most such
+ * lists have more pages.
  */
 import { pastLists as limits } from '../../schemas/limits.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock } from '../process/clock.js';
 import type { CacheEntry } from './resource-cache.js';
 
-/** What an object costs beside its bytes. */
+/** The memory overhead of an entry, in addition to its bytes. */
 const ENTRY_BYTES = 300;
 
-/** The objects of one type that have changed since a revision, as they were then; undefined for those that did not exist. */
+/**
+ * The states at `revision` of a type's objects that have changed since. An object that did not exist maps to undefined.
+ */
 export class PastList {
   readonly states = new Map<ObjectKey, CacheEntry | undefined>();
-  /** Changes up to here have been looked at. */
+  /** The revision up to which the change log has been read. */
   upTo: number;
   bytes = 0;
   usedMs = 0;
-  /** Its cache may have another history now. */
+  /** True once the cache was reloaded, because its history may have changed. */
   isVoid = false;
   #reading: Promise<boolean> | undefined;
 
   constructor(
-    /** Whose list it is. */
+    /** The cache that this list belongs to. */
     readonly cache: object,
     readonly revision: number,
   ) {
     this.upTo = revision;
   }
 
-  /** The first state of an object is the one that counts. */
+  /** Records an object's earlier state. Only the first state per key is kept. */
   add(key: ObjectKey, state: CacheEntry | undefined): void {
     if (this.states.has(key)) return;
     this.states.set(key, state);
     this.bytes += ENTRY_BYTES + (state?.bytes.length ?? 0);
   }
 
-  /** Callers that come meanwhile share the read. */
+  /** Runs `read`, unless a read is already in progress; concurrent callers share it. */
   reading(read: () => Promise<boolean>): Promise<boolean> {
     this.#reading ??= read().finally(() => {
       this.#reading = undefined;
@@ -45,16 +48,16 @@ export class PastList {
   }
 }
 
-/** Those of all types of a process. */
+/** A bounded LRU cache of the past lists of all types in a process. */
 export class PastLists {
-  /** The one that was used last is at the end. */
+  /** Ordered from least to most recently used. */
   #kept: PastList[] = [];
-  /** A look for lists that nobody uses any more is due. */
+  /** Whether a sweep for unused lists is scheduled. */
   #isLookDue = false;
 
   constructor(private readonly clock: Clock) {}
 
-  /** The one of this cache and revision, empty at first. */
+  /** Returns the list for this cache and revision, creating an empty one if necessary. */
   of(cache: object, revision: number): PastList {
     const found = this.#kept.find((past) => past.cache === cache && past.revision === revision);
     const past = found ?? new PastList(cache, revision);
@@ -64,7 +67,7 @@ export class PastLists {
     return past;
   }
 
-  /** Makes room for what this one has grown to. False if it is too large itself. */
+  /** Evicts lists after `past` has grown. Returns false if `past` alone exceeds the limit. */
   fits(past: PastList): boolean {
     while (this.#bytes() > limits.bytesMax && this.#kept.length > 0) this.#kept.shift();
     return past.bytes <= limits.bytesMax;
@@ -74,7 +77,7 @@ export class PastLists {
     return this.#kept.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** The cache was loaded anew, perhaps with another history. */
+  /** Invalidates the lists of a cache that was reloaded, because its history may have changed. */
   forget(cache: object): void {
     for (const past of this.#kept) if (past.cache === cache) past.isVoid = true;
     if (this.#kept.length > 0) this.#kept = this.#kept.filter(({ isVoid }) => !isVoid);

@@ -1,13 +1,14 @@
 /**
- * A process's copy of one resource type: what GET, LIST and WATCH are served from, what the resource actors of the embedded setting use as their state, and
- * what views project from. One entry per object, shared by all of them; bytes in slabs; parsed on demand.
+ * A process's copy of one resource type. It serves GET, LIST and WATCH, feeds the views and, in embedded mode, holds
+ * the state of the resource actors. All of them share one entry per object, whose bytes are kept in slabs and parsed on
+ * demand.
  */
 import type { KubeObject, ObjectKey, Ties } from '../../schemas/meta/object.js';
 import type { ChangeEvent } from './change.js';
 import type { ShownVersion } from './converted-cache.js';
 import type { Position } from './lineage.js';
 
-/** Immutable: a change makes a new entry. */
+/** One state of an object. Entries are immutable; a change creates a new one. */
 export interface CacheEntry {
   readonly key: ObjectKey;
   readonly namespace: string | undefined;
@@ -17,25 +18,28 @@ export interface CacheEntry {
   readonly revision: number;
   readonly resourceVersion: string;
   readonly labels: Readonly<Record<string, string>> | undefined;
-  /** Selectable fields beside metadata.name and metadata.namespace. */
+  /** The selectable fields other than metadata.name and metadata.namespace. */
   readonly fields: Readonly<Record<string, string>> | undefined;
-  /** UTF-8 JSON with the resourceVersion in it. A view into a slab: copy what outlives this turn's writes only if you must; entries keep their slab alive. */
+  /**
+   * UTF-8 JSON, including the resourceVersion. It is a view into a slab, so holding it or the entry retains the whole
+   * slab.
+   */
   readonly bytes: Uint8Array;
-  /** For callers that need nothing else of the object, which then isn't parsed for them. Immutable. */
+  /** Ownership and deletion metadata, available without parsing the whole object. Immutable. */
   readonly ties: Ties;
-  /** Parsed; small LRU behind it, so don't keep it for long. Immutable. */
+  /** The parsed object. Immutable. Only a few are cached, so do not retain it for long. */
   readonly object: KubeObject;
 }
 
 export interface Page {
   readonly entries: readonly CacheEntry[];
-  /** The key to continue after, where there is more. */
+  /** The key after which the next page starts, if there is one. */
   readonly next: ObjectKey | undefined;
-  /** Entries after this page (without regard to `matches`). */
+  /** The number of entries after this page, ignoring `matches`. */
   readonly remaining: number;
 }
 
-/** Of entries in key order. `limit` counts those that match. */
+/** Selects a page of entries in key order. `limit` counts only matching entries. */
 export interface PageQuery {
   readonly namespace?: string;
   readonly after?: ObjectKey;
@@ -46,51 +50,66 @@ export interface PageQuery {
 export interface ResourceCache {
   readonly type: string;
   readonly storeGeneration: number;
-  /** The newest revision folded in. */
+  /** The latest revision applied. */
   readonly revision: number;
   readonly resourceVersion: string;
   readonly size: number;
 
   get(key: ObjectKey): CacheEntry | undefined;
 
-  /** Sorted by key, of one namespace or all; as it is now. */
+  /** Returns the current entries of one namespace or of all, sorted by key. */
   list(namespace?: string): readonly CacheEntry[];
 
-  /** As it is now. */
+  /** Returns a page of the current entries. */
   page(query: PageQuery): Page;
 
-  /** As it was at a version that has been `reached`. Undefined where that is no longer known (answer 410). Throws ServiceUnavailableError. */
+  /**
+   * Returns a page as of an earlier version, which the cache must have `reached`. Returns undefined if that version is
+   * no longer available (410 Gone). Throws ServiceUnavailableError.
+   */
   pageAt(version: Position, query: PageQuery): Promise<Page | undefined>;
 
-  /** Resolves when everything that was committed before the call is folded in. Calls of one turn share one read of the store. Throws ServiceUnavailableError. */
+  /**
+   * Resolves when the cache holds all commits from before the call. Calls in one event-loop turn share one read of the
+   * store. Throws ServiceUnavailableError.
+   */
   fresh(): Promise<void>;
-  /** Nobody has to wait for `fresh`. */
+  /** True if the cache is always current, so that callers may skip `fresh`. */
   readonly isAlwaysFresh?: boolean;
 
-  /** Resolves true once `revision` (of at least that generation) is folded in, false after `timeoutMs`. */
+  /**
+   * Resolves with true once the cache has reached `revision` and at least `storeGeneration`, or with false after
+   * `timeoutMs`.
+   */
   reached(revision: number, timeoutMs: number, storeGeneration?: number): Promise<boolean>;
 
-  /** Changes after `revision`, in order; undefined where the log no longer reaches back (410). */
+  /** Returns the changes after `revision` in order, or undefined if the change log no longer has them (410 Gone). */
   since(revision: number): Promise<readonly ChangeEvent[] | undefined>;
 
-  /** Is (generation, revision) one that a client may resume from? See docs/architecture.md, resourceVersion. */
+  /** Whether a client may resume from this store generation and revision. See docs/protocol.md, Revisions. */
   isKnown(storeGeneration: number, revision: number): boolean;
 
-  /** Called once per turn with that turn's changes in revision order, after they were folded in. Must not throw. */
+  /**
+   * Calls `listener` with each batch of changes in revision order, after they are applied. The listener must not throw.
+   * Returns a function that unsubscribes.
+   */
   subscribe(listener: ChangeListener): () => void;
 }
 
 /**
- * `isReload`: the type was loaded anew, because the store has lost what came last or the log no longer reached back. The changes then are the differences, in no
- * order. They are enough to update a state, but they are not what happened.
+ * `isReload` is true if the type was reloaded, because the store lost recent commits or the change log was trimmed too
+ * far. `changes` is then an unordered diff: enough to update derived state, but not the actual history.
  */
 export type ChangeListener = (changes: readonly ChangeEvent[], isReload?: boolean) => void;
 
 export interface ResourceCaches {
-  /** The cache of a type, loading it on first use. */
+  /** Returns the cache of a type, loading it on first use. */
   of(type: string): Promise<ResourceCache>;
-  /** If it is loaded. */
+  /** Returns the cache of a type if it is already loaded. */
   loaded(type: string): ResourceCache | undefined;
-  /** A type in another version than the stored one, converted on first use. `onEnd`: no more changes come into this cache; the next call gives another. */
+  /**
+   * Returns the cache of a type in a version other than the storage version, converting it on first use. `onEnd` is
+   * called when that cache is no longer updated; the next call then creates a new one.
+   */
   converted(version: ShownVersion, onEnd: (cache: ResourceCache) => void): Promise<ResourceCache>;
 }

@@ -1,15 +1,15 @@
-/** Labels and selectable fields that many objects of a type have alike: each set is held once. */
+/** Interns label sets and selectable fields, so that objects with equal ones share a single copy. */
 type Texts = Readonly<Record<string, string>>;
 
 export class SharedTexts {
   readonly #held = new Map<string, Texts>();
-  /** What comes in a row is often alike, and to compare is cheaper than to look up. */
+  /** Consecutive sets are often equal, and a comparison is cheaper than a lookup. */
   #last: Texts = {};
 
-  /** Holds at most so many sets, then begins anew. */
+  /** The table is cleared when it reaches `setsMax` sets. */
   constructor(private readonly setsMax: number) {}
 
-  /** A set that is equal: this one, or one that was here before. */
+  /** Returns an equal set that was seen earlier, or else `texts` itself. */
   shared(texts: Texts | undefined): Texts | undefined {
     if (!texts) return undefined;
     if (!areEqual(texts, this.#last)) this.#last = this.#find(texts);
@@ -28,7 +28,10 @@ export class SharedTexts {
 
 const RECENT_MAX = 8;
 
-/** The same for sets that are either one of a few, as the type of a Secret, or nearly all different, as the node and address of a pod: to index those would be in vain. */
+/**
+ * Interns against the last few sets only. It suits values that have few variants, such as a Secret's type, or that are
+ * nearly all distinct, such as a pod's node and IP address, where a table would not help.
+ */
 export class RecentTexts {
   readonly #recent: Texts[] = [];
   #next = 0;
@@ -52,11 +55,11 @@ function areEqual(one: Texts, other: Texts): boolean {
   return count === 0;
 }
 
-/** With lengths, since values may hold whatever would part them. */
+/** Builds a key with length prefixes, because values may contain any separator. */
 function idOf(texts: Texts): string {
   let id = '';
   for (const name in texts) {
-    const text = `${texts[name]}`; // What was stored before a rule was there must still load.
+    const text = `${texts[name]}`; // Values stored before they were validated may not be strings, and must still load.
     id += `${name.length} ${text.length} ${name}${text}`;
   }
   return id;

@@ -1,19 +1,20 @@
 /**
- * Memory for object bytes: large buffers filled from the front, so that a hundred thousand objects are a few dozen allocations to the collector.
- * Bytes that are no longer current are only counted; a slab is freed when nothing points into it any more, and `sparse` names those worth emptying.
+ * A bump allocator for object bytes. It fills large buffers (slabs), so that 100,000 objects are only a few dozen
+ * allocations for the garbage collector. Released bytes are counted but not reused. A slab is collected once nothing
+ * references it, and `sparse` lists the slabs that are worth compacting.
  */
 const slabBytes = 4 * 1024 * 1024;
-/** The first ones are smaller, since most types have few objects. */
+/** Slabs start small and double in size, because most types have few objects. */
 const firstSlabBytes = 16 * 1024;
-/** A slab with less than this share of current bytes is worth moving out of. */
+/** A slab is worth compacting if less than this fraction of it is live. */
 const sparseShare = 0.5;
-/** At a time, so that nobody waits for it. */
+/** The most bytes moved by one compaction, which keeps the pause short. */
 const movedBytesMax = 16 * 1024 * 1024;
 
 export interface Slab {
   readonly buffer: Buffer;
   used: number;
-  /** Bytes of current entries. */
+  /** The number of bytes that belong to current entries. */
   live: number;
 }
 
@@ -21,7 +22,7 @@ export class SlabArena {
   #current: Slab = newSlab(0);
   #full = new Set<Slab>();
 
-  /** Room for `length` bytes: the caller writes at the returned slab's `used - length`. */
+  /** Reserves `length` bytes. They start at offset `used - length` of the returned slab. */
   reserve(length: number): Slab {
     if (this.#current.used + length > this.#current.buffer.length) this.#next(length);
     this.#current.used += length;
@@ -29,13 +30,16 @@ export class SlabArena {
     return this.#current;
   }
 
-  /** The entry that held these bytes is no longer current. */
+  /** Marks the bytes of an entry that is no longer current as dead. */
   release(slab: Slab, length: number): void {
     slab.live -= length;
     if (slab.live === 0) this.#full.delete(slab);
   }
 
-  /** Slabs that are mostly dead, the emptiest first and not too many at once, while more than half of all full slabs' bytes are dead; empty otherwise. */
+  /**
+   * Returns the slabs to compact: those that are mostly dead, emptiest first, up to `movedBytesMax`. Returns none
+   * unless the full slabs are large in total and at least half dead.
+   */
   sparse(): ReadonlySet<Slab> {
     let total = 0;
     let live = 0;

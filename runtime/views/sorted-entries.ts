@@ -1,4 +1,4 @@
-/** All entries of a type in key order. Changes are collected and merged in when somebody lists, so that a write costs O(1). */
+/** The entries of a type in key order. Changes are only merged in when a list is requested, so a write costs O(1). */
 import type { SlabEntry } from './cache-entry.js';
 
 const byKey = (a: SlabEntry, b: SlabEntry): number => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0);
@@ -10,22 +10,22 @@ export class SortedEntries {
   #changed = new Set<string>();
   #isKnown = true;
 
-  /** `key` was added, replaced or removed. */
+  /** Records that `key` was added, replaced or removed. */
   touch(key: string): void {
     if (!this.#isKnown) return;
     this.#changed.add(key);
-    // Where nobody lists any more, keys would be collected for ever. To merge as many costs no less than to sort all.
+    // Without lists, the set would grow without bound. At this size, a full sort is no slower than a merge.
     if (this.#changed.size > Math.max(CHANGED_MIN, this.#sorted.length)) this.touchAll();
   }
 
-  /** Any of them may have been. */
+  /** Discards the order, so that the next list sorts all entries. */
   touchAll(): void {
     this.#isKnown = false;
     this.#sorted = [];
     this.#changed.clear();
   }
 
-  /** The sorted array as of now. Don't change it; it is valid until the next call. */
+  /** Returns the sorted entries. The array must not be modified, and is valid until the next call. */
   sorted(current: ReadonlyMap<string, SlabEntry>): readonly SlabEntry[] {
     if (!this.#isKnown) this.#sorted = [...current.values()].sort(byKey);
     else if (this.#changed.size > 0) this.#merge(current);
@@ -53,7 +53,7 @@ export class SortedEntries {
   }
 }
 
-/** The first index whose key is ≥ `key`. */
+/** Returns the index of the first entry whose key is ≥ `key`. */
 export function lowerBound(entries: readonly { key: string }[], key: string): number {
   let low = 0;
   let high = entries.length;

@@ -1,4 +1,7 @@
-/** ResourceCache over slabs: folds commits in revision order and serves lists, pages, watches and views from one entry per object. */
+/**
+ * The ResourceCache implementation. It applies commits in revision order, and serves lists, pages, watches and views
+ * from one slab-backed entry per object.
+ */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
@@ -28,7 +31,10 @@ import { type LoadedType, loadType } from './type-load.js';
 
 export { fieldsOf } from './entry-maker.js';
 
-/** A commit as the cache folds it in. `bytes` are canonical; `object` is theirs, parsed. With `uid` and `selectables`, also theirs, they aren't parsed before somebody asks. */
+/**
+ * A commit as the cache receives it. `bytes` are canonical, and `object` is their parsed form. If `uid` and
+ * `selectables` are given instead, the bytes are parsed only on demand.
+ */
 export interface Committed {
   readonly kind: 'put' | 'delete' | 'marker';
   readonly storeGeneration: number;
@@ -51,7 +57,7 @@ export interface CacheParts {
 }
 
 const logPageEntries = 1_000;
-/** Revisions. */
+/** The number of revisions between compaction checks. */
 const COMPACT_EVERY = 4_096;
 const readTriesMax = 3;
 
@@ -70,7 +76,10 @@ export class TypeCache implements ResourceCache {
   readonly #window: ChangeWindow;
   readonly #listeners = new Set<ChangeListener>();
   readonly #waiting = new Set<Waiter>();
-  /** Its own: a change that is kept of a type that seldom changes would keep megabytes of the busy ones. */
+  /**
+   * Each type has its own arena. In a shared one, a retained change of a quiet type would pin megabytes of busy types'
+   * bytes.
+   */
   readonly #arena = new SlabArena();
   readonly #left: LeftObjects;
   #compactedAt = 0;
@@ -95,7 +104,7 @@ export class TypeCache implements ResourceCache {
     return this.#entries.size;
   }
 
-  /** The type is defined otherwise from here on. */
+  /** Switches to a new definition of the type, and recomputes the selectable fields. */
   redefine(definition: KindDefinition): void {
     const hasFields = [this.definition, definition].some((one) => Object.keys(one.selectableFields).length > 0);
     this.definition = definition;
@@ -103,9 +112,12 @@ export class TypeCache implements ResourceCache {
     if (hasFields) for (const entry of this.#entries.values()) entry.fields = this.#maker.fieldsOf(entry.object);
   }
 
-  /** Reads the whole type, the first time or anew: then listeners are called with the differences, and must not go on from what they have seen before. Throws ServiceUnavailableError, also for a store that is behind what is known. */
+  /**
+   * Loads or reloads the whole type. After a reload, listeners receive the differences and must not treat them as a
+   * continuation of earlier changes. Throws ServiceUnavailableError, including when the store is behind this cache.
+   */
   async load(knownStoreGeneration = 0): Promise<void> {
-    // A later store generation may begin below what is held here.
+    // A later store generation may start at a lower revision than this cache has.
     const least =
       knownStoreGeneration > this.storeGeneration ? { storeGeneration: knownStoreGeneration, revision: 0 } : this;
     const loaded = await loadType(this.type, this.parts.store, this.#maker, this.#left, this.#entries, least);
@@ -131,7 +143,10 @@ export class TypeCache implements ResourceCache {
     });
   }
 
-  /** What the store has recorded of its generations. False if it has lost what this cache holds: then it must be loaded anew. */
+  /**
+   * Adopts the store's generation records. Returns false if the store has lost commits that this cache holds; the cache
+   * must then be reloaded.
+   */
   learn(generations: readonly GenerationRecord[], current: number): boolean {
     if (!isKept(generations, current, this)) return false;
     this.#generations = generations;
@@ -139,12 +154,12 @@ export class TypeCache implements ResourceCache {
     return true;
   }
 
-  /** Is a log entry one that the store's history up to generation `current` contains? */
+  /** Whether a log entry belongs to the history of store generation `current`. */
   isOfHistory(entry: Position, current: number): boolean {
     return entry.storeGeneration === current || isKept(this.#generations, current, entry);
   }
 
-  /** A store generation that began with the revision that this cache has reached is its own from here on, also before its first commit. */
+  /** Advances to a store generation that starts at the cache's revision, even before its first commit. */
   #enterStoreGeneration(): void {
     const reached = storeGenerationAt(this.#generations, this);
     if (reached === this.storeGeneration) return;
@@ -170,7 +185,7 @@ export class TypeCache implements ResourceCache {
 
   async pageAt({ storeGeneration, revision }: Position, query: PageQuery): Promise<Page | undefined> {
     let past: PastList | undefined;
-    // What is known may change with every read of the store.
+    // Check again after every read of the store, because the history may have changed.
     while (this.isKnown(storeGeneration, revision)) {
       const held = this.#window.since(revision, this.revision);
       if (held) return pageOf(undone(this.list(), held), query);
@@ -182,7 +197,10 @@ export class TypeCache implements ResourceCache {
     return undefined;
   }
 
-  /** False where the store knows too little, or more has changed than memory is to hold. */
+  /**
+   * Reads more earlier states into `past`. Returns false if the store no longer has them or they exceed the memory
+   * limit.
+   */
   #readPast(past: PastList): Promise<boolean> {
     return past.reading(() => this.#readOn(past));
   }
@@ -195,11 +213,11 @@ export class TypeCache implements ResourceCache {
         throw error instanceof StoreAwayError ? new ServiceUnavailableError(error.message) : error;
       });
     if (read.kind === 'behind') return false;
-    // The cache is ahead of what the store shows, or has yet to hear that the store has lost something.
+    // Either the store is behind the cache, or the cache has not yet seen that the store lost commits.
     if (!read.upTo || read.upTo.storeGeneration > storeGeneration || !this.isOfHistory(read.upTo, storeGeneration))
       throw new ServiceUnavailableError(`the store answers for ${type} from another time`);
     for (const state of read.states) past.add(state.key, this.#pastEntry(state));
-    // What the store has beyond this cache may still be lost.
+    // Stop at the cache's revision, because later commits may still be lost.
     past.upTo = Math.max(past.upTo, Math.min(read.upTo.revision, this.revision));
     return parts.pastLists.fits(past);
   }
@@ -249,7 +267,10 @@ export class TypeCache implements ResourceCache {
     return undefined;
   }
 
-  /** `overtaken`: the store lost its tail meanwhile, so that what was read is not of one history, or not of the one that the cache holds. */
+  /**
+   * Reads the changes after `revision` from the change log. Returns `overtaken` if the store lost its tail meanwhile,
+   * so that the entries may not all belong to this cache's history.
+   */
   async #readSince(revision: number): Promise<readonly ChangeEvent[] | undefined | 'overtaken'> {
     const { revision: upTo, storeGeneration } = this;
     const changes: ChangeEvent[] = [];
@@ -266,9 +287,9 @@ export class TypeCache implements ResourceCache {
       }
       from = read.entries.at(-1)!.revision;
     }
-    // Another life of the cache: what was read may be of the one before.
+    // The cache was reloaded meanwhile, so the entries may belong to its previous history.
     if (!this.isKnown(storeGeneration, upTo)) return 'overtaken';
-    // Commits folded in while the log was being read are in the window.
+    // Commits that were applied during the read are in the window.
     return [...changes, ...(this.#window.since(upTo, this.revision) ?? [])];
   }
 
@@ -282,7 +303,10 @@ export class TypeCache implements ResourceCache {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Folds commits in; they must follow on from `revision`, in order. Listeners are called once for all of them. Returns the entry of each. */
+  /**
+   * Applies commits, which must directly follow `revision` in order, and calls each listener once with all of them.
+   * Returns the entry for each commit.
+   */
   fold(commits: readonly Committed[]): (CacheEntry | undefined)[] {
     const changes = commits.map((commit) => this.#foldOne(commit));
     if (this.#generations.at(-1)?.startedAfter === this.revision) this.#enterStoreGeneration();

@@ -1,4 +1,4 @@
-/** All caches of a process, sharing one bounded set of parsed objects. */
+/** All caches of a process. They share one bounded pool of parsed objects. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { cache as limits } from '../../schemas/limits.js';
 import { UnservedTypeError } from '../kinds/unserved-type-error.js';
@@ -13,13 +13,16 @@ import { PastLists } from './past-lists.js';
 import { type CacheParts, TypeCache } from './type-cache.js';
 
 export interface CacheOptions {
-  /** This process is the store's only writer: then nothing is committed that is not folded in. */
+  /** Whether this process is the store's only writer, so that its caches see every commit directly. */
   readonly soleWriter: boolean;
-  /** Comes before a type is loaded: its claim, with which a new type begins. */
+  /** Runs before a type is loaded, to claim its shards. The first claim creates a new type in the store. */
   readonly beforeLoad?: (type: string) => Promise<void>;
-  /** What keeps the caches in step with other writers. */
+  /** Keeps the caches in sync with other writers. Required unless `soleWriter` is set. */
   readonly feeds?: ChangeFeeds | undefined;
-  /** How many changes of a type are kept for watches and continued lists, unless limits.ts says it; 0 where there are none. */
+  /**
+   * How many changes per type are kept for watches and continued lists. The default is in schemas/limits.ts. Use 0 in a
+   * process that serves neither.
+   */
   readonly windowChangesMax?: number;
 }
 
@@ -82,7 +85,10 @@ export class TypeCaches implements ResourceCaches {
     return converted.load();
   }
 
-  /** The definition of a type has changed, or is gone: then so is its cache, and whoever asks for it later gets a new one. */
+  /**
+   * Handles a changed or deleted type definition. Converted caches are discarded in both cases. A deleted type also
+   * loses its cache, and gets a new one if it is defined again.
+   */
   redefined(type: string): void {
     for (const converted of this.#converted.get(type)?.values() ?? []) converted.end();
     this.#converted.delete(type);

@@ -1,4 +1,7 @@
-/** Loads a whole type: the newest revision first, then the snapshots in pages, then the log from that revision. */
+/**
+ * Loads a consistent copy of a type: it reads the latest revision, then the snapshots in pages, then the change log
+ * from that revision on.
+ */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import {
   type GenerationRecord,
@@ -12,7 +15,7 @@ import type { LeftBytes, SlabEntry } from './cache-entry.js';
 import type { EntryMaker } from './entry-maker.js';
 import type { Position } from './lineage.js';
 
-/** A type as it was at `revision`. */
+/** A type's objects as of `revision`. */
 export interface LoadedType {
   readonly entries: Map<ObjectKey, SlabEntry>;
   readonly storeGeneration: number;
@@ -20,7 +23,9 @@ export interface LoadedType {
   readonly generations: readonly GenerationRecord[];
 }
 
-/** The store answers, but it is another server than the one that the type's numbers were made on. */
+/**
+ * The store is reachable, but it is not the server process that the type was written to, and needs a generation bump.
+ */
 export class RaiseDueError extends ServiceUnavailableError {
   constructor(type: string) {
     super(`the store of ${type} has been restarted or restored and is not taken over yet`);
@@ -30,7 +35,11 @@ export class RaiseDueError extends ServiceUnavailableError {
 const logPageEntries = 1_000;
 const triesMax = 3;
 
-/** What the store has at hand is `left` there. Entries of `held` that are still current are taken over as they are. Throws RaiseDueError, and ServiceUnavailableError where the store shows less than `least`. */
+/**
+ * Loads a type. If the store supports it, object bytes stay there and are fetched lazily through `left`. Entries in
+ * `held` that are still current are reused. Throws RaiseDueError, or ServiceUnavailableError if the store is behind
+ * `least`.
+ */
 export async function loadType(
   type: string,
   store: StoreReads,
@@ -55,14 +64,19 @@ export async function loadType(
   }
 }
 
-/** A server that does not know that another has taken over, or a replica that lags. A later store generation may begin below. */
+/**
+ * Detects a stale server or a lagging replica. Generations are compared first, because a later one may start at a lower
+ * revision.
+ */
 const isBefore = (loaded: Position, least: Position): boolean =>
   loaded.storeGeneration < least.storeGeneration ||
   (loaded.storeGeneration === least.storeGeneration && loaded.revision < least.revision);
 
 class TypeLoad {
   readonly #entries = new Map<ObjectKey, SlabEntry>();
-  /** The highest revision among the snapshots: the log must be read to there, or the state would be of no one time. */
+  /**
+   * The highest revision among the snapshots. The log must be read at least this far for the result to be consistent.
+   */
   #highest = 0;
   #revision = 0;
 
@@ -74,7 +88,7 @@ class TypeLoad {
     private readonly held: ReadonlyMap<ObjectKey, SlabEntry>,
   ) {}
 
-  /** Undefined if the store changed under the load, so that it must begin anew. */
+  /** Returns undefined if the store changed during the load in a way that requires starting over. */
   async run(): Promise<LoadedType | undefined> {
     const { type, store } = this;
     const begun = await this.#newest();
@@ -82,7 +96,7 @@ class TypeLoad {
     if (!store.survey?.(type, (snapshot) => this.#leave(snapshot)))
       for await (const page of store.load(type)) for (const snapshot of page) this.#admit(snapshot);
     if (!(await this.#followLog(begun.storeGeneration))) return undefined;
-    // What was loaded before a raise may be of a history that is lost.
+    // If the generation was bumped during the load, the data may belong to a lost history.
     const generations = await store.generations(type);
     const ended = await this.#newest();
     if (ended.storeGeneration !== begun.storeGeneration || ended.runId !== begun.runId) return undefined;
@@ -100,7 +114,7 @@ class TypeLoad {
     return newest ?? { runId: '', storeGeneration: 0, revision: 0 };
   }
 
-  /** For the first read of a type, when nothing is held yet and no object comes twice. */
+  /** Adds an entry without copying its bytes. Used only for a type's first load, in which no key appears twice. */
   #leave(snapshot: StoredSnapshot): void {
     this.#entries.set(snapshot.key, this.maker.loaded(snapshot, this.left));
   }
@@ -113,7 +127,10 @@ class TypeLoad {
     this.#highest = Math.max(this.#highest, revision);
   }
 
-  /** False where the log no longer reaches back to where the load began, or shows another generation. */
+  /**
+   * Applies the change log. Returns false if it no longer reaches back to the start of the load, ends too early, or
+   * contains a later generation.
+   */
   async #followLog(storeGeneration: number): Promise<boolean> {
     for (let upTo = this.#highest; ; ) {
       const read = await this.store.readLog(this.type, this.#revision, logPageEntries);
@@ -128,7 +145,7 @@ class TypeLoad {
     }
   }
 
-  /** A higher revision already held is kept. */
+  /** Applies a log entry, unless the key is already at that revision or a later one. */
   #apply({ kind, key, bytes, storeGeneration, revision }: LogEntry): void {
     this.#revision = revision;
     if (key === undefined || (this.#entries.get(key)?.revision ?? 0) >= revision) return;

@@ -1,15 +1,24 @@
-/** A controller's view of one type: a projection of each object (the fields it declares), with indexes, fed by the cache's changes. */
+/**
+ * A view is a controller's indexed, read-only copy of one type. It holds a projection of each object, and is updated
+ * from the cache's changes.
+ */
 import type { KubeObject, ObjectKey, Ties } from '../../schemas/meta/object.js';
 
 export interface ViewSpec<P> {
   readonly type: string;
-  /** What to keep of an object; undefined leaves it out of the view. Pure. */
+  /** Returns what the view keeps of an object, or undefined to exclude it. Must be pure. */
   project(object: KubeObject, key: ObjectKey): P | undefined;
-  /** False if the key or the selectable fields are enough to leave an object out. Then it isn't parsed for this view. */
+  /**
+   * An optional prefilter on the key and selectable fields. If it returns false, the object is excluded without being
+   * parsed.
+   */
   concerns?(key: ObjectKey, fields: Readonly<Record<string, string>>): boolean;
-  /** The same as `project`, made from the object's ties alone, for views that need nothing else. Then the stored object isn't parsed. */
+  /**
+   * Replaces `project` for views that need only an object's ties (its ownership and deletion metadata), which avoids
+   * parsing the object.
+   */
   ofTies?(ties: Ties): P | undefined;
-  /** Name of an index → the values under which an item is found. */
+  /** Index functions by name. Each returns the values under which an item is indexed. */
   readonly indexes?: Readonly<Record<string, (item: P) => readonly string[]>>;
 }
 
@@ -26,19 +35,22 @@ export interface View<P> {
   readonly size: number;
   get(key: ObjectKey): P | undefined;
   all(): IterableIterator<[ObjectKey, P]>;
-  /** Items whose index function named `value`. Don't keep the iterator over an await. */
+  /** Iterates over the items that `index` has under `value`. Do not keep the iterator across an await. */
   by(index: string, value: string): IterableIterator<P>;
-  /** Called per change, in revision order. */
+  /** Calls `listener` for each change, in revision order. Returns a function that unsubscribes. */
   onChange(listener: (change: ViewChange<P>) => void): () => void;
-  /** The same, only for items that an index has, or had until then, under `value`: for many listeners that care for a few items each. `key` is an index of every view. */
+  /**
+   * Like `onChange`, but only for items that `index` has under `value` before or after the change. Use it when many
+   * listeners each follow a few items. Every view has the index `key`.
+   */
   onChangeOf(index: string, value: string, listener: (change: ViewChange<P>) => void): () => void;
-  /** Resolves when `revision` is in the view. */
+  /** Resolves when the view includes `revision`, or gives up if the store generation has changed and it may be lost. */
   reached(revision: number): Promise<void>;
-  /** Resolves when everything committed before the call is in the view. */
+  /** Resolves when the view includes everything that was committed before the call. */
   fresh(): Promise<void>;
 }
 
 export abstract class Views {
-  /** The view of a spec; the same spec object gives the same view. Loaded when resolved. */
+  /** Resolves with the loaded view for a spec. The same spec object gives the same view. */
   abstract of<P>(spec: ViewSpec<P>): Promise<View<P>>;
 }
