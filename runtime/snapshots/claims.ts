@@ -1,7 +1,7 @@
-/** Who may write to the shards of one type: the recorded token of each slot, and the rules by which it changes. */
+/** The owner token of each slot of one type, and the rules for claiming and releasing slots. */
 import type { OwnerToken } from './snapshot-store.js';
 
-/** `held` is false after a release or a raise: the epoch stays, so that it never comes twice. */
+/** `held` is false after a release or a generation bump. The token is kept, so that its epoch is never reused. */
 export interface Claim {
   readonly token: OwnerToken;
   readonly held: boolean;
@@ -19,18 +19,18 @@ export class Claims {
     this.#claims = new Map(claims);
   }
 
-  /** The token that commits must carry, exactly. */
+  /** Returns the exact token that commits to the slot must carry, if the slot is held. */
   owner(slot: number): OwnerToken | undefined {
     const claim = this.#claims.get(slot);
     return claim?.held ? claim.token : undefined;
   }
 
-  /** The last owner of the slot, even if it was given back or is void. */
+  /** Returns the incarnation that owned the slot last, even if its claim was released or voided. */
   last(slot: number): string | undefined {
     return this.#claims.get(slot)?.token.incarnation;
   }
 
-  /** Grants each slot whose recorded owner is still the one seen (all slots, if `seen` is absent). */
+  /** Grants each slot whose recorded owner still matches `seen`, or every slot if `seen` is absent. */
   claim(
     slots: readonly number[],
     incarnation: string,
@@ -48,7 +48,7 @@ export class Claims {
     return granted;
   }
 
-  /** Only the holder can give back. */
+  /** Releases those of the slots that `incarnation` holds. */
   release(slots: readonly number[], incarnation: string): void {
     for (const slot of slots) {
       const claim = this.#claims.get(slot);

@@ -1,9 +1,12 @@
-/** Copies the objects of one store into another, empty one, while no process works on either. Logs, claims and guards stay behind: their owners make them anew. */
+/**
+ * Copies the objects of one store into an empty one. Neither may be in use. Change logs, claims and guards are not
+ * copied; their owners recreate them.
+ */
 import { slotOf, slotsOf } from '../shards/slots.js';
 import type { CommitEntry, SnapshotStore, StoredSnapshot, StoreType } from './snapshot-store.js';
 import { STORE_LIMITS } from './store-limits.js';
 
-/** Answers the bytes that an object has in the copy; undefined where it stays behind. */
+/** Returns the bytes to write for an object, or undefined to skip it. */
 export type Rewrite = (type: StoreType, snapshot: StoredSnapshot) => Uint8Array | undefined;
 
 type Source = Pick<SnapshotStore, 'types' | 'newest' | 'load'>;
@@ -12,8 +15,8 @@ type Target = Pick<SnapshotStore, 'claim' | 'commit' | 'release'>;
 const INCARNATION = 'copy~1';
 
 /**
- * Resolves with the number of objects. Where `to` may have lost commits, as a Redis that was restarted, they get a later store generation than any of `from`: then no resourceVersion that
- * a client has seen comes again.
+ * Resolves with the number of objects copied. If `to` may have lost commits, as a restarted Redis may, the objects get
+ * a store generation above any in `from`, so that no resourceVersion that a client has seen is reused.
  */
 export async function copyStore(from: Source, to: Target, rewrite: Rewrite): Promise<number> {
   const newest = await from.newest(await from.types());

@@ -1,14 +1,17 @@
 /**
- * Looks at an LMDB file before LMDB does, read-only: LMDB trusts its pages, and a foreign or damaged file would be changed or end the process.
- * Checked: the meta pages, our FORMAT record as the first key, every branch and leaf page (up to a bound) of both trees, and that large values begin and end in the file.
- * The layout is that of lmdb-js 3.5 on 64-bit little-endian machines.
+ * Validates an LMDB file, read-only, before LMDB opens it. LMDB trusts its pages, so it would modify a foreign or
+ * corrupt file, or crash. The check covers the meta pages, the FORMAT record as the first key, the branch and leaf
+ * pages of both trees (up to a limit), and that large values lie within the file. It assumes the layout of lmdb-js 3.5
+ * on 64-bit little-endian machines.
  */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { FORMAT_KEY } from './lmdb-keys.js';
 import { StoreUnusableError } from './snapshot-store.js';
 
 const MAGIC = 0xbeefc0de;
-const PAGE_HEADER = 24; // number 8, transaction 8, pad 2, flags 2, lower 2, upper 2; all offsets in a page count from its end
+// Field sizes: page number 8, transaction 8, padding 2, flags 2, lower 2, upper 2. Offsets within a page are relative
+// to the end of this header.
+const PAGE_HEADER = 24;
 const META_BYTES = 144;
 const BRANCH = 0x01;
 const LEAF = 0x02;
@@ -18,21 +21,21 @@ const BIG_VALUE = 0x01;
 const UNFLUSHED = 0x1000;
 const NO_ROOT = 0xffff_ffff_ffff_ffffn;
 const DEPTH_MAX = 32;
-/** About 60 ms from the page cache; a larger store has its branches and the first leaves checked. */
+/** Checking this many leaves takes about 60 ms from the page cache. The rest of a larger store is not checked. */
 const LEAVES_MAX = 16_384;
-/** Large values whose first page is looked at; the place of all is checked. */
+/** The number of large values whose first page is read. The position is checked for every one that is found. */
 const VALUES_MAX = 1_024;
 
 interface Meta {
   readonly pageSize: number;
-  /** Written before its transaction's data was flushed. */
+  /** Whether the meta page was written before its transaction's data was flushed. */
   readonly unflushed: boolean;
   readonly roots: readonly bigint[];
   readonly lastPage: number;
   readonly transaction: bigint;
 }
 
-/** Throws StoreUnusableError with the file's name; never writes. Returns the value of the FORMAT record. */
+/** Returns the value of the FORMAT record. Throws a StoreUnusableError that names the file. Never writes. */
 export function checkDataFile(path: string): Buffer {
   const fd = openSync(path, 'r');
   try {
@@ -62,7 +65,10 @@ class DataFile {
     return this.#format(state);
   }
 
-  /** The state that LMDB will choose: the newest if its data was flushed before its meta page, else the one flushed last (half a page into the file). */
+  /**
+   * Returns the meta page that LMDB will use: the latest if its data was flushed before it, otherwise the last flushed
+   * one, which is stored half a page into the file.
+   */
   #restored(): Meta {
     const first = this.#readMeta(0, true);
     if (!first) throw this.#foreign();
@@ -104,7 +110,7 @@ class DataFile {
     }
   }
 
-  /** A branch or leaf page whose header makes sense. */
+  /** Reads and validates a branch or leaf page. */
   #page(number: number): Buffer {
     if (number < 2 || number > this.#lastPage) throw this.#damaged(`a page names page ${number}`);
     const page = this.#bytes(number * this.#pageSize, this.#pageSize);
@@ -125,7 +131,7 @@ class DataFile {
     return page;
   }
 
-  /** A value of its own pages: that they are there, and begin as such. */
+  /** Checks that a large value's overflow pages lie within the file, and that the first has a valid header. */
   #checkBigValue(page: Buffer, node: number): void {
     const at = node + 8 + page.readUInt16LE(node + 6);
     const number = at + 8 <= page.length ? pageNumber(page, at) : -1;
@@ -139,13 +145,13 @@ class DataFile {
     }
   }
 
-  /** Offsets of a page's nodes. */
+  /** Returns the offsets of a page's nodes. */
   #nodes(page: Buffer): number[] {
     const count = page.readUInt16LE(20) >> 1;
     return Array.from({ length: count }, (_, i) => page.readUInt16LE(PAGE_HEADER + 2 * i) + PAGE_HEADER);
   }
 
-  /** The first key must be FORMAT: it is the smallest of all. */
+  /** Reads the FORMAT record, which has the smallest key and must therefore come first. */
   #format({ roots }: Meta): Buffer {
     if (roots[1] === undefined || roots[1] === NO_ROOT) throw this.#foreign();
     let page = this.#page(Number(roots[1]));
@@ -180,7 +186,7 @@ class DataFile {
   }
 }
 
-/** As LMDB chooses with safeRestore. */
+/** Chooses between two meta pages as LMDB does with `safeRestore`. */
 function pick(a: Meta, b: Meta): Meta {
   const latest = a.transaction >= b.transaction ? a : b;
   if (b.transaction === 0n) return a;
@@ -188,9 +194,9 @@ function pick(a: Meta, b: Meta): Meta {
   return a.transaction > b.transaction ? b : a;
 }
 
-/** Quicker than by a BigInt; exact as far as a file can reach. */
+/** Reads a 64-bit page number without a BigInt, which is faster and exact for any possible file size. */
 const pageNumber = (page: Buffer, at: number) => page.readUInt32LE(at) + page.readUInt32LE(at + 4) * 0x1_0000_0000;
 
-/** A branch node has its child's number in the three 16-bit words that a leaf node uses for sizes and flags. */
+/** Reads a branch node's child page number from the three 16-bit words that a leaf node uses for size and flags. */
 const childOf = (page: Buffer, node: number) =>
   page.readUInt16LE(node) + page.readUInt16LE(node + 2) * 0x1_0000 + page.readUInt16LE(node + 4) * 0x1_0000_0000;

@@ -1,6 +1,7 @@
 /**
- * How much the store's file may still grow, looked at once a second. LMDB's native code may not survive a write that finds the disk full, so no write is accepted that might; and room
- * behind the file's end is reserved while there is some, so that deletes go on when others have filled the disk.
+ * Tracks how much the store's file can still grow, checking about once per second. LMDB's native code may crash on a
+ * write to a full disk, so any write that might fill it is rejected. Space past the end of the file is preallocated
+ * while it is available, so that deletes still work after other processes have filled the disk.
  */
 import { statfsSync, statSync } from 'node:fs';
 import type { Clock } from '../process/clock.js';
@@ -10,18 +11,24 @@ import type { Refusal } from './type-ledger.js';
 
 const MiB = 1_048_576;
 const LOOK_EVERY_MS = 1_000;
-/** Often enough for a store that grows, and not so early that a start has to wait for it. */
+/** Frequent enough for a growing store, and late enough not to delay startup. */
 const RESERVE_EVERY_MS = 5_000;
 const RESERVED_BYTES = 64 * MiB;
-/** So much free disk nobody fills between two looks, and to reserve starts a program, which holds up a large process for 10 ms and more. */
+/**
+ * Nothing is preallocated above this much free space. It cannot fill up between two checks, and spawning `fallocate`
+ * blocks a large process for 10 ms or more.
+ */
 const AMPLE_BYTES = 16_384 * MiB;
-/** With more free disk than this nothing needs to be counted. */
+/** Writes are not counted above this much free space. */
 const PLENTY_BYTES = 256 * MiB;
-/** Of what is left: for others until the next look, for what is being written now, and for moving what the log forgets. */
+/**
+ * A safety margin for other processes until the next check, for writes in flight, and for snapshots written while the
+ * log is trimmed.
+ */
 const UNCOUNTED_BYTES = 16 * MiB;
-/** Pages of the trees that the write of one entry may copy. */
+/** An allowance for the tree pages that writing one entry may copy. */
 const ENTRY_BYTES = 16 * 4_096;
-/** `fallocate` and stat count in these. */
+/** The unit of the block count that stat reports. */
 const BLOCK_BYTES = 512;
 
 interface Stats {
@@ -37,13 +44,13 @@ export class DiskRoom {
   #lookedMs = Number.NEGATIVE_INFINITY;
   #reservedMs: number;
   #freeDisk = 0;
-  /** Pages of the file that nothing uses. */
+  /** The size in bytes of the file's unused pages. */
   #unused = 0;
-  /** Where the used part of the file ends. */
+  /** The offset at which the used part of the file ends. */
   #end = 0;
-  /** What the file has behind that. */
+  /** The number of bytes allocated past that offset. */
   #reserved = 0;
-  /** What may still be written for certain before the next look. */
+  /** The number of bytes that can safely be written before the next check. */
   #certain = 0;
 
   constructor(
@@ -55,12 +62,15 @@ export class DiskRoom {
     this.#look();
   }
 
-  /** Is there so little left that creates are refused? */
+  /** Whether space is so low that creates are rejected. */
   isTight({ freeDiskForCreatesMin }: StoreLimits): boolean {
     return this.#freeDisk + this.#unused < freeDiskForCreatesMin;
   }
 
-  /** What is refused from now on. It counts what it lets pass, so it must be asked once for each entry. */
+  /**
+   * Returns a predicate that is true for entries that must be rejected for lack of space. It counts the entries that it
+   * accepts, so call it exactly once per entry.
+   */
   refusal(limits: StoreLimits): Refusal {
     const nowMs = this.clock.monotonic();
     if (nowMs - this.#lookedMs >= LOOK_EVERY_MS) this.#look();
@@ -81,7 +91,7 @@ export class DiskRoom {
     this.#lookedMs = this.clock.monotonic();
     const { bavail, bsize } = statfsSync(this.file);
     const stats = this.db.getStats() as Stats;
-    const used = pagesOf(stats) + pagesOf(stats.free) + 2; // The first two are the file's own.
+    const used = pagesOf(stats) + pagesOf(stats.free) + 2; // Plus the two meta pages.
     this.#freeDisk = bavail * bsize;
     this.#end = (stats.lastPageNumber + 1) * stats.pageSize;
     this.#unused = Math.max(0, this.#end - used * stats.pageSize);
@@ -89,7 +99,10 @@ export class DiskRoom {
     this.#certain = Math.max(this.#reserved, this.#freeDisk) - UNCOUNTED_BYTES;
   }
 
-  /** Takes disk behind the file's end where it has little. Call it now and then. Where the system has no `fallocate`, deletes are refused sooner. */
+  /**
+   * Preallocates space past the end of the file if too little is reserved. Call it periodically. Without `fallocate`,
+   * deletes are rejected sooner on a full disk.
+   */
   async reserve(): Promise<void> {
     const nowMs = this.clock.monotonic();
     if (nowMs - this.#reservedMs < RESERVE_EVERY_MS) return;

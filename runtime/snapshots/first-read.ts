@@ -1,6 +1,7 @@
 /**
- * The first read of a type from the LMDB file: where each object stands, and its bytes for callers that want them, so that a start reads everything once. The newest row of the
- * log comes first and the snapshots last: what comes first of a key is current.
+ * The initial scan of a type in the LMDB file. It builds the index of objects and passes their bytes to the caller in
+ * the same pass, so that startup reads everything only once. It reads the log from newest to oldest and then the
+ * snapshots, so the first occurrence of a key is its current state.
  */
 import { logOf, nameOf, snapshotsOf } from './lmdb-keys.js';
 import type { Database } from './lmdb-writer.js';
@@ -9,7 +10,7 @@ import type { StoredSnapshot } from './snapshot-store.js';
 import type { RevisionAges } from './revision-ages.js';
 import type { Head } from './type-ledger.js';
 
-/** What is known once all objects have been read. */
+/** The result of the scan. */
 export interface Standing {
   readonly heads: Map<string, Head>;
   /** The oldest row of the log; undefined if the log is empty. */
@@ -17,7 +18,10 @@ export interface Standing {
   readonly logBytes: number;
 }
 
-/** Shows each object once. Its `bytes` are there during the call. `ages` is told how old the log's revisions are. */
+/**
+ * Calls `visit` once per object; the `bytes` are valid only during the call. Records the ages of the log's revisions in
+ * `ages`.
+ */
 export function firstRead(
   typeId: number,
   db: Database,
@@ -26,7 +30,7 @@ export function firstRead(
 ): Standing {
   const heads = new Map<string, Head>();
   const deleted: string[] = [];
-  /** Revisions that a newer entry replaced: fewer than keys, which nobody need look up then. */
+  /** Revisions that a newer entry replaced. There are fewer of them than keys, and they avoid a lookup by key. */
   const replaced = new Set<number>();
   const readRow = (row: Buffer, { storeGeneration, first: batch }: RowHeader) => {
     for (const { kind, key, revision, previousRevision, slot, bodyStart, bodyEnd } of rowEntries(row).reverse()) {
@@ -60,7 +64,10 @@ export function firstRead(
   return { heads, oldestRow, logBytes };
 }
 
-/** A value where LMDB puts it, which is there until the next read: most of what a copy costs is memory that nobody has touched yet. */
+/**
+ * Reads a value without copying it, which avoids page faults on fresh memory. The buffer is valid only until the next
+ * read.
+ */
 export function peek(db: Database, key: Buffer): Buffer | undefined {
   const value = db.getBinaryFast(key);
   return value && Buffer.from(value.buffer, value.byteOffset, value.length);

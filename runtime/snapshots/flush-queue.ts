@@ -1,4 +1,6 @@
-/** Decisions on their way to a pretended disk: each becomes durable at its time, but never before the ones decided earlier. */
+/**
+ * The simulated disk of the memory store. Each write becomes durable after its delay, but never before earlier writes.
+ */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 
@@ -17,7 +19,7 @@ export class FlushQueue {
     private readonly turn: Turn,
   ) {}
 
-  /** Calls `flushed` once this and all earlier decisions are durable; never, if a crash comes first. */
+  /** Calls `flushed` once this write and all earlier ones are durable, unless a crash occurs first. */
   add(afterMs: number, flushed: () => void): void {
     this.#pending.push({ dueMs: this.clock.monotonic() + afterMs, flushed });
     const life = this.#life;
@@ -38,14 +40,14 @@ export class FlushQueue {
     while (this.#pending[0] && this.#pending[0].dueMs <= nowMs) this.#pending.shift()?.flushed();
   }
 
-  /** Makes everything durable at once: a clean shutdown. */
+  /** Makes all pending writes durable immediately, as in a clean shutdown. */
   flushNow(): void {
     const pending = this.#pending;
     this.#forget();
     for (const { flushed } of pending) flushed();
   }
 
-  /** Loses what is not durable yet; its answers never come. */
+  /** Discards the pending writes without calling their callbacks, and returns how many there were. */
   crash(): number {
     const lost = this.#pending.length;
     this.#forget();

@@ -1,6 +1,9 @@
-/** Where things are in the LMDB file: one database, keys of a kind byte, a type's number, and the rest. Their order is what the scans rely on. */
+/**
+ * The key layout of the LMDB file, which has a single database. A key consists of a kind byte, the type's id where one
+ * applies, and a name or revision. Range scans depend on this order.
+ */
 
-/** The smallest key of all, so that a file can be recognised by its leftmost leaf. */
+/** The smallest key, so that a Troupe file can be recognized from its leftmost leaf. */
 export const FORMAT_KEY = Buffer.from([0]);
 
 const LIFE = 1;
@@ -67,5 +70,5 @@ export const logOf = (typeId: number) => allOfType(LOG, typeId);
 export const asksOf = (typeId: number) => allOfType(ASKS, typeId);
 
 export const typeIdOf = (key: Buffer) => key.readUInt16BE(1);
-/** The name after a type's number. */
+/** Returns the name that follows the type id in a key. */
 export const nameOf = (key: Buffer) => key.toString('utf8', 3);

@@ -1,4 +1,7 @@
-/** What the objects of one type were before their last changes: in the log, or, where that may forget them too soon, in the snapshot that the object has not needed yet. */
+/**
+ * Provides the earlier states of one type's objects. They are read from the log. A state that the log may trim too soon
+ * is saved in the object's snapshot row, which is not otherwise needed while the object's current state is in the log.
+ */
 import { logKey, logOf, snapshotKey } from './lmdb-keys.js';
 import type { Database } from './lmdb-writer.js';
 import { encodeSnapshot, rowEntry, rowHeader, snapshotOf } from './log-row.js';
@@ -15,19 +18,22 @@ export class LmdbPast {
     private readonly settledAfterMs: number,
   ) {}
 
-  /** Keeps what is replaced after a long time. Call inside the write that replaces it. `oldest`: the first revision in the log. */
+  /**
+   * Saves the replaced states of objects that had not changed for `settledAfterMs`. Call it inside the transaction that
+   * replaces them. `oldest` is the first revision in the log.
+   */
   keep(accepted: readonly Accepted[], atMs: number, oldest: number): void {
     this.ages.note((accepted.at(-1) as Accepted).log.revision, atMs);
     const settled = this.ages.newestAt(atMs - this.settledAfterMs);
     for (const { log } of accepted) {
-      // What has left the log already lies in its snapshot.
+      // A state that was already trimmed from the log is in the snapshot row.
       if (log.previousRevision < oldest || log.previousRevision > settled) continue;
       const { key, slot, revision, storeGeneration, bytes } = this.#inLog(log.previousRevision) as StoredSnapshot;
       void this.db.put(snapshotKey(this.typeId, key), encodeSnapshot({ slot, revision, storeGeneration }, bytes));
     }
   }
 
-  /** The object as it was put at that revision, which was its last before a newer one; undefined if it is forgotten. */
+  /** Returns the object as written at `revision`, which has since been replaced, or undefined if that state is gone. */
   state(key: string, revision: number, oldest: number): StoredSnapshot | undefined {
     if (revision >= oldest) return this.#inLog(revision);
     const row = this.db.get(snapshotKey(this.typeId, key));

@@ -1,6 +1,7 @@
 /**
- * Snapshots in one LMDB file: the embedded store. A commit is one row of the log per type and turn; a snapshot row is written only when the log row that
- * holds an object's bytes is trimmed, so that bytes go to disk once. Where each object stands is kept in memory, since this is the only writer.
+ * The embedded store, in a single LMDB file. The commits of one event-loop turn become one log row per type. An
+ * object's snapshot row is normally written only when the log row that holds its bytes is trimmed, so that a commit
+ * writes the bytes once. This process is the only writer, so the index of objects is kept in memory.
  */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
@@ -30,7 +31,10 @@ import type { Accepted } from './type-ledger.js';
 
 export interface LmdbStoreOptions extends OpenOptions {
   readonly turn: Turn;
-  /** The disk failed or another process took the folder: the process must end. Throws out of the event loop by default. */
+  /**
+   * Called when the disk fails or another process takes over the directory; the process must then exit. By default it
+   * throws an uncaught exception.
+   */
   readonly onFatal?: (error: Error) => void;
 }
 
@@ -47,7 +51,7 @@ interface PendingRow {
   bytes: number;
 }
 
-/** The one that is being flushed and the next; what comes meanwhile gathers for the one after. */
+/** One transaction being flushed and the next one. Further commits accumulate until one of them finishes. */
 const TRANSACTIONS_IN_FLIGHT_MAX = 2;
 const ROW_BYTES_MAX = 1_048_576;
 const SWEEP_EVERY_MS = 30_000;
@@ -61,14 +65,14 @@ export class LmdbStore implements SnapshotStore {
   readonly #types: Map<StoreType, LmdbType>;
   readonly #room: DiskRoom;
   readonly #buffers = new RowBuffers();
-  /** Records that are being kept, by name. */
+  /** The `keepRecord` calls in progress, by record name. */
   readonly #keeping = new Map<string, Promise<Uint8Array>>();
   #waiting: Waiting[] = [];
   #scheduled = false;
   #closed = false;
   #sweep: Timer;
 
-  /** Throws StoreUnusableError, and leaves alone what it refuses. */
+  /** Opens the store. Throws StoreUnusableError, without modifying a file that it rejects. */
   static async open(options: LmdbStoreOptions): Promise<LmdbStore> {
     return new LmdbStore(options, await openFile({ ...options, limits: { ...STORE_LIMITS, ...options.limits } }));
   }
@@ -85,7 +89,10 @@ export class LmdbStore implements SnapshotStore {
     this.#sweep = this.#clock.after(SWEEP_EVERY_MS, () => this.#sweepAll());
   }
 
-  /** Whether the store was empty, or closed by the process that had it last: then nothing that was acknowledged can be missing elsewhere. */
+  /**
+   * Whether the store was empty or was closed cleanly by the previous process. If so, no acknowledged write can be
+   * missing.
+   */
   get openedClean(): boolean {
     return this.#file.clean;
   }
@@ -105,7 +112,8 @@ export class LmdbStore implements SnapshotStore {
 
   #schedule(): void {
     if (this.#scheduled || this.#waiting.length === 0) return;
-    if (this.#writer.transactionsInFlight >= TRANSACTIONS_IN_FLIGHT_MAX) return; // Whoever ends will call again.
+    // This is called again when a transaction finishes.
+    if (this.#writer.transactionsInFlight >= TRANSACTIONS_IN_FLIGHT_MAX) return;
     this.#scheduled = true;
     this.#turn.afterThisTurn(() => {
       this.#scheduled = false;
@@ -113,7 +121,7 @@ export class LmdbStore implements SnapshotStore {
     });
   }
 
-  /** Decides everything that waits, and writes it as one transaction. */
+  /** Validates all queued batches and writes them in one transaction. */
   #commitWaiting(): void {
     const waiting = this.#waiting.splice(0);
     const rows = new Map<StoreType, PendingRow[]>();
@@ -169,7 +177,7 @@ export class LmdbStore implements SnapshotStore {
     };
   }
 
-  /** `fill` returns what to call at the flush, before the answer. */
+  /** Runs a transaction. `fill` writes, and returns a callback that runs after the flush and before `done`. */
   #write(fill: () => () => void, done: () => void, failed: (error: Error) => void): void {
     let flushed: () => void = () => {};
     this.#writer.write(
@@ -220,7 +228,7 @@ export class LmdbStore implements SnapshotStore {
     this.#sweep = this.#clock.after(SWEEP_EVERY_MS, () => this.#sweepAll());
   }
 
-  /** A type of its own number, written by the first write about it. */
+  /** Returns a type, assigning the next id to a new one. The id is persisted with the type's first write. */
   #typeOf(name: StoreType): LmdbType {
     let type = this.#types.get(name);
     if (!type) {
@@ -310,7 +318,7 @@ export class LmdbStore implements SnapshotStore {
   }
 
   near(type: StoreType, key: string): readonly StoredSnapshot[] {
-    if (this.#closed) return []; // Whoever still works then is refused as one whose object has changed.
+    if (this.#closed) return []; // A caller that is still running then fails as if its object had changed.
     return this.#types.get(type)?.near(key) ?? [];
   }
 
@@ -336,7 +344,7 @@ export class LmdbStore implements SnapshotStore {
     if (!type) return undefined;
     const decided = type.ledger.revision;
     const snapshot = type.read(key);
-    // Absence, too, may rest on a delete that is still being flushed.
+    // A missing object may also be due to a delete that is still being flushed.
     if (snapshot ? snapshot.revision > type.flushedRevision : decided > type.flushedRevision)
       await this.#writer.settled();
     return snapshot;
@@ -350,7 +358,7 @@ export class LmdbStore implements SnapshotStore {
     return this.#types.get(type)?.readLog(from, entriesMax) ?? { kind: 'entries', entries: [], newest: 0 };
   }
 
-  /** In a later turn, since a list may need many reads, between which others are to be served. */
+  /** Yields to the event loop first, because a list may need many reads and must not block other requests. */
   async readPast(type: StoreType, at: number, from: number, entriesMax: number): Promise<PastRead> {
     await new Promise<void>((resolve) => this.#turn.afterThisTurn(resolve));
     if (this.#closed) throw new StoreAwayError('the store is closed');
@@ -365,20 +373,23 @@ export class LmdbStore implements SnapshotStore {
     return this.#types.get(type)?.ledger.generations ?? [];
   }
 
-  /** Nothing to do: opening has begun the generation, in the transaction that recorded this life. */
+  /**
+   * Does nothing, because opening the store has already bumped the generation, in the transaction that recorded this
+   * incarnation.
+   */
   async raise(): Promise<void> {}
 
   async types(): Promise<readonly StoreType[]> {
     return [...this.#types.values()].filter(({ flushedRevision }) => flushedRevision > 0).map(({ name }) => name);
   }
 
-  /** The record `clean` is not stored under this name: it is present if the last life closed the store. */
+  /** The record `clean` is virtual: it exists if the store was opened clean (see `openedClean`). */
   async getRecord(name: string): Promise<Uint8Array | undefined> {
     if (name === 'clean') return this.#file.clean ? Buffer.from('true') : undefined;
     return this.#file.db.get(recordKey(name));
   }
 
-  /** For whoever copies the store. */
+  /** Lists the names of all records, for copying the store. */
   recordNames(): readonly string[] {
     return Array.from(this.#file.db.getRange(RECORDS), ({ key }) => key.toString('utf8', 1));
   }
@@ -387,7 +398,7 @@ export class LmdbStore implements SnapshotStore {
     return this.#written(() => void this.#file.db.put(recordKey(name), Buffer.from(bytes)));
   }
 
-  /** If called twice at the same time, the second call waits and gets what the first one keeps. */
+  /** Concurrent calls for the same name share the result of the first. */
   keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
     let kept = this.#keeping.get(name);
     if (!kept) {
@@ -417,7 +428,7 @@ export class LmdbStore implements SnapshotStore {
   }
 }
 
-/** The row that still has room, or a new one. */
+/** Returns the last row if it has room, or else a new one. */
 function openRow(rows: readonly PendingRow[]): PendingRow {
   const last = rows.at(-1);
   return last && last.bytes < ROW_BYTES_MAX ? last : { accepted: [], bytes: 0 };

@@ -1,4 +1,7 @@
-/** One type in the LMDB file: its ledger, where its objects' bytes are, and its log. Reads are synchronous; no read transaction outlives a call. */
+/**
+ * One type in the LMDB file: its ledger, the location of its objects' bytes, and its change log. Reads are synchronous,
+ * and no read transaction outlives a call.
+ */
 import type { Claim } from './claims.js';
 import { firstRead, peek } from './first-read.js';
 import { asksKey, asksOf, logKey, logOf, snapshotKey } from './lmdb-keys.js';
@@ -31,7 +34,7 @@ import {
 import type { StoreLimits } from './store-limits.js';
 import { type Accepted, type Head, TypeLedger } from './type-ledger.js';
 
-/** What the type's own row holds, as JSON. */
+/** The type's own row, stored as JSON. */
 export interface TypeRecord {
   readonly name: StoreType;
   readonly storeGeneration: number;
@@ -47,28 +50,34 @@ interface AsksRow {
 
 const LOG_READ_BYTES_MAX = 4 * 1_048_576;
 const TRIM_STEP_ENTRIES = 256;
-/** What is still current is copied before its row can go, so that a step needs as much room. */
+/** Limits the disk space that one trim step needs, because current objects are copied before their row is removed. */
 const TRIM_STEP_BYTES = 4 * 1_048_576;
-/** What the log keeps on a disk that is nearly full, so that deletions make room soon. */
+/** The log's retention on a nearly full disk, so that deletes free space soon. */
 const TIGHT_LOG_AGE_MS = 60_000;
-/** What trimming leaves free of the log's limits: without it each commit to a full log would be followed by a transaction that trims as much as it wrote. */
+/**
+ * The fraction by which trimming goes below the log's limits. Without it, every commit to a full log would be followed
+ * by a trim transaction.
+ */
 const TRIM_ROOM = 1 / 256;
 
 export class LmdbType {
   readonly ledger: TypeLedger;
-  /** The newest revision that reads may show. */
+  /** The latest durable revision, which is the latest that reads may return. */
   flushedRevision = 0;
-  /** The revision of the first row in the log. */
+  /** The first revision in the log. */
   #oldest = 1;
   #oldestAtMs = 0;
   #logBytes = 0;
-  /** It is known where each object stands. */
+  /** Whether the initial scan has built the index of objects. */
   isSurveyed = false;
-  /** Rows that LMDB may not show yet, by first revision. */
+  /** Rows that are being written and may not be readable from LMDB yet, by first revision. */
   readonly #rowsInFlight = new Map<number, Buffer>();
   readonly #past: LmdbPast;
   #trimming = false;
-  /** The newest revision when only the newest row, which may hold many, was left: until there is another, nothing can be trimmed. */
+  /**
+   * The latest revision at the time when trimming reached the newest row. That row is never trimmed, so there is
+   * nothing to do until another is written.
+   */
   #newestRowEnd = 0;
 
   constructor(
@@ -100,12 +109,12 @@ export class LmdbType {
     return Buffer.from(JSON.stringify(this.ledger.claims.entries() satisfies ClaimsRecord));
   }
 
-  /** Reads where each object stands. Must come before the first write. */
+  /** Builds the index of objects if that has not been done. Required before the first write. */
   loadHeads(): void {
     if (!this.isSurveyed) this.survey(() => {});
   }
 
-  /** Shows all objects once to the first caller. Their `bytes` are only valid during the call. */
+  /** Runs the initial scan, calling `visit` once per object. The `bytes` are valid only during the call. */
   survey(visit: (snapshot: StoredSnapshot) => void): void {
     const { heads, oldestRow, logBytes } = firstRead(this.id, this.db, visit, this.#past.ages);
     this.isSurveyed = true;
@@ -114,7 +123,10 @@ export class LmdbType {
     if (oldestRow) [this.#oldest, this.#oldestAtMs] = [oldestRow.first, oldestRow.atMs];
   }
 
-  /** An object as it was decided last, and those that lie in the same row and so cost nothing to read. Their `bytes` are there until the next read. */
+  /**
+   * Returns an object's latest accepted state, with the other current objects in the same row, which cost nothing extra
+   * to read. The `bytes` are valid until the next read.
+   */
   near(key: string): readonly StoredSnapshot[] {
     const head = this.ledger.heads.get(key);
     const row =
@@ -135,7 +147,9 @@ export class LmdbType {
     return current;
   }
 
-  /** Puts a row with what was accepted; call inside a write. Returns what to call once it is flushed. */
+  /**
+   * Writes the accepted entries as a log row. Call it inside a transaction. Returns a callback to run after the flush.
+   */
   append(accepted: readonly Accepted[], atMs: number, buffers: RowBuffers): () => void {
     this.loadHeads();
     const row = encodeRow(accepted, atMs, (bytes) => buffers.take(bytes));
@@ -153,7 +167,7 @@ export class LmdbType {
     };
   }
 
-  /** The object's bytes as decided last; may be ahead of `flushedRevision`. */
+  /** Returns the object's latest accepted state, which may be ahead of `flushedRevision`. */
   read(key: string, cache?: RowCache): StoredSnapshot | undefined {
     this.loadHeads();
     const head = this.ledger.heads.get(key);
@@ -166,20 +180,20 @@ export class LmdbType {
     const row = head.batch > 0 ? this.#row(head.batch, cache) : undefined;
     const bytes = row && bodyOf(row.bytes, row.entries[head.revision - head.batch] as RowEntry);
     if (bytes) return bytes;
-    // A head whose bytes have just been moved out of the log shows the new place only once that is flushed.
+    // After a trim, the head still points to the removed log row until the trim is flushed.
     const snapshot = this.db.get(snapshotKey(this.id, key));
     if (!snapshot) throw new Error(`the bytes of ${this.name} ${key} at revision ${head.revision} are missing`);
     return snapshotBody(snapshot);
   }
 
-  /** The memory of a row in flight is used again after its flush, so only a row from the file may be kept. */
+  /** The buffer of a row in flight is reused after its flush, so only rows read from the file are cached. */
   #row(first: number, cache: RowCache): DecodedRow | undefined {
     const inFlight = this.#rowsInFlight.get(first);
     if (inFlight) return { bytes: inFlight, entries: rowEntries(inFlight) };
     return cache.row(first, () => this.db.get(logKey(this.id, first)));
   }
 
-  /** All objects of the slots, each as it is when its turn comes. */
+  /** Yields all objects in the slots, each in its state at the time it is yielded. */
   *snapshots(slots?: readonly number[]): Generator<StoredSnapshot> {
     const cache = new RowCache();
     for (const key of this.#keys(slots)) {
@@ -188,7 +202,7 @@ export class LmdbType {
     }
   }
 
-  /** Those with neighbouring bytes together. */
+  /** Returns the keys in the slots, ordered so that objects in the same row are adjacent. */
   #keys(slots: readonly number[] | undefined): string[] {
     this.loadHeads();
     const wanted = slots && new Set(slots);
@@ -242,7 +256,7 @@ export class LmdbType {
     }
   }
 
-  /** Rows that begin at or before the revision, and all after. */
+  /** Yields the row that contains `revision`, and all later rows. */
   *#rowsFrom(revision: number): Iterable<Buffer> {
     const { start, end } = logOf(this.id);
     let first = logKey(this.id, revision);
@@ -251,7 +265,7 @@ export class LmdbType {
     for (const { value } of this.db.getRange({ start: first, end })) yield value;
   }
 
-  /** In revision order. */
+  /** Returns the requests committed in these slots since `sinceMs`, in revision order. */
   asks(slots: readonly number[], sinceMs: number): AskRecord[] {
     const wanted = new Set(slots);
     const found: AskRecord[] = [];
@@ -269,14 +283,14 @@ export class LmdbType {
     return found.filter(({ slot }) => wanted.has(slot)).sort((a, b) => a.revision - b.revision);
   }
 
-  /** Whether the log holds more than it may. The newest row stays. */
+  /** Whether the log exceeds its limits and can be trimmed. The newest row is always kept. */
   mustTrim(nowMs: number, isTight: boolean): boolean {
     if (!this.isSurveyed || this.#trimming || this.#oldest >= this.flushedRevision) return false;
     if (this.#newestRowEnd === this.flushedRevision) return false;
     return this.#isOver(nowMs, isTight);
   }
 
-  /** `room`: the share of each limit that is to be free. */
+  /** Whether the log exceeds its limits, each reduced by the fraction `room`. */
   #isOver(nowMs: number, isTight: boolean, room = 0): boolean {
     const { logEntriesMax, logBytesMax } = this.limits;
     const logAgeMaxMs = isTight ? Math.min(TIGHT_LOG_AGE_MS, this.limits.logAgeMaxMs) : this.limits.logAgeMaxMs;
@@ -289,7 +303,10 @@ export class LmdbType {
     );
   }
 
-  /** Cuts a bounded piece off the log's tail, keeping the bodies that are still current as snapshots; call inside a write. Returns what to call once it is flushed. */
+  /**
+   * Removes a bounded number of the oldest log rows, saving the objects that are still current as snapshots. Call it
+   * inside a transaction. Returns a callback to run after the flush.
+   */
   trimStep(nowMs: number, isTight: boolean): () => void {
     this.#trimming = true;
     const moved: [string, Head][] = [];
@@ -329,7 +346,10 @@ export class LmdbType {
     }
   }
 
-  /** Asks are kept by time, the log also by count. */
+  /**
+   * Saves the recent request ids of a trimmed row. They must be kept for a fixed time, but the log is also trimmed by
+   * size.
+   */
   #keepAsks(row: Buffer, nowMs: number): void {
     const { atMs, first } = rowHeader(row);
     if (atMs < nowMs - this.limits.asksAgeMaxMs) return;
@@ -338,7 +358,7 @@ export class LmdbType {
     void this.db.put(asksKey(this.id, first), Buffer.from(JSON.stringify({ atMs, asks } satisfies AsksRow)));
   }
 
-  /** Removes asks that are too old to be repeated; call inside a write. */
+  /** Removes request ids that are too old to be retried. Call it inside a transaction. */
   trimAsks(nowMs: number): void {
     for (const { key, value } of this.db.getRange({ ...asksOf(this.id), limit: TRIM_STEP_ENTRIES })) {
       const { atMs } = JSON.parse(value.toString()) as AsksRow;
@@ -359,7 +379,7 @@ interface DecodedRow {
   readonly entries: readonly RowEntry[];
 }
 
-/** The row read last, since neighbours are read after each other. */
+/** Caches the last row read, because objects in the same row are read consecutively. */
 class RowCache {
   #first = 0;
   #row: DecodedRow | undefined;

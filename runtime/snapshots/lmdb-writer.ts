@@ -1,6 +1,7 @@
 /**
- * All writes to the LMDB file. Each transaction holds only while the file still names this process's life, and is reported as done when it and all
- * before it are flushed. The next is written while the former flushes.
+ * Performs all writes to the LMDB file. A transaction commits only if the file still records this process's
+ * incarnation. It is reported as done once it and all earlier ones are flushed. The next transaction is written while
+ * the previous one is flushing.
  */
 import { IF_EXISTS, type RootDatabase } from 'lmdb';
 import { UnknownOutcomeError } from './snapshot-store.js';
@@ -30,7 +31,10 @@ export class LmdbWriter {
     return this.#inFlight.length;
   }
 
-  /** `fill` puts and removes, synchronously. Calls `done` in the order of the writes; `failed` if the process must end, since retrying fsync lies. */
+  /**
+   * Runs a transaction; `fill` makes its changes synchronously. `done` is called in write order. `failed` is called on
+   * a fatal error. There is no retry, because fsync can falsely report success after a failure.
+   */
   write(fill: () => void, done: () => void, failed: (error: Error) => void): void {
     if (this.#fatal) {
       failed(new UnknownOutcomeError(this.#fatal.message));
@@ -69,14 +73,14 @@ export class LmdbWriter {
     this.onFatal(error);
   }
 
-  /** Resolves when all that is in flight now has been flushed. */
+  /** Resolves when all transactions now in flight have been flushed or have failed. */
   settled(): Promise<void> {
     const last = this.#inFlight.at(-1);
     return last ? new Promise((resolve) => last.waiters.push(resolve)) : Promise.resolve();
   }
 }
 
-/** LMDB's own message, which lmdb-js hides behind a promise in the error. */
+/** Extracts LMDB's own error, which lmdb-js wraps in a promise. */
 async function causeOf(error: Error & { commitError?: Promise<unknown> }): Promise<Error> {
   try {
     await error.commitError;

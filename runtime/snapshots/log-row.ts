@@ -1,18 +1,22 @@
-/** The bytes of one row of the log: all commits of a type that went to disk together; and of one snapshot that outlived its log row. */
+/**
+ * The binary formats of a log row, which holds the commits of one type that were written together, and of a snapshot
+ * row, which holds an object whose log row was trimmed.
+ */
 import type { LogEntry, Selectables, StoredSnapshot } from './snapshot-store.js';
 import type { Accepted } from './type-ledger.js';
 import { assert } from '../process/assert.js';
 
 const VERSION = 1;
-const ROW_HEADER = 32; // version and padding 4, count 4, time 8, generation 8, first revision 8
-const ENTRY_HEADER = 21; // kind 1, slot 2, key length 2, meta length 4, body length 4, previous revision 8
+const ROW_HEADER = 32; // Field sizes: version 4, count 4, time 8, generation 8, first revision 8.
+// Field sizes: kind 1, slot 2, key length 2, meta length 4, body length 4, previous revision 8.
+const ENTRY_HEADER = 21;
 const NO_KEY = 0xffff;
 const NO_BODY = 0xffffffff;
 const QUOTE = 0x22;
 const KINDS = ['put', 'delete', 'marker'] as const;
 
 interface Meta {
-  /** Previous and present selectables, ask id. */
+  /** `p`: the previous selectables. `s`: the new selectables. `a`: the request id. */
   readonly p?: Selectables;
   readonly s?: Selectables;
   readonly a?: string;
@@ -25,7 +29,7 @@ export interface RowHeader {
   readonly first: number;
 }
 
-/** One entry where it lies in its row; nothing is parsed until it is asked for. */
+/** The position of one entry within its row. Its meta and body are parsed only on demand. */
 export interface RowEntry {
   readonly kind: (typeof KINDS)[number];
   readonly slot: number;
@@ -34,7 +38,7 @@ export interface RowEntry {
   readonly previousRevision: number;
   readonly metaStart: number;
   readonly bodyStart: number;
-  /** Equals `bodyStart` for an empty body; -1 for none. */
+  /** Equals `bodyStart` for an empty body, and is -1 if there is no body. */
   readonly bodyEnd: number;
 }
 
@@ -43,7 +47,7 @@ const metaOf = ({ log: { previous, selectables }, askId }: Accepted): string =>
     ? ''
     : JSON.stringify({ p: previous, s: selectables, a: askId } satisfies Meta);
 
-/** Encodes into a buffer from `take`, which may be longer than asked; returns the part that is the row. */
+/** Encodes a row into a buffer from `take`, which may be larger than requested. Returns the used part. */
 export function encodeRow(accepted: readonly Accepted[], atMs: number, take: (bytes: number) => Buffer): Buffer {
   const metas = accepted.map(metaOf);
   let most = ROW_HEADER;
@@ -79,7 +83,7 @@ function encodeEntry(row: Buffer, start: number, { log, slot }: Accepted, meta: 
   return at + (log.bytes?.byteLength ?? 0);
 }
 
-/** Throws for bytes that are no row of a version that we know. */
+/** Throws if the bytes are not a row of a known version. */
 export function rowHeader(row: Buffer): RowHeader {
   assert(row.length >= ROW_HEADER && row.readUInt32LE(0) === VERSION, 'a damaged row of the log');
   return {
@@ -102,7 +106,7 @@ export function rowEntries(row: Buffer): RowEntry[] {
   return entries;
 }
 
-/** The entry of one revision, which must be in the row. The others are only skipped. */
+/** Returns the entry for a revision, which must be in the row, without decoding the others. */
 export function rowEntry(row: Buffer, revision: number): RowEntry {
   const { count, first } = rowHeader(row);
   assert(revision >= first && revision < first + count, 'a revision of another row of the log');
@@ -140,15 +144,18 @@ function readMeta(row: Buffer, { metaStart, bodyStart }: RowEntry): Meta {
   return bodyStart === metaStart ? {} : (JSON.parse(row.toString('utf8', metaStart, bodyStart)) as Meta);
 }
 
-/** An ask's id is the last of what is noted, and the only text there: where the meta ends with another brace it has none, and needs no parsing. */
+/**
+ * Returns an entry's request id. The id is the meta's last field and its only string, so the JSON is parsed only if it
+ * ends in `"}`.
+ */
 export const askIdOf = (row: Buffer, entry: RowEntry): string | undefined =>
   row[entry.bodyStart - 2] === QUOTE ? readMeta(row, entry).a : undefined;
 
-/** A copy, so that the row's memory may be used again. */
+/** Returns a copy of the entry's body, so that the row's buffer can be reused. */
 export const bodyOf = (row: Buffer, { bodyStart, bodyEnd }: RowEntry): Uint8Array | undefined =>
   bodyEnd < 0 ? undefined : copyOf(row, bodyStart, bodyEnd);
 
-/** Small ones share Node's 8 kB pool pages, so that a page and not a whole row stays in memory for one that is kept. */
+/** Small copies come from Node's buffer pool, so keeping one retains only a pool page rather than the whole row. */
 function copyOf(row: Buffer, start: number, end: number): Uint8Array {
   const copy = Buffer.allocUnsafe(end - start);
   row.copy(copy, 0, start, end);
@@ -161,7 +168,7 @@ export function logEntryOf(row: Buffer, entry: RowEntry, storeGeneration: number
   return { revision, storeGeneration, kind, key, bytes: bodyOf(row, entry), previous, selectables, previousRevision };
 }
 
-const SNAPSHOT_HEADER = 20; // version 2, slot 2, revision 8, generation 8
+const SNAPSHOT_HEADER = 20; // Field sizes: version 2, slot 2, revision 8, generation 8.
 
 export interface SnapshotHeader {
   readonly slot: number;
@@ -179,7 +186,7 @@ export function encodeSnapshot({ slot, revision, storeGeneration }: SnapshotHead
   return row;
 }
 
-/** A view of the row. */
+/** Decodes a snapshot row. The returned `bytes` are a view into it. */
 export function snapshotOf(key: string, row: Buffer): StoredSnapshot {
   assert(row.length >= SNAPSHOT_HEADER && row.readUInt16LE(0) === VERSION, 'a damaged snapshot');
   return {

@@ -1,4 +1,7 @@
-/** What a memory store would find after a crash: per type the snapshots, the log and the records, changed only by what was flushed. */
+/**
+ * The state of one type in the memory store that survives a simulated crash: snapshots, change log, claims, guards and
+ * request ids. Only flushed writes change it.
+ */
 import { type Claim, Claims } from './claims.js';
 import {
   type AskRecord,
@@ -19,7 +22,7 @@ interface TimedAsk extends AskRecord {
 interface TimedEntry {
   readonly entry: LogEntry;
   readonly atMs: number;
-  /** The object that it replaced. */
+  /** The object that this entry replaced. */
   readonly before: StoredSnapshot | undefined;
 }
 
@@ -50,7 +53,7 @@ export class DurableType {
     this.#trim(nowMs);
   }
 
-  /** The claims, guards and generations as the ledger has them now. */
+  /** Captures the ledger's claims, guards and generations. Returns a function that makes them durable. */
   copyFences(ledger: TypeLedger): () => void {
     const { storeGeneration, generations } = ledger;
     const claims = ledger.claims.entries();
@@ -83,7 +86,7 @@ export class DurableType {
     return { kind: 'states', states, upTo: read.at(-1)?.entry };
   }
 
-  /** The newest entry stays, whatever its age. */
+  /** Trims the log and the request ids. The newest log entry is always kept. */
   #trim(nowMs: number): void {
     const { logEntriesMax, logBytesMax, logAgeMaxMs, asksAgeMaxMs } = this.limits;
     let gone = 0;
@@ -110,7 +113,7 @@ export class DurableType {
     return copy;
   }
 
-  /** The ledger as a process that starts now would read it. */
+  /** Rebuilds the ledger as a newly started process would. */
   ledger(): TypeLedger {
     const ledger = new TypeLedger(this.limits);
     ledger.revision = this.revision;

@@ -1,4 +1,7 @@
-/** Snapshots in memory, with a pretended disk that can be slow, lose its tail or answer nothing. No promise of Node's I/O is used: a seed decides everything. */
+/**
+ * An in-memory store for the simulation and tests. Its simulated disk can be slow, lose recent writes or fail to reply.
+ * It uses no real I/O, so a seed determines its behaviour completely.
+ */
 import { type Clock, sleep } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
 import { FlushQueue } from './flush-queue.js';
@@ -25,13 +28,15 @@ import { type Accepted, type Decision, TypeLedger } from './type-ledger.js';
 export interface MemoryStoreOptions {
   readonly clock: Clock;
   readonly turn: Turn;
-  /** The name of the process life that opens the store. */
+  /** The incarnation of the process that opens the store. */
   readonly incarnation: string;
   readonly faults?: StoreFaults;
   readonly limits?: Partial<StoreLimits>;
-  /** Whether the lease of this incarnation lives, in a cluster whose hosts have leases. Without it every recorded owner's lease counts as ended. */
+  /** Whether an incarnation's lease is valid. If absent, every owner's lease counts as expired. */
   readonly isLiving?: (incarnation: string) => boolean;
-  /** Called with what has just become durable, in revision order, so that a simulation knows the truth. */
+  /**
+   * Called with the entries that have just become durable, in revision order. It gives a simulation the ground truth.
+   */
   readonly onDurable?: (type: StoreType, entries: readonly LogEntry[]) => void;
 }
 
@@ -51,7 +56,7 @@ export class MemoryStore implements SnapshotStore {
   readonly #records = new Map<string, Uint8Array>();
   #ledgers = new Map<StoreType, TypeLedger>();
   #runId: string;
-  /** The types that this server life may commit to. */
+  /** The types that may be written since the last restart, because their generation was bumped or they are new. */
   #raised = new Set<StoreType>();
   #fresh = true;
   #life = 0;
@@ -66,15 +71,16 @@ export class MemoryStore implements SnapshotStore {
     this.#isLiving = isLiving ?? (() => false);
   }
 
-  /** The machine stops: what was not flushed is gone, and its answers never come. Returns how many decisions were lost. */
+  /** Simulates a machine crash: unflushed writes are lost and never answered. Returns how many were lost. */
   crash(): number {
     this.#life++;
     return this.#queue.crash();
   }
 
   /**
-   * A new server process over what was durable. `raised`: with the next generation begun, as an embedded store opens; else commits are answered
-   * with `generation` and claims with nothing until `raise`, as a server's clients find it.
+   * Restarts the store from its durable state. If `raised` is true, the generation is bumped at once, as in the
+   * embedded store. Otherwise it behaves like a restarted server: until `raise`, commits get the outcome `generation`
+   * and no claims are granted.
    */
   reopen(incarnation: string, raised = true): void {
     this.crash();
@@ -85,12 +91,12 @@ export class MemoryStore implements SnapshotStore {
     if (raised) for (const type of this.#ledgers.keys()) this.#raise(type, 0)();
   }
 
-  /** What is durable now. */
+  /** Returns a copy of the durable state. */
   backup(): MemoryBackup {
     return new Map([...this.#durable].map(([type, durable]) => [type, durable.copy()]));
   }
 
-  /** The server comes back as another process with what an earlier backup holds: the tail since then is lost. Its clients are to raise. */
+  /** Restarts the store from a backup, losing all later writes. Clients must then call `raise`. */
   restore(backup: MemoryBackup, incarnation: string): void {
     this.#durable = new Map([...backup].map(([type, durable]) => [type, durable.copy()]));
     this.reopen(incarnation, false);
@@ -146,11 +152,11 @@ export class MemoryStore implements SnapshotStore {
     try {
       return this.#ledgerOf(type).decide(entries, ({ write }) => full && write.kind === 'put');
     } catch (error) {
-      return error as Error; // A batch above the limits is its caller's fault alone.
+      return error as Error; // An oversized batch fails only for its own type.
     }
   }
 
-  /** A type that is new needs no raise: there was nothing to lose. */
+  /** A new type needs no generation bump, because it had nothing to lose. */
   #mayWrite(type: StoreType): boolean {
     return this.#fresh || this.#raised.has(type) || !this.#durable.has(type);
   }

@@ -1,4 +1,4 @@
-/** File systems on which a memory-mapped file with locks is not safe, and how to tell. */
+/** Detects file systems on which a locked, memory-mapped file is not safe. */
 import { readFileSync } from 'node:fs';
 import { StoreUnusableError } from './snapshot-store.js';
 
@@ -13,7 +13,7 @@ const UNSAFE: ReadonlyMap<string, string> = new Map([
   ['fuse.sshfs', 'sshfs'],
 ]);
 
-/** The type of the file system that holds an absolute path, by /proc/self/mountinfo's text. */
+/** Returns the type of the file system that holds an absolute path, given the contents of /proc/self/mountinfo. */
 export function fileSystemOf(path: string, mountinfo: string): string {
   let best = { mountPoint: '', type: '' };
   for (const line of mountinfo.split('\n')) {
@@ -23,7 +23,8 @@ export function fileSystemOf(path: string, mountinfo: string): string {
     );
     const type = right?.split(' ')[0];
     if (!type || !isWithin(path, mountPoint)) continue;
-    if (mountPoint.length >= best.mountPoint.length) best = { mountPoint, type }; // The later of two mounts hides the earlier.
+    // A later mount on the same point hides the earlier one.
+    if (mountPoint.length >= best.mountPoint.length) best = { mountPoint, type };
   }
   return best.type;
 }
@@ -31,7 +32,7 @@ export function fileSystemOf(path: string, mountinfo: string): string {
 const isWithin = (path: string, folder: string) =>
   folder === '/' || path === folder || (folder !== '' && path.startsWith(`${folder}/`));
 
-/** Throws StoreUnusableError. Where there is no /proc, nothing is known and nothing refused. */
+/** Throws StoreUnusableError if the directory is on such a file system. Does nothing if /proc is unavailable. */
 export function refuseUnsafeFileSystem(folder: string): void {
   let mountinfo = '';
   try {

@@ -1,6 +1,8 @@
 /**
- * Snapshots in Redis: the cluster's store. A commit is one script per type and turn, whose checks, writes, log rows and record of asks are atomic; every script
- * carries the run id of the server process that its connection knows, and is refused if the type has another one on record, until a host has raised the store generation.
+ * The cluster store, in Redis. The commits of one type and event-loop turn run as one script, which atomically checks
+ * them and writes the objects, the change log and the request ids. The script carries the run id of the Redis process
+ * that its connection knows. If the type records a different one, writes are rejected until a host bumps the store
+ * generation.
  */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
@@ -70,12 +72,12 @@ export class RedisStore implements SnapshotStore {
   readonly #replicas: Replicas;
   readonly #shares: LogShares;
   readonly #memory: MemoryWatch;
-  /** In the cluster's list of types on the server that we are connected to. */
+  /** The types known to be in the cluster's type list on the current server. */
   #listed = new Set<StoreType>();
   #timers: Timer[] = [];
   #closed = false;
 
-  /** Throws StoreUnusableError, within bounded time. */
+  /** Connects, or throws StoreUnusableError within a bounded time. */
   static async open(options: RedisStoreOptions): Promise<RedisStore> {
     const store = new RedisStore(options, await openRedis(options));
     store.#start();
@@ -104,12 +106,15 @@ export class RedisStore implements SnapshotStore {
     if (this.#links.writes) this.#repeat(SWEEP_EVERY_MS, () => this.#sweep());
   }
 
-  /** Whether the store can be asked now. */
+  /** Whether the store is currently reachable. */
   get connected(): boolean {
     return this.#links.ready;
   }
 
-  /** Calls back with events of the connection that writes (or reads, in a read-only store). After `run-id-changed`, `raise` must come before anything else. Returns a function that ends this. */
+  /**
+   * Calls `listener` with events of the write connection, or of the read connection in a read-only store. After
+   * `run-id-changed`, `raise` must be called before anything else. Returns a function that unsubscribes.
+   */
   onConnection(listener: (event: LinkEvent) => void): () => void {
     return this.#links.main.listen(listener);
   }
@@ -153,12 +158,12 @@ export class RedisStore implements SnapshotStore {
       return (await run(COMMIT, false)) as CommitAnswer;
     } catch (error) {
       if (!(error as Error).message.startsWith('OOM')) throw error;
-      this.#memory.full(); // Refused before it began.
+      this.#memory.full(); // Redis rejected the script before running it, so it is safe to retry.
       return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
     }
   }
 
-  /** Puts the run id before the arguments. Resolves when what was written is as durable as configured. */
+  /** Runs a write script with the run id as its first argument. Resolves when the write is as durable as configured. */
   async #write(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
     const link = await this.#writer();
     return this.#copied(link, script, tag, [link.runId, ...args]);
@@ -170,7 +175,7 @@ export class RedisStore implements SnapshotStore {
     return answer;
   }
 
-  /** Throws StoreAwayError while nothing may be written. */
+  /** Returns the write connection. Throws StoreAwayError while writes are not possible. */
   async #writer(): Promise<RedisLink> {
     const link = await this.#links.writer();
     this.#memory.admit();
@@ -186,7 +191,7 @@ export class RedisStore implements SnapshotStore {
     return this.#owners.of(type, slot);
   }
 
-  /** Nothing is granted where the type's generation must be raised first. */
+  /** Grants nothing if the type needs a generation bump first. */
   async claim(
     type: StoreType,
     slots: readonly number[],
@@ -210,7 +215,10 @@ export class RedisStore implements SnapshotStore {
     return tokens;
   }
 
-  /** The list has another hash tag than the type, so it comes first: a type may be listed and never claimed, but not the other way. */
+  /**
+   * Adds a type to the cluster's type list. The list has a different hash tag, so this cannot be atomic with the claim.
+   * It runs first: a listed type may be unclaimed, but a claimed type is always listed.
+   */
   async #list(type: StoreType): Promise<void> {
     if (this.#listed.has(type)) return;
     await (await this.#writer()).run(ADD_TYPE, clusterTag(this.#cluster), [type]);
@@ -264,7 +272,10 @@ export class RedisStore implements SnapshotStore {
     if (buckets.length > 0) yield* pagesOf(await this.#links.reader(), tag, buckets, wanted, this.#limits);
   }
 
-  /** While every key lies in its own slot, a bucket holds keys of one slot only. */
+  /**
+   * Returns the buckets to read for the given slots. Unless the type is marked `mixed`, each bucket holds keys of only
+   * one slot.
+   */
   async #bucketsOf(type: StoreType, tag: string, wanted: ReadonlySet<number>): Promise<readonly number[]> {
     const mixed = await (await this.#links.reader()).call('HGET', `${tag}:meta`, 'mixed');
     return mixed === null ? ALL_BUCKETS.filter((bucket) => wanted.has(bucket % slotsOf(type))) : ALL_BUCKETS;
@@ -349,7 +360,7 @@ export class RedisStore implements SnapshotStore {
     await this.#copied(await this.#writer(), script, clusterTag(this.#cluster), args);
   }
 
-  /** After what was sent has been answered. */
+  /** Closes the connections after pending commands are answered. */
   async close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
@@ -361,7 +372,7 @@ export class RedisStore implements SnapshotStore {
   async #probe(): Promise<void> {
     const { main, reads } = this.#links;
     const facts = main.probe();
-    // At the same time: where another server has taken over, both are to find it at once.
+    // Probe both connections together, so that both detect a failover at the same time.
     await Promise.all([facts, main === reads ? undefined : reads.probe()]);
     this.#judge(await facts);
   }
@@ -371,7 +382,10 @@ export class RedisStore implements SnapshotStore {
     this.#shares.maxMemoryBytes = facts.maxBytes;
   }
 
-  /** Types that nobody writes to keep old rows else; and what other hosts have written counts towards all logs together. */
+  /**
+   * Trims the logs of all types, because idle ones would otherwise keep old rows. Also reads their sizes, so that other
+   * hosts' writes count towards the total limit.
+   */
   async #sweep(): Promise<void> {
     const { logEntriesMax, logAgeMaxMs, asksAgeMaxMs } = this.#limits;
     const link = await this.#writer();
@@ -382,7 +396,7 @@ export class RedisStore implements SnapshotStore {
     }
   }
 
-  /** What fails is tried again at its next time. */
+  /** Runs `work` periodically. A failure is only logged. */
   #repeat(everyMs: number, work: () => Promise<void>, slot = this.#timers.length): void {
     const next = () => {
       if (!this.#closed) this.#repeat(everyMs, work, slot);

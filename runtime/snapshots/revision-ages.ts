@@ -1,4 +1,4 @@
-/** How old the revisions of a log are, to within half a minute. */
+/** Tracks when a log's revisions were written, to within 30 seconds. */
 const STEP_MS = 30_000;
 
 interface Mark {
@@ -13,7 +13,7 @@ export class RevisionAges {
   #newest = 0;
   #newestAtMs = 0;
 
-  /** `revision` is the newest one since then. Calls come in the order of the revisions. */
+  /** Records that `revision` became the latest at `atMs`. Calls must be in revision order. */
   note(revision: number, atMs: number): void {
     if (this.#newest > 0 && atMs - this.#markedMs >= STEP_MS) {
       this.#marks.push({ revision: this.#newest, atMs: this.#newestAtMs });
@@ -23,14 +23,14 @@ export class RevisionAges {
     this.#newestAtMs = atMs;
   }
 
-  /** The same for a log that is read backwards, before the first `note`. */
+  /** Like `note`, for a log that is read backwards. Call it only before the first `note`. */
   noteOlder(revision: number, atMs: number): void {
     const [oldest] = this.#marks;
     if (oldest && oldest.atMs - atMs < STEP_MS) return;
     this.#marks.unshift({ revision, atMs });
   }
 
-  /** The newest revision that is known to have been there at that time; 0 if none is. Later calls must not ask for earlier times. */
+  /** Returns the latest revision known to have existed at `atMs`, or 0. `atMs` must not decrease between calls. */
   newestAt(atMs: number): number {
     const marks = this.#marks;
     while (marks[1] && marks[1].atMs <= atMs) marks.shift();

@@ -1,11 +1,11 @@
 /**
- * The highest store generation that was begun in a data folder, in a file beside the store: a backup that takes the store's place knows nothing of the generations that came after it,
- * and none may be given out twice.
+ * Records the highest store generation used in a data directory, in a file next to the store. A restored backup lacks
+ * the generations that came after it, and none may be reused.
  */
 import { readFileSync } from 'node:fs';
 import { writeFileAtomicSync } from '../process/atomic-file.js';
 
-/** 0 where none is known. */
+/** Returns the recorded generation, or 0 if there is none. */
 export function seenGeneration(file: string | undefined): number {
   if (file === undefined) return 0;
   try {
@@ -15,12 +15,14 @@ export function seenGeneration(file: string | undefined): number {
   }
 }
 
-/** Where it can't be written, only the time keeps generations apart: they differ from one minute to the next. */
+/**
+ * Records a generation. If the write fails, generations still differ by the clock, which advances them once per minute.
+ */
 export function noteGeneration(file: string | undefined, generation: number): void {
   if (file === undefined) return;
   try {
     writeFileAtomicSync(file, `${generation}\n`, 0o644);
   } catch {
-    // As the comment above says.
+    // Best effort.
   }
 }

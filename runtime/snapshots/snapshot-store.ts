@@ -1,17 +1,21 @@
 /**
- * The port to durable state. One contract suite (test/contract/snapshot-store.ts) is passed by every adapter: memory, LMDB, and later Redis.
- * Rules of docs/protocol.md that live here: an exact owner token per commit, guards, check-only entries, the record of asks, the unknown outcome, the store generation.
+ * The port for durable state. The memory, LMDB and Redis adapters pass the same contract suite
+ * (test/contract/snapshot-store.ts). It defines these parts of docs/protocol.md: owner tokens, guards, check-only
+ * entries, request deduplication, unknown outcomes and store generations.
  */
 import type { Guard } from '../../schemas/messages/resource.js';
 
-/** A type as the store knows it: `pods`, `deployments.apps`. Revisions are contiguous per type, from 1 (the marker). */
+/**
+ * A type's name in the store, such as `pods` or `deployments.apps`. Each type has contiguous revisions, starting with a
+ * marker at revision 1.
+ */
 export type StoreType = string;
 
-/** Proof of ownership of one shard (`type#slot`): the store accepts a commit only with exactly the recorded one. */
+/** The fencing token of a shard (`type#slot`). The store accepts a commit only with exactly the recorded token. */
 export interface OwnerToken {
   readonly storeGeneration: number;
   readonly epoch: number;
-  /** Random id of the owning process's life. */
+  /** The incarnation of the owning process. */
   readonly incarnation: string;
 }
 
@@ -19,7 +23,7 @@ export function formatToken(token: OwnerToken): string {
   return `${token.storeGeneration}.${token.epoch}.${token.incarnation}`;
 }
 
-/** Labels and selectable fields of an object, as watches with selectors need them. */
+/** The labels and selectable fields of an object, which watches with selectors need. */
 export interface Selectables {
   readonly labels?: Readonly<Record<string, string>>;
   readonly fields?: Readonly<Record<string, string>>;
@@ -28,58 +32,72 @@ export interface Selectables {
 export interface CommitEntry {
   readonly slot: number;
   readonly token: OwnerToken;
-  /** The object's key; undefined for a marker (takes a revision, no object). */
+  /** The object's key. Undefined for a marker, which takes a revision but has no object. */
   readonly key: string | undefined;
-  /** The revision that the object must have now; 0 = must not exist; undefined = any (markers only). */
+  /** The revision that the object must currently have, or 0 if it must not exist. Undefined only for markers. */
   readonly expected: number | undefined;
   readonly guards?: readonly Guard[];
-  /** `put` and `delete` take a revision and go to the log; `check` only verifies token, guards and expected, and takes none. */
+  /**
+   * `put`, `delete` and `marker` take a revision and are logged. `check` only verifies the token, the guards and
+   * `expected`.
+   */
   readonly write:
     | { readonly kind: 'put'; readonly bytes: Uint8Array }
     | { readonly kind: 'delete'; readonly bytes: Uint8Array }
     | { readonly kind: 'marker' }
     | { readonly kind: 'check' };
-  /** Before the write; absent for creates. */
+  /** The selectables before the write. Absent for creates. */
   readonly previous?: Selectables;
-  /** The labels and selectable fields in the written bytes, so that readers of the log need not parse these. */
+  /** The selectables of the written object, so that readers of the log need not parse it. */
   readonly selectables?: Selectables;
-  /** Recorded for repeats. */
+  /** The request's id, which is recorded to deduplicate retries. */
   readonly askId?: string;
 }
 
 export type CommitOutcome =
-  /** Durable as configured. `revision` is the new one, or the newest of the type for a check. */
+  /** The entry is as durable as configured. `revision` is its new revision or, for a check, the type's latest. */
   | { readonly kind: 'committed'; readonly storeGeneration: number; readonly revision: number }
   | { readonly kind: 'not-owner' }
   | { readonly kind: 'guard-failed'; readonly guard: Guard; readonly found: string | null }
   | { readonly kind: 'conflict'; readonly found: number }
-  /** Another server process or a restored store: nothing was written; raise the generation first. */
+  /** Nothing was written, because the store was restarted, replaced or restored. Call `raise` first. */
   | { readonly kind: 'generation' }
-  /** Above the store's limit (disk or memory) for this kind of write: nothing was written. */
+  /** Nothing was written, because the store lacks the disk space or memory for this kind of write. */
   | { readonly kind: 'full' };
 
-/** Thrown when the answer did not come: the commit may or may not have happened, now or later, until the shard's claim is renewed. Never "failed". */
+/**
+ * No reply arrived. The commit may have been applied, or may still be applied until the shard is claimed again. It must
+ * never be reported as failed.
+ */
 export class UnknownOutcomeError extends Error {
   override readonly name = 'UnknownOutcomeError';
 }
 
-/** Thrown when the store can't be asked now: nothing was sent, or it was refused before anything of it was done. May be tried again. */
+/**
+ * The store is unavailable. The operation was not sent, or was rejected before it had any effect, so it is safe to
+ * retry.
+ */
 export class StoreAwayError extends Error {
   override readonly name = 'StoreAwayError';
 }
 
-/** Thrown where an operation has no outcome to say it: another server process answers for the type, and `raise` must come first. Nothing was done. */
+/**
+ * The type needs a generation bump (`raise`) first, and nothing was done. Thrown by operations that have no
+ * `generation` outcome.
+ */
 export class RaiseNeededError extends Error {
   override readonly name = 'RaiseNeededError';
 }
 
-/** Thrown by `open` for a folder or server that can't be used; `message` is one line with the cause and the remedy. */
+/**
+ * Thrown by `open` if the directory or server cannot be used. The message is one line that gives the cause and the fix.
+ */
 export class StoreUnusableError extends Error {
   override readonly name = 'StoreUnusableError';
 
   constructor(
     message: string,
-    /** Whether it may be usable later without anybody's doing: a server that is still starting. */
+    /** Whether a retry may succeed without intervention, for example because the server is still starting. */
     readonly mayComeLater = false,
   ) {
     super(message);
@@ -91,7 +109,7 @@ export interface StoredSnapshot {
   readonly slot: number;
   readonly revision: number;
   readonly storeGeneration: number;
-  /** Without resourceVersion: readers splice it in (schemas/meta/splice.ts). */
+  /** The object without its resourceVersion, which readers insert (schemas/meta/splice.ts). */
   readonly bytes: Uint8Array;
 }
 
@@ -100,20 +118,20 @@ export interface LogEntry {
   readonly storeGeneration: number;
   readonly kind: 'put' | 'delete' | 'marker';
   readonly key: string | undefined;
-  /** After a put; the last object for a delete. */
+  /** The new object for a put, or the last state for a delete. */
   readonly bytes: Uint8Array | undefined;
   readonly previous: Selectables | undefined;
   readonly selectables: Selectables | undefined;
-  /** The key's previous revision (0 for a create), so that a reader can undo the entry. */
+  /** The key's previous revision, or 0 for a create. It lets a reader undo the entry. */
   readonly previousRevision: number;
 }
 
-/** `behind`: the log no longer reaches back to the revision after `from`. */
+/** The result of `readLog`. `behind` means that the revision after `from` has been trimmed from the log. */
 export type LogRead =
   | { readonly kind: 'entries'; readonly entries: readonly LogEntry[]; readonly newest: number }
   | { readonly kind: 'behind'; readonly oldest: number };
 
-/** An object as it was before it changed; without `bytes` where it did not exist. */
+/** An object's state before it changed. `bytes` is undefined if it did not exist. */
 export interface PastState {
   readonly key: string;
   readonly revision: number;
@@ -127,7 +145,10 @@ export function pastStateOf(key: string, snapshot: Omit<StoredSnapshot, 'key' | 
   return { key, revision, storeGeneration, bytes };
 }
 
-/** `upTo`: the last entry of the log that was looked at; undefined if there was none. `behind`: not everything is known any more. */
+/**
+ * The result of `readPast`. `upTo` is the last log entry examined, if any. `behind` means that some of the states are
+ * no longer available.
+ */
 export type PastRead =
   | {
       readonly kind: 'states';
@@ -137,11 +158,14 @@ export type PastRead =
   | { readonly kind: 'behind' };
 
 export interface Newest {
-  /** Identity of the server process that answered (Redis run_id, or the embedded incarnation). */
+  /** Identifies the server process that replied: Redis' run_id, or the embedded store's incarnation. */
   readonly runId: string;
   readonly storeGeneration: number;
   readonly revision: number;
-  /** True while this server is not the one that the type records: the numbers mean nothing before `raise`. A new type needs none. */
+  /**
+   * True if the type records a different server process. The numbers are then meaningless until `raise`. Never true for
+   * a new type.
+   */
   readonly raiseDue?: boolean;
 }
 
@@ -153,41 +177,50 @@ export interface AskRecord {
 }
 
 export interface RecordedOwner {
-  /** Undefined: never claimed, given back, or void since a raise. */
+  /** Undefined if the shard was never claimed, was released, or its claim was voided by a generation bump. */
   readonly token: OwnerToken | undefined;
-  /** The owner's lease is gone (always true in the embedded store, where the lock proves it). */
+  /** Whether the owner's lease has expired. Always true in the embedded store, whose lock excludes other processes. */
   readonly leaseEnded: boolean;
-  /** The last owner's incarnation, also where its claim was given back or is void: its host may claim again without waiting. */
+  /**
+   * The last owner's incarnation, even if its claim was released or voided. That host may reclaim the shard without
+   * waiting.
+   */
   readonly last?: string;
 }
 
 export interface GenerationRecord {
   readonly storeGeneration: number;
-  /** The newest revision that survived when this generation began. */
+  /** The latest revision that had survived when this generation began. */
   readonly startedAfter: number;
 }
 
-/** What a cache reads. */
+/** The part of the store that a cache uses. */
 export type StoreReads = Pick<
   SnapshotStore,
   'newest' | 'survey' | 'near' | 'load' | 'readLog' | 'readPast' | 'generations'
 >;
 
 export interface SnapshotStore {
-  /** All checks of a batch come first, each entry's alone; then the writes of those that passed, atomically. Outcomes are in the order of the entries, and come when they are durable.
-   *  Batches of one type become visible and durable in revision order. Throws UnknownOutcomeError. */
+  /**
+   * Checks each entry of a batch independently, then atomically writes those that passed. Resolves with the outcomes in
+   * entry order, once they are durable. Batches of one type become visible and durable in revision order. Throws
+   * UnknownOutcomeError.
+   */
   commit(type: StoreType, entries: readonly CommitEntry[]): Promise<readonly CommitOutcome[]>;
 
-  /** Several types' batches of one turn; an adapter may make them one transaction. */
+  /** Commits one batch per type. An adapter may use a single transaction for all of them. */
   commitAll(
     batches: ReadonlyMap<StoreType, readonly CommitEntry[]>,
   ): Promise<ReadonlyMap<StoreType, readonly CommitOutcome[] | Error>>;
 
-  /** The recorded owner of a shard. */
+  /** Returns the recorded owner of a shard. */
   owner(type: StoreType, slot: number): Promise<RecordedOwner>;
 
-  /** Records a token with epoch + 1 if the recorded one is still `seen`; undefined if it is not. A type that is new gets its marker (revision 1) with its first claim, of a generation
-   *  above `seenGeneration` where the store may have lost it before. */
+  /**
+   * Claims each slot whose recorded token still matches `seen`, with the next epoch. Returns the new tokens of the
+   * slots that were granted. The first claim of a new type commits its marker (revision 1). If the store may have lost
+   * that type earlier, its generation is above `seenGeneration`.
+   */
   claim(
     type: StoreType,
     slots: readonly number[],
@@ -196,11 +229,14 @@ export interface SnapshotStore {
     seenGeneration?: number,
   ): Promise<ReadonlyMap<number, OwnerToken>>;
 
-  /** Gives a shard back: the next claim need not wait for the lease. */
+  /** Releases shards, so that the next claim need not wait for the lease to expire. */
   release(type: StoreType, slots: readonly number[], incarnation: string): Promise<void>;
 
   setGuards(type: StoreType, guards: ReadonlyMap<string, string | null>): Promise<void>;
-  /** As `setGuards`, if every guard in `seen` is as it was seen (null: absent); else writes nothing and resolves with false. */
+  /**
+   * Like `setGuards`, but only if every guard in `seen` still has that value (null means absent). Otherwise writes
+   * nothing and resolves with false.
+   */
   swapGuards(
     type: StoreType,
     guards: ReadonlyMap<string, string | null>,
@@ -208,56 +244,85 @@ export interface SnapshotStore {
   ): Promise<boolean>;
   guard(type: StoreType, name: string): Promise<string | null>;
 
-  /** Durable heads, read after the call. */
+  /** Returns the latest durable revision of each type, read after the call. */
   newest(types: readonly StoreType[]): Promise<ReadonlyMap<StoreType, Newest>>;
 
-  /** The first look at all objects of a type, in a store that has them at hand whenever they are needed, so that nobody need keep them. False, without a call, after that; absent in
-   *  other stores: then `load` brings them. Each comes once, as of one time; its `bytes` are there during the call. */
+  /**
+   * Scans all objects of a type, in a store that can return them cheaply later (`near`), so that callers need not keep
+   * their bytes. Each object is visited once, all as of the same revision, and its `bytes` are valid only during the
+   * call. Works only as the type's first read, and returns false after that. If it returns false or is absent, use
+   * `load`.
+   */
   survey?(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean;
 
-  /** After a survey: an object as it is now, and those beside it that cost nothing more; nothing if it is gone. Their `bytes` are there until the next read. */
+  /**
+   * After `survey`, returns an object's current state with any neighbours that cost nothing extra to read, or nothing
+   * if the object is gone. The `bytes` are valid until the next read.
+   */
   near?(type: StoreType, key: string): readonly StoredSnapshot[];
 
-  /** In pages of bounded bytes; keys in no promised order. A consumer that pauses holds no transaction open. */
+  /**
+   * Yields the objects in pages of bounded size, in no particular order. A paused consumer holds no transaction open.
+   */
   load(type: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]>;
 
   get(type: StoreType, key: string): Promise<StoredSnapshot | undefined>;
 
-  /** Whether the object lies there as it would no longer be written, in clear text or by an old key: then a write that changes nothing is to reach the store. Absent where nothing is encrypted. */
+  /**
+   * Whether the object is stored differently from how it would be written now, such as in plaintext or with an old key.
+   * If so, even an unchanged update must be written. Absent without encryption.
+   */
   isOutdated?(type: StoreType, key: string): Promise<boolean>;
 
-  /** Why objects of the type can't be written now though the store is there; undefined while they can. Absent where nothing is encrypted. */
+  /**
+   * Returns why objects of the type cannot be written although the store is available, or undefined if they can. Absent
+   * without encryption.
+   */
   whyUnwritable?(type: StoreType): string | undefined;
 
-  /** What is wrong with the service that has the keys; undefined while all is well. Absent where nothing is encrypted. */
+  /**
+   * Describes the current problem with the KMS plugin, or returns undefined if there is none. Absent without
+   * encryption.
+   */
   keyTrouble?(): string | undefined;
 
-  /** At most `entriesMax` entries with revision > `from`, in order, durable ones only. */
+  /** Returns at most `entriesMax` durable log entries after revision `from`, in order. */
   readLog(type: StoreType, from: number, entriesMax: number): Promise<LogRead>;
 
   /**
-   * The objects that have changed since revision `at`, as they were then. Looks at no more than `entriesMax` entries of the log, those with revision > `from`, which is `at` or the end of
-   * the last read. An object may come more than once: the first state is the one at `at`. Known for at least five minutes after a change, unless the log is full before.
+   * Returns the states at revision `at` of the objects that have changed since. Examines at most `entriesMax` log
+   * entries after `from`, which is `at` or the end of the previous read. If an object appears more than once, its first
+   * state is the one at `at`. A state is available for at least five minutes after the change, unless the log fills up
+   * sooner.
    */
   readPast(type: StoreType, at: number, from: number, entriesMax: number): Promise<PastRead>;
 
-  /** Asks recorded in the last 60 s for these slots. */
+  /** Returns the requests committed in these slots during the last 60 seconds. */
   asks(type: StoreType, slots: readonly number[]): Promise<readonly AskRecord[]>;
 
   generations(type: StoreType): Promise<readonly GenerationRecord[]>;
 
-  /** Begins a new generation if the recorded run id is not this server's. Voids all claims and the guards of bidders and auctioneers. Idempotent. */
+  /**
+   * Bumps the store generation of each type that records a different server's run id. This voids all claims, and the
+   * guards of bidders and auctioneers. Idempotent.
+   */
   raise(types: readonly StoreType[], seenGeneration: number): Promise<void>;
 
-  /** Every type that was ever committed to. */
+  /** Returns every type that has at least one revision. */
   types(): Promise<readonly StoreType[]>;
 
-  /** Small named records of the cluster beside the types (CA and signing keys, cluster id, chosen ranges). Durable when resolved. */
+  /**
+   * Records are small named values that belong to no type: CA and signing keys, the cluster id, address ranges. A write
+   * is durable when it resolves.
+   */
   getRecord(name: string): Promise<Uint8Array | undefined>;
   putRecord(name: string, bytes: Uint8Array): Promise<void>;
-  /** Records the bytes if nothing is recorded under the name; resolves with what is recorded then: processes that start together agree. */
+  /**
+   * Writes the record only if it does not exist, and resolves with the stored value. Processes that start together thus
+   * agree on one.
+   */
   keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array>;
 
-  /** Flushes and releases the lock. */
+  /** Flushes pending writes and releases the lock. */
   close(): Promise<void>;
 }

@@ -1,11 +1,16 @@
-/** What simulation may do to a memory store. Decides from its own seed; is asked once per batch, before anything of it happens. */
+/**
+ * The faults that a simulation can inject into a memory store. The implementation decides from its own seed, and is
+ * consulted once per batch before the batch has any effect.
+ */
 import type { StoreType } from './snapshot-store.js';
 
 /**
- * - `flushed`: the usual. Durable and answered `afterMs` later (0: at the end of the turn), behind all that was decided before.
- * - `unknown`: the answer never comes; the caller learns that after `answerAfterMs`. The batch takes effect `now`, never (`none`), or `late`:
- *   its checks are made `effectAfterMs` from now, so that only a renewed claim is safe from it.
- * - `full`: every put is refused; deletes, markers and checks pass.
+ * What happens to a batch:
+ * - `flushed`: the normal case. It is durable and answered after `afterMs` (0 means at the end of the turn), and after
+ *   all earlier batches.
+ * - `unknown`: the caller gets UnknownOutcomeError after `answerAfterMs`. The batch takes effect `now`, never (`none`)
+ *   or `late`. A late batch is checked only after `effectAfterMs`, so only a new claim fences it off.
+ * - `full`: every put is rejected; deletes, markers and checks succeed.
  */
 export type BatchFate =
   | { readonly kind: 'flushed'; readonly afterMs: number }
@@ -21,7 +26,7 @@ export type StoreOperation = 'claim' | 'release' | 'setGuards' | 'putRecord' | '
 
 export interface StoreFaults {
   fateOf(types: readonly StoreType[]): BatchFate;
-  /** How long an operation that is no commit takes; 0 is the end of the turn (for reads: at once). */
+  /** Returns the latency of an operation other than a commit. 0 means the end of the turn, or no delay for reads. */
   delayMs(operation: StoreOperation): number;
 }
 

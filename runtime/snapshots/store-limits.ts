@@ -1,25 +1,33 @@
-/** What a store keeps and accepts. Sizes in bytes, times in milliseconds. */
+/** The size and retention limits of a store. Sizes are in bytes and times in milliseconds. */
 export interface StoreLimits {
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
-  /** The limit for a batch of a single entry. */
+  /** The size limit for a batch that has a single entry. */
   readonly entryBytesMax: number;
   readonly logEntriesMax: number;
   readonly logBytesMax: number;
   readonly logAgeMaxMs: number;
-  /** An object that has not changed for this long is kept as it was when it changes, since its own entry in the log may go before the new one is five minutes old. */
+  /**
+   * When an object changes after being unchanged for this long, its previous state is saved. Otherwise that state's log
+   * entry could be trimmed less than five minutes after the change.
+   */
   readonly settledAfterMs: number;
-  /** Asks are trimmed by time, never by count: a repeat may come as long as its budget lasts. */
+  /**
+   * Request ids are trimmed only by age, never by count, because a retry can arrive for as long as its budget lasts.
+   */
   readonly asksAgeMaxMs: number;
   readonly generationsMax: number;
-  /** A page of `load` ends at whichever comes first. */
+  /** A page of `load` ends at whichever of these two limits is reached first. */
   readonly pageEntriesMax: number;
   readonly pageBytesMax: number;
-  /** Creates are refused below this much free disk … */
+  /** Creates are rejected below this much free disk space. */
   readonly freeDiskForCreatesMin: number;
-  /** … and updates below this: deletions need updates first (finalizers, grace), so they get the longer end. */
+  /**
+   * Updates are rejected below this much. It is lower than for creates, because deleting may require updates
+   * (finalizers, grace periods).
+   */
   readonly freeDiskForUpdatesMin: number;
-  /** A start writes before anybody could delete something. */
+  /** Startup needs this much, because it writes before any client can delete something. */
   readonly freeDiskForStartMin: number;
 }
 

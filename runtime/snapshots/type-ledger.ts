@@ -1,6 +1,6 @@
 /**
- * What a store knows of one type, as decided: ahead of the disk by what is being flushed. The rules of a commit live here once, for every
- * store that has a single writer (memory, LMDB); the stores add when a decision is durable.
+ * The in-memory state of one type, including accepted commits that are still being flushed. It implements the commit
+ * rules for the single-writer stores (memory and LMDB), which add durability.
  */
 import type { Guard } from '../../schemas/messages/resource.js';
 import { Claims, sameToken } from './claims.js';
@@ -8,7 +8,7 @@ import type { CommitEntry, CommitOutcome, GenerationRecord, LogEntry } from './s
 import { STORE_LIMITS, type StoreLimits } from './store-limits.js';
 import { assert } from '../process/assert.js';
 
-/** Where an object stands. `batch` is for the store's own use: where its bytes are. */
+/** The index entry of an object's current state. The store uses `batch` to locate its bytes. */
 export interface Head {
   readonly revision: number;
   readonly slot: number;
@@ -16,7 +16,7 @@ export interface Head {
   readonly batch: number;
 }
 
-/** An entry that passed its checks, with the revision that it took. */
+/** An entry that passed its checks, with its assigned revision. */
 export interface Accepted {
   readonly log: LogEntry;
   readonly slot: number;
@@ -28,12 +28,15 @@ export interface Decision {
   readonly accepted: readonly Accepted[];
 }
 
-/** What the store refuses beyond its checks: its own room. */
+/** Returns true if the store must reject an entry for lack of space. */
 export type Refusal = (entry: CommitEntry) => boolean;
 
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 
-/** Guards that name the present server of something end with the store generation. Others stay, such as that of a closed namespace. */
+/**
+ * Whether a generation bump removes the guard. It removes those that name a current owner (bidders, auctioneers), and
+ * keeps others such as that of a closed namespace.
+ */
 export const endsWithGeneration = (guard: string) => guard.startsWith('node/') || guard.startsWith('auctioneer/');
 
 export class TypeLedger {
@@ -46,7 +49,7 @@ export class TypeLedger {
 
   constructor(readonly limits: StoreLimits = STORE_LIMITS) {}
 
-  /** All checks first, then the writes of the entries that passed. Broken limits are broken invariants of the caller. */
+  /** Checks all entries, then applies those that passed. A batch that exceeds the limits fails an assertion. */
   decide(entries: readonly CommitEntry[], refuses: Refusal, batch = this.revision + 1): Decision {
     assertWithinLimits(entries, this.limits);
     const refusals = entries.map((entry) => this.#whyRefused(entry, refuses));
@@ -58,7 +61,8 @@ export class TypeLedger {
       if (refusals[i]) return refusals[i];
       if (write.kind === 'check') return this.#committed(-1);
       const previous = key === undefined ? undefined : this.heads.get(key);
-      // Of two writes of one object in one batch the second saw what the first has replaced. Puts show in the heads, which spares a list of all keys.
+      // A second write to the same object in one batch conflicts with the first. Earlier puts show in the heads, so
+      // only deletes need to be tracked separately.
       const found = previous && previous.revision > begun ? previous.revision : key && deleted?.get(key);
       if (found) return { kind: 'conflict', found };
       accepted.push(this.#write(entry, batch, previous));
@@ -72,7 +76,7 @@ export class TypeLedger {
     return { kind: 'committed', storeGeneration: this.storeGeneration, revision };
   }
 
-  /** A check answers the newest revision, which is known only after all writes of the batch are counted. */
+  /** Gives a check's outcome the latest revision, which is known only after all writes of the batch. */
   #withNewest(outcome: CommitOutcome): CommitOutcome {
     return outcome.kind === 'committed' && outcome.revision < 0 ? this.#committed(this.revision) : outcome;
   }
@@ -105,7 +109,7 @@ export class TypeLedger {
     };
   }
 
-  /** The first revision of a new type, of no object. */
+  /** Creates the first revision of a new type, which has no object. */
   marker(): Accepted {
     return this.#write(
       {
@@ -128,12 +132,18 @@ export class TypeLedger {
     else this.guards.set(name, value);
   }
 
-  /** A type that begins in a later life of the store may have been there before, in a tail that was lost or in what an older copy lacks: its numbers must not come again. */
+  /**
+   * Bumps the generation of a type that is created after the store's first run. The type may have existed in lost
+   * commits or after a restored backup was taken, and its resourceVersions must not be reused.
+   */
   beginLate(seenGeneration: number, nowMs: number): void {
     if (this.revision === 0 && this.generations.length === 0) this.raise(seenGeneration, nowMs);
   }
 
-  /** A new generation: larger than any seen, and than any that a restored backup can have missed. */
+  /**
+   * Starts a new generation, above every one seen. It is at least the number of minutes since 2026, which also puts it
+   * above those that a restored backup lacks.
+   */
   raise(seenGeneration: number, nowMs: number): void {
     const minutes = Math.max(0, Math.floor((nowMs - MINUTES_ZERO_MS) / 60_000));
     this.storeGeneration = Math.max(Math.max(this.storeGeneration, seenGeneration) + 1, minutes);
@@ -146,7 +156,7 @@ export class TypeLedger {
 
 const bytesOf = ({ write }: CommitEntry) => ('bytes' in write ? write.bytes.byteLength : 0);
 
-/** Broken limits are broken invariants of the caller. */
+/** Asserts that a batch is well-formed and within the limits. A violation is a bug in the caller. */
 export function assertWithinLimits(entries: readonly CommitEntry[], limits: StoreLimits): void {
   assert(entries.length <= limits.batchEntriesMax, `a batch holds at most ${limits.batchEntriesMax} entries`);
   let bytes = 0;

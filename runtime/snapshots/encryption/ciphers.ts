@@ -1,20 +1,26 @@
-/** The providers of an EncryptionConfiguration that encrypt, each with one key. What they make is laid out as Kubernetes lays it out in etcd. */
+/**
+ * The encrypting providers of an EncryptionConfiguration, each with one key. The output is laid out as Kubernetes
+ * stores it in etcd.
+ */
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto';
 import type { Random } from '../../process/random.js';
 import type { EncryptionKey, ProviderKind } from './encryption-configuration.js';
 
-/** `about` names what is encrypted; where the provider can, text that was moved to another name doesn't open. */
+/**
+ * Encrypts and decrypts with one key. `about` names the object. Providers that support it authenticate that name, so
+ * that a ciphertext moved to another object fails to decrypt.
+ */
 export interface Cipher {
-  /** Parts to be put after each other. */
+  /** Encrypts, and returns the parts to concatenate. */
   seal(clear: Uint8Array, about: string): readonly Uint8Array[];
-  /** Throws for what another key sealed, and for what was changed since. */
+  /** Decrypts. Throws if the key is wrong or, except with aescbc, whenever the ciphertext was modified. */
   open(sealed: Uint8Array, about: string): Uint8Array;
 }
 
 const IV_BYTES = 16;
 const GCM_NONCE_BYTES = 12;
 const TAG_BYTES = 16;
-/** Before the text in CBC, which by itself takes one wrong key in 256 for right. */
+/** A known prefix of the plaintext in CBC mode, whose padding check alone would accept one wrong key in 256. */
 const RIGHT_KEY = Buffer.alloc(8);
 
 const aesBits = ({ secret }: EncryptionKey) => secret.length * 8;
@@ -51,7 +57,7 @@ function aesgcm(key: EncryptionKey, random: Random): Cipher {
         .setAAD(Buffer.from(about))
         .setAuthTag(sealed.subarray(end));
       const clear = decipher.update(sealed.subarray(GCM_NONCE_BYTES, end));
-      decipher.final(); // Throws where the tag is another.
+      decipher.final(); // Throws if the authentication tag does not match.
       return clear;
     },
   };
@@ -59,7 +65,9 @@ function aesgcm(key: EncryptionKey, random: Random): Cipher {
 
 const SALT_BYTES = 32;
 
-/** Each text has a key of its own, made from the one that they share: so that may write as much as it likes. */
+/**
+ * AES-GCM with a key derived for each message, so that there is no limit on the number of writes under the shared key.
+ */
 function derived(key: EncryptionKey, random: Random): Cipher {
   const cipherFor = (salt: Uint8Array) => {
     const secret = createHmac('sha256', key.secret).update(salt).digest();
@@ -74,7 +82,7 @@ function derived(key: EncryptionKey, random: Random): Cipher {
   };
 }
 
-/** XSalsa20 and Poly1305, which OpenSSL doesn't have. */
+/** XSalsa20-Poly1305, which OpenSSL does not provide. */
 async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cipher> {
   const { default: nacl } = await import('tweetnacl');
   const { nonceLength } = nacl.secretbox;
@@ -95,7 +103,7 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
   };
 }
 
-/** The same memory as an array of its own kind: the library slices what it gets, and a Buffer's slice is no copy. */
+/** Views the bytes as a plain Uint8Array. The library expects `slice` to copy, which Buffer's does not. */
 const plain = (bytes: Uint8Array) => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
 export async function cipherOf(

@@ -1,6 +1,6 @@
 /**
- * Encrypts what a store keeps, whichever store it is: all bytes of an object pass here on their way to its snapshot and to the change log, and back. Keys of objects,
- * revisions and owners stay readable, since the store works with them.
+ * Adds encryption at rest to any store. Objects are encrypted on their way to snapshots and the change log, and
+ * decrypted on the way back. Object keys, revisions and owners stay in plaintext, because the store needs them.
  */
 import type { CommitEntry, PastRead, SnapshotStore, StoredSnapshot, StoreType } from '../snapshot-store.js';
 import { type KeyRing, MissingKeyError, neededNow } from './key-ring.js';
@@ -8,19 +8,19 @@ import { openedEntry, openedSnapshot, sealedEntry } from './sealed-entries.js';
 import { encryptedRecords } from './secret-records.js';
 
 export interface Keys {
-  /** Another one after the configuration has changed. */
+  /** The current key ring. It is replaced when the configuration changes. */
   readonly ring: KeyRing;
-  /** Called for what stands in the log and can't be read: readers go on after it. */
+  /** Called for a log entry that cannot be decrypted. Readers treat the log as trimmed up to that entry. */
   unreadable(error: MissingKeyError): void;
-  /** What is wrong with a service that has keys. */
+  /** The current problem with a KMS plugin, if there is one. */
   readonly trouble?: string | undefined;
-  /** Nobody uses the store any more. */
+  /** Called when the store is closed. */
   close(): void;
 }
 
 type Own = Partial<SnapshotStore>;
 
-/** The same store to whoever uses it, with everything that it has beside the port. */
+/** Wraps a store in a proxy that also exposes its members beyond the SnapshotStore port. */
 export function encryptedStore<S extends SnapshotStore>(store: S, keys: Keys): S {
   const own: Own = { ...writes(store, keys), ...reads(store, keys), ...encryptedRecords(store, () => keys.ring) };
   const methods = new Map<PropertyKey, unknown>(Object.entries(own));
@@ -59,7 +59,7 @@ function writes(store: SnapshotStore, keys: Keys): Own {
 function reads(store: SnapshotStore, keys: Keys): Own {
   const opened = (type: StoreType, snapshot: StoredSnapshot): StoredSnapshot =>
     neededNow(() => openedSnapshot(keys.ring, type, snapshot));
-  /** What can't be read of the past is forgotten: the log may hold it longer than its key is kept. */
+  /** Treats history that cannot be decrypted as trimmed, because a log entry may outlive its key. */
   const orElse = <T>(read: () => T, otherwise: () => T): T => {
     try {
       return read();

@@ -1,4 +1,7 @@
-/** EncryptionConfiguration (apiserver.config.k8s.io/v1): which types are encrypted, and by which keys, from a document that people wrote for Kubernetes. Pure. */
+/**
+ * Parses and validates a Kubernetes EncryptionConfiguration (apiserver.config.k8s.io/v1), which specifies the types to
+ * encrypt and their keys. Pure.
+ */
 import { FieldErrors } from './field-errors.js';
 import type { KeyServicePlace } from './kms/key-service.js';
 import { keyServicePlace } from './kms/key-service-place.js';
@@ -12,19 +15,19 @@ export interface EncryptionKey {
   readonly secret: Buffer;
 }
 
-/** `identity` has no keys: it leaves the text as it is. */
+/** One provider of a rule. `identity` has no keys and stores plaintext. */
 export interface EncryptionProvider {
   readonly kind: ProviderKind;
   readonly keys: readonly EncryptionKey[];
-  /** Only of `kms`: who has the keys. They are not in the file. */
+  /** For `kms` only: the plugin that holds the keys, which are not in the file. */
   readonly service?: KeyServicePlace;
-  /** Why its keys write nothing now; undefined while they do. */
+  /** Returns why the provider's keys may not be used for writing, or undefined if they may. */
   readonly whyExpired?: () => string | undefined;
 }
 
-/** The first provider writes, all read. */
+/** A list of resources and their providers. The first provider encrypts; all of them can decrypt. */
 export interface EncryptionRule {
-  /** `secrets`, `deployments.apps`, `*.`, `*.apps`, `*.*` */
+  /** For example `secrets`, `deployments.apps`, `*.`, `*.apps` or `*.*`. */
   readonly resources: readonly string[];
   readonly providers: readonly EncryptionProvider[];
 }
@@ -32,17 +35,17 @@ export interface EncryptionRule {
 const API_VERSION = 'apiserver.config.k8s.io/v1';
 const KIND = 'EncryptionConfiguration';
 const keyBytes = { aescbc: [16, 24, 32], aesgcm: [16, 24, 32], secretbox: [32] } as const;
-/** It stands before each stored object. */
+/** A key's name is limited because it is prefixed to every stored object. */
 const nameLengthMax = 253;
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** `document`: parsed YAML or JSON. Throws ConfigurationError, which names all that is wrong and no secret. */
+/** `document` is parsed YAML or JSON. Throws a ConfigurationError that lists every problem and contains no secrets. */
 export function encryptionConfiguration(document: unknown): readonly EncryptionRule[] {
   const errors = new FieldErrors();
   const fields = errors.fields(document, '', ['apiVersion', 'kind', 'resources']);
   const { apiVersion, kind } = fields;
-  // The second is how Kubernetes' manual once spelled it.
+  // The second form appeared in older Kubernetes documentation.
   const isKnown = (apiVersion === API_VERSION && kind === KIND) || (apiVersion === 'v1' && kind === 'EncryptionConfig');
   if (!isKnown) errors.add('kind', `it must be a ${KIND} of ${API_VERSION}`);
   const resources = errors.list(fields['resources'], 'resources');

@@ -1,6 +1,6 @@
-/** Collects what is wrong in a document, so that its author sees all of it at once. */
+/** Collects the validation errors of a document, so that all of them are reported at once. */
 
-/** One line for each problem, with the path of its field. */
+/** The message has one line per problem, with the path of its field. */
 export class ConfigurationError extends Error {
   override readonly name = 'ConfigurationError';
 
@@ -16,7 +16,9 @@ export class FieldErrors {
     this.#problems.push(path === '' ? problem : `${path}: ${problem}`);
   }
 
-  /** Of an object or of nothing. Other fields than those that are known are refused: what is misspelt would leave things in clear text. */
+  /**
+   * Returns the fields of an optional object. Unknown fields are errors, because a typo could leave data unencrypted.
+   */
   fields(value: unknown, path: string, known: readonly string[]): Readonly<Record<string, unknown>> {
     if (value === null || value === undefined) return {};
     if (typeof value !== 'object' || Array.isArray(value)) {

@@ -1,4 +1,7 @@
-/** The store's own note of the keys that may have encrypted something in it: so a start without one of them is noticed before anything is read or written. */
+/**
+ * Records in the store which keys may have encrypted its data, so that a missing key is detected at startup, before
+ * anything is served or written.
+ */
 import { type SnapshotStore, StoreUnusableError } from '../snapshot-store.js';
 import { keysRecord } from './is-encrypted.js';
 import type { KeyRing, KeyTrace } from './key-ring.js';
@@ -18,14 +21,17 @@ async function notedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<reado
 const write = (store: SnapshotStore, keys: readonly KeyTrace[]): Promise<void> =>
   store.putRecord(keysRecord, Buffer.from(JSON.stringify(keys)));
 
-/** Adds what is new. */
+/** Adds the keys that are not recorded yet. */
 export async function noteKeys(store: SnapshotStore, keys: readonly KeyTrace[]): Promise<void> {
   const noted = await notedKeys(store);
   const fresh = keys.filter((key) => !noted.some((known) => isSame(key, known)));
   if (fresh.length > 0) await write(store, [...noted, ...fresh]);
 }
 
-/** Looks for what only a missing key opens, in the one case where a noted key is missing. Throws StoreUnusableError if there is an object or record; forgets the keys if nothing is left. */
+/**
+ * Scans the store if a recorded key is missing from the ring. Throws StoreUnusableError if an object or record needs
+ * such a key. Removes the missing keys from the record once the change log no longer needs them either.
+ */
 export async function forgetUnused(
   store: SnapshotStore,
   ring: KeyRing,
@@ -42,7 +48,7 @@ export async function forgetUnused(
   if (!readOnly && !(await isInLog(store, ring))) await write(store, present);
 }
 
-/** Counts what no key of the ring opens. */
+/** Collects the objects that no key in the ring can decrypt. */
 class Unread {
   readonly #keys = new Set<string>();
   readonly #first: string[] = [];
@@ -79,7 +85,7 @@ async function lookAtObjects(store: SnapshotStore, unread: Unread): Promise<void
       for (const { key, bytes } of page) unread.look(type, bytes, `${type}/${key}`);
 }
 
-/** The log keeps for some minutes what objects were. */
+/** Whether the change log, which keeps earlier states for some minutes, has an entry that needs a missing key. */
 async function isInLog(store: SnapshotStore, ring: KeyRing): Promise<boolean> {
   for (const type of await store.types()) {
     for (let from = 0; ; ) {

@@ -1,4 +1,7 @@
-/** All keys of a configuration, and which of them writes what. What is stored begins with the name of its key, as Kubernetes has it: `k8s:enc:aesgcm:v1:key1:`. */
+/**
+ * All keys of a configuration, and which one encrypts each type. As in Kubernetes, a stored value starts with its
+ * provider and key name: `k8s:enc:aesgcm:v1:key1:`.
+ */
 import { createHmac } from 'node:crypto';
 import type { Random } from '../../process/random.js';
 import { StoreUnusableError } from '../snapshot-store.js';
@@ -10,20 +13,20 @@ const SEALED = Buffer.from('k8s:enc:');
 
 export const isSealed = (bytes: Uint8Array): boolean => SEALED.equals(bytes.subarray(0, SEALED.length));
 
-/** Thrown for what none of our keys opens; `message` names the key. */
+/** No available key decrypts the data. The message names the key that is needed. */
 export class MissingKeyError extends Error {
   override readonly name = 'MissingKeyError';
 
   constructor(
     readonly about: string,
-    /** `the key "key1" of aesgcm` */
+    /** A description such as `the key "key1" of aesgcm`. */
     readonly key: string,
   ) {
     super(`${about} is encrypted with ${key}, which no configuration of this process has`);
   }
 }
 
-/** A key as it may be written down: who has a key can tell whether it is this one. */
+/** Identifies a key without revealing it, so that it can be stored. */
 export interface KeyTrace {
   readonly prefix: string;
   readonly fingerprint: string;
@@ -37,16 +40,19 @@ interface RingKey extends KeyTrace {
 
 interface RingRule {
   readonly resources: readonly string[];
-  /** Undefined: what is written stays as it is. */
+  /** The key that encrypts, or undefined to store plaintext. */
   readonly writer: RingKey | undefined;
   readonly keys: readonly RingKey[];
 }
 
 interface TypeKeys {
-  /** Whether the configuration names the type, be it for clear text. */
+  /** Whether a rule matches the type, even if that rule stores plaintext. */
   readonly isNamed: boolean;
   readonly writer: RingKey | undefined;
-  /** The type's own come first: two rules may have different keys of one name. */
+  /**
+   * The keys to try for decryption. The type's own come first, because two rules may have different keys with the same
+   * name.
+   */
   readonly readers: readonly RingKey[];
 }
 
@@ -55,11 +61,11 @@ export class KeyRing {
 
   private constructor(
     private readonly rules: readonly RingRule[],
-    /** Of earlier configurations of this process: for what still lies in the log. */
+    /** Keys from this process's earlier configurations, for entries that are still in the change log. */
     private readonly old: readonly RingKey[],
   ) {}
 
-  /** `before`: the ring that this one follows, whose keys go on reading. */
+  /** Creates a ring. The keys of the previous ring, `before`, remain available for decryption. */
   static async of(rules: readonly EncryptionRule[], random: Random, before?: KeyRing): Promise<KeyRing> {
     const made = await Promise.all(rules.map((rule) => ringRule(rule, random)));
     const kept = new Map(before?.all.map((key) => [key.fingerprint, key]));
@@ -70,12 +76,12 @@ export class KeyRing {
     return [...this.rules.flatMap(({ keys }) => keys), ...this.old];
   }
 
-  /** Keys of the present configuration. */
+  /** Identifies the keys of the current configuration. */
   get traces(): readonly KeyTrace[] {
     return this.rules.flatMap(({ keys }) => keys).map(({ prefix, fingerprint }) => ({ prefix, fingerprint }));
   }
 
-  /** Why nothing of the type can be written now; undefined while it can. */
+  /** Returns why objects of the type cannot be written, or undefined if they can. */
   whyUnwritable(type: string): string | undefined {
     return this.#of(type).writer?.whyExpired?.();
   }
@@ -84,7 +90,7 @@ export class KeyRing {
     return this.#of(type).writer !== undefined;
   }
 
-  /** Whether stored bytes would look otherwise if they were written now. */
+  /** Whether the stored bytes use a different key, or lack of one, than a new write would. */
   isOutdated(type: string, bytes: Uint8Array): boolean {
     const { isNamed, writer } = this.#of(type);
     if (!isNamed) return false;
@@ -100,14 +106,14 @@ export class KeyRing {
     return writer ? Buffer.concat([writer.start, ...writer.cipher.seal(bytes, about)]) : bytes;
   }
 
-  /** Clear text is answered as it is: it was written before there was a key. Throws MissingKeyError. */
+  /** Decrypts. Plaintext, written before encryption was enabled, is returned unchanged. Throws MissingKeyError. */
   open(type: string, bytes: Uint8Array, about: string): Uint8Array {
     const opened = this.#opened(type, bytes, about);
     if (!opened) throw new MissingKeyError(about, keyNameIn(bytes));
     return opened;
   }
 
-  /** The key that is needed to read the bytes and isn't here; undefined where they can be read. */
+  /** Describes the missing key that the bytes need, or returns undefined if they can be decrypted. */
   missingKey(type: string, bytes: Uint8Array, about: string): string | undefined {
     return this.#opened(type, bytes, about) ? undefined : keyNameIn(bytes);
   }
@@ -119,7 +125,7 @@ export class KeyRing {
       try {
         return key.cipher.open(bytes.subarray(key.start.length), about);
       } catch {
-        // Another key may have had the same name.
+        // Try the next key, which may have the same name.
       }
     }
     return undefined;
@@ -153,13 +159,13 @@ function ringKeys({ kind, keys, whyExpired }: EncryptionProvider, random: Random
   );
 }
 
-/** From the text before what is encrypted. */
+/** Describes the key named in a ciphertext's prefix. */
 function keyNameIn(bytes: Uint8Array): string {
   const [, , provider = '?', , name = '?'] = Buffer.from(bytes.subarray(0, 512)).toString('latin1').split(':');
   return `the key ${JSON.stringify(name)} of ${provider}`;
 }
 
-/** For what is needed as it is now. Throws StoreUnusableError where a key is missing. */
+/** Runs a decryption of current data, for which a missing key is fatal: it becomes a StoreUnusableError. */
 export function neededNow<T>(open: () => T): T {
   try {
     return open();

@@ -1,4 +1,7 @@
-/** Puts encryption before a store that was just opened, and refuses one whose keys are gone before anything of it is changed. */
+/**
+ * Adds encryption to a newly opened store. If keys that it needs are missing, it is rejected before anything is
+ * changed.
+ */
 import type { Clock, Timer } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
@@ -10,11 +13,11 @@ import { KeyRing, type MissingKeyError } from './key-ring.js';
 import type { KeyServices, OpenKeyService } from './kms/key-services.js';
 import { renewRecords } from './secret-records.js';
 
-/** A file that people change while we run. */
+/** The configuration file, which may be edited while the process runs. */
 export interface EncryptionFile {
   readonly name: string;
   read(): string;
-  /** Throws one line that says what is wrong. */
+  /** Throws an error with a one-line message if the text is invalid. */
   parse(text: string): readonly EncryptionRule[];
 }
 
@@ -22,15 +25,18 @@ export interface EncryptionPorts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** A process that may write nothing leaves records as they are. */
+  /** If true, the store's records are not updated. */
   readonly readOnly?: boolean;
-  /** How a key service is reached, if not over its socket. */
+  /** Overrides how a KMS plugin is reached. The default is gRPC on its socket. */
   readonly keyService?: OpenKeyService;
 }
 
 const lookEveryMs = 10_000;
 
-/** Without a file, what was encrypted must be in clear text again. Throws StoreUnusableError, and what `parse` throws. */
+/**
+ * Returns the encrypting store. Without a file, all data must already have been rewritten as plaintext. Throws
+ * StoreUnusableError, or the error from `parse`.
+ */
 export async function openEncryption<S extends SnapshotStore>(
   store: S,
   file: EncryptionFile | undefined,
@@ -55,9 +61,9 @@ class Encryption {
   #text = '';
   #timer: Timer | undefined;
   #closed = false;
-  /** What was wrong with the file when it was last looked at: said once. */
+  /** The last reload error, which is remembered so that it is logged only once. */
   #trouble = '';
-  /** Said once for each key. */
+  /** The missing keys that have been logged. */
   readonly #missed = new Set<string>();
   #services: KeyServices | undefined;
 
@@ -85,7 +91,7 @@ class Encryption {
     if (file) this.#lookLater(file);
   }
 
-  /** Most configurations have their keys in the file. */
+  /** Builds a key ring. The KMS code is loaded only if a provider needs it, which is rare. */
   async #ringOf(rules: readonly EncryptionRule[]): Promise<KeyRing> {
     const { store, ports } = this;
     let known = rules;
@@ -96,7 +102,7 @@ class Encryption {
     return KeyRing.of(known, ports.random, this.#ring);
   }
 
-  /** First it is noted that a key is in use, then it writes. */
+  /** Switches to a ring. Its keys are recorded in the store before they encrypt anything. */
   async #use(ring: KeyRing): Promise<void> {
     if (!this.ports.readOnly) {
       await noteKeys(this.store, ring.traces);
@@ -112,7 +118,7 @@ class Encryption {
     });
   }
 
-  /** A file that can't be used changes nothing. */
+  /** Reloads the file and the KMS keys. If that fails, the current configuration stays in effect. */
   async #look(file: EncryptionFile): Promise<void> {
     const { logger } = this.ports;
     try {

@@ -1,13 +1,13 @@
-/** The names in `resources` of an EncryptionConfiguration: which are refused, and which types they mean. Pure. */
+/** Validates the names in an EncryptionConfiguration's `resources`, and matches them against types. Pure. */
 import type { FieldErrors } from './field-errors.js';
 
-/** These have no API, so nobody could write them anew. */
+/** These resources have no API, so they could never be rewritten with a new key. */
 const withoutApi = ['apiserveripinfo', 'serviceipallocations', 'servicenodeportallocations'];
 
-/** The group of `deployments.apps`; '' for the core group. */
+/** Returns the group of a name such as `deployments.apps`, or '' for the core group. */
 const groupOf = (name: string): string => (name.includes('.') ? name.slice(name.indexOf('.') + 1) : '');
 
-/** Whether a type, as the store names it, is meant by a name or wildcard. */
+/** Whether a resource name or wildcard matches a store type. */
 export function isMeant(type: string, name: string): boolean {
   if (name === '*.*') return true;
   return name.startsWith('*.') ? groupOf(name) === groupOf(type) : name === type;
@@ -32,7 +32,7 @@ function whyRefused(name: string): string | undefined {
   return undefined;
 }
 
-/** Within one list: part of it would have no effect. */
+/** Rejects duplicate or overlapping names in one list, because some of them would have no effect. */
 export function refuseOverlap(errors: FieldErrors, names: readonly string[], path: string): void {
   if (new Set(names).size < names.length)
     errors.add(path, 'Invalid value: the same resource cannot be specified multiple times');

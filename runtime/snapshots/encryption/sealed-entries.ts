@@ -1,13 +1,17 @@
 /**
- * What a commit writes of an object, and what the log tells of it, encrypted and back. Labels are as much a part of the object as its data, so what selectors see is
- * encrypted too: before the object, in one go with it, since setting up a cipher costs more than its text.
+ * Encrypts commit entries, and decrypts snapshots and log entries. Labels are as sensitive as the rest of an object, so
+ * the selectables are encrypted too. They are prepended to the object and encrypted with it, because setting up a
+ * cipher costs more than encrypting them.
  */
 import type { CommitEntry, LogEntry, PastState, Selectables, StoredSnapshot, StoreType } from '../snapshot-store.js';
 import { isSealed, type KeyRing } from './key-ring.js';
 
-/** How long what selectors see is, before it. */
+/** The size of the length prefix before the selectables. */
 const LENGTH_BYTES = 4;
-/** What is longer is encrypted by itself, in the place of the selectable fields: an object leaves a store only 4 KiB beside it. */
+/**
+ * Longer selectables are encrypted separately and stored in place of the selectable fields, because the largest object
+ * leaves only 4 KiB below the store's limit.
+ */
 const besideMax = 2_048;
 const SEALED_FIELD = 'k8s:enc';
 
@@ -46,13 +50,13 @@ function openedObject(ring: KeyRing, type: StoreType, key: string | undefined, s
   return { fields: clear.subarray(LENGTH_BYTES, end), bytes: clear.subarray(end) };
 }
 
-/** Of what was stored in clear text, the same. Throws MissingKeyError. */
+/** Decrypts a snapshot, or returns it unchanged if it is plaintext. Throws MissingKeyError. */
 export function openedSnapshot<S extends StoredSnapshot | PastState>(ring: KeyRing, type: StoreType, snapshot: S): S {
   const { key, bytes } = snapshot;
   return bytes && isSealed(bytes) ? { ...snapshot, bytes: openedObject(ring, type, key, bytes).bytes } : snapshot;
 }
 
-/** Throws MissingKeyError. */
+/** Decrypts a log entry, or returns it unchanged if it is plaintext. Throws MissingKeyError. */
 export function openedEntry(ring: KeyRing, type: StoreType, entry: LogEntry): LogEntry {
   if (!entry.bytes || !isSealed(entry.bytes)) return entry;
   const { bytes, fields } = openedObject(ring, type, entry.key, entry.bytes);

@@ -1,10 +1,10 @@
-/** Records of the store that hold private keys. */
+/** Encrypts the store's records that hold private keys. */
 import type { SnapshotStore } from '../snapshot-store.js';
 import { type KeyRing, neededNow } from './key-ring.js';
 
 type Records = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
 
-/** The records that hold private keys. They are encrypted as `secrets` are. */
+/** The records that hold private keys. They are encrypted with the providers for `secrets`. */
 export const secretRecords = [
   'certificates/ca',
   'certificates/server',
@@ -18,7 +18,7 @@ const SECRETS = 'secrets';
 const isSecretRecord = (name: string): boolean => secretRecords.some((secret) => secret === name);
 const aboutRecord = (name: string): string => `records/${name}`;
 
-/** Reads and writes records through the ring that is current then. */
+/** Wraps record reads and writes, using whichever key ring is current at the time. */
 export function encryptedRecords(store: Records, ring: () => KeyRing): Records {
   const seal = (name: string, bytes: Uint8Array) =>
     isSecretRecord(name) ? ring().seal(SECRETS, bytes, aboutRecord(name)) : bytes;
@@ -33,7 +33,7 @@ export function encryptedRecords(store: Records, ring: () => KeyRing): Records {
   };
 }
 
-/** Writes the records anew that are in clear text, or by a key that is no longer the first. Repeatable. */
+/** Rewrites the records that are not encrypted with the current write key. Idempotent. */
 export async function renewRecords(store: Records, ring: KeyRing): Promise<void> {
   for (const name of secretRecords) {
     const bytes = await store.getRecord(name);

@@ -1,11 +1,11 @@
-/** A cluster's format as Redis' administrator sees and changes it. */
+/** Lets a Redis administrator read and upgrade a cluster's data format version. */
 import { StoreUnusableError } from '../snapshot-store.js';
 import { type StoreUser, storeUsersIn } from './connection-names.js';
 import { clusterTag } from './redis-keys.js';
 import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
 
-/** KEYS[1]: the cluster's tag. ARGV: format. A format never becomes an older one. */
+/** KEYS[1]: the cluster's tag. ARGV: format. Never lowers the format. */
 const RAISE_FORMAT = redisScript(
   'raise-format',
   'frees',
@@ -28,14 +28,14 @@ export class ClusterFormat {
     return new ClusterFormat(link, options.cluster);
   }
 
-  /** Throws StoreUnusableError where the server has no such cluster. */
+  /** Returns the cluster's current format. Throws StoreUnusableError if the server has no such cluster. */
   async inUse(): Promise<number> {
     const format = await this.link.call('HGET', `${clusterTag(this.cluster)}:cluster`, 'format');
     if (format !== null) return Number(format);
     throw new StoreUnusableError(`${this.link.where} holds no cluster ${this.cluster}: check --cluster`);
   }
 
-  /** Those that are connected now. Throws StoreUnusableError for a user who may not see them. */
+  /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
   async users(): Promise<readonly StoreUser[]> {
     const ask = async (what: string) => String(await this.link.call('CLIENT', what));
     const [own, all] = await Promise.all([ask('INFO'), ask('LIST')]).catch((error: Error) => {
@@ -46,7 +46,7 @@ export class ClusterFormat {
     return storeUsersIn(all, this.cluster, / db=(\d+) /.exec(own)?.[1] ?? '0');
   }
 
-  /** Repeatable. */
+  /** Upgrades the format, unless it is already at least `format`. */
   async raiseTo(format: number): Promise<void> {
     await this.link.run(RAISE_FORMAT, clusterTag(this.cluster), [format]);
   }

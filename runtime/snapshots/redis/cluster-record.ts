@@ -1,4 +1,7 @@
-/** What the cluster says of itself in Redis: the format of its keys, the slots of its types, and the server process on which it was born. Only the format ever changes. */
+/**
+ * The cluster's record in Redis: its data format, the slot counts of its types, and the server process on which it was
+ * created. Only the format ever changes.
+ */
 import { release, whyOtherFormat } from '../../../schemas/release.js';
 import { StoreAwayError, StoreUnusableError } from '../snapshot-store.js';
 import { clusterPattern, clusterTag } from './redis-keys.js';
@@ -8,7 +11,7 @@ import { redisScript } from './redis-script.js';
 const SCAN_COUNT = 1_000;
 const SCANS_MAX = 2_000;
 
-/** KEYS[1]: the cluster's tag. ARGV: format · slots · run id. Answers nothing; the first that comes writes. */
+/** Creates the record if it does not exist. KEYS[1]: the cluster's tag. ARGV: format, slots, run id. */
 export const FOUND_CLUSTER = redisScript(
   'found-cluster',
   'frees',
@@ -22,14 +25,17 @@ return 0
 );
 
 export interface ClusterRecord {
-  /** The run id of the server process that the cluster was born on. */
+  /** The run id of the server process on which the cluster was created. */
   readonly birth: string;
 }
 
-/** Slots per type, `*` for all that are not named. */
+/** Slot counts by type. `*` applies to all types that are not listed. */
 export type SlotsOfTypes = Readonly<Record<string, number>>;
 
-/** Reads or founds the cluster. Throws StoreUnusableError if it has other slots, a format that this version doesn't know, or keys that are not ours. */
+/**
+ * Reads the cluster record, creating it if that is allowed. Throws StoreUnusableError if the cluster has different slot
+ * counts or an unknown format, or if its prefix holds keys that Troupe did not write.
+ */
 export async function clusterRecord(
   link: RedisLink,
   cluster: string,
@@ -46,14 +52,17 @@ export async function clusterRecord(
     );
   }
   const foreign = await anyKey(link, cluster);
-  // Another host may have founded it meanwhile.
+  // Another host may have created the cluster meanwhile.
   if (foreign !== undefined && !(await read(link, cluster)))
     throw /}:(hosts|lease:.*)$/.test(foreign) ? lostCluster(link, cluster) : foreignData(link, foreign);
   await link.run(FOUND_CLUSTER, clusterTag(cluster), [release.format, wanted, link.runId]);
   return checked(link, cluster, (await read(link, cluster)) ?? [], wanted);
 }
 
-/** Throws StoreAwayError unless the server holds the cluster that was opened: a new server process may be one that has lost everything, or another one altogether. */
+/**
+ * Throws StoreAwayError unless the server holds the cluster that was opened. A new server process may have lost all its
+ * data, or be an unrelated server.
+ */
 export async function assertSameCluster(link: RedisLink, cluster: string, birth: string): Promise<void> {
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');
   if (found === birth) return;
@@ -88,7 +97,7 @@ function checked(link: RedisLink, cluster: string, fields: Fields, wanted: strin
   return { birth };
 }
 
-/** Any key under the cluster's prefix. Looks at every key of the database, once in a cluster's life. */
+/** Returns any key under the cluster's prefix. It scans the whole database, but only when a cluster is created. */
 async function anyKey(link: RedisLink, cluster: string): Promise<string | undefined> {
   let cursor = '0';
   for (let i = 0; i < SCANS_MAX; i++) {
@@ -103,7 +112,7 @@ async function anyKey(link: RedisLink, cluster: string): Promise<string | undefi
   return undefined;
 }
 
-/** Hosts keep their leases there, whatever else is gone. */
+/** The error for a server that has only lease keys, which running hosts recreate even after all data is lost. */
 const lostCluster = (link: RedisLink, cluster: string) =>
   new StoreUnusableError(
     `${link.where} has lost cluster ${cluster} and knows only its hosts: restore a backup, or lead the address back to the right server; to begin anew, stop all hosts and DEL ${clusterTag(cluster)}:hosts`,

@@ -1,31 +1,48 @@
 /**
- * The fenced commit of one type, as one script: all checks first, then the writes of the entries that passed. Nothing can fail after the first write:
- * every key that is written has been read before, so that it is of the right kind, and memory is judged before the script starts.
+ * The fenced commit of one type's batch, as a single Lua script. It checks all entries first, then writes those that
+ * passed. Nothing can fail after the first write: every key is read before it is written, which verifies its type, and
+ * Redis checks memory before the script starts.
  *
- * KEYS[1]: the type's tag. ARGV: run id · 1 if memory is tight · log entries, bytes and age in ms that may be kept · age of asks in ms · age in ms from which an object
- * is kept as it was when it changes · 1 if a key lies outside of its own slot · the batch's tokens and entries as JSON · its asks as JSON, or '' · per put and delete its
- * key and metadata, and its body.
+ * KEYS[1] is the type's tag. ARGV:
+ * - 1: the run id
+ * - 2: 1 if memory is low
+ * - 3 to 5: the log's limits on entries, bytes and age (ms)
+ * - 6: how long request ids are kept (ms)
+ * - 7: the age (ms) above which an object's previous state is saved when it changes
+ * - 8: 1 if a key is not in the slot that its hash gives
+ * - 9: the batch's tokens and entries, as JSON
+ * - 10: the batch's request ids as JSON, or ''
+ * - then two for each put and delete: its key with its metadata, and its body
  *
- * An entry: [slot, index of its token, key or '', bucket, expected or -1, kind, guards as [name, value or false, …]].
- * Answers [1] if another run id is recorded, else [0, generation, newest revision, bytes of the log, outcome per entry]: a revision (0 for a check), or
- * ['o'] not owner, ['g', index of the guard, found or null], ['c', found] conflict, ['f'] full.
+ * An entry is [slot, token index, key or '', bucket, expected revision or -1, kind, guards as [name, value or false,
+ * …]].
+ *
+ * Returns [1] if a different run id is recorded, or else [0, generation, latest revision, log size, outcomes]. An
+ * outcome is a revision (0 for a check), ['o'] not owner, ['g', guard index, value found or null] guard failed, ['c',
+ * revision found] conflict, or ['f'] full.
  */
 import { redisScript } from './redis-script.js';
 
-/** The formats of a log field's header and of the head beside each snapshot. redis-rows.ts reads them. */
+/**
+ * The `struct` formats of a log entry's header and of the head stored with each snapshot. redis-rows.ts decodes them.
+ */
 export const LOG_HEADER = '<BHdd'; // kind, slot, generation, previous revision
 export const HEAD = '<Hdd'; // slot, revision, generation
-/** Behind that, in heads that newer releases wrote: when it was committed, in ms. */
+/** Newer releases append the commit time, in ms, to the head. */
 const HEAD_AND_TIME = `${HEAD}d`;
 const HEAD_BYTES = 18;
 
 /**
- * Before a key, its name in the bucket for the object's head. Apart from the body, so that a check need not read the body and a write need not copy it: making
- * strings of that size is what costs most in Lua. In the same hash, since small values alone would make hashes that are searched from one end.
+ * The prefix of the hash field that holds an object's head. The head is separate from the body, so that a check need
+ * not read the body and a write need not copy it; creating large strings is the main cost in Lua. It is in the same
+ * hash, because Redis would store a hash of only small values as a list that is searched linearly.
  */
 export const HEAD_MARK = '\u0001';
 
-/** Cuts whole batches off the log's tail while it is over a bound; the newest batch stays. A bounded number per call, at least twice what a commit adds. */
+/**
+ * Removes the oldest batches from the log while it exceeds a limit, always keeping the newest. The work per call is
+ * bounded, but is at least twice what a commit adds.
+ */
 const TRIM_FUNCTION = `
 local function trim(tag, first, newest, bytes, entriesMax, bytesMax, before)
   local batches, cut, start = tag .. ':batches', first, '-'
@@ -190,10 +207,16 @@ return {0, gen, rev, bytes, outcomes}
 
 export const COMMIT = redisScript('commit', 'writes', BODY);
 
-/** The same script for a server above maxmemory. Call it with the flag for tight memory, so that it takes only writes that don't grow. */
+/**
+ * The same script for a server above maxmemory. Call it with the low-memory flag, so that it accepts only writes that
+ * do not grow an object.
+ */
 export const COMMIT_ABOVE_LIMIT = redisScript('commit-above-limit', 'frees', BODY);
 
-/** KEYS[1]: the type's tag. ARGV: run id · log entries, bytes and age that may be kept · age of asks. Answers the bytes of the log, or -1. */
+/**
+ * KEYS[1]: the type's tag. ARGV: run id, the log's limits on entries, bytes and age, the retention of request ids.
+ * Returns the log's size in bytes, or -1 if a different run id is recorded.
+ */
 export const TRIM = redisScript(
   'trim',
   'frees',

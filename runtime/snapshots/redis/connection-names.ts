@@ -1,13 +1,16 @@
-/** What connections of hosts and gateways are called in Redis' list of its clients. Every release has named them, so the list says of all processes which versions they are. */
+/**
+ * The names of hosts' and gateways' connections in Redis' client list. Every release names its connections, so the list
+ * shows all processes, with the versions of those that report one.
+ */
 import { type Release, UNSAID_FORMAT } from '../../../schemas/release.js';
 import { hostOf } from '../../shards/host-leases.js';
 
 export interface StoreUser {
   readonly role: 'host' | 'gateway';
   readonly name: string;
-  /** Absent where it says none. */
+  /** Absent if the process does not report its version. */
   readonly version?: string | undefined;
-  /** The newest that it knows. */
+  /** The newest data format that the process supports. */
   readonly format: number;
 }
 
@@ -18,7 +21,10 @@ export const connectionName = (
   { version, format }: Release,
 ): string => `troupe-${cluster}-${use}-${incarnation}@${version}/${format}`;
 
-/** The processes of a cluster in an answer to CLIENT LIST, hosts first. Only hosts write. */
+/**
+ * Parses a cluster's processes from the output of CLIENT LIST, hosts first. A process with a write connection is a
+ * host.
+ */
 export function storeUsersIn(list: string, cluster: string, database: string): readonly StoreUser[] {
   const line = new RegExp(
     ` name=troupe-${cluster}-(reads|writes)-([^\\s@]+)(?:@(\\S+)/(\\d+))? .* db=${database} `,

@@ -1,13 +1,16 @@
-/** How much an acknowledgement is worth. */
+/** What must have happened to a write before it is acknowledged. */
 export type Durability =
-  /** Redis has it in memory: a crash of its machine, or of itself without an append-only file, loses it. */
+  /** It is in Redis' memory. A machine crash can lose it, as can a Redis crash without an append-only file. */
   | { readonly level: 'memory' }
-  /** It is on the disk of the master: `appendfsync always`. */
+  /** It is on the primary's disk (`appendfsync always`). */
   | { readonly level: 'fsync' }
-  /** In the append-only file of the master, and at all configured replicas; a commit that they don't confirm in time is unknown. */
+  /**
+   * It is in the primary's append-only file and on all configured replicas. If they do not confirm it in time, its
+   * outcome is unknown.
+   */
   | {
       readonly level: 'replicated';
       readonly replicas: number;
-      /** 2 s. */
+      /** How long to wait for the replicas. The default is 2 seconds. */
       readonly confirmMaxMs?: number;
     };

@@ -1,4 +1,4 @@
-/** How many bytes each type's log may keep, so that all logs together hold at most a quarter of the server's memory. */
+/** Divides memory among the types' change logs, so that together they use at most a quarter of Redis' maxmemory. */
 import type { StoreType } from '../snapshot-store.js';
 
 const LOGS_SHARE = 0.25;
@@ -6,18 +6,21 @@ const LOGS_SHARE = 0.25;
 export class LogShares {
   readonly #bytes = new Map<StoreType, number>();
   #total = 0;
-  /** 0: the server has no limit. */
+  /** The server's maxmemory, or 0 if it has no limit. */
   maxMemoryBytes = 0;
 
   constructor(private readonly logBytesMax: number) {}
 
-  /** What a log holds now. */
+  /** Records the current size of a type's log. */
   tell(type: StoreType, bytes: number): void {
     this.#total += bytes - (this.#bytes.get(type) ?? 0);
     this.#bytes.set(type, bytes);
   }
 
-  /** For any type. Where all together are too many, the longest give: small logs keep what they have. */
+  /**
+   * Returns the size limit for each log. If the total is over budget, the largest logs shrink and small ones are
+   * unaffected.
+   */
   bytesMax(): number {
     let left = this.maxMemoryBytes * LOGS_SHARE;
     if (left === 0 || this.#total <= left) return this.logBytesMax;

@@ -1,10 +1,13 @@
-/** How near the server is to the end of its memory, and what follows: near it, only what does not grow is taken. */
+/** Tracks how close Redis is to maxmemory. Near the limit, only writes that do not grow the data are accepted. */
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import { StoreAwayError, type StoreType } from '../snapshot-store.js';
 import type { ServerFacts } from './server-facts.js';
 
-/** The share of maxmemory from which on creates are refused. The rest is for updates and deletes, which can free memory. */
+/**
+ * The fraction of maxmemory above which creates and growing updates are rejected. The rest is reserved for updates and
+ * deletes, which can free memory.
+ */
 const TIGHT_SHARE = 0.9;
 const SAY_EVERY_MS = 10_000;
 
@@ -29,17 +32,19 @@ export class MemoryWatch {
     this.#unfit = unfit;
   }
 
-  /** The server refused a write for want of memory. Memory then counts as tight until the server reports otherwise. */
+  /**
+   * Records that Redis rejected a write for lack of memory. Memory counts as low until the next probe shows otherwise.
+   */
   full(): void {
     this.#tight = true;
   }
 
-  /** Throws StoreAwayError while the server might drop what it is given. */
+  /** Throws StoreAwayError while the server has an eviction policy that could drop data. */
   admit(): void {
     if (this.#unfit !== undefined) throw new StoreAwayError(`Redis can't be written to: ${this.#unfit}`);
   }
 
-  /** Says so, but not for every write. */
+  /** Logs that a write was rejected, at most once per type every ten seconds. */
   refused(type: StoreType): void {
     const nowMs = this.clock.monotonic();
     if (nowMs - (this.#saidAtMs.get(type) ?? -SAY_EVERY_MS) < SAY_EVERY_MS) return;

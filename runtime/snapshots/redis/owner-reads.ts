@@ -1,6 +1,6 @@
 /**
- * Reads the recorded owners of shards. A host looks at dozens of shards every half a second. So all that is asked in one turn becomes one command per type, and one per host
- * that is named.
+ * Reads the recorded owners of shards. A host checks dozens of shards twice per second, so concurrent reads are batched
+ * into one command per type and one per owner.
  */
 import type { RecordedOwner, StoreType } from '../snapshot-store.js';
 import { leaseKey, typeTag } from './redis-keys.js';
@@ -52,7 +52,7 @@ export class OwnerReads {
       }
     };
     await Promise.all([...slots].map(readType));
-    // After the claims: a lease that ended in between would be taken for one that lives.
+    // Read the leases after the claims. Otherwise a lease that expired in between would count as valid.
     const living = await this.#living(reader, new Set([...claims.values()].map(({ token }) => token.incarnation)));
     return (type, slot) => {
       const claim = claims.get(idOf(type, slot));

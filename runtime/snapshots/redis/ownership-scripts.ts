@@ -1,12 +1,16 @@
 /**
- * Scripts that change ownership: claims, releases, guards, and the raise of a type's store generation. A claim is stored as the token, `generation.epoch.incarnation`, with a minus
- * before it once it is given back or void: so the epoch never comes twice, and its last owner's host is remembered.
- * All run above maxmemory: little is at stake, and without them nothing could be freed.
+ * The scripts that change ownership: claims, releases, guards and generation bumps. A claim is stored as its token,
+ * `generation.epoch.incarnation`. A released or voided claim gets a leading minus, which preserves the epoch and the
+ * last owner. All these scripts may run above maxmemory, because they write little and nothing could be deleted without
+ * them.
  */
 import { LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
 import { redisScript } from './redis-script.js';
 
-/** A type that is new on a server process that the cluster was not born on may have existed before, in a tail that was lost: its numbers must not come again. */
+/**
+ * Initializes a new type. On any server process but the cluster's original one, the type may have existed in lost
+ * commits, so it starts at a new generation to avoid reusing resourceVersions.
+ */
 const BIRTH_FUNCTION = `
 local function minutes()
   return math.max(0, math.floor((now() - 1767225600000) / 60000)) -- Since 2026-01-01.
@@ -23,8 +27,9 @@ end
 `;
 
 /**
- * KEYS[1]: the type's tag. ARGV: run id · incarnation · 1 if the server process is not the one that the cluster was born on · 1 if what was seen is compared ·
- * highest generation seen · per slot its number and the token seen ('' for none). Answers [1] if another run id is recorded, else [0, slot, token, …] of those granted.
+ * KEYS[1]: the type's tag. ARGV: run id, incarnation, 1 if this is not the cluster's original server process, 1 to
+ * compare tokens, the highest generation seen, then each slot with its expected token ('' for none). Returns [1] if a
+ * different run id is recorded, or else [0, slot, token, …] for the granted slots.
  */
 export const CLAIM = redisScript(
   'claim',
@@ -59,7 +64,7 @@ return answer
 `,
 );
 
-/** KEYS[1]: the type's tag. ARGV: incarnation · slots. Only the holder gives back. */
+/** KEYS[1]: the type's tag. ARGV: incarnation, slots. Releases only the slots that the incarnation holds. */
 export const RELEASE = redisScript(
   'release',
   'frees',
@@ -73,7 +78,10 @@ return 0
 `,
 );
 
-/** KEYS[1]: the type's tag. ARGV: run id · per guard its name, 1 to set or 0 to remove, and the value. Answers 1 if another run id is recorded. */
+/**
+ * KEYS[1]: the type's tag. ARGV: run id, then for each guard its name, 1 to set or 0 to remove it, and its value.
+ * Returns 1 if a different run id is recorded.
+ */
 export const SET_GUARDS = redisScript(
   'set-guards',
   'frees',
@@ -89,8 +97,9 @@ return 0
 );
 
 /**
- * KEYS[1]: the type's tag. ARGV: run id · how many guards must be as they were seen · of each its name, 1 if it was there, and its value · what SET_GUARDS is given.
- * Answers 1 if another run id is recorded, 2 if one is not as it was seen.
+ * KEYS[1]: the type's tag. ARGV: run id, the number of expected guards, then for each its name, 1 if it must exist, and
+ * its value; then the guards to write, as for SET_GUARDS. Returns 1 if a different run id is recorded, or 2 if an
+ * expected guard differs.
  */
 export const SWAP_GUARDS = redisScript(
   'swap-guards',
@@ -112,8 +121,8 @@ return 0
 );
 
 /**
- * KEYS[1]: the type's tag. ARGV: run id · highest generation seen · generations kept · 1 if the server process is not the one that the cluster was born on.
- * Writes nothing where this run id is recorded already.
+ * Bumps a type's store generation, unless this run id is already recorded. KEYS[1]: the type's tag. ARGV: run id, the
+ * highest generation seen, the number of generations to keep, 1 if this is not the cluster's original server process.
  */
 export const RAISE = redisScript(
   'raise',

@@ -1,10 +1,14 @@
-/** Reads whose parts must fit together, or that end by size. They write nothing, so that gateways without write rights may run them. */
+/**
+ * Scripts for reads that must be atomic or limited by size. They write nothing, so gateways can run them without write
+ * permission.
+ */
 import { HEAD, LOG_HEADER, NOW_FUNCTION } from './commit-script.js';
 import { redisScript } from './redis-script.js';
 
 /**
- * KEYS[1]: the type's tag. ARGV: cursor in the first bucket · entries and bytes after which a page ends · buckets.
- * Answers [buckets done, cursor in the next, [bucket, [key, body, …], [head, …]], …]. A bucket that is being resized may contain a key twice.
+ * KEYS[1]: the type's tag. ARGV: the cursor in the first bucket, the page's limits on entries and bytes, buckets.
+ * Returns [buckets finished, cursor in the next, [bucket, [key, body, …], [head, …]], …]. A key may appear twice if its
+ * bucket is being resized.
  */
 export const PAGE = redisScript(
   'page',
@@ -41,8 +45,8 @@ return answer
 );
 
 /**
- * KEYS[1]: the type's tag. ARGV: revision after which to read · entries · bytes at most, of which the last entry may exceed.
- * Answers [1, oldest] if the log begins later, else [0, newest, entry, …].
+ * KEYS[1]: the type's tag. ARGV: the revision after which to read, the limits on entries and bytes (the last entry may
+ * exceed the latter). Returns [1, oldest revision] if the log starts later, or else [0, latest revision, entry, …].
  */
 export const READ_LOG = redisScript(
   'read-log',
@@ -71,9 +75,12 @@ return answer
 );
 
 /**
- * KEYS[1]: the type's tag. ARGV: the revision whose state is wanted · revision after which to look · entries to look at · bytes at most, of which the last object may exceed.
- * Answers [1] if not everything is known any more, else [0, last revision and its generation, or 0 and 0, then for each object that changed: key, head, body]; both are empty where there
- * was none. The entry that replaced an object has it, or the log has it at its revision.
+ * Reads earlier states, either from the log entry that replaced the object or from the object's own entry.
+ *
+ * KEYS[1]: the type's tag. ARGV: the revision whose state is wanted, the revision after which to read, the limits on
+ * entries and bytes (the last object may exceed the latter). Returns [1] if a state is no longer available. Otherwise
+ * returns [0, last revision read, its generation], both 0 if none was, followed by key, head and body for each changed
+ * object. Head and body are empty if the object did not exist.
  */
 export const READ_PAST = redisScript(
   'read-past',
@@ -116,7 +123,10 @@ return answer
 `,
 );
 
-/** KEYS[1]: the type's tag. ARGV: id after which to read, or '' · age in ms · batches at most. Answers entries of the stream. */
+/**
+ * KEYS[1]: the type's tag. ARGV: the stream id after which to read or '', the maximum age (ms), the maximum number of
+ * batches. Returns stream entries.
+ */
 export const READ_ASKS = redisScript(
   'read-asks',
   'reads',

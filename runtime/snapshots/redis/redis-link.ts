@@ -1,6 +1,6 @@
 /**
- * One connection to a Redis server. It comes back by itself for ever, never sends anything twice, keeps nothing for later, and is ready only while its server is a
- * master whose run id was read after connecting.
+ * One connection to a Redis server. It reconnects indefinitely, and never resends or queues a command. It is ready only
+ * after it has read the server's run id and confirmed that the server is a primary.
  */
 import { Redis, type RedisOptions } from 'ioredis';
 import { type Clock, sleep } from '../../process/clock.js';
@@ -15,10 +15,10 @@ import { factsOf, type ServerFacts, whyNoMaster, whyNotYet } from './server-fact
 export interface RedisAccess {
   /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. */
   readonly url: string;
-  /** Where they are not in the URL: no password belongs on a command line. */
+  /** Credentials, as an alternative to the URL, so that a password need not appear on a command line. */
   readonly username?: string;
   readonly password?: string;
-  /** PEM; with `rediss://`, where the server's certificate is of an authority that the system doesn't know. */
+  /** A PEM-encoded CA for `rediss://`, if the system's root CAs do not cover the server's certificate. */
   readonly ca?: string;
 }
 
@@ -26,23 +26,25 @@ export interface LinkOptions extends RedisAccess {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** As the server's client list shows it. */
+  /** The connection name that the server's client list shows. */
   readonly name: string;
-  /** The id of the cluster whose store this must be. */
+  /** The name of the cluster whose store this is. */
   readonly cluster: string;
-  /** Loaded before anything else is sent. */
+  /** The scripts to load before any other command is sent. */
   readonly scripts: readonly RedisScript[];
-  /** A server that owes an answer for longer is taken for lost: what was sent is unknown. */
+  /**
+   * If a reply takes longer than this, the connection is considered lost and pending commands have unknown outcomes.
+   */
   readonly answerMaxMs?: number;
   readonly connectMaxMs?: number;
-  /** Nothing is written here, so an answer that did not come leaves nothing unknown: StoreAwayError. */
+  /** If true, a missing reply throws StoreAwayError rather than UnknownOutcomeError, because nothing was written. */
   readonly readOnly?: boolean;
 }
 
 export type LinkEvent =
   | { readonly kind: 'connected'; readonly runId: string }
   | { readonly kind: 'lost'; readonly reason: string }
-  /** Comes after `connected`, or from a probe on a connection that survived. */
+  /** Emitted after `connected`, or by a probe on an existing connection. */
   | { readonly kind: 'run-id-changed'; readonly runId: string; readonly previous: string };
 
 type Argument = string | number | Buffer;
@@ -51,19 +53,22 @@ const ANSWER_MAX_MS = 5_000;
 const CONNECT_MAX_MS = 5_000;
 const RETRY_FIRST_MS = 50;
 const RETRY_MAX_MS = 200;
-/** The store's address may be on its way to another machine, and a frozen one takes connections without a word: so tries are short. */
+/**
+ * The timeout of most connection attempts. It is short, because the store's address may be moving to another machine
+ * and a frozen server accepts connections without replying.
+ */
 const SHORT_TRY_MS = 1_000;
-/** Every third one is for a server that is there, and busy. */
+/** The timeout of every third attempt, which gives a busy server time to reply. */
 const LONGER_TRY_MS = 2_000;
-/** A server that was away for longer than any machine takes to follow another one has tries as long as they may be. */
+/** The longest that a failover is expected to take. After that, every third attempt uses the full connect timeout. */
 const MOVED_WITHIN_MS = 10_000;
-/** A machine that is there has taken a connection by then. */
+/** A reachable machine accepts a TCP connection within this time. */
 const STUCK_MS = 100;
 const FOLLOW_EVERY_MS = 100;
-/** A connection that is given up is not waited for. */
+/** How long an abandoned connection may take to close. */
 const HANG_UP_MS = 20;
 
-/** Refusals of the server that come before anything is done. */
+/** The errors that Redis returns before a command has any effect. */
 const NOTHING_DONE =
   /^(READONLY|LOADING|MASTERDOWN|NOREPLICAS|MISCONF|NOPERM|NOAUTH|WRONGPASS|BUSY|CLUSTERDOWN|MOVED|ASK|TRYAGAIN|OOM|NOSCRIPT)\b/;
 
@@ -71,20 +76,23 @@ export class RedisLink {
   readonly #redis: Redis;
   readonly #options: LinkOptions;
   readonly #listeners = new Set<(event: LinkEvent) => void>();
-  /** URL without its password, for log lines and messages. */
+  /** The URL without credentials, for logs and error messages. */
   readonly where: string;
   #facts: ServerFacts | undefined;
   #ready = false;
   #closed = false;
   #failures = 0;
-  /** Since when there is no connection. */
+  /** When the connection was lost. */
   #lostMs: number | undefined;
-  /** When the last try began. */
+  /** When the latest connection attempt started. */
   #triedMs = 0;
   #lastError = 'it is not connected yet';
   readonly #secondLook: SecondLook;
 
-  /** One attempt, bounded in time. Throws StoreUnusableError; later losses are repaired silently. */
+  /**
+   * Makes one connection attempt with a timeout, and throws StoreUnusableError if it fails. Reconnects automatically
+   * afterwards.
+   */
   static async open(options: LinkOptions): Promise<RedisLink> {
     const where = nameOf(options.url);
     const link = new RedisLink(options, where);
@@ -107,7 +115,7 @@ export class RedisLink {
       ...(ca === undefined ? {} : { tls: { ca } }),
       connectionName: name,
       disconnectTimeout: HANG_UP_MS,
-      // Never sent twice, never kept for later: what was not answered is unknown.
+      // Never resend or queue a command. One that gets no reply has an unknown outcome.
       autoResendUnfulfilledCommands: false,
       enableOfflineQueue: false,
       maxRetriesPerRequest: 0,
@@ -134,30 +142,36 @@ export class RedisLink {
     return this.#ready;
   }
 
-  /** As last read; undefined while not connected. */
+  /** The server's INFO as last read, or undefined while disconnected. */
   get facts(): ServerFacts | undefined {
     return this.#ready ? this.#facts : undefined;
   }
 
-  /** Throws StoreAwayError while not connected. */
+  /** The server's run id. Throws StoreAwayError while disconnected. */
   get runId(): string {
     if (!this.#ready || !this.#facts) throw this.#away();
     return this.#facts.runId;
   }
 
-  /** Returns what ends it. */
+  /** Registers a listener, and returns a function that removes it. */
   listen(listener: (event: LinkEvent) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** Throws StoreAwayError (nothing was done), UnknownOutcomeError (no answer came), or the server's own error. */
+  /**
+   * Sends a command. Throws StoreAwayError if it had no effect, UnknownOutcomeError if no reply arrived, or else the
+   * server's own error.
+   */
   call(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#away());
     return this.#redis.call(command, ...args).catch((error: Error) => this.#refused(error));
   }
 
-  /** For what a server answers at once, and which may be late only if it is busy, or another one has its address by now: then this connection ends, and the next leads there. */
+  /**
+   * Like `call`, for commands that Redis answers immediately. If the reply is late and another server has taken over
+   * the address, the connection is dropped so that it reconnects to that server.
+   */
   promptly(command: string, ...args: Argument[]): Promise<unknown> {
     const answer = this.call(command, ...args);
     if (this.#ready)
@@ -165,19 +179,21 @@ export class RedisLink {
     return answer;
   }
 
-  /** The same as `call`, with strings as bytes. */
+  /** Like `call`, but returns strings as Buffers. */
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
     if (!this.#ready) return Promise.reject(this.#away());
     return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#refused(error));
   }
 
-  /** Runs a script that writes, on one tag. `then` is called when it has just been sent; what it promises comes second. */
+  /**
+   * Runs a write script on one hash tag. `then` is called right after it is sent. Resolves with the results of both.
+   */
   run(script: RedisScript, tag: string, args: readonly Argument[], then?: () => Promise<unknown> | undefined) {
     const send = () => Promise.all([this.call('EVALSHA', script.sha, 1, tag, ...args), then?.()]);
     return this.#loaded(script, send);
   }
 
-  /** Runs a script that only reads, on one tag; strings come as bytes. */
+  /** Runs a read-only script on one hash tag. Returns strings as Buffers. */
   read(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
     return this.#loaded(script, () => this.callBuffer('EVALSHA_RO', script.sha, 1, tag, ...args));
   }
@@ -187,12 +203,12 @@ export class RedisLink {
       return await send();
     } catch (error) {
       if (!(error as Error).message.startsWith('NOSCRIPT')) throw error;
-      await this.call('SCRIPT', 'LOAD', script.text); // Somebody has emptied the server's cache of scripts; nothing was run.
+      await this.call('SCRIPT', 'LOAD', script.text); // The server's script cache was flushed, so nothing ran.
       return send();
     }
   }
 
-  /** Reads again what the server says of itself. */
+  /** Rereads the server's INFO. Drops the connection and throws StoreAwayError if it is no longer a usable primary. */
   async probe(): Promise<ServerFacts> {
     const facts = factsOf((await this.promptly('INFO')) as string);
     const why = whyNoMaster(facts);
@@ -208,7 +224,10 @@ export class RedisLink {
     return facts;
   }
 
-  /** Throws StoreAwayError if the server has become a replica, whose data may be old: WAIT is what a replica refuses, and a master answers at once. */
+  /**
+   * Throws StoreAwayError if the server has become a replica, whose data may be stale. It sends WAIT, which a replica
+   * rejects and a primary answers immediately.
+   */
   async assertMaster(): Promise<void> {
     await this.call('WAIT', 0, 0).catch((error: Error) => {
       if (error.message.startsWith('ERR')) {
@@ -219,20 +238,20 @@ export class RedisLink {
     });
   }
 
-  /** Ends the connection, whose unanswered commands are unknown then, and makes another. */
+  /** Drops the connection and reconnects. Pending commands have unknown outcomes. */
   drop(why: string): void {
     this.#lastError = why;
     this.#redis.disconnect(true);
   }
 
-  /** At once: what was not answered is unknown. */
+  /** Closes the connection immediately. Pending commands have unknown outcomes. */
   close(): void {
     this.#closed = true;
     this.#ready = false;
     this.#redis.disconnect();
   }
 
-  /** After everything that was sent has been answered. */
+  /** Closes the connection after pending commands are answered. */
   async end(): Promise<void> {
     this.#closed = true;
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
@@ -261,11 +280,11 @@ export class RedisLink {
         stop();
         reject(whyUnusable(this.where, reason));
       };
-      this.#redis.connect().catch(() => {}); // The event `lost` reports it.
+      this.#redis.connect().catch(() => {}); // The `lost` event reports the failure.
     });
   }
 
-  /** Before anything else is sent on a new connection. */
+  /** The handshake on a new connection: loads the scripts and checks the server before the link becomes ready. */
   async #greet(): Promise<void> {
     const redis = this.#redis;
     try {
@@ -290,12 +309,12 @@ export class RedisLink {
       }
     } catch (error) {
       const { message } = error as Error;
-      // If ioredis ended the connection itself, it has reported the cause before.
+      // If ioredis closed the connection itself, it has already reported the cause.
       this.drop(message.startsWith("Stream isn't writeable") ? this.#lastError : message);
     }
   }
 
-  /** A frozen server takes connections, and never says a word. */
+  /** Applies the connect timeout to a reply, because a frozen server accepts connections but never responds. */
   #inTime<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const late = () => reject(new Error('it did not answer in time'));
@@ -304,7 +323,10 @@ export class RedisLink {
     });
   }
 
-  /** Have the cluster's hosts written to this server since it is a master? Then its first file was whole, and it writes a later one beside that. */
+  /**
+   * Whether hosts have written to this server since it became the primary. If so, its first append-only file was
+   * complete, and the rewrite in progress is a routine one.
+   */
   async #isTakenOver({ runId }: ServerFacts): Promise<boolean> {
     const meta = `${typeTag(this.#options.cluster, 'namespaces')}:meta`;
     return (await this.#redis.call('HGET', meta, 'run')) === runId;
@@ -321,7 +343,10 @@ export class RedisLink {
     this.#tell({ kind: 'lost', reason: this.#lastError });
   }
 
-  /** Where the address is taken while a try still waits for that, its first packet went to nobody: the kernel repeats it only after one second, then two, then four. */
+  /**
+   * Restarts a stalled connection attempt as soon as the address accepts connections again. If the first SYN was lost
+   * during a failover, the kernel would retransmit it only after one, two and four seconds.
+   */
   async #follow(): Promise<void> {
     const { clock } = this.#options;
     const untilMs = clock.monotonic() + MOVED_WITHIN_MS;
@@ -343,7 +368,7 @@ export class RedisLink {
     return inMs;
   }
 
-  /** Of the next one. */
+  /** Returns the timeout for the next connection attempt. */
   #tryMs(): number {
     const { connectMaxMs = CONNECT_MAX_MS, clock } = this.#options;
     this.#lostMs ??= clock.monotonic();
@@ -362,9 +387,11 @@ export class RedisLink {
 
   #refused(error: Error): never {
     if (error.name !== 'ReplyError') {
-      // Said by ioredis before it writes; everything else comes from a connection that ended with our command on it.
+      // ioredis reports this before sending. Any other error means that the connection closed after the command was
+      // sent.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#away();
-      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection has ended' : error.message; // Its own words name an option of ioredis.
+      // The original message only names an ioredis option.
+      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection has ended' : error.message;
       const message = `Redis at ${this.where} did not answer: ${why}`;
       throw this.#options.readOnly ? new StoreAwayError(message) : new UnknownOutcomeError(message);
     }
@@ -372,7 +399,7 @@ export class RedisLink {
       this.drop('it has become a read-only replica');
       throw this.#away();
     }
-    // Above maxmemory, and scripts that are not there, are for the caller to handle.
+    // The caller handles out-of-memory errors and missing scripts.
     if (/^(OOM|NOSCRIPT)\b/.test(error.message)) throw error;
     if (NOTHING_DONE.test(error.message)) {
       throw new StoreAwayError(`Redis at ${this.where} refuses: ${error.message}`);
@@ -381,7 +408,7 @@ export class RedisLink {
   }
 }
 
-/** Throws StoreUnusableError for what is no address of a Redis server. */
+/** Returns the URL without credentials. Throws StoreUnusableError if it is not a Redis URL. */
 function nameOf(url: string): string {
   let parsed: URL;
   try {
@@ -397,7 +424,7 @@ function nameOf(url: string): string {
   return `${parsed.protocol}//${parsed.host}${parsed.pathname === '/' ? '' : parsed.pathname}`;
 }
 
-/** One line with cause and remedy. */
+/** Converts a connection failure to a one-line error that gives the cause and the fix. */
 function whyUnusable(where: string, reason: string): StoreUnusableError {
   if (/WRONGPASS|NOAUTH|invalid password|AUTH/.test(reason)) {
     return new StoreUnusableError(
@@ -424,7 +451,7 @@ function whyUnusable(where: string, reason: string): StoreUnusableError {
   if (/ETIMEDOUT|timeout|did not answer/i.test(reason)) {
     return new StoreUnusableError(`${where} doesn't answer: check the address, the port and the firewall`, true);
   }
-  // ECONNRESET, EPIPE, EHOSTUNREACH …: the system's word for a way that is broken, not the server's.
+  // System errors such as ECONNRESET, EPIPE or EHOSTUNREACH indicate a network problem, not a refusal by the server.
   if (/\bE[A-Z]{3,}\b/.test(reason)) {
     return new StoreUnusableError(`${where} can't be reached at the moment: ${firstLine(reason)}`, true);
   }

@@ -1,4 +1,7 @@
-/** The two connections of a store, handed out only while they lead to one and the same server, and that server holds our cluster. */
+/**
+ * The read and write connections of a store. They are handed out only while both are connected to the same server and
+ * that server holds this cluster.
+ */
 import { StoreAwayError } from '../snapshot-store.js';
 import { assertSameCluster } from './cluster-record.js';
 import type { RedisLink } from './redis-link.js';
@@ -8,7 +11,7 @@ export class RedisLinks {
   readonly reads: RedisLink;
   readonly writes: RedisLink | undefined;
   readonly #birth: string;
-  /** The server processes that are known to hold our cluster. */
+  /** For each connection, the run id of the server that was verified to hold this cluster. */
   readonly #verified = new Map<RedisLink, string>();
   #closed = false;
 
@@ -22,7 +25,7 @@ export class RedisLinks {
     for (const link of writes ? [reads, writes] : [reads]) this.#verified.set(link, link.runId);
   }
 
-  /** The connection whose events are reported and that is probed. */
+  /** The connection whose events and INFO represent the store. */
   get main(): RedisLink {
     return this.writes ?? this.reads;
   }
@@ -31,12 +34,12 @@ export class RedisLinks {
     return this.reads.ready && (this.writes?.ready ?? true);
   }
 
-  /** 1 if the server process is not the one that the cluster was born on, as scripts want it. */
+  /** The script argument that is 1 if the server process is not the one on which the cluster was created. */
   get reborn(): 0 | 1 {
     return this.main.runId === this.#birth ? 0 : 1;
   }
 
-  /** Throws StoreAwayError. */
+  /** Returns the write connection. Throws StoreAwayError. */
   async writer(): Promise<RedisLink> {
     if (this.#closed) throw new StoreAwayError('the store is closed');
     if (!this.writes) throw new StoreAwayError('this process only reads the store');
@@ -44,7 +47,10 @@ export class RedisLinks {
     return this.writes;
   }
 
-  /** Throws StoreAwayError, also where what is read might be older than what was written, since the two lead to different servers. */
+  /**
+   * Returns the read connection. Throws StoreAwayError, including when the two connections reach different servers,
+   * because reads could then be stale.
+   */
   async reader(): Promise<RedisLink> {
     const { reads, writes } = this;
     if (writes?.ready && reads.ready && reads.runId !== writes.runId) {
@@ -55,7 +61,7 @@ export class RedisLinks {
     return reads;
   }
 
-  /** A new server process may be one that has lost everything, or another one altogether. */
+  /** Checks that a new server process holds this cluster. It may have lost all its data, or be an unrelated server. */
   async #verify(link: RedisLink): Promise<void> {
     const { runId } = link;
     if (this.#verified.get(link) === runId) return;

@@ -1,4 +1,4 @@
-/** Opens a Redis server as a cluster's store, or says in one line why it can't be that. */
+/** Opens a Redis server as a cluster's store, or fails with a one-line reason why it is unsuitable. */
 import { release } from '../../../schemas/release.js';
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
@@ -18,20 +18,20 @@ import { type RedisAccess, RedisLink } from './redis-link.js';
 import { checkServer, REPLAY, SETTINGS, type ServerSettings } from './server-facts.js';
 
 export interface RedisStoreOptions extends RedisAccess {
-  /** Keeps clusters on one server apart: a DNS label. */
+  /** The cluster's name, a DNS label. It separates clusters that share a server. */
   readonly cluster: string;
-  /** What the connections are called in the server's list: the process life. */
+  /** This process's incarnation, which becomes part of the connection names. */
   readonly incarnation: string;
   readonly durability: Durability;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Founds nothing and writes nothing, as gateways; needs no right to write. */
+  /** If true, never writes or creates the cluster, and needs no write permission. Gateways set it. */
   readonly readOnly?: boolean;
-  /** Recorded when the cluster is founded; another process must have the same. */
+  /** The slot counts. They are recorded when the cluster is created, and all processes must use the same. */
   readonly slots?: SlotsOfTypes;
   readonly limits?: Partial<StoreLimits>;
-  /** A server that owes an answer for longer is taken for lost. 5 s. */
+  /** If a reply takes longer than this, the connection is considered lost. The default is 5 seconds. */
   readonly answerMaxMs?: number;
   readonly connectMaxMs?: number;
 }
@@ -39,7 +39,7 @@ export interface RedisStoreOptions extends RedisAccess {
 export interface OpenedRedis {
   /** Absent in a read-only store. */
   readonly writes: RedisLink | undefined;
-  /** Apart, so that no commit waits behind a large read, and no read behind replicas. */
+  /** A separate connection, so that commits do not wait behind large reads, nor reads behind replication. */
   readonly reads: RedisLink;
   readonly record: ClusterRecord;
 }
@@ -60,7 +60,7 @@ const WRITE_SCRIPTS = [
   FOUND_CLUSTER,
 ];
 
-/** What slots.ts says, as the cluster records it. */
+/** The slot counts of shards/slots.ts, in the form that the cluster records. */
 const SLOTS: SlotsOfTypes = Object.fromEntries(
   ['*', 'pods', 'events', 'leases.coordination.k8s.io'].map((type) => [type, slotsOf(type)]),
 );
@@ -102,7 +102,7 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
   }
 }
 
-/** Hosts need no right to CONFIG: what is refused stays unknown. */
+/** Reads the server's settings. Hosts need not have permission for CONFIG, so a denied setting is left undefined. */
 async function settingsOf(link: RedisLink, cluster: string): Promise<ServerSettings> {
   const told = async (name: string, command: string, ...args: readonly string[]) => {
     const answer = await link.call(command, ...args).catch(() => undefined);
@@ -116,7 +116,7 @@ async function settingsOf(link: RedisLink, cluster: string): Promise<ServerSetti
   );
 }
 
-/** To open it is safe to repeat, whatever became of it. */
+/** Opening is idempotent, so an unknown outcome counts as retryable too. */
 const unusable = (error: Error) =>
   new StoreUnusableError(
     `the store can't be opened: ${error.message}`,

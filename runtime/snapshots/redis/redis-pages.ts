@@ -1,4 +1,7 @@
-/** Reading all objects of a type, in pages of bounded bytes: one round trip each, the next one under way while a page is used. */
+/**
+ * Reads all objects of a type in pages of bounded size. Each page takes one round trip, and the next is prefetched
+ * while the current one is consumed.
+ */
 import type { StoredSnapshot } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
 import type { RedisLink } from './redis-link.js';
@@ -23,7 +26,7 @@ export async function* pagesOf(
     const [done, cursor, ...parts]: PageAnswer = await next;
     left = left.slice(done);
     next = left.length > 0 ? read(left, cursor) : undefined;
-    next?.catch(() => {}); // The error is thrown when this page's turn comes.
+    next?.catch(() => {}); // The error is thrown when this page is awaited.
     const snapshots = parts.flatMap(([bucket, items, heads]) =>
       snapshotsOf(bucket.toString(), items, heads, seen, wanted),
     );
@@ -49,7 +52,7 @@ function snapshotsOf(
   return found;
 }
 
-/** A scan of a hash that is being resized returns some fields twice. */
+/** Removes duplicates, which HSCAN can return while a hash is being resized. */
 class SeenInBucket {
   #bucket = '';
   #keys = new Set<string>();

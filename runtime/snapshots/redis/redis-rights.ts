@@ -1,4 +1,7 @@
-/** What each role may do in Redis (docs/protocol.md, Rights), as rules of Redis' ACL: its own cluster's keys, and the commands that the store and its scripts consist of. Agents have no user. */
+/**
+ * The Redis ACL rules of each role (see docs/protocol.md): the keys of its own cluster, and the commands that the store
+ * and its scripts use. Agents have no Redis user.
+ */
 import { clusterPattern } from './redis-keys.js';
 
 export type StoreRole = 'host' | 'gateway';
@@ -21,7 +24,7 @@ const READS = [
   'zrangebyscore',
   'zscore',
 ];
-/** `scan`: a cluster is founded only where nothing is in its way. */
+/** `scan` is needed to check that no foreign keys exist before a cluster is created. */
 const WRITES = [
   'del',
   'evalsha',
@@ -40,11 +43,11 @@ const WRITES = [
   'zrem',
 ];
 
-/** Commands of a role, in lower case, subcommands after a bar. */
+/** Returns a role's commands in lower case, with subcommands as `command|subcommand`. */
 export const storeCommands = (role: StoreRole): readonly string[] =>
   role === 'host' ? [...CONNECTION, ...READS, ...WRITES] : [...CONNECTION, ...READS];
 
-/** What follows `user NAME on #HASH` in an ACL file. Nothing but this is allowed, whatever was before. */
+/** Returns the rules that follow `user NAME on #HASH` in an ACL file. They reset any earlier permissions. */
 export function storeRights(cluster: string, role: StoreRole): readonly string[] {
   const keys = role === 'host' ? `~${clusterPattern(cluster)}` : `%R~${clusterPattern(cluster)}`;
   return ['resetkeys', 'resetchannels', '-@all', keys, ...storeCommands(role).map((command) => `+${command}`)];

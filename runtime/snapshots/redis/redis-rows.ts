@@ -1,4 +1,4 @@
-/** Batches, outcomes, log entries and snapshots as they travel to and from Redis. */
+/** Encodes batches for the Redis scripts, and decodes outcomes, log entries and snapshots. */
 import { slotOf } from '../../shards/slots.js';
 import {
   type AskRecord,
@@ -19,19 +19,22 @@ import { bufferOf } from '../../../schemas/meta/buffer-of.js';
 const KINDS = ['put', 'delete', 'marker'] as const;
 
 interface Meta {
-  /** Selectables before and after. */
+  /** `p`: the previous selectables. `s`: the new selectables. */
   readonly p?: Selectables;
   readonly s?: Selectables;
 }
 
 export interface EncodedBatch {
-  /** Whether a key lies outside of the slot that its name gives. */
+  /** Whether any key is in a slot other than the one that its hash gives. */
   readonly mixed: boolean;
-  /** What follows the settings in the script's arguments. */
+  /** The script's arguments after the settings. */
   readonly args: (string | Buffer)[];
 }
 
-/** The ask behind an entry of a batch; 0 if there is none. Its outcome stands in a list beside, as a revision or nothing. */
+/**
+ * The request that made a batch entry, or 0 if there is none. A parallel list holds the revisions of those that
+ * committed.
+ */
 type EncodedAsk = readonly [askId: string, slot: number, key: string] | 0;
 
 export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): EncodedBatch {
@@ -54,7 +57,9 @@ export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): E
   return { mixed, args: [JSON.stringify([tokens.texts, rows]), anyAsk ? JSON.stringify(asks) : '', ...bodies] };
 }
 
-/** The tokens of a batch, each once as text. Entries of one shard share the token itself. */
+/**
+ * Deduplicates the tokens of a batch. Entries of one shard share a token object, so it is looked up by identity first.
+ */
 class Tokens {
   readonly texts: string[] = [];
   readonly #known = new Map<OwnerToken, number>();
@@ -72,7 +77,7 @@ class Tokens {
   }
 }
 
-/** The written asks of one batch, from one entry of the stream of asks. */
+/** Decodes the committed requests of one batch from an entry of the `:asks` stream. */
 export function asksOf(asks: Buffer, revisions: Buffer): AskRecord[] {
   const at = revisions.toString('latin1').split(',');
   return (JSON.parse(asks.toString()) as EncodedAsk[]).flatMap((ask, i) =>
@@ -80,13 +85,13 @@ export function asksOf(asks: Buffer, revisions: Buffer): AskRecord[] {
   );
 }
 
-/** The key, and behind a line's end what selectors see. */
+/** Encodes the key, a newline and the selectables. */
 const noteOf = (entry: CommitEntry): string => `${entry.key ?? ''}\n${metaOf(entry)}`;
 
 const metaOf = ({ previous, selectables }: CommitEntry): string =>
   previous || selectables ? JSON.stringify({ p: previous, s: selectables } satisfies Meta) : '';
 
-/** As COMMIT answers it, once the run id was right. */
+/** The reply of COMMIT if the run id matched. */
 export type CommitAnswer = readonly [0, number, number, number, readonly EncodedOutcome[]];
 type EncodedOutcome = number | readonly ['o' | 'f'] | readonly ['c', number] | readonly ['g', number, string | null];
 
@@ -95,7 +100,7 @@ export function decodeOutcomes(
   [, storeGeneration, newest, , outcomes]: CommitAnswer,
 ): CommitOutcome[] {
   return outcomes.map((outcome, i): CommitOutcome => {
-    // A check takes no revision, and answers the newest one.
+    // A check takes no revision and reports the latest one.
     if (typeof outcome === 'number') return { kind: 'committed', storeGeneration, revision: outcome || newest };
     if (outcome[0] === 'c') return { kind: 'conflict', found: outcome[1] };
     if (outcome[0] === 'f') return { kind: 'full' };
@@ -104,7 +109,9 @@ export function decodeOutcomes(
   });
 }
 
-/** The fields of one entry of the log's stream: names and values by turns, always in the order in which the script writes them. */
+/**
+ * One entry of the log stream. Its fields alternate between names and values, in the order that the script writes them.
+ */
 export type LogRow = readonly [id: Buffer, fields: readonly Buffer[]];
 
 export function logEntryOf([id, fields]: LogRow): LogEntry {
@@ -125,7 +132,7 @@ export function logEntryOf([id, fields]: LogRow): LogEntry {
   };
 }
 
-/** As READ_PAST answers it. */
+/** The reply of READ_PAST. */
 export type PastAnswer = readonly [behind: number, revision: number, storeGeneration: number, ...rows: Buffer[]];
 
 export function pastReadOf([behind, revision, storeGeneration, ...rows]: PastAnswer): PastRead {
@@ -154,7 +161,7 @@ export interface StoredClaim {
   readonly held: boolean;
 }
 
-/** `7.3.host~abc`, or `-7.3.host~abc` once given back or void. */
+/** Parses a stored claim: `7.3.host~abc`, or `-7.3.host~abc` if it was released or voided. */
 export function claimOf(text: string): StoredClaim | undefined {
   const [, minus, storeGeneration, epoch, incarnation] = /^(-?)(\d+)\.(\d+)\.(.*)$/s.exec(text) ?? [];
   if (incarnation === undefined) return undefined;

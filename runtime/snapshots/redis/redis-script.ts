@@ -1,4 +1,7 @@
-/** A Lua script that the server keeps by its hash. Scripts are strings in TypeScript files, so that compiler and bundler carry them along like all code. */
+/**
+ * A Lua script that Redis caches by its SHA-1. Scripts are strings in TypeScript files, so that they need no special
+ * handling in the build.
+ */
 import { createHash } from 'node:crypto';
 
 export interface RedisScript {
@@ -8,8 +11,9 @@ export interface RedisScript {
 }
 
 /**
- * - `writes`: refused as a whole above maxmemory.
- * - `frees`: runs above maxmemory too, since it gives more memory back than it takes, or very little is at stake.
+ * How a script behaves at the memory limit:
+ * - `writes`: rejected as a whole above maxmemory.
+ * - `frees`: also runs above maxmemory, because it frees more than it allocates or writes very little.
  * - `reads`: writes nothing.
  */
 type ScriptKind = 'writes' | 'frees' | 'reads';

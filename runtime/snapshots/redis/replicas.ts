@@ -1,4 +1,7 @@
-/** Whether all configured replicas confirm what is written. After a wait that ended short nothing more is admitted until they do again. */
+/**
+ * Waits for all configured replicas to confirm each write. After a timeout, writes are rejected until the replicas have
+ * caught up.
+ */
 import type { Clock } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import { SystemTurn } from '../../process/turn.js';
@@ -33,16 +36,17 @@ export class Replicas {
   }
 
   /**
-   * To be asked for when a write has just been sent: the number of replicas that have it, some time later. Writes of one turn share a WAIT. With one for each the server would begin with the
-   * next write only when the one before is on the replica's disk, and a host that claims its shards anew writes to a hundred types.
+   * Call this right after sending a write. Resolves with the number of replicas that confirmed it. The writes of one
+   * event-loop turn share a WAIT: one per write would serialize them on replication, and a host that reclaims its
+   * shards writes to a hundred types.
    */
   copies(): Promise<unknown> | undefined {
     if (this.#count === 0) return undefined;
     this.#copies ??= new Promise((resolve, reject) => {
-      // WAIT speaks for its own connection alone; one that is lost meanwhile isn't made anew so soon.
+      // WAIT covers only writes on its own connection. A connection lost during this turn is not replaced this soon.
       this.#turn.afterThisTurn(() => {
         this.#copies = undefined;
-        // The write has gone out, so it may be done even where nothing of the WAIT was.
+        // The write was already sent, so its outcome is unknown even if the WAIT was never sent.
         const unknown = (error: Error) => reject(new UnknownOutcomeError(`no replica confirmed: ${error.message}`));
         this.link.call('WAIT', this.#count, this.#waitMs).then(resolve, unknown);
       });
@@ -50,12 +54,12 @@ export class Replicas {
     return this.#copies;
   }
 
-  /** Throws StoreAwayError while they don't confirm. */
+  /** Throws StoreAwayError while the replicas are behind. */
   admit(): void {
     if (this.#behind) throw new StoreAwayError(`not all of the ${this.#count} replicas of ${this.link.where} confirm`);
   }
 
-  /** Throws UnknownOutcomeError if fewer confirmed than are configured. */
+  /** Throws UnknownOutcomeError if fewer replicas confirmed than are configured. */
   confirm(confirmed: unknown): void {
     if (this.#count === 0 || Number(confirmed) >= this.#count) return;
     if (!this.#behind) {
@@ -69,7 +73,10 @@ export class Replicas {
     throw new UnknownOutcomeError(`only ${String(confirmed)} of ${this.#count} replicas confirmed in time`);
   }
 
-  /** Any command comes first: WAIT waits for what was written, by anybody, until its connection's last command. */
+  /**
+   * Schedules a check of whether the replicas have caught up. It sends a PING first, because WAIT covers all clients'
+   * writes up to its connection's previous command.
+   */
   #again(): void {
     if (this.#closed) return;
     this.clock.after(AGAIN_MS, () => void this.#ask());
@@ -83,7 +90,7 @@ export class Replicas {
       ]);
       this.#behind = Number(confirmed) < this.#count;
     } catch {
-      // Away: asked again like one that is behind.
+      // The server is unavailable, so check again later.
     }
     if (this.#behind) this.#again();
     else this.logger.info({ server: this.link.where }, 'all replicas of Redis confirm again');

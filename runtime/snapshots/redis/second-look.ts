@@ -1,20 +1,24 @@
 /**
- * Finds out whether another server has the address of one that owes an answer. The old one may be dead, frozen or cut off while its address went to another machine, and nothing tells
- * of that on a connection that was there before: TCP repeats what was not confirmed ever more seldom. A server that is merely busy answers here with the same run id.
+ * Detects that another server has taken over the store's address while a reply is overdue. The old server may be dead,
+ * frozen or partitioned, and an existing connection does not reveal that, because TCP only keeps retransmitting with
+ * growing delays. A second connection does: a server that is merely busy replies with the same run id.
  */
 import { connect } from 'node:net';
 import { Redis, type RedisOptions } from 'ioredis';
 import { type Clock, sleep } from '../../process/clock.js';
 import { factsOf } from './server-facts.js';
 
-/** What is asked for promptly is late after so long. */
+/** A reply that should be immediate is overdue after this time. */
 const LATE_MS = 300;
-/** A machine that is there takes a connection within this, however busy its programs are. Each try begins with a new packet, which finds the address where it is by then. */
+/**
+ * A reachable machine accepts a TCP connection within this time, however busy it is. Each attempt sends a new SYN,
+ * which reaches the current holder of the address.
+ */
 const TAKEN_WITHIN_MS = 250;
-/** Its Redis may need longer, and isn't asked by more than one at a time. */
+/** Redis itself may take longer to reply. Only one probe runs at a time. */
 const ANSWER_MAX_MS = 1_000;
 const AGAIN_MS = 50;
-/** A server that is there is only busy: it isn't made busier by looks. */
+/** The pause after the same server replied. It is only busy, and probes should not add to its load. */
 const BUSY_MS = 1_000;
 
 export interface SecondLookParts {
@@ -28,7 +32,7 @@ export class SecondLook {
 
   constructor(private readonly parts: SecondLookParts) {}
 
-  /** Calls back if `answer` is late, and another server than `runId` answers before it comes. */
+  /** Calls `onOther` if `answer` is overdue and a server with a different run id replies at the address first. */
   whileLate(answer: Promise<unknown>, runId: string, onOther: () => void): void {
     let isOver = false;
     const timer = this.parts.clock.after(LATE_MS, () => {
@@ -51,7 +55,7 @@ export class SecondLook {
     this.#isLooking = false;
   }
 
-  /** Whether a machine takes connections at the address now. */
+  /** Whether the address currently accepts TCP connections. */
   isTaken(): Promise<boolean> {
     const { hostname, port } = new URL(this.parts.url);
     const socket = connect({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 6379) });
@@ -65,12 +69,12 @@ export class SecondLook {
         });
       socket.once('close', () => {
         timer.cancel();
-        resolve(false); // It means nothing once it was taken.
+        resolve(false); // This has no effect if the connection succeeded.
       });
     });
   }
 
-  /** The run id of whoever has the address now; undefined while nobody answers there. */
+  /** Returns the run id of the server now at the address, or undefined if none replies. */
   async #seen(): Promise<string | undefined> {
     const { url, settings } = this.parts;
     const redis = new Redis(url, {
@@ -79,7 +83,7 @@ export class SecondLook {
       socketTimeout: ANSWER_MAX_MS,
       retryStrategy: null,
     });
-    redis.on('error', () => {}); // The rejection says it, too.
+    redis.on('error', () => {}); // The promise rejects with the same error.
     try {
       await redis.connect();
       return factsOf((await redis.call('INFO')) as string).runId;

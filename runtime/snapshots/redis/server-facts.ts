@@ -1,21 +1,24 @@
-/** Reads what a Redis server reports about itself, and decides whether it may be the store. */
+/** Parses a Redis server's INFO, and checks whether the server is suitable as the store. */
 import { StoreUnusableError } from '../snapshot-store.js';
 import type { Durability } from './durability.js';
 
 export interface ServerFacts {
-  /** Names the server process and its time as a master: after a demotion and a new promotion it is another one. */
+  /** Identifies the server process and its term as primary. It changes after a demotion and a new promotion. */
   readonly runId: string;
   readonly version: string;
   readonly role: string;
-  /** A master of a Redis Cluster, which has a part of the keys. */
+  /** Whether the server is part of a Redis Cluster, and so holds only some of the keys. */
   readonly isClustered: boolean;
   readonly loading: boolean;
   readonly policy: string;
   readonly usedBytes: number;
-  /** 0: no limit. */
+  /** The server's maxmemory, or 0 if it has no limit. */
   readonly maxBytes: number;
   readonly appendOnly: boolean;
-  /** A promoted replica is writing its append-only file anew: if that is its first, a crash would lose everything. */
+  /**
+   * Whether a promoted replica is rewriting its append-only file. If that is its first one, a crash would lose
+   * everything.
+   */
   readonly fileIsDue: boolean;
   /** Present only where min-replicas-to-write is set. */
   readonly goodReplicas: number | undefined;
@@ -48,7 +51,10 @@ export function factsOf(info: string): ServerFacts {
   };
 }
 
-/** What must be true on every connection, also after a fail-over; undefined if it is. */
+/**
+ * Returns why the server is not a usable primary, or undefined if it is. Checked on every connection, including after a
+ * failover.
+ */
 export function whyNoMaster({ role, loading, version, isClustered }: ServerFacts): string | undefined {
   if (Number.parseInt(version, 10) < 7) return `it is Redis ${version}: version 7 or newer is needed`;
   if (isClustered)
@@ -58,11 +64,14 @@ export function whyNoMaster({ role, loading, version, isClustered }: ServerFacts
   return undefined;
 }
 
-/** What must be true of a server besides when it is met: later its file is written anew from time to time, beside the one that counts. */
+/**
+ * An additional check for a server that is seen for the first time. Later rewrites are harmless, because the previous
+ * append-only file stays valid until they finish.
+ */
 export const whyNotYet = ({ fileIsDue }: ServerFacts): string | undefined =>
   fileIsDue ? 'it has been promoted, and is still writing its append-only file: see its log if that lasts' : undefined;
 
-/** `undefined` for a setting that we may not read (hosts have no right to CONFIG). */
+/** Settings by name. The value is undefined if this user may not read it; hosts have no permission for CONFIG. */
 export type ServerSettings = ReadonlyMap<string, string | undefined>;
 
 export const SETTINGS = [
@@ -73,10 +82,16 @@ export const SETTINGS = [
   'min-replicas-to-write',
 ] as const;
 
-/** As a setting: what `ACL DRYRUN` says to a write by the user `default`, as that a server reads its append-only file (redis/redis#14541, valkey-io/valkey#3983). */
+/**
+ * A pseudo-setting that holds the result of `ACL DRYRUN` for a write by the user `default`. Redis replays its
+ * append-only file as that user (redis/redis#14541, valkey-io/valkey#3983).
+ */
 export const REPLAY = 'the rights of the user default';
 
-/** Throws StoreUnusableError, with one line that names cause and remedy. Returns what could not be seen. */
+/**
+ * Throws a one-line StoreUnusableError if the server's settings are unsafe. Returns the settings that could not be
+ * read.
+ */
 export function checkServer(
   where: string,
   facts: ServerFacts,

@@ -1,6 +1,7 @@
 /**
- * The keys that encrypt what is stored where a key service has the last word: the store keeps them as that service has encrypted them, so nobody reads anything without it.
- * All processes of a cluster have the same ones. When the service takes another key, a new one is made, and written with only after everybody has had the time to read it.
+ * The data encryption keys (DEKs) of a KMS provider. They are stored encrypted by the KMS plugin, so nothing can be
+ * read without it, and all processes of a cluster share them. When the plugin rotates its key, a new DEK is created. It
+ * is used for writing only after all processes have had time to load it.
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../process/clock.js';
@@ -15,15 +16,18 @@ export interface DataKeyParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Only others make keys. */
+  /** If true, this process only loads the keys that others create. */
   readonly readOnly?: boolean | undefined;
 }
 
 const KEY_BYTES = 32;
 const ASKED_EVERY_MS = 60_000;
-/** The others look for new keys several times in it. */
+/** The delay before a new key is used for writing. Other processes poll several times within it. */
 const SETTLED_MS = 180_000;
-/** How long keys go on writing after the service was last well, as in Kubernetes: whoever takes a key away there ends its use within this time. */
+/**
+ * How long keys may be used for writing after the plugin was last healthy, as in Kubernetes. Revoking a key in the KMS
+ * therefore stops writes with it within this time.
+ */
 const TRUSTED_MS = 180_000;
 
 interface DataKey extends EncryptionKey {
@@ -35,39 +39,39 @@ interface KeptKey {
   readonly ciphertext: string;
   readonly keyId: string;
   readonly annotations: Readonly<Record<string, string>>;
-  /** From then on it writes. */
+  /** The time from which the key is used for writing. */
   readonly fromMs: number;
 }
 
 export class DataKeys {
   readonly #keys: DataKey[] = [];
-  /** How many records have been read. */
+  /** The number of key records read so far. */
   #read = 0;
-  /** When the service is to be asked again. */
+  /** When the plugin's status is next checked. */
   #nextMs = Number.NEGATIVE_INFINITY;
   #trustedUntilMs = Number.NEGATIVE_INFINITY;
   #trouble = '';
 
   constructor(
-    /** Of the service, as the configuration has it. */
+    /** The provider's name in the configuration. */
     private readonly name: string,
     private readonly service: KeyService,
     private readonly parts: DataKeyParts,
   ) {}
 
-  /** The one that writes comes first. */
+  /** All loaded keys, starting with the one that is used for writing. */
   get keys(): readonly EncryptionKey[] {
     const now = this.parts.clock.now();
     const writer = this.#keys.findLast(({ fromMs }) => fromMs <= now) ?? this.#keys[0];
     return writer ? [writer, ...this.#keys.filter((key) => key !== writer)] : [];
   }
 
-  /** What the service said when it was last asked in vain; undefined while it is well. */
+  /** The error from the last check, or undefined while the plugin is healthy. */
   get trouble(): string | undefined {
     return this.#trouble || undefined;
   }
 
-  /** Why nothing may be written by these keys now; undefined while it may. Reading goes on in any case. */
+  /** Returns why these keys may not be used for writing, or undefined if they may. Reads are never affected. */
   whyExpired(): string | undefined {
     const { clock } = this.parts;
     const lateMs = clock.monotonic() - this.#trustedUntilMs;
@@ -78,7 +82,7 @@ export class DataKeys {
     return `encryptedDEKSource with keyID hash ${JSON.stringify(hash)} ${ended}`;
   }
 
-  /** Throws an Error where the service can't be asked and something has to be read or made. */
+  /** Loads the keys, creating the first one if there is none. Throws an Error if that needs the plugin and it fails. */
   async start(): Promise<void> {
     this.#trustedUntilMs = this.parts.clock.monotonic() + TRUSTED_MS;
     await this.#readOn();
@@ -86,7 +90,10 @@ export class DataKeys {
     if (isFirst) await this.#make(0);
   }
 
-  /** Reads what others have made, and asks each minute whether the service is well and has another key; one that is ill is asked each time. What was opened stays open. */
+  /**
+   * Loads keys that other processes have created, and checks the plugin's health and key id: once per minute, or on
+   * every call while it is unhealthy. Keys that are already loaded stay available.
+   */
   async look(): Promise<void> {
     const { clock, logger } = this.parts;
     try {
@@ -121,7 +128,10 @@ export class DataKeys {
     }
   }
 
-  /** A key that others have followed may be gone for good: whether it is still needed is found out by who needs it. */
+  /**
+   * Decrypts a stored key. One that has a successor may be permanently unavailable, so it is skipped; any read that
+   * still needs it fails then.
+   */
   async #opened(kept: KeptKey): Promise<Buffer | undefined> {
     try {
       return Buffer.from(await this.service.decrypt(sealedOf(kept)));
@@ -132,7 +142,7 @@ export class DataKeys {
     }
   }
 
-  /** Whoever is first wins, and the others take his. */
+  /** Creates the next key. If several processes race, the first write wins and the others load that key. */
   async #make(fromMs: number): Promise<void> {
     const { random, store } = this.parts;
     const { ciphertext, keyId, annotations } = await this.service.encrypt(random.bytes(KEY_BYTES));
@@ -147,7 +157,7 @@ export class DataKeys {
   }
 }
 
-/** As Kubernetes writes a time. */
+/** Formats a time as Kubernetes does: RFC 3339, in whole seconds. */
 const seconds = (ms: number): string => new Date(ms).toISOString().replace(/\.\d+/, '');
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');

@@ -1,4 +1,4 @@
-/** The KMS v2 service over gRPC, on a Unix socket. */
+/** A KMS v2 client that uses gRPC over a Unix socket. */
 import type { Method } from '../../../grpc/grpc-call.js';
 import { GrpcClient } from '../../../grpc/grpc-client.js';
 import { GrpcError, grpcCode } from '../../../grpc/grpc-error.js';
@@ -43,7 +43,7 @@ export class GrpcKeyService implements KeyService {
     return new Error(`the key service ${JSON.stringify(this.place.name)} at ${this.place.socket} fails: ${why}`);
   }
 
-  /** Each has a connection of its own, as there are few. */
+  /** Opens a new connection for each call, because calls are rare. */
   async #call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Message<Q>): Promise<Message<A>> {
     const { socket, timeoutMs } = this.place;
     const client = new GrpcClient(socket, this.ports.clock);

@@ -1,4 +1,4 @@
-/** The provider `kms` of an EncryptionConfiguration. Pure. */
+/** Parses and validates the `kms` provider of an EncryptionConfiguration. Pure. */
 import { parseDuration } from '../../../../schemas/cel/values/time.js';
 import type { FieldErrors } from '../field-errors.js';
 import type { KeyServicePlace } from './key-service.js';

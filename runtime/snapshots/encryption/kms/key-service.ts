@@ -1,6 +1,9 @@
-/** A server that has keys which never leave it, and encrypts with them: a plug-in for KMS v2, as Kubernetes has them (https://kubernetes.io/docs/tasks/administer-cluster/kms-provider/). */
+/**
+ * The port for a Kubernetes KMS v2 plugin, which encrypts with keys that never leave the KMS
+ * (https://kubernetes.io/docs/tasks/administer-cluster/kms-provider/).
+ */
 
-/** What it has encrypted, with what it needs to open that again. */
+/** A ciphertext, with the metadata that the plugin needs to decrypt it. */
 export interface SealedText {
   readonly ciphertext: Uint8Array;
   readonly keyId: string;
@@ -8,13 +11,13 @@ export interface SealedText {
 }
 
 export interface KeyService {
-  /** The key that it encrypts with now. Rejects with an Error where it isn't well. */
+  /** Returns the id of the key that the plugin currently encrypts with. Rejects with an Error if it is unhealthy. */
   currentKeyId(): Promise<string>;
   encrypt(clear: Uint8Array): Promise<SealedText>;
   decrypt(sealed: SealedText): Promise<Uint8Array>;
 }
 
-/** Where one is, as an EncryptionConfiguration names it. */
+/** A plugin's settings from the EncryptionConfiguration. */
 export interface KeyServicePlace {
   readonly name: string;
   /** The path of a Unix socket. */

@@ -1,4 +1,4 @@
-/** Puts the keys of key services into the rules of a configuration that names some. */
+/** Supplies the data keys for the `kms` providers of a configuration. */
 import type { EncryptionProvider, EncryptionRule } from '../encryption-configuration.js';
 import { type DataKeyParts, DataKeys } from './data-keys.js';
 import type { KeyService, KeyServicePlace } from './key-service.js';
@@ -14,7 +14,9 @@ export class KeyServices {
     private readonly parts: DataKeyParts,
   ) {}
 
-  /** Throws an Error where a service that was not asked before can't be asked. */
+  /**
+   * Returns the rules with their KMS keys filled in. Throws an Error if a plugin that is used for the first time fails.
+   */
   async resolved(rules: readonly EncryptionRule[]): Promise<readonly EncryptionRule[]> {
     const found: EncryptionRule[] = [];
     for (const { resources, providers } of rules) {
@@ -26,13 +28,16 @@ export class KeyServices {
     return found;
   }
 
-  /** Whether the keys, or the one of them that writes, are others than those that were answered last. */
+  /**
+   * Refreshes all providers. Returns true if their keys, or the choice of write key, changed since the rules were last
+   * resolved.
+   */
   async look(): Promise<boolean> {
     for (const keys of this.#open.values()) await keys.look();
     return this.#state() !== this.#taken;
   }
 
-  /** Of the first one that isn't well. */
+  /** The error of the first unhealthy plugin, if there is one. */
   get trouble(): string | undefined {
     return [...this.#open.values()].flatMap(({ trouble }) => trouble ?? [])[0];
   }
