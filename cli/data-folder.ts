@@ -8,12 +8,12 @@ import { makeFolder } from '../runtime/process/make-folder.js';
 import { shownPath } from './command-line.js';
 import { machineFiles } from './kept-machine.js';
 import { edgeFile, edgeFolder } from './machine-edge.js';
-import { networkFile } from './machine-network.js';
+import { networkFile, policyCheckpointFile } from './machine-network.js';
 
 /** What only a folder of ours has, and the last that is deleted, so that a deletion that stopped halfway can be repeated. */
 const marks = ['run.json', 'admin.kubeconfig', 'cluster-id'];
 const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsFolder, ...dnsFiles];
-const parts = [...marks, ...machineFiles, networkFile, edgeFile, edgeFolder, 'store', ...ofAgent];
+const parts = [...marks, ...machineFiles, networkFile, policyCheckpointFile, edgeFile, edgeFolder, 'store', ...ofAgent];
 
 export const isOwn = (name: string): boolean => parts.includes(name) || /\.(log|new|next)$/.test(name);
 

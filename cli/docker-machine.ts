@@ -7,7 +7,6 @@ import type { NodeAgent } from '../node-agent/agent/node-agent.js';
 import type { RootProcessOptions } from '../node-agent/containers/docker-root-process.js';
 import type { NodePlugins, NodePluginsParts } from '../node-agent/csi/node-plugins.js';
 import type { ApiDoor } from '../node-agent/network/machines/api-door.js';
-import type { GuardedLinks } from '../node-agent/network/policies/guarded-links.js';
 import type { ContainedRoot } from '../node-agent/root-work/contained-root.js';
 import type { Random } from '../runtime/process/random.js';
 import type { ApiPlace } from '../schemas/network/fronts.js';
@@ -21,7 +20,7 @@ import { machineAddress, machineAddress6 } from './machine-address.js';
 import { careOf, defaultThresholds } from './machine-care.js';
 import { openEdge } from './machine-edge.js';
 import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
-import { hostPortsOf, type MachineNetwork, openNetwork } from './machine-network.js';
+import { guardedLinksOf, hostPortsOf, openNetwork } from './machine-network.js';
 import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
 import { reservedOf } from './reserved-resources.js';
 
@@ -72,7 +71,7 @@ export async function startDocker(
   const thresholds = chosen ?? defaultThresholds(parts.isControlPlane);
   const root = await containedRoot({ docker, clusterId, clock });
   const asRoot = root && { asRoot: root.run };
-  const guarded = network && policies ? await guardedLinks(network.links, parts) : undefined;
+  const guarded = await guardedLinksOf({ ...parts, policies }, network);
   const hostPorts = await hostPortsOf(parts, network);
   const runtime = new DockerRuntime({
     docker,
@@ -193,11 +192,6 @@ async function nodePlugins(
     import('../node-agent/root-work/root-tasks.js'),
   ]);
   return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot });
-}
-
-async function guardedLinks(links: MachineNetwork['links'], parts: MachineParts): Promise<GuardedLinks> {
-  const { GuardedLinks: Links } = await import('../node-agent/network/policies/guarded-links.js');
-  return new Links(links, parts);
 }
 
 /** For pods of a machine without a gateway. */

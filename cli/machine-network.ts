@@ -2,12 +2,13 @@
  * Whether pods have a network of their own and Services lead to them, and its part of the data folder (`network.json`). New clusters have it from the first start; older
  * ones once their owner says so, since ports of the machine would open that were closed.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, rmSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { HeardFeeds } from '../node-agent/agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../node-agent/network/node-network.js';
+import type { GuardedLinks } from '../node-agent/network/policies/guarded-links.js';
 import { type ServiceDriver, usualDriver } from '../node-agent/network/services/service-driver.js';
 import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Clock } from '../runtime/process/clock.js';
@@ -66,6 +67,7 @@ export interface MachineNetwork {
 }
 
 export const networkFile = 'network.json';
+export const policyCheckpointFile = 'network-policies.json';
 
 /** What was asked for, now or once; `undecided` in a cluster that an earlier version founded. */
 export function networkSwitch(
@@ -138,6 +140,24 @@ async function openBesideOthers(
       keep(dataFolder, { network: 'on', ...ranges, driver: options.driver, services: options.services }),
     say: (line) => progress.say(line),
   });
+}
+
+/**
+ * Undefined if this node does not enforce network policies. A node that has enforced them keeps doing so when its pod
+ * network cannot be set up: only `--network off` switches them off.
+ */
+export async function guardedLinksOf(
+  parts: NetworkParts & { readonly policies: boolean },
+  network: MachineNetwork | undefined,
+): Promise<GuardedLinks | undefined> {
+  const checkpointFile = path.join(parts.dataFolder, policyCheckpointFile);
+  const isEnforced = network ? true : parts.network === 'on' && existsSync(checkpointFile);
+  if (!parts.policies || !isEnforced) {
+    rmSync(checkpointFile, { force: true }); // It would be outdated at a later start.
+    return undefined;
+  }
+  const { GuardedLinks: Links } = await import('../node-agent/network/policies/guarded-links.js');
+  return Links.open(network?.links, { ...parts, checkpointFile });
 }
 
 /** Also where the network is off by now: the ports of pods that still have it must close with them. */

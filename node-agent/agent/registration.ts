@@ -83,7 +83,7 @@ export class Registration {
     this.#retryMs = agentLimits.reconnectMs;
     this.parts.registered(desired);
     for (const resolve of this.#whenRegistered.splice(0)) resolve();
-    if (this.parts.feeds.isNew) void this.beat(); // Pods may wait for what it brings.
+    if (this.parts.feeds.needHeartbeat) void this.beat(); // Pods may wait for what it brings.
   }
 
   /** An ask has failed: the node registers again. */
@@ -109,7 +109,7 @@ export class Registration {
       const isDue = machine.isDue(status);
       const message = { ...this.#copies(), ...(isDue ? { status } : {}) };
       const sentMs = this.parts.clock.monotonic();
-      const { wantStatus, feeds = [] } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
+      const { wantStatus, feeds } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
       this.parts.feeds.setFollowed(feeds);
       this.parts.feeds.answered(sentMs);
       if (isDue) this.parts.sent(status);

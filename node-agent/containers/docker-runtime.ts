@@ -64,6 +64,9 @@ export interface DockerRuntimeOptions {
   readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
 }
 
+/** Short, because no pod of the node starts meanwhile. */
+const STRANDED_GRACE_SECONDS = 2;
+
 const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
   new Map(all.map((one) => [one.id, one]));
 
@@ -89,6 +92,7 @@ export class DockerRuntime implements ContainerRuntime {
   private logFolder: string | undefined;
   /** What pods were last given. */
   private shared = '';
+  private isAdopted = false;
   /** What has exited or still runs is as it was, so a repeated list need not ask for it again: that was most of what an idle agent did. */
   private listed = { sandboxes: byId<Sandbox>([]), containers: byId<ContainerState>([]) };
 
@@ -135,15 +139,35 @@ export class DockerRuntime implements ContainerRuntime {
     };
     const sandboxes = await present(found.filter(isSandbox), sandboxOf);
     const there = byId(sandboxes);
+    const rest = found.filter((container) => !isSandbox(container));
+    if (!this.isAdopted) await this.guardStranded(rest, there);
     for (const id of this.listed.sandboxes.keys()) if (!there.has(id)) this.options.hostPorts?.close(id);
     // Nobody waits for it, since pods without such ports don't depend on it.
     this.options.hostPorts
       ?.apply()
       .catch((error: Error) => this.options.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
-    const rest = found.filter((container) => !isSandbox(container));
     const containers = await present(rest, containerOf);
     this.listed = { sandboxes: there, containers: byId(containers) };
     return { sandboxes, containers };
+  }
+
+  /**
+   * Containers keep their pod's network when its sandbox has died, so its policies must still apply. If the sandbox was
+   * removed, their address is unknown, and they are stopped before the previous agent's rules are replaced.
+   */
+  private async guardStranded(containers: readonly ContainerInfo[], sandboxes: ReadonlyMap<string, Sandbox>) {
+    const { interfaces } = this.options;
+    if (!interfaces?.adopted) return;
+    const running = containers.filter(({ State }) => State === 'running' || State === 'paused');
+    await Promise.all(
+      running.map(async ({ Id, Labels }) => {
+        const sandbox = sandboxes.get(Labels[labels.sandbox] ?? '');
+        if (sandbox) this.sandboxes.hold(sandbox);
+        else await this.stopper.stop(Id, STRANDED_GRACE_SECONDS);
+      }),
+    );
+    this.isAdopted = true;
+    interfaces.adopted();
   }
 
   /** What can't be joined to the network is gone afterwards. */
@@ -170,7 +194,11 @@ export class DockerRuntime implements ContainerRuntime {
     return this.sandboxes.remove(id);
   }
 
-  createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
+  async createContainer(sandboxId: string, spec: ContainerSpec): Promise<string> {
+    const { interfaces } = this.options;
+    // An adopted sandbox did not wait for its policies in `createSandbox`.
+    if (interfaces?.untilGuarded && !(await this.sandboxes.namespaces(sandboxId)).hostNetwork)
+      await interfaces.untilGuarded(spec.pod.uid);
     return this.containers.create(sandboxId, spec);
   }
 

@@ -20,6 +20,8 @@ export interface PodInterfaces {
   getsClients?(address: string): boolean;
   /** From `hold` until `release` what the pod's network policies forbid is held back there. Repeatable. */
   guard?(sandbox: string, addresses: readonly string[], pod: string): void;
+  /** `guard` was called for every pod that ran before this agent started. */
+  adopted?(): void;
   /** Resolves when the pod's containers may begin. Rejects where the machine can't hold back what policies forbid. */
   untilGuarded?(pod: string): Promise<void>;
 }

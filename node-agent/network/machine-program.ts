@@ -33,3 +33,6 @@ export function runProgram(
     if (child.stdin) pieces.pipe(child.stdin);
   });
 }
+
+export const hasTable = async (table: string): Promise<boolean> =>
+  (await runProgram('nft', ['list', 'tables'])).split('\n').includes(`table inet ${table}`);

@@ -13,7 +13,7 @@ import { PairedAddresses } from '../../schemas/network/paired-addresses.js';
 import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
 import { letPodsPass } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
-import { programPath, runProgram } from './machine-program.js';
+import { hasTable, programPath, runProgram } from './machine-program.js';
 import { type MachineRoute, machineRoutes, networkInTheWay } from './machine-routes.js';
 import { announceWhenAsked } from './balancers/announce-when-asked.js';
 import { PodAddresses } from './pod-addresses.js';
@@ -212,9 +212,6 @@ async function prepare({ gateway, pods, services }: Pick<TablePlace, 'gateway' |
   await runProgram('ip', ['-batch', '-'], `${commands.join('\n')}\n`);
   await letPodsPass(pods);
 }
-
-const hasTable = async (table: string): Promise<boolean> =>
-  (await runProgram('nft', ['list', 'tables'])).split('\n').includes(`table inet ${table}`);
 
 const addressesIn = (range: IpRange): string[] =>
   Array.from({ length: Number(sizeOf(range)) }, (_, i) => ipText({ family: 'IPv4', value: range.base + BigInt(i) }));

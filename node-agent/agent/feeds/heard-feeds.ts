@@ -9,6 +9,7 @@ import {
   type FeedSnapshot,
   NOTHING_YET,
 } from '../../../schemas/messages/node-link-feeds.js';
+import { policyFeed } from '../../../schemas/messages/policy-feed.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeardFeed } from './heard-feed.js';
 
@@ -23,6 +24,8 @@ export class HeardFeeds {
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #onAnswered = new Set<(sentMs: number) => void>();
   #beatSoon: Timer | undefined;
+  /** The last heartbeat was answered by a version that has no feeds. */
+  areUnsupported = false;
 
   constructor(
     private readonly parts: HeardFeedsParts,
@@ -54,9 +57,11 @@ export class HeardFeeds {
     return [...this.#subscriptions].flatMap(([name, subscription]) => (subscription.isRefused?.() ? [name] : []));
   }
 
-  /** One of them has nothing yet: a heartbeat brings it. */
-  get isNew(): boolean {
-    return [...this.#heard.values()].some(({ position }) => position === NOTHING_YET);
+  /** After a registration, a heartbeat must not wait: a feed is empty, or new pods may depend on missed policies. */
+  get needHeartbeat(): boolean {
+    return (
+      this.#heard.has(policyFeed.name) || [...this.#heard.values()].some(({ position }) => position === NOTHING_YET)
+    );
   }
 
   /** The control plane has answered a heartbeat that was sent then, by the monotonic clock. */
@@ -69,8 +74,9 @@ export class HeardFeeds {
   }
 
   /** The names of the feeds that the control plane follows, as it has answered a heartbeat. */
-  setFollowed(names: readonly string[]): void {
-    for (const [name, heard] of this.#heard) heard.setFollowed(names.includes(name));
+  setFollowed(names: readonly string[] | undefined): void {
+    this.areUnsupported = names === undefined;
+    for (const [name, heard] of this.#heard) heard.setFollowed(names?.includes(name) ?? false);
   }
 
   /** For this node alone. */

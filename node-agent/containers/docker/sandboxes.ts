@@ -194,13 +194,16 @@ export class DockerSandboxes {
     this.known.set(found.Id, namespacesOf(found));
     const sandbox = sandboxOf(found);
     if (found.State.Status === 'exited') this.hostPorts?.close(found.Id);
-    const [address] = sandbox.ips;
     // One that has ended by itself keeps what it holds until it is stopped, since its containers may still run.
-    if (address !== undefined && (sandbox.running || found.State.Status === 'created')) {
-      this.interfaces?.hold(found.Id, address);
-      this.interfaces?.guard?.(found.Id, sandbox.ips, sandbox.pod.uid);
-    }
+    if (sandbox.running || found.State.Status === 'created') this.hold(sandbox);
     return sandbox;
+  }
+
+  /** Reserves the sandbox's addresses and applies its pod's network policies to them, until it is stopped. */
+  hold({ id, ips, pod }: Sandbox): void {
+    if (ips[0] === undefined) return;
+    this.interfaces?.hold(id, ips[0]);
+    this.interfaces?.guard?.(id, ips, pod.uid);
   }
 
   private async createOnce(spec: SandboxSpec, isWanted: () => boolean): Promise<{ id: string; existed: boolean }> {

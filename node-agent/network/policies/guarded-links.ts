@@ -5,30 +5,55 @@ import { policyFeed } from '../../../schemas/messages/policy-feed.js';
 import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
 import { policyTableOf } from '../node-network.js';
+import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';
 import { PolicyFollower } from './policy-follower.js';
 
 export interface GuardedLinksOptions {
   readonly clusterId: string;
+  readonly checkpointFile: string;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 export class GuardedLinks implements PodInterfaces {
   #policies: PolicyFollower | undefined;
+  /** Addresses of the previous agent's pods. Policies on any node may still admit them as peers. */
+  readonly #former: Set<string>;
 
-  constructor(
-    private readonly links: PodInterfaces,
+  private constructor(
+    private readonly links: PodInterfaces | undefined,
     private readonly options: GuardedLinksOptions,
-  ) {}
+    private readonly file: PolicyCheckpointFile,
+    private readonly checkpoint: LoadedCheckpoint,
+  ) {
+    this.#former = new Set(typeof checkpoint === 'object' ? checkpoint.held.map(({ address }) => address) : []);
+  }
+
+  /** Without `links`, pods are on the container runtime's own network. */
+  static async open(links: PodInterfaces | undefined, options: GuardedLinksOptions): Promise<GuardedLinks> {
+    const file = new PolicyCheckpointFile(options.checkpointFile, options.logger);
+    return new GuardedLinks(links, options, file, await file.load());
+  }
 
   /** Before the first pod. */
-  follow(feeds: Pick<HeardFeeds, 'hear'>): void {
+  follow(feeds: Pick<HeardFeeds, 'hear' | 'onAnswered' | 'areUnsupported'>): void {
     const { clusterId, clock, logger } = this.options;
     const openRules = async () => {
       const { NftPolicyRules } = await import('./nft-policy-rules.js');
       return new NftPolicyRules(policyTableOf(clusterId), clock, logger);
     };
-    this.#policies = new PolicyFollower({ heard: feeds.hear(policyFeed), openRules, clock, logger });
+    const policies = new PolicyFollower({
+      heard: feeds.hear(policyFeed),
+      checkpoint: this.checkpoint,
+      save: (checkpoint) => this.file.save(checkpoint),
+      openRules,
+      clock,
+      logger,
+    });
+    feeds.onAnswered(() => {
+      if (feeds.areUnsupported) policies.setFeedUnsupported();
+    });
+    this.#policies = policies;
   }
 
   /** The rules stay as they are. */
@@ -36,20 +61,24 @@ export class GuardedLinks implements PodInterfaces {
     await this.#policies?.stop();
   }
 
-  take(): ReturnType<PodInterfaces['take']> {
-    return this.links.take();
+  /** Passes over each former address once, so that it is reused last. */
+  async take(): Promise<string | undefined> {
+    const address = await this.links?.take();
+    if (address === undefined || !this.#former.delete(address)) return address;
+    this.giveBack(address);
+    return this.take();
   }
 
   pairOf(address: string): string | undefined {
-    return this.links.pairOf?.(address);
+    return this.links?.pairOf?.(address);
   }
 
   giveBack(address: string): void {
-    this.links.giveBack(address);
+    this.links?.giveBack(address);
   }
 
   hold(sandbox: string, address: string): void {
-    this.links.hold(sandbox, address);
+    this.links?.hold(sandbox, address);
   }
 
   guard(sandbox: string, addresses: readonly string[], pod: string): void {
@@ -57,20 +86,24 @@ export class GuardedLinks implements PodInterfaces {
   }
 
   release(sandbox: string): void {
-    this.links.release(sandbox);
+    this.links?.release(sandbox);
     this.#policies?.release(sandbox);
   }
 
-  join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
-    return this.links.join(pid, address, isRunning);
+  async join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void> {
+    await this.links?.join(pid, address, isRunning);
   }
 
-  rejoin(pid: number, address: string): Promise<void> {
-    return this.links.rejoin(pid, address);
+  async rejoin(pid: number, address: string): Promise<void> {
+    await this.links?.rejoin(pid, address);
   }
 
   async wholeOnes(): Promise<((address: string) => boolean) | undefined> {
-    return this.links.wholeOnes?.();
+    return this.links?.wholeOnes?.();
+  }
+
+  adopted(): void {
+    this.#policies?.start();
   }
 
   async untilGuarded(pod: string): Promise<void> {

@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { PolicyItem } from '../../../schemas/messages/policy-feed.js';
-import { runProgram } from '../machine-program.js';
+import { hasTable, runProgram } from '../machine-program.js';
 import { NftSession } from '../services/nft-session.js';
 import { LoadedPolicies } from './loaded-policies.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
@@ -22,6 +22,10 @@ export class NftPolicyRules implements PolicyRules {
   ) {
     this.#session = new NftSession(table, clock);
     this.#loaded = new LoadedPolicies(table);
+  }
+
+  exist(): Promise<boolean> {
+    return hasTable(this.table);
   }
 
   async load(items: ReadonlyMap<string, PolicyItem>, held: readonly HeldAddress[]): Promise<void> {

@@ -1,23 +1,29 @@
 /**
- * Keeps this machine's rules as the network policies of its pods say, and lets no pod begin before its own are in force. While the cluster has no policies it knows nothing but
- * which pod has which address.
+ * Keeps this node's firewall rules in line with the network policies of its pods, and lets no container start before
+ * the rules of its pod are loaded. It fails closed: a pod whose policies are unknown waits.
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../schemas/messages/policy-feed.js';
 import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
-import { heardOnce } from '../../agent/feeds/heard-once.js';
+import type { LoadedCheckpoint, PolicyCheckpoint } from './policy-checkpoint.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
+import { PolicySource } from './policy-source.js';
 
 const CHECK_MS = 30_000;
 const RETRY_MS = 5_000;
-/** Its policies come within milliseconds; after so long the pod says why it can't begin. */
+/** Policies usually arrive within milliseconds. After this long the pod reports why it cannot start. */
 const GUARD_MS = 20_000;
+/** How long pods wait for current policies before they start with those of the checkpoint. */
+const CONTROL_PLANE_WAIT_MS = 3_000;
+
+const NOT_RECEIVED = 'the node has not received them; check its connection to the control plane';
 
 export interface PolicyFollowerParts {
   readonly heard: HeardFeed<PolicyItem>;
-  /** Called where there are policies, or may have been. */
+  readonly checkpoint: LoadedCheckpoint;
+  /** Never rejects. */
+  readonly save: (checkpoint: PolicyCheckpoint) => Promise<void>;
   readonly openRules: () => Promise<PolicyRules>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -29,19 +35,40 @@ export class PolicyFollower {
   /** By sandbox: one address of each family. */
   readonly #held = new Map<string, readonly HeldAddress[]>();
   readonly #waiting = new Set<() => void>();
-  /** Keys of items that the rules don't have yet, and of those that they are just getting. */
+  readonly #source: PolicySource;
+  readonly #overdue: Timer;
+  /** Keys of items that the rules don't have yet, and of those that are being applied. */
   #changed = new Set<string>();
   #arriving = NO_KEYS;
-  #firstHeard: Promise<void> | undefined;
+  #isDirty = false;
   #rules: PolicyRules | undefined;
-  #state: 'unknown' | 'without' | 'loaded' = 'unknown';
+  /** What the kernel has: the previous agent's rules, none, the checkpoint's or the feed's. */
+  #state: 'inherited' | 'without' | 'restored' | 'loaded' | 'failed' = 'inherited';
   #working: Promise<void> | undefined;
   #next: Timer | undefined;
-  #stopped = false;
-  #why = 'nobody has told them';
+  #phase: 'adopting' | 'running' | 'stopped' = 'adopting';
+  #failure = '';
 
   constructor(private readonly parts: PolicyFollowerParts) {
+    this.#source = new PolicySource(parts.heard, parts.checkpoint);
     parts.heard.onChange((keys) => this.#wake(keys));
+    this.#overdue = parts.clock.after(CONTROL_PLANE_WAIT_MS, () => {
+      this.#source.isOverdue = true;
+      if (!this.#source.isLive) this.#wake([]);
+    });
+  }
+
+  /** Every pod that already runs is held. Rules that were loaded earlier would leave some of them out. Repeatable. */
+  start(): void {
+    if (this.#phase !== 'adopting') return;
+    this.#phase = 'running';
+    this.#wake([]);
+  }
+
+  /** The control plane has answered that it has no policy feed, so it enforces no policies. */
+  setFeedUnsupported(): void {
+    this.#source.isFeedUnsupported = true;
+    for (const look of this.#waiting) look();
   }
 
   /** A pod has these addresses. Repeatable. */
@@ -52,19 +79,17 @@ export class PolicyFollower {
       sandbox,
       addresses.map((address) => ({ uid, address })),
     );
-    if (this.#hasPolicies) this.#wake([podItem(uid)]);
+    this.#wake([podItem(uid)]);
   }
 
   release(sandbox: string): void {
     const held = this.#held.get(sandbox);
     this.#held.delete(sandbox);
-    if (held?.[0] && this.#hasPolicies) this.#wake([podItem(held[0].uid)]);
+    if (held?.[0]) this.#wake([podItem(held[0].uid)]);
   }
 
-  /** Resolves when nothing reaches the pod that its policies forbid, nor the other way. Rejects where that can't be. */
+  /** Resolves when the pod's policies are enforced in both directions. Rejects with the reason if that takes too long. */
   async untilGuarded(uid: string): Promise<void> {
-    const { heard, clock } = this.parts;
-    await (this.#firstHeard ??= heardOnce(heard, clock)); // Hosts of an older release tell nothing, and only the first pods wait for it.
     if (this.#isGuarded(uid)) return;
     await new Promise<void>((resolve, reject) => {
       const look = () => {
@@ -73,9 +98,10 @@ export class PolicyFollower {
         this.#waiting.delete(look);
         resolve();
       };
-      const timer = clock.after(GUARD_MS, () => {
+      const timer = this.parts.clock.after(GUARD_MS, () => {
         this.#waiting.delete(look);
-        reject(new Error(`its network policies are not in force: ${this.#why}`));
+        const why = this.#state === 'failed' ? this.#failure : NOT_RECEIVED;
+        reject(new Error(`its network policies are not in force: ${why}`));
       });
       this.#waiting.add(look);
     });
@@ -83,59 +109,64 @@ export class PolicyFollower {
 
   /** The rules stay as they are. */
   async stop(): Promise<void> {
-    this.#stopped = true;
+    this.#phase = 'stopped';
+    this.#overdue.cancel();
     this.#next?.cancel();
     await this.#working;
     this.#rules?.end();
   }
 
-  get #hasPolicies(): boolean {
-    return this.parts.heard.items.has(ANY_POLICY);
-  }
-
   #isGuarded(uid: string): boolean {
-    if (!this.#hasPolicies) return true;
+    const status = this.#source.statusOf(uid);
+    if (status !== 'listed') return status === 'open';
     const key = podItem(uid);
-    const isKnown = this.parts.heard.items.has(key) && !this.#changed.has(key) && !this.#arriving.has(key);
-    return isKnown && this.#state === 'loaded';
+    const isPending = this.#changed.has(key) || this.#arriving.has(key);
+    return !isPending && this.#state === (this.#source.isLive ? 'loaded' : 'restored');
   }
 
   #wake(keys: Iterable<string>): void {
     for (const key of keys) this.#changed.add(key);
-    if (this.#working || this.#stopped || this.parts.heard.position === NOTHING_YET) return; // Until then those of an earlier agent are right.
+    this.#isDirty = true;
+    if (this.#working || this.#phase !== 'running') return;
     this.#next?.cancel();
     this.#working = this.#work().finally(() => {
       this.#working = undefined;
-      if (this.#state !== 'unknown' && this.#changed.size > 0) this.#wake([]); // Else later: it has just failed.
+      if (this.#state !== 'failed' && this.#isDirty) this.#wake([]); // A failure is retried by the timer.
     });
   }
 
   async #work(): Promise<void> {
-    const { clock, logger } = this.parts;
+    const { clock, logger, heard, save } = this.parts;
     await Promise.resolve(); // More may come in this turn.
-    [this.#arriving, this.#changed] = [this.#changed, new Set()];
+    [this.#arriving, this.#changed, this.#isDirty] = [this.#changed, new Set(), false];
+    const held = [...this.#held.values()].flat();
+    const saving = this.#source.isLive ? save({ items: [...heard.items], held }) : undefined;
     try {
-      await this.#put(this.#arriving);
+      await this.#apply(this.#arriving, held);
     } catch (error) {
-      this.#state = 'unknown';
-      this.#why = (error as Error).message;
-      logger.warn({ error: this.#why }, 'network policies are not in force');
+      this.#state = 'failed';
+      this.#failure = (error as Error).message;
+      logger.warn({ error: this.#failure }, 'network policies are not in force');
     }
     this.#arriving = NO_KEYS;
     for (const look of this.#waiting) look();
-    if (this.#state === 'without' || this.#stopped) return;
-    this.#next = clock.after(this.#state === 'loaded' ? CHECK_MS : RETRY_MS, () => this.#wake([]));
+    await saving;
+    if (this.#state === 'without' || this.#state === 'inherited' || this.#phase === 'stopped') return;
+    this.#next = clock.after(this.#state === 'failed' ? RETRY_MS : CHECK_MS, () => this.#wake([]));
   }
 
-  async #put(keys: Iterable<string>): Promise<void> {
-    const { heard, openRules } = this.parts;
-    const hasPolicies = this.#hasPolicies; // It may be otherwise when the rules have answered.
-    if (!hasPolicies && this.#state === 'without') return;
-    this.#rules ??= await openRules();
-    const held = [...this.#held.values()].flat();
-    if (!hasPolicies) await this.#rules.clear();
-    else if (this.#state === 'loaded') await this.#rules.change(heard.items, keys, held);
-    else await this.#rules.load(heard.items, held);
-    this.#state = hasPolicies ? 'loaded' : 'without';
+  async #apply(keys: ReadonlySet<string>, addresses: readonly HeldAddress[]): Promise<void> {
+    const source = this.#source;
+    const rules = (this.#rules ??= await this.parts.openRules());
+    if (!source.isLive) source.hadRules ??= await rules.exist();
+    const items = source.items(addresses);
+    if (!items) return void (this.#state = 'inherited');
+    const held = source.withFallbacks(addresses, items);
+    const state = items.has(ANY_POLICY) ? (source.isLive ? 'loaded' : 'restored') : 'without';
+    if (state === 'without') {
+      if (this.#state !== state) await rules.clear();
+    } else if (state === this.#state && (state === 'loaded' || keys.size === 0)) await rules.change(items, keys, held);
+    else await rules.load(items, held); // Restored peers follow the addresses of local pods, so any item may differ.
+    this.#state = state;
   }
 }

@@ -72,8 +72,8 @@ export function tableRules({ pods, policies }: ReadPolicies, held: Iterable<Held
     chains.set(chain, rules);
     return `jump ${chain}`;
   };
-  for (const { uid, address } of all) {
-    const { in: into, out }: PodPolicies = pods.get(uid) ?? {};
+  for (const { uid, address, fallback = {} } of all) {
+    const { in: into, out }: PodPolicies = pods.get(uid) ?? fallback;
     const digit = digitOf(address);
     if (into) elements.set(`to${digit} ${address}`, jumpTo(into));
     if (out) elements.set(`from${digit} ${address}`, jumpTo(out));

@@ -1,7 +1,11 @@
 import test from 'ava';
 import { HeardFeed } from '../../../../../node-agent/agent/feeds/heard-feed.js';
 import { PolicyFollower } from '../../../../../node-agent/network/policies/policy-follower.js';
-import type { PolicyRules } from '../../../../../node-agent/network/policies/policy-rules.js';
+import type {
+  LoadedCheckpoint,
+  PolicyCheckpoint,
+} from '../../../../../node-agent/network/policies/policy-checkpoint.js';
+import type { HeldAddress, PolicyRules } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
 import { ANY_POLICY, type PolicyItem, podItem, policyFeed } from '../../../../../schemas/messages/policy-feed.js';
 import { ManualClock, settle } from '../../../../harness/manual-clock.js';
@@ -9,30 +13,45 @@ import { ManualClock, settle } from '../../../../harness/manual-clock.js';
 const any = [ANY_POLICY, true] as const;
 const denied = { in: ['in/default/deny'] };
 
-function startFollower() {
+interface FollowerOptions {
+  readonly checkpoint?: LoadedCheckpoint;
+  /** The kernel has the previous agent's rules. */
+  readonly hasRules?: boolean;
+  readonly isAdopting?: boolean;
+}
+
+function startFollower({ checkpoint = 'missing', hasRules = false, isAdopting = false }: FollowerOptions = {}) {
   const heard = new HeardFeed<PolicyItem>(policyFeed);
   const clock = new ManualClock();
   const told: string[] = [];
   let answer: () => void = () => {};
   const machine = { isSlow: false, isBroken: false };
-  const take = async (what: string) => {
+  let lastHeld: readonly HeldAddress[] = [];
+  const take = async (what: string, held = lastHeld) => {
+    lastHeld = held;
     told.push(what);
     if (machine.isBroken) throw new Error('no nft');
     if (machine.isSlow) await new Promise<void>((resolve) => (answer = resolve));
   };
   const rules: PolicyRules = {
-    load: (items, held) => take(`load ${items.size} for ${held.map(({ address }) => address).join()}`),
-    change: (_, keys) => take(`change ${[...keys].join()}`),
+    load: (items, held) => take(`load ${items.size} for ${held.map(({ address }) => address).join()}`, held),
+    change: (_, keys, held) => take(`change ${[...keys].join()}`, held),
+    exist: async () => hasRules,
     clear: () => take('clear'),
     end() {},
   };
   const openRules = async () => rules;
-  const follower = new PolicyFollower({ heard, clock, logger: silentLogger, openRules });
+  const saved: PolicyCheckpoint[] = [];
+  const save = async (next: PolicyCheckpoint) => void saved.push(next);
+  const follower = new PolicyFollower({ heard, checkpoint, save, clock, logger: silentLogger, openRules });
+  if (!isAdopting) follower.start();
   let position = 0;
   return {
     clock,
     follower,
     machine,
+    saved,
+    fallbacks: () => lastHeld.map(({ fallback }) => fallback),
     answer: () => answer(),
     told: () => told.splice(0),
     snapshot: (...items: readonly (readonly [string, PolicyItem])[]) => {
@@ -84,17 +103,6 @@ test('without policies pods begin at once, and what an earlier agent has left is
   t.deepEqual([state(), told()], ['may begin', ['clear']]);
 });
 
-test('a control plane that tells nothing of policies holds up no pod for long', async (t) => {
-  const { follower, clock } = startFollower();
-  const state = stateOf(follower.untilGuarded('uid-1'));
-  await clock.advance(3_000);
-  await settle();
-  t.is(state(), 'may begin');
-  const next = stateOf(follower.untilGuarded('uid-2'));
-  await settle();
-  t.is(next(), 'may begin', 'nobody waits again');
-});
-
 test('where the machine refuses the rules a pod does not begin, and says why', async (t) => {
   const { follower, machine, snapshot, clock } = startFollower();
   machine.isBroken = true;
@@ -122,4 +130,84 @@ test('when the last policy goes while the machine is busy with the one before, n
   answer();
   await settle();
   t.deepEqual(told(), ['load 2 for ', 'change pod uid-1', 'clear']);
+});
+
+const held = (uid: string, address: string) => ({ uid, address });
+const withoutPolicies = { items: [], held: [held('uid-1', '10.200.0.2')] };
+const withPolicies: PolicyCheckpoint = { items: [any, [podItem('uid-1'), denied]], held: withoutPolicies.held };
+const NOT_RECEIVED = /^its network policies are not in force: the node has not received them/;
+
+/** What becomes of a pod whose node hears nothing from the control plane. */
+async function startOffline(options: FollowerOptions, uid = 'uid-1') {
+  const started = startFollower(options);
+  started.follower.hold('sandbox-1', ['10.200.0.7'], uid);
+  const state = stateOf(started.follower.untilGuarded(uid));
+  await settle();
+  const early = state();
+  await started.clock.advance(3_000);
+  await settle();
+  await started.clock.advance(17_000);
+  await settle();
+  return { ...started, early, state: state() };
+}
+
+test('without the control plane a pod starts under its saved policies, after a wait for current ones', async (t) => {
+  for (const hasRules of [false, true]) {
+    const { early, state, told, saved } = await startOffline({ checkpoint: withPolicies, hasRules });
+    t.deepEqual([early, state, told()[0], saved], ['waits', 'may begin', 'load 2 for 10.200.0.7', []]);
+  }
+  const { state, told } = await startOffline({ checkpoint: withoutPolicies });
+  t.deepEqual([state, told()], ['may begin', []]);
+});
+
+test('without the control plane a pod waits unless the checkpoint covers it', async (t) => {
+  t.regex((await startOffline({ checkpoint: 'missing' })).state, NOT_RECEIVED);
+  t.regex((await startOffline({ checkpoint: 'damaged' })).state, NOT_RECEIVED);
+  t.regex((await startOffline({ checkpoint: withPolicies }, 'uid-2')).state, NOT_RECEIVED);
+  t.regex((await startOffline({ checkpoint: withoutPolicies }, 'uid-2')).state, NOT_RECEIVED);
+  const outdated = await startOffline({ checkpoint: withoutPolicies, hasRules: true });
+  t.regex(outdated.state, NOT_RECEIVED);
+  t.deepEqual(outdated.told(), []);
+});
+
+test('with a damaged checkpoint running pods keep their rules, or are isolated if there are none', async (t) => {
+  t.deepEqual((await startOffline({ checkpoint: 'damaged', hasRules: true })).told(), []);
+  const { fallbacks } = await startOffline({ checkpoint: 'damaged' });
+  t.deepEqual(fallbacks(), [{ in: [], out: [] }]);
+});
+
+test('a control plane without a policy feed holds up no pod, unless the node has known policies', async (t) => {
+  for (const [checkpoint, expected] of [
+    ['missing', 'may begin'],
+    [withPolicies, 'waits'],
+  ] as const) {
+    const { follower, clock } = startFollower({ checkpoint });
+    const state = stateOf(follower.untilGuarded('uid-2'));
+    follower.setFeedUnsupported();
+    await clock.advance(3_000);
+    await settle();
+    t.is(state(), expected);
+  }
+});
+
+test('rules are not replaced before the pods that already run are known', async (t) => {
+  const { follower, snapshot, told, saved } = startFollower({ isAdopting: true });
+  snapshot(...withPolicies.items);
+  await settle();
+  t.deepEqual([told(), saved], [[], []]);
+  follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
+  follower.start();
+  await settle();
+  t.deepEqual([told(), saved], [['load 2 for 10.200.0.2'], [withPolicies]]);
+});
+
+test('a pod that still runs after its deletion stays isolated in the directions that were restricted', async (t) => {
+  const { follower, snapshot, fallbacks } = startFollower();
+  follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
+  follower.hold('sandbox-2', ['10.200.0.3'], 'uid-2');
+  snapshot(any, [podItem('uid-1'), denied], [podItem('uid-2'), {}]);
+  await settle();
+  snapshot(any);
+  await settle();
+  t.deepEqual(fallbacks(), [{ in: [] }, {}]);
 });

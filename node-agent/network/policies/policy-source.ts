@@ -1,0 +1,77 @@
+/** Decides which policies a node enforces: those of the control plane, else those of its checkpoint. */
+import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
+import { ANY_POLICY, type PolicyItem, podItem } from '../../../schemas/messages/policy-feed.js';
+import type { PodPolicies } from '../../../schemas/network/policies/node-rules.js';
+import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
+import { type LoadedCheckpoint, restoreItems } from './policy-checkpoint.js';
+import type { HeldAddress } from './policy-rules.js';
+
+type Items = ReadonlyMap<string, PolicyItem>;
+
+const ISOLATED: PodPolicies = { in: [], out: [] };
+/** Policies exist and no pod is listed, so every pod is isolated. */
+const ISOLATE_ALL: Items = new Map([[ANY_POLICY, true]]);
+
+export class PolicySource {
+  /** The control plane has had its time to answer the agent's start. */
+  isOverdue = false;
+  /** Whether the kernel had the rules of the previous agent. Undefined until that is checked. */
+  hadRules: boolean | undefined;
+  /** The control plane is of a version that has no policy feed. */
+  isFeedUnsupported = false;
+  readonly #saved: Items;
+  readonly #savedPods: ReadonlySet<string>;
+  /** By pod UID. */
+  #lastListed: ReadonlyMap<string, PodPolicies> = new Map();
+
+  constructor(
+    private readonly heard: HeardFeed<PolicyItem>,
+    private readonly checkpoint: LoadedCheckpoint,
+  ) {
+    const { items = [], held = [] } = typeof checkpoint === 'object' ? checkpoint : {};
+    this.#saved = new Map(items);
+    this.#savedPods = new Set(held.map(({ uid }) => uid));
+  }
+
+  get isLive(): boolean {
+    return this.heard.position !== NOTHING_YET;
+  }
+
+  /** What the rules should enforce. Undefined if the kernel's rules are to stay as they are. */
+  items(held: readonly HeldAddress[]): Items | undefined {
+    const { checkpoint, hadRules } = this;
+    if (this.isLive) return this.heard.items;
+    if (checkpoint === 'damaged') return hadRules ? undefined : ISOLATE_ALL;
+    if (checkpoint === 'missing' || !this.#saved.has(ANY_POLICY) || (hadRules && !this.isOverdue)) return undefined;
+    // Remote peers are kept only if the kernel was admitting them anyway.
+    return restoreItems(checkpoint, held, hadRules === true);
+  }
+
+  /** `open`: the pod needs no rules. `listed`: it may start once its rules are loaded. `unknown`: it must wait. */
+  statusOf(uid: string): 'open' | 'listed' | 'unknown' {
+    if (!this.isLive && !this.isOverdue) return 'unknown';
+    const items = this.isLive ? this.heard.items : this.#saved;
+    if (items.has(ANY_POLICY)) return items.has(podItem(uid)) ? 'listed' : 'unknown';
+    if (this.isLive) return 'open';
+    if (this.hadRules !== false || this.checkpoint === 'damaged') return 'unknown';
+    // A checkpoint without policies says nothing about pods that came after it.
+    return this.#savedPods.has(uid) || this.isFeedUnsupported ? 'open' : 'unknown';
+  }
+
+  /**
+   * Adds what applies to pods that the items do not list, such as one that still runs after a forced deletion. It is
+   * isolated in each direction that a policy restricted, or in both if it was never listed.
+   */
+  withFallbacks(held: readonly HeldAddress[], items: Items): readonly HeldAddress[] {
+    const listed = held.flatMap(({ uid }) => {
+      const policies = items.has(ANY_POLICY) ? (items.get(podItem(uid)) as PodPolicies | undefined) : {};
+      const last = policies ?? this.#lastListed.get(uid);
+      return last ? [[uid, last] as const] : [];
+    });
+    this.#lastListed = new Map(listed);
+    return held.map((one) => {
+      const last = this.#lastListed.get(one.uid) ?? ISOLATED;
+      return { ...one, fallback: { ...(last.in && { in: [] }), ...(last.out && { out: [] }) } };
+    });
+  }
+}
