@@ -8,7 +8,12 @@ export type RankedRule = EdgeRule & { readonly rank: Rank };
 
 /** Rules of equal rank keep their order, which is that of age. */
 export const sortByPrecedence = (rules: readonly RankedRule[]): EdgeRule[] =>
-  rules.toSorted(compareRanks).map(({ rank: _, ...rule }) => rule);
+  rules.toSorted(compareRanks).map(withoutRank);
+
+function withoutRank(ranked: RankedRule): EdgeRule {
+  const { rank: _, ...rule } = ranked;
+  return rule;
+}
 
 function compareRanks({ rank: a }: RankedRule, { rank: b }: RankedRule): number {
   const index = a.findIndex((value, i) => value !== b[i]);
