@@ -4,10 +4,10 @@ import { podsHome } from '../../runtime/shards/ranking.js';
 import { AuctioneerActor } from './auction/auctioneer-actor.js';
 import { BidderActor } from './bidding/bidder-actor.js';
 import { defaultConfiguration, type SchedulerConfiguration } from './profiles/default-profile.js';
-import { noHold, type RaiseHoldOptions } from './auction/raise-hold.js';
+import { noHold, type RecoveryHoldOptions } from './auction/recovery-hold.js';
 
 export const schedulerDefinitions = (
-  hold: RaiseHoldOptions = noHold,
+  hold: RecoveryHoldOptions = noHold,
   configuration: SchedulerConfiguration = defaultConfiguration,
 ): readonly ActorDefinition[] => [
   // Small clusters have no other bidder than the first; further ones are there to share the work.

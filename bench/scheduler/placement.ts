@@ -5,7 +5,7 @@
 import { callForBids } from '../../actors/scheduler/auction/bid-round.js';
 import { mergeByRules } from '../../actors/scheduler/auction/merge-by-rules.js';
 import { mergeOffers } from '../../actors/scheduler/auction/merge-offers.js';
-import type { PoolKeeper } from '../../actors/scheduler/auction/pool-keeper.js';
+import type { PoolManager } from '../../actors/scheduler/auction/pool-manager.js';
 import { type Pool, Pools } from '../../actors/scheduler/auction/pools.js';
 import { digestOf } from '../../actors/scheduler/bidding/digest.js';
 import { Ledger } from '../../actors/scheduler/bidding/ledger.js';
@@ -14,7 +14,7 @@ import { type NodeFacts, nodeFacts } from '../../actors/scheduler/facts/node-fac
 import { type BoundPod, type UnboundPod, unboundPodsView } from '../../actors/scheduler/facts/scheduling-views.js';
 import { compiledDefault } from '../../actors/scheduler/profiles/compiled-profile.js';
 import { defaultConfiguration, defaultProfile } from '../../actors/scheduler/profiles/default-profile.js';
-import { Neighbourhood } from '../../actors/scheduler/topology/neighbourhood.js';
+import { ClusterState } from '../../actors/scheduler/topology/cluster-state.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Views } from '../../runtime/views/view.js';
 import type { CallForBids } from '../../schemas/messages/auction.js';
@@ -72,11 +72,11 @@ function unbound(template: PodTemplateName, number: number): UnboundPod {
 class Hall {
   readonly #pools = new Pools();
   readonly #ledgers = new Map<Pool, Ledger>();
-  readonly #keeper: PoolKeeper;
+  readonly #manager: PoolManager;
 
   private constructor(
     nodes: FixedView<NodeFacts>,
-    private readonly neighbourhood: Neighbourhood,
+    private readonly cluster: ClusterState,
   ) {
     this.#pools.fill([...nodes.all()].map(([name]) => name));
     for (const pool of this.#pools.all) {
@@ -85,7 +85,12 @@ class Hall {
       this.#ledgers.set(pool, ledger);
     }
     const bidder = (pool: Pool) => ({ bid: (call: CallForBids) => Promise.resolve(this.#bid(pool, call)) });
-    this.#keeper = { all: this.#pools.all, isServed: () => true, versionOf: () => '', bidder } as unknown as PoolKeeper;
+    this.#manager = {
+      all: this.#pools.all,
+      isServed: () => true,
+      versionOf: () => '',
+      bidder,
+    } as unknown as PoolManager;
   }
 
   static async open(count: number): Promise<Hall> {
@@ -95,7 +100,7 @@ class Hall {
     const nodes = new FixedView('nodes', facts);
     const views = { of: (spec: { type: string }) => Promise.resolve(new FixedView(spec.type, [])) } as unknown as Views;
     const bound = new FixedView<BoundPod>('pods', []);
-    return new Hall(nodes, await Neighbourhood.open(views, nodes, bound, defaultConfiguration.profiles));
+    return new Hall(nodes, await ClusterState.open(views, nodes, bound, defaultConfiguration.profiles));
   }
 
   #bid(pool: Pool, { request, count, rules }: CallForBids) {
@@ -107,19 +112,19 @@ class Hall {
   /** Answers how many were placed. */
   async auction(pods: readonly UnboundPod[]): Promise<number> {
     const first = pods[0]!;
-    const { neighbourhood } = this;
-    const rules = neighbourhood.rulesFor(first, defaultProfile);
+    const { cluster } = this;
+    const rules = cluster.rulesFor(first, defaultProfile);
     const call = { request: first.request, priority: 0, count: pods.length, podsRevision: 0 };
-    const { sales } = await callForBids(this.#keeper, neighbourhood, call, rules, defaultProfile, chance);
-    const offers = sales.map(({ bid }) => bid.offers);
+    const { poolBids } = await callForBids(this.#manager, cluster, call, rules, defaultProfile, chance);
+    const offers = poolBids.map(({ bid }) => bid.offers);
     let won = 0;
     const win = (bidder: number, node: string) => {
       const pod = pods[won++]!;
-      neighbourhood.award(pod, node);
-      this.#ledgers.get(sales[bidder]!.pool)!.reserve(pod.uid, node, pod.request);
+      cluster.award(pod, node);
+      this.#ledgers.get(poolBids[bidder]!.pool)!.reserve(pod.uid, node, pod.request);
     };
     if (rules) {
-      const labelsOf = (node: string) => neighbourhood.locations.nodes.get(node)?.labels;
+      const labelsOf = (node: string) => cluster.locations.nodes.get(node)?.labels;
       mergeByRules(offers, pods.length, rules, labelsOf, chance, ({ bidder, node }) => win(bidder, node));
     } else for (const { bidder, node } of mergeOffers(offers, pods.length, chance)) win(bidder, node);
     if (won === 0) throw new Error(`nobody takes pods like ${first.key}`);

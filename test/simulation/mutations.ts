@@ -31,7 +31,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'room that becomes free wakes no waiting pod',
     module: 'actors/scheduler/auction/auctioneer-actor.js',
-    find: 'this.#pending.wakeNominated(before.node);\n        this.#wake(cause.podGone);',
+    find: 'this.#pending.wakeNominated(before.node);\n        this.#wake(cause.podRemoved);',
     replace: '',
   },
   {
@@ -109,7 +109,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a node is served without a look at what others bound to it',
     module: 'actors/scheduler/bidding/bidder-actor.js',
-    find: "for (const pod of this.#pods.by('node', node))\n                this.#see(pod);",
+    find: "for (const pod of this.#pods.by('node', node))\n                this.#observe(pod);",
     replace: '',
   },
   {

@@ -15,17 +15,17 @@ import type { Guard } from '../../../schemas/messages/resource.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
-import { Awards, type Won } from './awards.js';
-import { noteAwarded } from './bid-round.js';
-import { AuctionMemory } from '../explaining/auction-memory.js';
+import { Awards, type Placement } from './awards.js';
+import { adjustDigest } from './bid-round.js';
+import { AuctionHistory } from '../explaining/auction-history.js';
 import { Explainer } from '../explaining/explainer.js';
 import { GroupAuction } from './group-auction.js';
-import { type RoundParts, Rounds } from './rounds.js';
+import { type RoundDependencies, Rounds } from './rounds.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
-import { Preemptor, type PreemptorEnds } from '../preemption/preemptor.js';
+import { Preemptor, type PreemptorCallbacks } from '../preemption/preemptor.js';
 import { type PodBatch, PendingPods } from '../queue/pending-pods.js';
-import { ANYTHING, cause, causesOfNode, wakesOf } from '../queue/wakes.js';
-import { PoolKeeper } from './pool-keeper.js';
+import { ANY_CAUSE, cause, causesOfNode, wakeCausesOf } from '../queue/wake-causes.js';
+import { PoolManager } from './pool-manager.js';
 import {
   type BoundPod,
   boundPodsView,
@@ -36,61 +36,61 @@ import {
 import { compiledProfile } from '../profiles/compiled-profile.js';
 import { defaultConfiguration, type SchedulerConfiguration } from '../profiles/default-profile.js';
 import { ImageSpread } from '../scores/image-locality.js';
-import { Neighbourhood } from '../topology/neighbourhood.js';
+import { ClusterState } from '../topology/cluster-state.js';
 import { Rebalancer } from '../rebalancing/rebalancer.js';
-import { noHold, RaiseHold, type RaiseHoldOptions } from './raise-hold.js';
-import { Unheard } from './unheard.js';
-import { Verdicts } from './verdicts.js';
+import { noHold, RecoveryHold, type RecoveryHoldOptions } from './recovery-hold.js';
+import { SilentPoolReporter } from './silent-pool-reporter.js';
+import { PodStatusWriter } from './pod-status-writer.js';
 import { VolumeWaits } from '../volumes/volume-waits.js';
 
 const BATCH_PODS_MAX = 1024;
-const PAUSE_MS = 200;
+const RETRY_DELAY_MS = 200;
 /** For what no wake-up foresaw. */
-const LOOK_AGAIN_MS = 300_000;
+const FLUSH_INTERVAL_MS = 300_000;
 
 export class AuctioneerActor implements Actor, AuctioneerProtocol {
   readonly #pending: PendingPods;
-  readonly #pools: PoolKeeper;
+  readonly #pools: PoolManager;
   readonly #awards: Awards;
   readonly #images = new ImageSpread();
-  readonly #verdicts: Verdicts;
+  readonly #statusWriter: PodStatusWriter;
   readonly #guard: Guard;
-  readonly #hold: RaiseHold;
-  #holding: Promise<void> = Promise.resolve();
-  readonly #ends: (() => void)[] = [];
+  readonly #hold: RecoveryHold;
+  #holdEnded: Promise<void> = Promise.resolve();
+  readonly #subscriptions: (() => void)[] = [];
   readonly #stopped = new AbortController();
   #nodes!: View<NodeFacts>;
   #unbound!: View<UnboundPod>;
   #bound!: View<BoundPod>;
   #preemptor: Preemptor | undefined;
   #rebalancer: Rebalancer | undefined;
-  #neighbourhood!: Neighbourhood;
+  #cluster!: ClusterState;
   #rounds!: Rounds;
   #explainer!: Explainer;
   #groups!: GroupAuction;
   #volumeWaits!: VolumeWaits;
   #isBusy = false;
-  #isDue = false;
-  #lookAgain: Timer | undefined;
-  #restEnds: Timer | undefined;
+  #isScheduled = false;
+  #flushTimer: Timer | undefined;
+  #backoffTimer: Timer | undefined;
 
   constructor(
     private readonly self: ActorContext,
-    hold: RaiseHoldOptions = noHold,
+    hold: RecoveryHoldOptions = noHold,
     private readonly configuration: SchedulerConfiguration = defaultConfiguration,
     poolNodesMax?: number,
   ) {
     this.#pending = new PendingPods(self.clock, configuration);
-    this.#hold = new RaiseHold(self, hold);
+    this.#hold = new RecoveryHold(self, hold);
     this.#guard = { name: `auctioneer/${self.name}`, value: self.token };
-    this.#verdicts = new Verdicts(self);
+    this.#statusWriter = new PodStatusWriter(self);
     const { signal } = this.#stopped;
     const profiles = [...configuration.profiles.values()];
-    this.#pools = new PoolKeeper(self, profiles, signal, () => this.#wake(ANYTHING), poolNodesMax);
+    this.#pools = new PoolManager(self, profiles, signal, () => this.#wake(ANY_CAUSE), poolNodesMax);
     this.#awards = new Awards(self, this.#pools, this.#guard, signal, {
-      lost: (won) => this.#lost(won),
-      refused: ({ pod }) => {
-        this.#pending.giveBack(pod.uid);
+      onNotBound: (won) => this.#releasePlacement(won),
+      onRefused: ({ pod }) => {
+        this.#pending.cancelAward(pod.uid);
         this.#schedule();
       },
     });
@@ -98,135 +98,136 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   async start(): Promise<void> {
     const { views } = this.self;
-    await this.#awards.takeGuard();
+    await this.#awards.acquireGuard();
     [this.#nodes, this.#unbound, this.#bound] = await Promise.all([
       views.of(nodeFactsView),
       views.of(unboundPodsView),
       views.of(boundPodsView),
     ]);
     await Promise.all([this.#nodes.fresh(), this.#unbound.fresh(), this.#bound.fresh()]);
-    this.#neighbourhood = await Neighbourhood.open(views, this.#nodes, this.#bound, this.configuration.profiles);
-    const parts = this.#partsOfRounds();
-    this.#rounds = new Rounds(parts);
-    this.#volumeWaits = this.#openVolumeWaits();
-    this.#explainer = new Explainer({ ...parts, bound: this.#bound });
-    this.#groups = this.#openGroups();
+    this.#cluster = await ClusterState.open(views, this.#nodes, this.#bound, this.configuration.profiles);
+    const dependencies = this.#roundDependencies();
+    this.#rounds = new Rounds(dependencies);
+    this.#volumeWaits = this.#createVolumeWaits();
+    this.#explainer = new Explainer({ ...dependencies, bound: this.#bound });
+    this.#groups = this.#createGroupAuction();
     this.#pools.fill([...this.#nodes.all()].map(([key]) => key).sort());
     for (const [, { images }] of this.#nodes.all()) this.#images.add(images);
-    for (const [, pod] of this.#unbound.all()) this.#consider(undefined, pod);
-    this.#ends.push(
+    for (const [, pod] of this.#unbound.all()) this.#unboundChanged(undefined, pod);
+    this.#subscriptions.push(
       this.#nodes.onChange(({ key, before, after }) => this.#nodeChanged(key, before, after)),
-      this.#unbound.onChange(({ before, after }) => this.#consider(before, after)),
+      this.#unbound.onChange(({ before, after }) => this.#unboundChanged(before, after)),
       this.#bound.onChange(({ before, after }) => this.#boundChanged(before, after)),
-      this.#neighbourhood.onNamespaces(() => this.#wake(cause.namespace)),
-      this.#volumeWaits.follow(),
+      this.#cluster.onNamespaces(() => this.#wake(cause.namespace)),
+      this.#volumeWaits.subscribe(),
     );
     this.#preemptor = await this.#startPreemptor();
     this.#rebalancer = await this.#startRebalancer();
-    this.#lookAgainLater();
+    this.#scheduleFlush();
     void this.#pools.assignAll();
     const facts = [...this.#nodes.all()].map(([, node]) => node);
-    this.#holding = this.#hold.run(facts, this.#stopped.signal).then(() => this.#schedule());
+    this.#holdEnded = this.#hold.run(facts, this.#stopped.signal).then(() => this.#schedule());
     this.#schedule();
   }
 
-  #partsOfRounds(): RoundParts {
+  #roundDependencies(): RoundDependencies {
     return {
       self: this.self,
       pending: this.#pending,
       pools: this.#pools,
-      neighbourhood: this.#neighbourhood,
+      cluster: this.#cluster,
       images: this.#images,
       configuration: this.configuration,
       unbound: this.#unbound,
-      memory: new AuctionMemory(),
-      unheard: new Unheard(this.self.clock, this.#verdicts),
+      history: new AuctionHistory(),
+      silentPools: new SilentPoolReporter(this.self.clock, this.#statusWriter),
     };
   }
 
-  #openVolumeWaits(): VolumeWaits {
-    return new VolumeWaits(this.self, this.#neighbourhood.volumes, this.#unbound, this.#pending, {
-      award: (won) => this.#awards.give(won),
-      kept: (won) => this.#kept(won),
-      lost: (won) => this.#lost(won),
+  #createVolumeWaits(): VolumeWaits {
+    return new VolumeWaits(this.self, this.#cluster.volumes, this.#unbound, this.#pending, {
+      award: (won) => this.#awards.send(won),
+      onNominated: (won) => this.#placementNominated(won),
+      onCancelled: (won) => this.#releasePlacement(won),
       wake: (causes) => this.#wake(causes),
     });
   }
 
-  #openGroups(): GroupAuction {
+  #createGroupAuction(): GroupAuction {
     return new GroupAuction({
       pending: this.#pending,
-      neighbourhood: this.#neighbourhood,
+      cluster: this.#cluster,
       bound: this.#bound,
       rounds: this.#rounds,
-      give: (won) => this.#volumeWaits.give(won),
-      verdicts: this.#verdicts,
-      decline: (pods, decline, isSocial) => this.#decline(pods, decline, isSocial),
+      sendAwards: (won) => this.#volumeWaits.awardOrWait(won),
+      statusWriter: this.#statusWriter,
+      decline: (pods, decline, dependsOnOtherPods) => this.#decline(pods, decline, dependsOnOtherPods),
     });
   }
 
   #startPreemptor(): Promise<Preemptor> {
-    const ends: PreemptorEnds = {
-      ask: (sought, pods) => this.#rounds.askForVictims(sought, pods),
-      unschedulable: (pod, decline, helps, isKept) => this.#verdicts.unschedulable(pod, decline, helps, isKept),
-      nominated: (pod, decline, node) => this.#verdicts.nominated(pod, decline, node),
-      isWelcome: ({ request }, node) => {
+    const callbacks: PreemptorCallbacks = {
+      requestVictims: (sought, pods) => this.#rounds.requestVictims(sought, pods),
+      unschedulable: (pod, decline, preemptionMessage, keepsNomination) =>
+        this.#statusWriter.unschedulable(pod, decline, preemptionMessage, keepsNomination),
+      nominated: (pod, decline, node) => this.#statusWriter.nominated(pod, decline, node),
+      isEligible: ({ request }, node) => {
         const [facts, profile] = [this.#nodes.get(node), this.configuration.profiles.get(request.profile)!];
-        return facts !== undefined && !compiledProfile(profile).whyUnwelcome(facts, request);
+        return facts !== undefined && !compiledProfile(profile).checkEligibility(facts, request);
       },
-      keep: (pod, node) => this.#neighbourhood.award(pod, node),
-      free: ({ uid }) => {
+      assume: (pod, node) => this.#cluster.award(pod, node),
+      retry: ({ uid }) => {
         this.#pending.retry(uid);
-        this.#restLater();
+        this.#scheduleBackoffExpiry();
         this.#schedule();
       },
     };
-    return Preemptor.start(this.self, ends, this.#stopped.signal);
+    return Preemptor.start(this.self, callbacks, this.#stopped.signal);
   }
 
   async #startRebalancer(): Promise<Rebalancer | undefined> {
     const { self, configuration } = this;
     const { rebalancing } = configuration;
     if (!rebalancing) return undefined;
-    const parts = {
+    const dependencies = {
       self,
       configuration,
       nodes: this.#nodes,
       bound: this.#bound,
-      neighbourhood: this.#neighbourhood,
+      cluster: this.#cluster,
       explainer: this.#explainer,
       isIdle: () => !this.#hold.isOn && this.#pending.ready === 0,
     };
-    return Rebalancer.start(parts, rebalancing);
+    return Rebalancer.start(dependencies, rebalancing);
   }
 
   stop(): void {
     this.#rebalancer?.stop();
     this.#preemptor?.stop();
-    for (const end of this.#ends) end();
-    this.#lookAgain?.cancel();
-    this.#restEnds?.cancel();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
+    this.#flushTimer?.cancel();
+    this.#backoffTimer?.cancel();
     this.#stopped.abort(new Error('the auctioneer was stopped'));
   }
 
   // What could change the answer.
 
-  #consider(before: UnboundPod | undefined, now: UnboundPod | undefined): void {
+  #unboundChanged(before: UnboundPod | undefined, now: UnboundPod | undefined): void {
     if (before && before.uid !== now?.uid) {
       this.#pending.remove(before.uid);
-      this.self.turn.afterThisTurn(() => this.#neighbourhood.releaseUnlessBound(before));
+      this.self.turn.afterThisTurn(() => this.#cluster.releaseUnlessBound(before));
     }
     // A place that was kept is kept no more: for whoever found it taken meanwhile.
     if (before?.nominatedNode && before.nominatedNode !== now?.nominatedNode) {
-      if (now && !now.nominatedNode && !this.#pending.isAwarded(now.uid)) this.#neighbourhood.release(now);
-      this.#wake(cause.podGone);
+      if (now && !now.nominatedNode && !this.#pending.isAwarded(now.uid)) this.#cluster.release(now);
+      this.#wake(cause.podRemoved);
     }
     const profile = now && this.configuration.profiles.get(now.request.profile);
     if (!profile) return; // Others are another scheduler's.
     const after = profile.preempts ? now : { ...now, neverPreempts: true };
     if (after.gated) {
       this.#pending.remove(after.uid);
-      this.#verdicts.gated(after);
+      this.#statusWriter.gated(after);
       return;
     }
     const isSame =
@@ -243,7 +244,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   #nodeChanged(name: string, before: NodeFacts | undefined, after: NodeFacts | undefined): void {
     if (before?.images !== after?.images) this.#images.change(before?.images, after?.images);
     if (before?.signature === after?.signature) return;
-    this.#neighbourhood.nodeChanged(name, after);
+    this.#cluster.nodeChanged(name, after);
     if (!before || !after) {
       if (after) this.#pools.add(name);
       else this.#pools.remove(name);
@@ -253,58 +254,59 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   #boundChanged(before: BoundPod | undefined, after: BoundPod | undefined): void {
-    this.#neighbourhood.boundChanged(before, after);
-    if (!before) this.#wake(cause.podCame);
+    this.#cluster.boundChanged(before, after);
+    if (!before) this.#wake(cause.podAdded);
     // Resized: as if it had gone, and another had come.
-    else if (before.request.class !== after?.request.class) this.#roomChanged(before, after);
+    else if (before.request.class !== after?.request.class) this.#requestChanged(before, after);
     // A pod on its way out counts no more where pods are spread.
     else if (before.identity !== after.identity || before.isTerminating !== after.isTerminating)
       this.#wake(cause.podLabels);
   }
 
   /** A pod takes more or less room than before, or none. */
-  #roomChanged(before: BoundPod, after: BoundPod | undefined): void {
+  #requestChanged(before: BoundPod, after: BoundPod | undefined): void {
     const pool = this.#pools.of(before.node);
-    if (pool) noteAwarded(pool, before, -1);
-    if (pool && after) noteAwarded(pool, after, 1);
+    if (pool) adjustDigest(pool, before, -1);
+    if (pool && after) adjustDigest(pool, after, 1);
     this.#pending.wakeNominated(before.node);
-    this.#wake(cause.podGone);
+    this.#wake(cause.podRemoved);
   }
 
   /** Bits of `cause`. */
   #wake(causes: number): void {
     if (causes !== 0) this.#pending.wake(causes);
-    this.#restLater();
+    this.#scheduleBackoffExpiry();
     this.#schedule();
   }
 
   /** Pods that were woken before they had rested are ready later. */
-  #restLater(): void {
-    this.#restEnds?.cancel();
+  #scheduleBackoffExpiry(): void {
+    this.#backoffTimer?.cancel();
     // Less than a millisecond may be too little to move the clock.
-    const leftMs = this.#pending.release();
-    this.#restEnds = leftMs === undefined ? undefined : this.self.clock.after(Math.ceil(leftMs), () => this.#wake(0));
+    const leftMs = this.#pending.flushBackoff();
+    this.#backoffTimer =
+      leftMs === undefined ? undefined : this.self.clock.after(Math.ceil(leftMs), () => this.#wake(0));
   }
 
-  #lookAgainLater(): void {
-    this.#lookAgain = this.self.clock.after(LOOK_AGAIN_MS, () => {
-      this.#wake(ANYTHING);
-      this.#lookAgainLater();
+  #scheduleFlush(): void {
+    this.#flushTimer = this.self.clock.after(FLUSH_INTERVAL_MS, () => {
+      this.#wake(ANY_CAUSE);
+      this.#scheduleFlush();
     });
   }
 
   async #pause(): Promise<void> {
-    await sleep(this.self.clock, PAUSE_MS, this.#stopped.signal).catch(() => {});
+    await sleep(this.self.clock, RETRY_DELAY_MS, this.#stopped.signal).catch(() => {});
   }
 
   // Rounds.
 
   /** Collects what this turn brings, and begins a round unless one is on. */
   #schedule(): void {
-    if (this.#isDue || this.#isBusy || this.#hold.isOn || this.#pending.ready === 0) return;
-    this.#isDue = true;
+    if (this.#isScheduled || this.#isBusy || this.#hold.isOn || this.#pending.ready === 0) return;
+    this.#isScheduled = true;
     this.self.turn.afterThisTurn(() => {
-      this.#isDue = false;
+      this.#isScheduled = false;
       void this.#work();
     });
   }
@@ -319,7 +321,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
           if (await this.#tryAuction(batch)) isStuck = false;
           if (this.#stopped.signal.aborted) return;
         }
-        this.#restLater(); // What happened while pods were auctioned may have sent them to rest, and nothing else may ever happen.
+        this.#scheduleBackoffExpiry(); // What happened while pods were auctioned may have sent them to rest, and nothing else may ever happen.
         if (isStuck) await this.#pause(); // Bidders were silent: nothing is concluded from that.
       }
     } finally {
@@ -333,8 +335,8 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
       return await this.#auction(batch);
     } catch (error) {
       for (const pod of batch.pods) {
-        this.#pending.wait(pod, ANYTHING);
-        this.#verdicts.failed(pod, error);
+        this.#pending.wait(pod, ANY_CAUSE);
+        this.#statusWriter.failed(pod, error);
       }
       return true;
     }
@@ -345,19 +347,19 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     await this.#pools.waitForAssignments();
     if (group) return this.#groups.auction(group);
     let isDecided = false;
-    for (const alike of this.#neighbourhood.alike(pods)) if (await this.#auctionAlike(alike)) isDecided = true;
+    for (const alike of this.#cluster.groupEquivalent(pods)) if (await this.#auctionEquivalent(alike)) isDecided = true;
     return isDecided;
   }
 
   /** Call after call, as long as each places some. */
-  async #auctionAlike(pods: readonly UnboundPod[]): Promise<boolean> {
+  async #auctionEquivalent(pods: readonly UnboundPod[]): Promise<boolean> {
     let isDecided = false;
     let rest = pods;
     while (rest.length > 0 && !this.#stopped.signal.aborted) {
       const round = await this.#rounds.run(rest);
-      await this.#volumeWaits.give(round.won);
+      await this.#volumeWaits.awardOrWait(round.won);
       if (round.decline) {
-        await this.#decline(round.rest, round.decline, round.isSocial);
+        await this.#decline(round.rest, round.decline, round.dependsOnOtherPods);
         return true;
       }
       if (round.won.length === 0) return isDecided || round.rest.length === 0;
@@ -369,21 +371,21 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   // Awards.
 
-  #lost({ pod, pool }: Won): void {
-    this.#neighbourhood.release(pod);
-    noteAwarded(pool, pod, -1);
-    this.#wake(cause.podGone);
+  #releasePlacement({ pod, pool }: Placement): void {
+    this.#cluster.release(pod);
+    adjustDigest(pool, pod, -1);
+    this.#wake(cause.podRemoved);
   }
 
-  #kept({ pod, node, pool }: Won): void {
-    noteAwarded(pool, pod, -1);
+  #placementNominated({ pod, node, pool }: Placement): void {
+    adjustDigest(pool, pod, -1);
     // Somebody more important may have taken it meanwhile.
-    if (this.#unbound.get(pod.key)?.nominatedNode !== node) this.#neighbourhood.release(pod);
+    if (this.#unbound.get(pod.key)?.nominatedNode !== node) this.#cluster.release(pod);
   }
 
   async bindOutside(binding: OutsideBinding): Promise<AwardOutcome> {
-    await this.#holding;
-    return this.#bindThere(binding);
+    await this.#holdEnded;
+    return this.#bindToNode(binding);
   }
 
   explain({ key }: ExplainPlacement): Promise<Explanation> {
@@ -391,33 +393,33 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async takeBack({ key, uid, node, storeGeneration }: TakingBack): Promise<AwardOutcome> {
-    if (!(await this.#hold.takesBack(storeGeneration)))
+    if (!(await this.#hold.allowsTakeBack(storeGeneration)))
       return { kind: 'refused', why: 'the store has lost nothing lately' };
     const lost = await this.self.views.of(lostPodsView);
     await lost.fresh();
     const pod = lost.get(key);
     if (pod?.uid !== uid) return { kind: 'gone' };
-    const outcome = await this.#bindThere({ ...pod, key, node }, true);
+    const outcome = await this.#bindToNode({ ...pod, key, node }, true);
     // A bidder that has just started may not serve the node yet. An agent that is refused for good stops the running pod, so this error has it ask again, for as long as pods are taken back.
     if (outcome.kind === 'refused') throw new ServiceUnavailableError(outcome.why);
     return outcome;
   }
 
-  async #bindThere(wanted: OutsideBinding, areRunning = false): Promise<AwardOutcome> {
+  async #bindToNode(wanted: OutsideBinding, areRunning = false): Promise<AwardOutcome> {
     const { request, identity, key, uid, node, binding } = wanted;
     const pool = this.#pools.of(node);
     if (!pool) return { kind: 'refused', why: `node ${JSON.stringify(node)} not found` };
     await this.#pools.waitForAssignments([pool]);
     const award = { request, pods: [{ key, uid, node, binding }], guard: this.#guard, areRunning };
-    this.#neighbourhood.award({ uid, identity, request }, node);
-    const outcome = await this.#awards.giveWithoutBid(pool, award);
-    if (outcome.kind !== 'bound') this.#neighbourhood.release({ uid, identity, request });
+    this.#cluster.award({ uid, identity, request }, node);
+    const outcome = await this.#awards.sendWithoutBid(pool, award);
+    if (outcome.kind !== 'bound') this.#cluster.release({ uid, identity, request });
     return outcome;
   }
 
-  async #decline(pods: readonly UnboundPod[], decline: Decline, isSocial: boolean): Promise<void> {
-    const wakes = wakesOf(decline.reasons);
-    for (const pod of pods) this.#pending.wait(pod, wakes);
-    await this.#preemptor!.help(pods, decline, isSocial);
+  async #decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void> {
+    const wakeCauses = wakeCausesOf(decline.reasons);
+    for (const pod of pods) this.#pending.wait(pod, wakeCauses);
+    await this.#preemptor!.preempt(pods, decline, dependsOnOtherPods);
   }
 }

@@ -3,22 +3,22 @@ import type { Bid, CallForBids } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
 import type { LiveRules } from '../topology/live-rules.js';
-import type { Neighbourhood } from '../topology/neighbourhood.js';
+import type { ClusterState } from '../topology/cluster-state.js';
 import { choosePools } from './choose-pools.js';
-import { endless, type Patience } from './patience.js';
-import type { PoolKeeper } from './pool-keeper.js';
+import { noDeadline, type BidDeadline } from './bid-deadline.js';
+import type { PoolManager } from './pool-manager.js';
 import type { Pool } from './pools.js';
 
 const BID_BUDGET_MS = 5_000;
 
-export interface Sale {
+export interface PoolBid {
   readonly pool: Pool;
   readonly bid: Extract<Bid, { kind: 'bid' }>;
 }
 
 /** `isComplete`: every pool has answered. */
-export interface Sales {
-  readonly sales: Sale[];
+export interface BidResults {
+  readonly poolBids: PoolBid[];
   readonly isComplete: boolean;
   /** The pools that were asked, or should have been, and have not answered. */
   readonly silent: readonly Pool[];
@@ -35,42 +35,42 @@ export type Call = Omit<CallForBids, 'assignment' | 'rules'>;
  * emptier by then. Nobody waits for a bidder that is late while the others offer enough.
  */
 export async function callForBids(
-  keeper: PoolKeeper,
-  neighbourhood: Neighbourhood,
+  manager: PoolManager,
+  cluster: ClusterState,
   call: Call,
   rules: LiveRules | undefined,
   profile: SchedulerProfile,
-  chance: () => number,
-  patience: Patience = endless,
-): Promise<Sales> {
-  const pools = keeper.all.filter(({ nodes }) => nodes.size > 0);
-  const served = pools.filter((pool) => keeper.isServed(pool));
-  const [first, others] = choosePools(served, call, rules, neighbourhood, profile, chance);
+  random: () => number,
+  deadline: BidDeadline = noDeadline,
+): Promise<BidResults> {
+  const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
+  const served = pools.filter((pool) => manager.isAssigned(pool));
+  const [first, others] = choosePools(served, call, rules, cluster, profile, random);
   const count = others.length === 0 ? call.count : Math.min(call.count, nodesOf(first));
-  const heard: Sale[] = [];
+  const received: PoolBid[] = [];
   const ask = (some: readonly Pool[]) =>
     askPools(
-      keeper,
-      heard,
+      manager,
+      received,
       some,
       { ...call, count: rules ? count : shareOf(count, some.length) },
-      (pool) => rules && neighbourhood.forPool(rules, pool),
+      (pool) => rules && cluster.forPool(rules, pool),
     );
   const done = ask(first);
-  let isLate = await patience.isLate(done);
-  const lacks = () => heard.reduce((total, { bid }) => total + bid.offers.length, 0) < count;
+  let isLate = await deadline.isLate(done);
+  const needsMoreOffers = () => received.reduce((total, { bid }) => total + bid.offers.length, 0) < count;
   // A late pool must not hold up the auction, so the other pools are asked instead.
-  const asksAll = others.length === 0 || (lacks() && (isLate || heard.every(({ bid }) => bid.decline)));
+  const asksAll = others.length === 0 || (needsMoreOffers() && (isLate || received.every(({ bid }) => bid.decline)));
   const allDone = others.length > 0 && asksAll ? Promise.all([done, ask(others)]) : done;
-  if (allDone !== done) isLate = await patience.isLate(allDone);
-  if (isLate && lacks()) {
-    patience.waits(heard, silentOf(pools, heard));
+  if (allDone !== done) isLate = await deadline.isLate(allDone);
+  if (isLate && needsMoreOffers()) {
+    deadline.onWaiting(received, silentOf(pools, received));
     await allDone;
   }
-  const sales = [...heard]; // What comes later is of no use.
-  const isComplete = sales.length === pools.length;
-  const silent = isComplete ? NO_POOLS : silentOf(asksAll ? pools : first, sales);
-  return { sales, isComplete, silent, pools: pools.length, count };
+  const poolBids = [...received]; // What comes later is of no use.
+  const isComplete = poolBids.length === pools.length;
+  const silent = isComplete ? NO_POOLS : silentOf(asksAll ? pools : first, poolBids);
+  return { poolBids, isComplete, silent, pools: pools.length, count };
 }
 
 /** Pools that are alike win alike: twice its share is seldom too little, and then it is asked again. */
@@ -78,9 +78,9 @@ const shareOf = (count: number, pools: number): number => Math.min(count, Math.c
 
 const NO_POOLS: readonly Pool[] = [];
 
-function silentOf(pools: readonly Pool[], sales: readonly Sale[]): readonly Pool[] {
-  const heard = new Set(sales.map(({ pool }) => pool));
-  return pools.filter((pool) => !heard.has(pool));
+function silentOf(pools: readonly Pool[], poolBids: readonly PoolBid[]): readonly Pool[] {
+  const received = new Set(poolBids.map(({ pool }) => pool));
+  return pools.filter((pool) => !received.has(pool));
 }
 
 const nodesOf = (pools: readonly Pool[]): number =>
@@ -90,21 +90,21 @@ const nodesOf = (pools: readonly Pool[]): number =>
   );
 
 async function askPools(
-  keeper: PoolKeeper,
-  sales: Sale[],
+  manager: PoolManager,
+  poolBids: PoolBid[],
   pools: readonly Pool[],
   call: Call,
   rulesOf: (pool: Pool) => CallForBids['rules'] | undefined,
 ): Promise<void> {
   const ask = async (pool: Pool) => {
     const rules = rulesOf(pool);
-    const message: CallForBids = { ...call, assignment: keeper.versionOf(pool), ...(rules ? { rules } : {}) };
+    const message: CallForBids = { ...call, assignment: manager.versionOf(pool), ...(rules ? { rules } : {}) };
     try {
-      const bid = await keeper.bidder(pool).bid(message, BID_BUDGET_MS);
+      const bid = await manager.bidder(pool).bid(message, BID_BUDGET_MS);
       if (bid.kind === 'bid') {
         if (bid.digest) pool.digest = { ...bid.digest };
-        sales.push({ pool, bid });
-      } else keeper.lost(pool);
+        poolBids.push({ pool, bid });
+      } else manager.onNotBound(pool);
     } catch {
       // Silence is no decline.
     }
@@ -113,7 +113,7 @@ async function askPools(
 }
 
 /** The bidder's word ages: what it was awarded since, and what has left its nodes. */
-export function noteAwarded({ digest }: Pool, { request }: Pick<UnboundPod, 'request'>, sign: 1 | -1): void {
+export function adjustDigest({ digest }: Pool, { request }: Pick<UnboundPod, 'request'>, sign: 1 | -1): void {
   if (!digest) return;
   digest.usedCpuMillis += sign * request.scoredCpuMillis;
   digest.usedMemoryBytes += sign * request.scoredMemoryBytes;

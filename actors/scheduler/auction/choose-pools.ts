@@ -2,10 +2,10 @@
 import type { CallForBids, PodRequest, PoolDigest } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { namedNodes } from '../filters/node-affinity.js';
-import { type Domains, domainsOf, pointsOf, whyNotThere } from '../topology/place-rules.js';
+import { type Domains, domainsOf, pointsOf, checkTopology } from '../topology/topology-rules.js';
 import type { LiveRules } from '../topology/live-rules.js';
-import type { Neighbourhood } from '../topology/neighbourhood.js';
-import { isWanted } from './pool-welcome.js';
+import type { ClusterState } from '../topology/cluster-state.js';
+import { hasMatchingNode } from './pool-affinity.js';
 import type { Pool } from './pools.js';
 
 const POOLS_ASKED_FIRST = 4;
@@ -18,7 +18,7 @@ const CHOICES = 2;
 interface Ranked {
   readonly pool: Pool;
   /** 0: its nodes may have a place; 1: as far as is known, none has. */
-  readonly doubt: 0 | 1;
+  readonly tier: 0 | 1;
   readonly load: number;
   readonly chance: number;
 }
@@ -28,23 +28,23 @@ export function choosePools(
   pools: readonly Pool[],
   { request, count }: Pick<CallForBids, 'request' | 'count'>,
   rules: LiveRules | undefined,
-  neighbourhood: Neighbourhood,
+  cluster: ClusterState,
   profile: SchedulerProfile,
   chance: () => number,
 ): [readonly Pool[], readonly Pool[]] {
   const askedFirst = poolsAskedFirst(pools.length, count, profile);
   if (pools.length <= askedFirst) return [[...pools], []];
   const named = namedNodes(request);
-  if (named) return having(pools, named);
+  if (named) return partitionByNodes(pools, named);
   const emptiest = profile.scoring.type === 'MostAllocated' ? -1 : 1;
   const ranked = pools.map((pool): Ranked => {
-    const isIn = hasRoom(pool.digest, request) && isWanted(pool, request, neighbourhood.locations);
+    const mayFit = hasRoom(pool.digest, request) && hasMatchingNode(pool, request, cluster.locations);
     const load = pool.digest ? emptiest * loadOf(pool.digest, request) : 0;
-    return { pool, doubt: isIn ? 0 : 1, load, chance: chance() };
+    return { pool, tier: mayFit ? 0 : 1, load, chance: chance() };
   });
-  ranked.sort((a, b) => a.doubt - b.doubt || a.load - b.load || a.chance - b.chance);
+  ranked.sort((a, b) => a.tier - b.tier || a.load - b.load || a.chance - b.chance);
   const sorted = ranked.map(({ pool }) => pool);
-  const first = rules ? bestByRules(sorted, askedFirst, rules, neighbourhood) : sorted.slice(0, askedFirst);
+  const first = rules ? bestByRules(sorted, askedFirst, rules, cluster) : sorted.slice(0, askedFirst);
   return [first, sorted.filter((pool) => !first.includes(pool))];
 }
 
@@ -58,12 +58,12 @@ function bestByRules(
   sorted: readonly Pool[],
   askedFirst: number,
   rules: LiveRules,
-  neighbourhood: Neighbourhood,
+  cluster: ClusterState,
 ): readonly Pool[] {
   const wanted = rules.points.length > 0 ? askedFirst * CHOICES : askedFirst;
   const allowed: { pool: Pool; points: number }[] = [];
   for (const pool of sorted) {
-    const points = bestPoints(pool, rules, neighbourhood);
+    const points = bestPoints(pool, rules, cluster);
     if (points !== undefined && allowed.push({ pool, points }) === wanted) break;
   }
   if (allowed.length === 0) return sorted.slice(0, askedFirst);
@@ -71,7 +71,7 @@ function bestByRules(
   return allowed.slice(0, askedFirst).map(({ pool }) => pool);
 }
 
-function having(pools: readonly Pool[], nodes: ReadonlySet<string>): [Pool[], Pool[]] {
+function partitionByNodes(pools: readonly Pool[], nodes: ReadonlySet<string>): [Pool[], Pool[]] {
   const isWanted = (pool: Pool) => [...nodes].some((node) => pool.nodes.has(node));
   return [pools.filter(isWanted), pools.filter((pool) => !isWanted(pool))];
 }
@@ -88,25 +88,25 @@ function loadOf(digest: PoolDigest, { scoredCpuMillis, scoredMemoryBytes }: PodR
 }
 
 /** The best points among the pool's domains that the rules allow; undefined if they allow none. Points are rounded, so that nearly equal ones are equal. */
-function bestPoints(pool: Pool, rules: LiveRules, neighbourhood: Neighbourhood): number | undefined {
+function bestPoints(pool: Pool, rules: LiveRules, cluster: ClusterState): number | undefined {
   let best: number | undefined;
-  for (const domains of domainsOfPool(pool, rules, neighbourhood)) {
-    if (whyNotThere(rules, domains)) continue;
+  for (const domains of domainsOfPool(pool, rules, cluster)) {
+    if (checkTopology(rules, domains)) continue;
     if (rules.points.length === 0) return 0;
     best = Math.max(best ?? Number.NEGATIVE_INFINITY, Math.round(pointsOf(rules, domains)));
   }
   return best;
 }
 
-function* domainsOfPool(pool: Pool, rules: LiveRules, neighbourhood: Neighbourhood): Iterable<Domains> {
+function* domainsOfPool(pool: Pool, rules: LiveRules, cluster: ClusterState): Iterable<Domains> {
   const [only] = rules.keys;
   if (rules.keys.length === 1) {
-    for (const domain of neighbourhood.domainsIn(pool, only!)) yield [domain];
+    for (const domain of cluster.domainsIn(pool, only!)) yield [domain];
     if (rules.spread.length + rules.affinity.length === 0) yield [undefined];
     return;
   }
   for (const name of pool.nodes) {
-    const node = neighbourhood.locations.nodes.get(name);
-    if (node && !rules.whyNotOn?.(node).length) yield domainsOf(rules, node.labels);
+    const node = cluster.locations.nodes.get(name);
+    if (node && !rules.checkVolumes?.(node).length) yield domainsOf(rules, node.labels);
   }
 }

@@ -4,7 +4,7 @@ import type { Decline } from '../../../schemas/messages/auction.js';
 const NO_NODES = 'no nodes available to schedule pods';
 
 /** Declines of several pools as one. */
-export function joined(declines: readonly Decline[]): Decline {
+export function mergeDeclines(declines: readonly Decline[]): Decline {
   const reasons: Record<string, number> = {};
   let [nodes, hopeless] = [0, 0];
   for (const decline of declines) {
@@ -25,9 +25,9 @@ export function histogram(reasons: Readonly<Record<string, number>>): string {
 }
 
 /** `0/5 nodes are available: 3 Insufficient cpu, …. no new claims to deallocate, preemption: 0/5 nodes are available: …`. `helps` is empty where preemption found a place. */
-export function declineMessage(decline: Decline, helps: string): string {
+export function declineMessage(decline: Decline, preemptionMessage: string): string {
   if (decline.nodes === 0) return NO_NODES;
   const reasons = decline.isOfPod ? Object.keys(decline.reasons).join(', ') : histogram(decline.reasons);
   const why = `0/${decline.nodes} nodes are available: ${reasons}.`;
-  return helps ? `${why} no new claims to deallocate, preemption: ${helps}` : why;
+  return preemptionMessage ? `${why} no new claims to deallocate, preemption: ${preemptionMessage}` : why;
 }

@@ -4,76 +4,81 @@ import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
 import type { PendingPods } from '../queue/pending-pods.js';
 import type { PodGroup } from '../queue/pod-group.js';
-import { ANYTHING, wakesOf } from '../queue/wakes.js';
-import type { Neighbourhood } from '../topology/neighbourhood.js';
-import type { Won } from './awards.js';
-import { whyIncomplete, whyNoRoom } from './group-message.js';
+import { ANY_CAUSE, wakeCausesOf } from '../queue/wake-causes.js';
+import type { ClusterState } from '../topology/cluster-state.js';
+import type { Placement } from './awards.js';
+import { groupIncompleteMessage, groupUnschedulableMessage } from './group-message.js';
 import type { Round, Rounds } from './rounds.js';
-import type { Verdicts } from './verdicts.js';
+import type { PodStatusWriter } from './pod-status-writer.js';
 
-export interface GroupParts {
+export interface GroupDependencies {
   readonly pending: PendingPods;
-  readonly neighbourhood: Neighbourhood;
+  readonly cluster: ClusterState;
   readonly bound: View<BoundPod>;
   readonly rounds: Rounds;
   /** Sends the awards to the bidders. */
-  give(won: readonly Won[]): Promise<void>;
-  readonly verdicts: Verdicts;
-  decline(pods: readonly UnboundPod[], decline: Decline, isSocial: boolean): Promise<void>;
+  sendAwards(won: readonly Placement[]): Promise<void>;
+  readonly statusWriter: PodStatusWriter;
+  decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void>;
 }
 
 export class GroupAuction {
-  constructor(private readonly parts: GroupParts) {}
+  constructor(private readonly dependencies: GroupDependencies) {}
 
   /** All or none: nothing is awarded before enough pods have places. Answers false if nothing could be concluded. */
   async auction(group: PodGroup): Promise<boolean> {
-    const lacking = group.min - this.#placedOf(group);
-    const present = this.parts.pending.readyOf(group);
-    if (present.length < lacking) {
-      this.#wait(present, ANYTHING, whyIncomplete(group, group.min - lacking + present.length));
+    const missing = group.min - this.#countPlaced(group);
+    const present = this.dependencies.pending.readyOf(group);
+    if (present.length < missing) {
+      this.#wait(present, ANY_CAUSE, groupIncompleteMessage(group, group.min - missing + present.length));
       return true;
     }
-    const won: Won[] = [];
+    const won: Placement[] = [];
     const declined: Round[] = [];
     let isSilent = false;
     for (const equal of Map.groupBy(present, ({ request }) => request).values()) {
-      for (const alike of this.parts.neighbourhood.alike(equal)) {
-        let round = await this.parts.rounds.run(alike, won);
+      for (const alike of this.dependencies.cluster.groupEquivalent(equal)) {
+        let round = await this.dependencies.rounds.run(alike, won);
         won.push(...round.won);
         while (round.won.length > 0 && round.rest.length > 0 && !round.decline) {
-          round = await this.parts.rounds.run(round.rest, won);
+          round = await this.dependencies.rounds.run(round.rest, won);
           won.push(...round.won);
         }
         if (round.decline) declined.push(round);
         else if (round.rest.length > 0) isSilent = true;
       }
     }
-    if (won.length >= lacking) {
-      await this.parts.give(won);
-      for (const { rest, decline, isSocial } of declined) await this.parts.decline(rest, decline!, isSocial);
+    if (won.length >= missing) {
+      await this.dependencies.sendAwards(won);
+      for (const { rest, decline, dependsOnOtherPods } of declined)
+        await this.dependencies.decline(rest, decline!, dependsOnOtherPods);
       return true;
     }
-    for (const each of won) this.parts.rounds.forgo(each);
+    for (const each of won) this.dependencies.rounds.cancel(each);
     if (isSilent) return false;
     // Some came or left meanwhile: the group is tried again as it is now.
-    const now = this.parts.pending.readyOf(group);
+    const now = this.dependencies.pending.readyOf(group);
     if (now.length !== present.length || now.some(({ uid }, i) => uid !== present[i]!.uid)) return true;
     const decline = declined[0]!.decline!;
-    this.#wait(present, wakesOf(decline.reasons), whyNoRoom(group, group.min - lacking + won.length, decline));
+    this.#wait(
+      present,
+      wakeCausesOf(decline.reasons),
+      groupUnschedulableMessage(group, group.min - missing + won.length, decline),
+    );
     return true;
   }
 
   /** Pods of a group that have places. */
-  #placedOf(group: PodGroup): number {
-    let placed = this.parts.pending.awardedOf(group);
-    for (const { isTerminating } of this.parts.bound.by('group', group.key)) if (!isTerminating) placed++;
+  #countPlaced(group: PodGroup): number {
+    let placed = this.dependencies.pending.awardedOf(group);
+    for (const { isTerminating } of this.dependencies.bound.by('group', group.key)) if (!isTerminating) placed++;
     return placed;
   }
 
-  #wait(pods: readonly UnboundPod[], wakes: number, why: string): void {
+  #wait(pods: readonly UnboundPod[], wakeCauses: number, why: string): void {
     for (const pod of pods) {
-      this.parts.pending.wait(pod, wakes);
-      this.parts.verdicts.waits(pod, why);
+      this.dependencies.pending.wait(pod, wakeCauses);
+      this.dependencies.statusWriter.waiting(pod, why);
     }
   }
 }

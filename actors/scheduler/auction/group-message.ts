@@ -3,8 +3,8 @@ import type { Decline } from '../../../schemas/messages/auction.js';
 import type { PodGroup } from '../queue/pod-group.js';
 import { declineMessage } from './decline-message.js';
 
-export const whyIncomplete = ({ key, min }: PodGroup, pods: number): string =>
+export const groupIncompleteMessage = ({ key, min }: PodGroup, pods: number): string =>
   `pod group ${key} needs ${min} pods and has ${pods}`;
 
-export const whyNoRoom = ({ key, min }: PodGroup, places: number, decline: Decline): string =>
+export const groupUnschedulableMessage = ({ key, min }: PodGroup, places: number, decline: Decline): string =>
   `${declineMessage(decline, '')} pod group ${key} needs places for ${min} pods and there are ${places}`;

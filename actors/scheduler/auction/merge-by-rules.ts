@@ -2,7 +2,7 @@
 import type { Offer } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import { DomainBlocks, type Ranked } from '../topology/domain-blocks.js';
-import type { PlaceRules } from '../topology/place-rules.js';
+import type { TopologyRules } from '../topology/topology-rules.js';
 import type { Win } from './merge-offers.js';
 
 interface Candidate extends Ranked, Win {}
@@ -14,7 +14,7 @@ interface Candidate extends Ranked, Win {}
 export function mergeByRules(
   offers: readonly (readonly Offer[])[],
   count: number,
-  rules: PlaceRules,
+  rules: TopologyRules,
   labelsOf: (node: string) => Labels | undefined,
   chance: () => number,
   award: (win: Win, i: number) => void,
@@ -23,10 +23,10 @@ export function mergeByRules(
   for (const [bidder, list] of offers.entries()) {
     for (const { node, score } of list) {
       const labels = labelsOf(node);
-      if (labels) blocks.add(labels, { bidder, node, score, chance: chance() });
+      if (labels) blocks.add(labels, { bidder, node, score, tieBreak: chance() });
     }
   }
-  blocks.begin();
+  blocks.build();
   const wins: Win[] = [];
   while (wins.length < count) {
     const block = blocks.best();

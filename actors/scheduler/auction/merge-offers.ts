@@ -13,7 +13,7 @@ export interface Win {
 export function mergeOffers(
   offers: readonly (readonly Offer[])[],
   count: number,
-  chance: () => number,
+  random: () => number,
   hasMore: (bidder: number) => boolean = () => false,
 ): Win[] {
   const heads = offers.map(() => 0);
@@ -26,7 +26,7 @@ export function mergeOffers(
       const offer = offers[i]![heads[i]!];
       if (!offer || offer.score < score) continue;
       equals = offer.score === score ? equals + 1 : 1;
-      if (equals === 1 || chance() * equals < 1) best = i;
+      if (equals === 1 || random() * equals < 1) best = i;
       score = offer.score;
     }
     if (best < 0) break;

@@ -12,7 +12,7 @@ export interface Pool {
   /** Grows with every change. */
   version: number;
   /** The version that its bidder has. */
-  served: number;
+  assignedVersion: number;
   /** The bidder's last report, with what was awarded since. */
   digest?: PoolDigest | undefined;
 }
@@ -91,10 +91,10 @@ export class Pools {
     pool.digest = undefined;
   }
 
-  #smallest(but?: Pool): Pool | undefined {
+  #smallest(except?: Pool): Pool | undefined {
     let smallest: Pool | undefined;
     for (const pool of this.#pools) {
-      if (pool === but || pool.nodes.size === 0) continue;
+      if (pool === except || pool.nodes.size === 0) continue;
       if (!smallest || pool.nodes.size < smallest.nodes.size) smallest = pool;
     }
     return smallest;
@@ -104,7 +104,7 @@ export class Pools {
   #unused(): Pool {
     const empty = this.#pools.find(({ nodes }) => nodes.size === 0);
     if (empty) return empty;
-    const pool = { name: `pool-${this.#pools.length + 1}`, nodes: new Set<string>(), version: 0, served: 0 };
+    const pool = { name: `pool-${this.#pools.length + 1}`, nodes: new Set<string>(), version: 0, assignedVersion: 0 };
     this.#pools.push(pool);
     return pool;
   }

@@ -2,120 +2,122 @@
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
-import type { AuctionMemory } from '../explaining/auction-memory.js';
+import type { AuctionHistory } from '../explaining/auction-history.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import type { VictimsAnswer, VictimsSought } from '../preemption/preemptor.js';
+import type { VictimsAnswer, VictimsRequest } from '../preemption/preemptor.js';
 import type { SchedulerConfiguration } from '../profiles/default-profile.js';
 import type { PendingPods } from '../queue/pending-pods.js';
 import type { ImageSpread } from '../scores/image-locality.js';
 import type { LiveRules } from '../topology/live-rules.js';
-import type { Neighbourhood } from '../topology/neighbourhood.js';
-import type { Won } from './awards.js';
-import { type Call, callForBids, noteAwarded, type Sale } from './bid-round.js';
-import { joined } from './decline-message.js';
+import type { ClusterState } from '../topology/cluster-state.js';
+import type { Placement } from './awards.js';
+import { type Call, callForBids, adjustDigest, type PoolBid } from './bid-round.js';
+import { mergeDeclines } from './decline-message.js';
 import { mergeByRules } from './merge-by-rules.js';
 import { mergeOffers, type Win } from './merge-offers.js';
-import type { PoolKeeper } from './pool-keeper.js';
+import type { PoolManager } from './pool-manager.js';
 import type { Pool } from './pools.js';
-import { LimitedPatience, type Patience } from './patience.js';
-import type { Unheard } from './unheard.js';
+import { SoftDeadline, type BidDeadline } from './bid-deadline.js';
+import type { SilentPoolReporter } from './silent-pool-reporter.js';
 import { callForVictims } from './victim-round.js';
 
 /** What came of a call. decline: all bidders have said why there is no place for the rest. */
 export interface Round {
-  readonly won: readonly Won[];
+  readonly won: readonly Placement[];
   readonly rest: readonly UnboundPod[];
   readonly decline?: Decline;
   /** Other pods matter for the place. */
-  readonly isSocial: boolean;
+  readonly dependsOnOtherPods: boolean;
 }
 
-const NOTHING_DONE: Round = { won: [], rest: [], isSocial: false };
+const NOTHING_DONE: Round = { won: [], rest: [], dependsOnOtherPods: false };
 
-export interface RoundParts {
+export interface RoundDependencies {
   readonly self: ActorContext;
   readonly pending: PendingPods;
-  readonly pools: PoolKeeper;
-  readonly neighbourhood: Neighbourhood;
+  readonly pools: PoolManager;
+  readonly cluster: ClusterState;
   readonly images: ImageSpread;
   readonly configuration: SchedulerConfiguration;
   readonly unbound: View<UnboundPod>;
-  readonly memory: AuctionMemory;
-  readonly unheard: Unheard;
+  readonly history: AuctionHistory;
+  readonly silentPools: SilentPoolReporter;
 }
 
 export class Rounds {
-  constructor(private readonly parts: RoundParts) {}
+  constructor(private readonly dependencies: RoundDependencies) {}
 
   /** Makes one call and chooses the winners. Their places count at once, before any bidder gets the award. `besides` are places of others that no bidder knows of yet. */
-  async run(asked: readonly UnboundPod[], besides: readonly Won[] = []): Promise<Round> {
-    const first = asked.find(({ uid }) => this.parts.pending.isReady(uid));
+  async run(asked: readonly UnboundPod[], besides: readonly Placement[] = []): Promise<Round> {
+    const first = asked.find(({ uid }) => this.dependencies.pending.isReady(uid));
     if (!first) return NOTHING_DONE;
-    for (const pod of asked) if (pod.nominatedNode) this.parts.neighbourhood.release(pod);
-    const profile = this.parts.configuration.profiles.get(first.request.profile)!;
-    const refusal = this.parts.neighbourhood.volumes.refusalOf(first, profile);
+    for (const pod of asked) if (pod.nominatedNode) this.dependencies.cluster.release(pod);
+    const profile = this.dependencies.configuration.profiles.get(first.request.profile)!;
+    const refusal = this.dependencies.cluster.volumes.preFilter(first, profile);
     if (refusal) return this.#refused(asked, refusal);
-    const chance = () => this.parts.self.random.next();
+    const random = () => this.dependencies.self.random.next();
     const call = this.#callFor(first, asked, besides);
-    const rules = this.parts.neighbourhood.rulesFor(first, profile);
-    const heard = await callForBids(
-      this.parts.pools,
-      this.parts.neighbourhood,
+    const rules = this.dependencies.cluster.rulesFor(first, profile);
+    const results = await callForBids(
+      this.dependencies.pools,
+      this.dependencies.cluster,
       call,
       rules,
       profile,
-      chance,
-      this.#patienceFor(asked),
+      random,
+      this.#deadlineFor(asked),
     );
-    const { sales, isComplete, count } = heard;
-    const ready = asked.filter(({ uid }) => this.parts.pending.isReady(uid));
+    const { poolBids, isComplete, count } = results;
+    const ready = asked.filter(({ uid }) => this.dependencies.pending.isReady(uid));
     // What matters to these pods may be other than when the call was made.
-    const [pods = []] = this.parts.neighbourhood.alike(ready);
-    const rulesNow = pods.length > 0 ? this.parts.neighbourhood.rulesFor(pods[0]!, profile) : undefined;
-    const won = this.#choose(pods.slice(0, count), sales, rulesNow);
+    const [pods = []] = this.dependencies.cluster.groupEquivalent(ready);
+    const rulesNow = pods.length > 0 ? this.dependencies.cluster.rulesFor(pods[0]!, profile) : undefined;
+    const won = this.#choose(pods.slice(0, count), poolBids, rulesNow);
     const winners = new Set(won.map(({ pod }) => pod));
     const rest = ready.filter((pod) => !winners.has(pod));
     // What came to nothing because bidders were silent is repeated until they speak.
-    if (won.length > 0 || isComplete) this.parts.memory.note(this.parts.self.clock.now(), heard, won, rest);
-    const isSocial = rules !== undefined || rulesNow !== undefined;
-    const round: Round = { won, rest, isSocial };
-    if (isComplete) this.parts.unheard.clear();
+    if (won.length > 0 || isComplete)
+      this.dependencies.history.record(this.dependencies.self.clock.now(), results, won, rest);
+    const dependsOnOtherPods = rules !== undefined || rulesNow !== undefined;
+    const round: Round = { won, rest, dependsOnOtherPods };
+    if (isComplete) this.dependencies.silentPools.clear();
     if (rest.length === 0) return round;
-    if (won.length === 0 && heard.silent.length > 0) this.parts.unheard.note(rest, sales, heard.silent);
-    const declines = sales.flatMap(({ bid }) => bid.decline ?? []);
+    if (won.length === 0 && results.silent.length > 0)
+      this.dependencies.silentPools.report(rest, poolBids, results.silent);
+    const declines = poolBids.flatMap(({ bid }) => bid.decline ?? []);
     // A bidder that had more to offer is asked again; and so it is where winning changes the answer, or the pods are not alike any more.
-    const isUsedUp = declines.length === sales.length && won.length < count && pods.length === ready.length;
-    if (!isComplete || !isUsedUp) return round;
-    if (isSocial && sales.some(({ bid }) => bid.offers.length > 0)) return round;
-    return { ...round, decline: joined(declines) };
+    const isExhausted = declines.length === poolBids.length && won.length < count && pods.length === ready.length;
+    if (!isComplete || !isExhausted) return round;
+    if (dependsOnOtherPods && poolBids.some(({ bid }) => bid.offers.length > 0)) return round;
+    return { ...round, decline: mergeDeclines(declines) };
   }
 
   /** No bidder needs to be asked. */
   #refused(asked: readonly UnboundPod[], reason: string): Round {
-    const { pending, neighbourhood } = this.parts;
-    const nodes = neighbourhood.locations.nodes.size;
+    const { pending, cluster } = this.dependencies;
+    const nodes = cluster.locations.nodes.size;
     const decline: Decline = { nodes, reasons: { [reason]: nodes }, hopeless: nodes, isOfPod: true };
-    return { won: [], rest: asked.filter(({ uid }) => pending.isReady(uid)), decline, isSocial: false };
+    return { won: [], rest: asked.filter(({ uid }) => pending.isReady(uid)), decline, dependsOnOtherPods: false };
   }
 
-  #patienceFor(asked: readonly UnboundPod[]): Patience {
-    const { self, pending, unheard } = this.parts;
-    return new LimitedPatience(self.clock, (heard, silent, forMs) => {
-      const offers = heard.reduce((sum, { bid }) => sum + bid.offers.length, 0);
+  #deadlineFor(asked: readonly UnboundPod[]): BidDeadline {
+    const { self, pending, silentPools } = this.dependencies;
+    return new SoftDeadline(self.clock, (results, silent, forMs) => {
+      const offers = results.reduce((sum, { bid }) => sum + bid.offers.length, 0);
       const rest = asked.filter(({ uid }) => pending.isReady(uid)).slice(offers);
-      unheard.note(rest, heard, silent, forMs);
+      silentPools.report(rest, results, silent, forMs);
     });
   }
 
-  #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], besides: readonly Won[] = []): Call {
-    const imageSpread = this.parts.images.of(request.images);
+  #callFor({ request, priority }: UnboundPod, pods: readonly UnboundPod[], besides: readonly Placement[] = []): Call {
+    const imageSpread = this.dependencies.images.of(request.images);
     const nominees = pods.flatMap(({ uid, nominatedNode }) => (nominatedNode ? [uid] : []));
     const places = besides.map(({ pod, node }) => ({ uid: pod.uid, node, request: pod.request }));
     return {
       request,
       priority,
       count: pods.length,
-      podsRevision: this.parts.unbound.revision,
+      podsRevision: this.dependencies.unbound.revision,
       ...(imageSpread ? { imageSpread } : {}),
       ...(nominees.length > 0 ? { nominees } : {}),
       ...(places.length > 0 ? { besides: places } : {}),
@@ -123,48 +125,48 @@ export class Rounds {
   }
 
   /** Asks the bidders for places that others would have to leave: first where places are kept for the pods, which may have come free just now. */
-  askForVictims(sought: VictimsSought, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]> {
-    const profile = this.parts.configuration.profiles.get(sought.request.profile)!;
-    const rules = this.parts.neighbourhood.rulesFor(pods[0]!, profile);
-    const kept = new Set(pods.map(({ nominatedNode = '' }) => this.parts.pools.of(nominatedNode)));
-    const call = { ...sought, podsRevision: this.parts.unbound.revision };
-    const rulesOf = (pool: Pool) => rules && this.parts.neighbourhood.forPool(rules, pool);
-    return callForVictims(this.parts.pools, call, rulesOf, (pool) =>
-      kept.has(pool) ? -1 : this.parts.self.random.next(),
+  requestVictims(sought: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]> {
+    const profile = this.dependencies.configuration.profiles.get(sought.request.profile)!;
+    const rules = this.dependencies.cluster.rulesFor(pods[0]!, profile);
+    const nominatedPools = new Set(pods.map(({ nominatedNode = '' }) => this.dependencies.pools.of(nominatedNode)));
+    const call = { ...sought, podsRevision: this.dependencies.unbound.revision };
+    const rulesOf = (pool: Pool) => rules && this.dependencies.cluster.forPool(rules, pool);
+    return callForVictims(this.dependencies.pools, call, rulesOf, (pool) =>
+      nominatedPools.has(pool) ? -1 : this.dependencies.self.random.next(),
     );
   }
 
   /** What is won counts at once for what other pods ask. */
-  #choose(pods: readonly UnboundPod[], sales: readonly Sale[], rules: LiveRules | undefined): Won[] {
-    const offers = sales.map(({ bid }) => bid.offers);
-    const chance = () => this.parts.self.random.next();
-    const won: Won[] = [];
+  #choose(pods: readonly UnboundPod[], poolBids: readonly PoolBid[], rules: LiveRules | undefined): Placement[] {
+    const offers = poolBids.map(({ bid }) => bid.offers);
+    const random = () => this.dependencies.self.random.next();
+    const won: Placement[] = [];
     const win = ({ bidder, node }: Win, i: number) => {
-      const [pod, { pool }] = [pods[i]!, sales[bidder]!];
-      this.parts.pending.award(pod);
-      this.parts.neighbourhood.award(pod, node);
-      this.parts.neighbourhood.volumes.choose(pod, node);
-      noteAwarded(pool, pod, 1);
+      const [pod, { pool }] = [pods[i]!, poolBids[bidder]!];
+      this.dependencies.pending.award(pod);
+      this.dependencies.cluster.award(pod, node);
+      this.dependencies.cluster.volumes.choose(pod, node);
+      adjustDigest(pool, pod, 1);
       won.push({ pod, node, pool });
     };
     const labelsOf = (name: string) => {
-      const node = this.parts.neighbourhood.locations.nodes.get(name);
-      const isBarred = node && rules?.whyNotOn && rules.whyNotOn(node).length > 0; // By now.
+      const node = this.dependencies.cluster.locations.nodes.get(name);
+      const isBarred = node && rules?.checkVolumes && rules.checkVolumes(node).length > 0; // By now.
       return isBarred ? undefined : node?.labels;
     };
-    if (rules) mergeByRules(offers, pods.length, rules, labelsOf, chance, win);
+    if (rules) mergeByRules(offers, pods.length, rules, labelsOf, random, win);
     else {
-      const hasMore = (bidder: number) => sales[bidder]!.bid.decline === undefined;
-      for (const [i, each] of mergeOffers(offers, pods.length, chance, hasMore).entries()) win(each, i);
+      const hasMore = (bidder: number) => poolBids[bidder]!.bid.decline === undefined;
+      for (const [i, each] of mergeOffers(offers, pods.length, random, hasMore).entries()) win(each, i);
     }
     return won;
   }
 
   /** Gives up a place that was won and that no bidder knows of yet. */
-  forgo({ pod, pool }: Won): void {
-    this.parts.neighbourhood.release(pod);
-    this.parts.neighbourhood.volumes.forget(pod);
-    noteAwarded(pool, pod, -1);
-    this.parts.pending.giveBack(pod.uid);
+  cancel({ pod, pool }: Placement): void {
+    this.dependencies.cluster.release(pod);
+    this.dependencies.cluster.volumes.forget(pod);
+    adjustDigest(pool, pod, -1);
+    this.dependencies.pending.cancelAward(pod.uid);
   }
 }

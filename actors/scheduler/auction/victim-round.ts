@@ -1,7 +1,7 @@
 /** One call for places that others would have to leave. */
 import type { CallForBids, CallForVictims } from '../../../schemas/messages/auction.js';
 import type { VictimsAnswer } from '../preemption/preemptor.js';
-import type { PoolKeeper } from './pool-keeper.js';
+import type { PoolManager } from './pool-manager.js';
 import type { Pool } from './pools.js';
 
 const BID_BUDGET_MS = 5_000;
@@ -12,15 +12,15 @@ export type VictimCall = Omit<CallForVictims, 'assignment' | 'rules'>;
 
 /** Some pools, the lowest by `rank`; all, where those have too few places or only such that break a budget. Silence is left out. */
 export async function callForVictims(
-  keeper: PoolKeeper,
+  manager: PoolManager,
   call: VictimCall,
   rulesOf: (pool: Pool) => CallForBids['rules'] | undefined,
   rank: (pool: Pool) => number,
 ): Promise<VictimsAnswer[]> {
-  const served = keeper.all.filter((pool) => pool.nodes.size > 0 && keeper.isServed(pool));
+  const served = manager.all.filter((pool) => pool.nodes.size > 0 && manager.isAssigned(pool));
   const ranked = served.map((pool) => ({ pool, at: rank(pool) })).sort((a, b) => a.at - b.at);
   const pools = ranked.map(({ pool }) => pool);
-  const ask = (some: readonly Pool[]) => askPools(keeper, some, call, rulesOf);
+  const ask = (some: readonly Pool[]) => askPools(manager, some, call, rulesOf);
   const answers = await ask(pools.slice(0, POOLS_ASKED_FIRST));
   const good = answers.flatMap(({ offers }) => offers.filter(({ price }) => price.violations === 0));
   if (good.length < call.count) answers.push(...(await ask(pools.slice(POOLS_ASKED_FIRST))));
@@ -28,7 +28,7 @@ export async function callForVictims(
 }
 
 async function askPools(
-  keeper: PoolKeeper,
+  manager: PoolManager,
   pools: readonly Pool[],
   call: VictimCall,
   rulesOf: (pool: Pool) => CallForBids['rules'] | undefined,
@@ -36,11 +36,11 @@ async function askPools(
   const answers: VictimsAnswer[] = [];
   const ask = async (pool: Pool) => {
     const rules = rulesOf(pool);
-    const message: CallForVictims = { ...call, assignment: keeper.versionOf(pool), ...(rules ? { rules } : {}) };
+    const message: CallForVictims = { ...call, assignment: manager.versionOf(pool), ...(rules ? { rules } : {}) };
     try {
-      const bid = await keeper.bidder(pool).bidWithVictims(message, BID_BUDGET_MS);
+      const bid = await manager.bidder(pool).bidWithVictims(message, BID_BUDGET_MS);
       if (bid.kind === 'victims') answers.push(bid);
-      else keeper.lost(pool);
+      else manager.onNotBound(pool);
     } catch {
       // Whoever is silent is asked another time.
     }

@@ -22,10 +22,10 @@ import { explainBid } from '../explaining/explain-bid.js';
 import { Ledger } from './ledger.js';
 import { type NodeFacts, nodeFactsView } from '../facts/node-facts.js';
 import { place } from './place.js';
-import { KeptPlaces, nominatedPodsView } from '../preemption/nominations.js';
+import { Nominations, nominatedPodsView } from '../preemption/nominations.js';
 import { VictimSearches } from '../preemption/victim-searches.js';
 import { type CompiledProfile, compiledDefault, compiledProfile } from '../profiles/compiled-profile.js';
-import { wantedImages } from '../scores/image-locality.js';
+import { podImages } from '../scores/image-locality.js';
 import { type BoundPod, boundPodsView, SCHEDULER } from '../facts/scheduling-views.js';
 
 const nodeGuard = (node: string): string => `node/${node}`;
@@ -40,16 +40,16 @@ export class BidderActor implements Actor, BidderProtocol {
   /** Binds under way, by uid: a repeated award waits for the first. */
   readonly #binds = new Map<string, Promise<AwardOutcome>>();
   /** By node: what ends our listening to it and its pods. A node that has left stays among them, since its pods are still in our books. */
-  readonly #followed = new Map<string, () => void>();
+  readonly #subscriptions = new Map<string, () => void>();
   /** The auctioneer's profiles by schedulerName. */
   #profiles: ReadonlyMap<string, CompiledProfile> = new Map();
   /** How many binds have been asked for. */
-  #asks = 0;
+  #bindRequests = 0;
   #assignment: string | undefined;
   #assigning: Promise<void> = Promise.resolve();
   #nodes!: View<NodeFacts>;
   #pods!: View<BoundPod>;
-  #kept!: KeptPlaces;
+  #nominations!: Nominations;
   #victims!: VictimSearches;
 
   constructor(private readonly self: ActorContext) {}
@@ -57,36 +57,36 @@ export class BidderActor implements Actor, BidderProtocol {
   async start(): Promise<void> {
     const { views } = this.self;
     [this.#nodes, this.#pods] = await Promise.all([views.of(nodeFactsView), views.of(boundPodsView)]);
-    this.#kept = new KeptPlaces(await views.of(nominatedPodsView));
+    this.#nominations = new Nominations(await views.of(nominatedPodsView));
     this.#victims = await VictimSearches.open(views);
   }
 
   /** Follows the pods of a node of our own. To follow all nodes would cost pods × pools. */
-  #follow(node: string): void {
-    if (this.#followed.has(node)) return;
-    const endNode = this.#nodes.onChangeOf('key', node, ({ after }) => {
+  #subscribe(node: string): void {
+    if (this.#subscriptions.has(node)) return;
+    const unsubscribeNode = this.#nodes.onChangeOf('key', node, ({ after }) => {
       if (!this.#served.has(node)) return;
       if (after) this.#ledger.setNode(after);
       else this.#ledger.dropNode(node);
     });
-    const endPods = this.#pods.onChangeOf('node', node, (change) => this.#podChanged(change));
-    this.#followed.set(node, () => {
-      endNode();
-      endPods();
+    const unsubscribePods = this.#pods.onChangeOf('node', node, (change) => this.#podChanged(change));
+    this.#subscriptions.set(node, () => {
+      unsubscribeNode();
+      unsubscribePods();
     });
   }
 
   #podChanged({ before, after }: ViewChange<BoundPod>): void {
-    if (before && before.uid !== after?.uid) this.#ledger.unsee(before.uid);
-    if (after && (this.#served.has(after.node) || this.#ledger.has(after.uid))) this.#see(after);
+    if (before && before.uid !== after?.uid) this.#ledger.removeObserved(before.uid);
+    if (after && (this.#served.has(after.node) || this.#ledger.has(after.uid))) this.#observe(after);
   }
 
-  #see({ uid, node, request }: BoundPod): void {
-    this.#ledger.see(uid, node, request);
+  #observe({ uid, node, request }: BoundPod): void {
+    this.#ledger.observe(uid, node, request);
   }
 
   stop(): void {
-    for (const end of this.#followed.values()) end();
+    for (const unsubscribe of this.#subscriptions.values()) unsubscribe();
     this.#stopped.abort(new Error('the bidder was stopped'));
   }
 
@@ -113,12 +113,12 @@ export class BidderActor implements Actor, BidderProtocol {
   /** Fence, then read, then wait: from here on nobody else binds to these nodes, and our views hold what others bound. */
   async #takeOver(nodes: readonly string[]): Promise<void> {
     if (nodes.length === 0) return;
-    for (const node of nodes) this.#follow(node);
+    for (const node of nodes) this.#subscribe(node);
     await this.self.setGuards('pods', new Map(nodes.map((node) => [nodeGuard(node), this.self.token])));
     await Promise.all([this.#nodes.fresh(), this.#pods.fresh()]);
     for (const node of nodes) {
       this.#served.add(node);
-      for (const pod of this.#pods.by('node', node)) this.#see(pod);
+      for (const pod of this.#pods.by('node', node)) this.#observe(pod);
       const facts = this.#nodes.get(node);
       if (facts) this.#ledger.setNode(facts);
     }
@@ -128,7 +128,7 @@ export class BidderActor implements Actor, BidderProtocol {
    * A lost guard would refuse for ever: it is taken again, which fails unless the shard is still ours. Until then, and until our views hold what others bound under
    * theirs, the node isn't ours to give. By then it may be another pool's.
    */
-  #takeAgain(node: string): Promise<void> {
+  #reacquire(node: string): Promise<void> {
     if (!this.#served.delete(node)) return this.#assigning;
     this.#ledger.dropNode(node);
     this.#assigning = this.#assigning.then(async () => {
@@ -143,32 +143,32 @@ export class BidderActor implements Actor, BidderProtocol {
   async bid(call: CallForBids): Promise<Bid> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
     const { request, count, rules, imageSpread } = call;
-    const [profile, images] = [this.#profileOf(request), wantedImages(request.images, imageSpread)];
+    const [profile, images] = [this.#profileOf(request), podImages(request.images, imageSpread)];
     const digest = digestOf(this.#ledger);
-    const kept = this.#kept.apply(this.#ledger, call);
-    const wanted = { request, count, rules, profile, images, preferred: kept.own };
+    const applied = this.#nominations.apply(this.#ledger, call);
+    const wanted = { request, count, rules, profile, images, preferred: applied.own };
     const placed = place(this.#ledger, wanted, this.self.random);
-    kept.undo();
+    applied.undo();
     return { kind: 'bid', digest, ...placed };
   }
 
   async explain(call: CallForExplanation): Promise<BidExplained> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
     const { request, rules, imageSpread, without, runsOn } = call;
-    const [profile, images] = [this.#profileOf(request), wantedImages(request.images, imageSpread)];
-    const putBack = without === undefined ? () => {} : this.#ledger.without(without);
-    const kept = this.#kept.apply(this.#ledger, call);
+    const [profile, images] = [this.#profileOf(request), podImages(request.images, imageSpread)];
+    const restore = without === undefined ? () => {} : this.#ledger.exclude(without);
+    const applied = this.#nominations.apply(this.#ledger, call);
     const explained = explainBid(this.#ledger, { request, rules, profile, images }, runsOn);
-    kept.undo();
-    putBack();
+    applied.undo();
+    restore();
     return { kind: 'explained', ...explained };
   }
 
   async bidWithVictims(call: CallForVictims): Promise<VictimsBid> {
     if (!(await this.#isReadyFor(call))) return { kind: 'unassigned' };
-    const kept = this.#kept.apply(this.#ledger, call);
+    const applied = this.#nominations.apply(this.#ledger, call);
     const bid = this.#victims.search(call, this.#profileOf(call.request), this.#ledger.nodes);
-    kept.undo();
+    applied.undo();
     return bid;
   }
 
@@ -185,18 +185,18 @@ export class BidderActor implements Actor, BidderProtocol {
   }
 
   async award(award: Award): Promise<readonly AwardOutcome[]> {
-    return Promise.all(award.pods.map((pod) => this.#binds.get(pod.uid) ?? this.#takeAward(pod, award)));
+    return Promise.all(award.pods.map((pod) => this.#binds.get(pod.uid) ?? this.#acceptAward(pod, award)));
   }
 
   /** Reserves before the first await: what follows in this turn counts with it. */
-  #takeAward(pod: AwardedPod, { request, guard, areRunning }: Award): Promise<AwardOutcome> {
+  #acceptAward(pod: AwardedPod, { request, guard, areRunning }: Award): Promise<AwardOutcome> {
     const node = this.#ledger.node(pod.node);
     if (!node) return Promise.resolve({ kind: 'refused', why: `${pod.node} is not served by ${this.self.name}` });
     if (!this.#ledger.has(pod.uid)) {
       const profile = this.#profileOf(request);
       // Other awards may have landed since our bid.
-      const unfit = profile[areRunning ? 'whyFull' : 'whyUnfit'](node.facts, node.use, request);
-      if (unfit) return Promise.resolve({ kind: 'refused', why: `${pod.node}: ${unfit.reasons.join(', ')}` });
+      const failure = profile[areRunning ? 'checkCapacity' : 'checkFit'](node.facts, node.use, request);
+      if (failure) return Promise.resolve({ kind: 'refused', why: `${pod.node}: ${failure.reasons.join(', ')}` });
       this.#ledger.reserve(pod.uid, pod.node, request);
     }
     const bind = this.#bind(pod, request, guard).finally(() => this.#binds.delete(pod.uid));
@@ -208,35 +208,35 @@ export class BidderActor implements Actor, BidderProtocol {
     const { key, uid, node, binding } = pod;
     const { client, clock, token } = this.self;
     const guards = [{ name: nodeGuard(node), value: token }, guard];
-    const newId = () => `bind/${uid}/${node}/${token}/${++this.#asks}`;
+    const newId = () => `bind/${uid}/${node}/${token}/${++this.#bindRequests}`;
     const wanted = { key, uid, node, guards, binding };
-    const fate = await bindUntilKnown(client, clock, wanted, newId, this.#stopped.signal);
-    switch (fate.kind) {
+    const outcome = await bindUntilKnown(client, clock, wanted, newId, this.#stopped.signal);
+    switch (outcome.kind) {
       case 'bound':
-        if (!binding) this.#tell(pod, request); // Another scheduler reports its own binds.
-        this.#releaseIfGone(uid, fate.revision).catch(() => {}); // Stopped: the ledger goes with us.
+        if (!binding) this.#recordEvent(pod, request); // Another scheduler reports its own binds.
+        this.#releaseIfGone(uid, outcome.revision).catch(() => {}); // Stopped: the ledger goes with us.
         return { kind: 'bound' };
       case 'gone':
-        this.#releaseUnseen(uid);
-        return fate;
+        this.#releaseReservation(uid);
+        return outcome;
       case 'refused':
-        this.#releaseUnseen(uid);
-        await this.#takeAgain(node);
-        return fate;
+        this.#releaseReservation(uid);
+        await this.#reacquire(node);
+        return outcome;
     }
   }
 
   async #releaseIfGone(uid: string, revision: number): Promise<void> {
     await this.#pods.reached(revision);
-    this.#ledger.releaseUnseen(uid);
+    this.#ledger.releaseReservation(uid);
   }
 
   /** The pod was not bound by us; if the view shows it bound, it keeps its room. */
-  #releaseUnseen(uid: string): void {
-    this.#ledger.releaseUnseen(uid);
+  #releaseReservation(uid: string): void {
+    this.#ledger.releaseReservation(uid);
   }
 
-  #tell({ key, uid, node }: AwardedPod, { profile }: PodRequest): void {
+  #recordEvent({ key, uid, node }: AwardedPod, { profile }: PodRequest): void {
     const { namespace, name } = splitKey(key);
     this.self.events.record({
       involved: { apiVersion: 'v1', kind: 'Pod', namespace, name, uid },

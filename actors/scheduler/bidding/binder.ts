@@ -6,7 +6,7 @@ import type { AdmittedBinding } from '../../../schemas/messages/auction.js';
 import type { Bind, Guard, Written } from '../../../schemas/messages/resource.js';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
-import { isRefusedForNow } from '../refusals.js';
+import { isRetryableRejection } from '../refusals.js';
 
 export interface Binding {
   readonly key: ObjectKey;
@@ -18,17 +18,17 @@ export interface Binding {
 }
 
 /** bound: `revision` of pods at which it is. refused: not bound, though the pod still waits; `why` in words. gone: no such pod, or bound elsewhere. */
-export type Fate =
+export type BindOutcome =
   | { readonly kind: 'bound'; readonly revision: number }
   | { readonly kind: 'gone' }
   | { readonly kind: 'refused'; readonly why: string };
 
 const BUDGET_MS = 10_000;
-const PAUSE_MIN_MS = 100;
-const PAUSE_MAX_MS = 5_000;
+const RETRY_DELAY_MIN_MS = 100;
+const RETRY_DELAY_MAX_MS = 5_000;
 
 /** What a caller cannot know to have failed. */
-const isUnknown = (error: unknown): boolean =>
+const isOutcomeUnknown = (error: unknown): boolean =>
   !(error instanceof StatusError) || error.code >= 500 || error.code === 429;
 
 /**
@@ -39,29 +39,29 @@ export async function bindUntilKnown(
   binding: Binding,
   newId: () => string,
   signal: AbortSignal,
-): Promise<Fate> {
+): Promise<BindOutcome> {
   const { key, uid, node, guards, binding: given } = binding;
   const message: Bind = { uid, node, guards, ...(given && { ...given, isAdmitted: true }) };
   let askId = newId();
-  for (let pauseMs = PAUSE_MIN_MS; ; pauseMs = Math.min(pauseMs * 2, PAUSE_MAX_MS)) {
+  for (let delayMs = RETRY_DELAY_MIN_MS; ; delayMs = Math.min(delayMs * 2, RETRY_DELAY_MAX_MS)) {
     try {
       return bound(await client.bind(key, message, { askId, budgetMs: BUDGET_MS }));
     } catch (error) {
       if (signal.aborted) throw error;
       const why = error instanceof Error ? error.message : String(error);
-      if (!isUnknown(error)) return await fateOf(client, binding, why);
-      if (isRefusedForNow(error)) askId = newId();
+      if (!isOutcomeUnknown(error)) return await readOutcome(client, binding, why);
+      if (isRetryableRejection(error)) askId = newId();
     }
-    await sleep(clock, pauseMs, signal);
+    await sleep(clock, delayMs, signal);
   }
 }
 
-function bound(written: Written): Fate {
+function bound(written: Written): BindOutcome {
   return { kind: 'bound', revision: decodeResourceVersion(written.stored.resourceVersion)?.revision ?? 0 };
 }
 
 /** A refusal says that this try did nothing; a fenced read says what is. */
-async function fateOf(client: ResourceClient, { key, uid, node }: Binding, why: string): Promise<Fate> {
+async function readOutcome(client: ResourceClient, { key, uid, node }: Binding, why: string): Promise<BindOutcome> {
   const stored = await client.read('pods', key).catch(() => null);
   // Refused is known even where the read fails: nothing was bound by us.
   if (stored === null) return { kind: 'refused', why };

@@ -4,14 +4,14 @@
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { SparseMap } from '../../../schemas/meta/sparse.js';
-import type { NodeUse } from '../filters/unfit.js';
+import type { NodeUse } from '../filters/filter-failure.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
 interface Entry {
   readonly node: string;
   readonly request: PodRequest;
   /** Reserved: not (yet) seen bound in the view. */
-  seen: boolean;
+  isObserved: boolean;
 }
 
 class Use implements NodeUse {
@@ -89,27 +89,27 @@ export class Ledger {
   }
 
   reserve(uid: string, node: string, request: PodRequest): void {
-    this.#enter(uid, node, request, false);
+    this.#upsert(uid, node, request, false);
   }
 
   /** A view shows the pod bound. */
-  see(uid: string, node: string, request: PodRequest): void {
-    this.#enter(uid, node, request, true);
+  observe(uid: string, node: string, request: PodRequest): void {
+    this.#upsert(uid, node, request, true);
   }
 
-  #enter(uid: string, node: string, request: PodRequest, seen: boolean): void {
+  #upsert(uid: string, node: string, request: PodRequest, isObserved: boolean): void {
     const entry = this.#entries.get(uid);
     if (entry?.node === node && entry.request === request) {
-      entry.seen ||= seen;
+      entry.isObserved ||= isObserved;
       return;
     }
     if (entry) this.#useOf(entry.node).change(entry.request, -1);
-    this.#entries.set(uid, { node, request, seen });
+    this.#entries.set(uid, { node, request, isObserved });
     this.#useOf(node).change(request, 1);
   }
 
   /** As if the pod weren't there, until what is answered is called. */
-  without(uid: string): () => void {
+  exclude(uid: string): () => void {
     const entry = this.#entries.get(uid);
     if (!entry) return () => {};
     const use = this.#useOf(entry.node);
@@ -118,13 +118,13 @@ export class Ledger {
   }
 
   /** A view that showed the pod bound no longer does: it is gone or finished. */
-  unsee(uid: string): void {
-    if (this.#entries.get(uid)?.seen) this.release(uid);
+  removeObserved(uid: string): void {
+    if (this.#entries.get(uid)?.isObserved) this.release(uid);
   }
 
   /** The bind is in the view's past: if the view doesn't show the pod, it has gone since. */
-  releaseUnseen(uid: string): void {
-    if (this.#entries.get(uid)?.seen === false) this.release(uid);
+  releaseReservation(uid: string): void {
+    if (this.#entries.get(uid)?.isObserved === false) this.release(uid);
   }
 
   /** The pod is not bound, for certain. */

@@ -1,56 +1,56 @@
 /** The best places for so many equal pods, each counting on those before it. Pure but for chance among equals; the ledger is as before afterwards. */
 import type { CallForBids, Decline, Offer } from '../../../schemas/messages/auction.js';
 import type { Random } from '../../../runtime/process/random.js';
-import type { Unfit } from '../filters/unfit.js';
+import type { FilterFailure } from '../filters/filter-failure.js';
 import type { CompiledProfile } from '../profiles/compiled-profile.js';
-import type { WantedImages } from '../scores/image-locality.js';
+import type { PodImages } from '../scores/image-locality.js';
 import { type Block, DomainBlocks } from '../topology/domain-blocks.js';
 import { type LocalRules, localRules } from '../topology/local-rules.js';
-import { whyBarredBy } from '../volumes/barred-nodes.js';
+import { barredNodeFilter } from '../volumes/barred-nodes.js';
 import type { Ledger, LedgerNode } from './ledger.js';
 
 interface Candidate {
   readonly node: LedgerNode;
-  readonly liking: number;
+  readonly staticScore: number;
   score: number;
-  chance: number;
+  tieBreak: number;
 }
 
 /** Above all that plug-ins give together. */
-const KEPT_POINTS = 1e9;
+const NOMINATED_NODE_BONUS = 1e9;
 
-class Tally {
+class FailureCounts {
   readonly reasons: Record<string, number> = {};
   nodes = 0;
   hopeless = 0;
 
-  count(unfit: Unfit, nodes = 1): void {
+  count(failure: FilterFailure, nodes = 1): void {
     this.nodes += nodes;
-    if (unfit.hopeless) this.hopeless += nodes;
-    for (const reason of unfit.reasons) this.reasons[reason] = (this.reasons[reason] ?? 0) + nodes;
+    if (failure.unresolvable) this.hopeless += nodes;
+    for (const reason of failure.reasons) this.reasons[reason] = (this.reasons[reason] ?? 0) + nodes;
   }
 }
 
 /** What is looked for, how many times. */
-export interface Wanted extends Pick<CallForBids, 'request' | 'count'> {
+export interface PlacementQuery extends Pick<CallForBids, 'request' | 'count'> {
   readonly rules?: CallForBids['rules'] | undefined;
   readonly profile: CompiledProfile;
-  readonly images?: WantedImages | undefined;
+  readonly images?: PodImages | undefined;
   /** Nodes that are kept for such pods. */
   readonly preferred?: ReadonlySet<string> | undefined;
 }
 
-export interface Placed {
+export interface PlacementResult {
   readonly offers: Offer[];
   readonly decline?: Decline;
 }
 
 /** At most `count` offers; a decline says why there are no more. */
-export function place(ledger: Ledger, wanted: Wanted, random: Random): Placed {
-  const { request, count, rules } = wanted;
+export function place(ledger: Ledger, query: PlacementQuery, random: Random): PlacementResult {
+  const { request, count, rules } = query;
   const local = rules && localRules(rules);
-  const tally = new Tally();
-  const blocks = candidatesIn(ledger, wanted, random, tally, local);
+  const counts = new FailureCounts();
+  const blocks = candidatesIn(ledger, query, random, counts, local);
   const offers: Offer[] = [];
   const taken: LedgerNode[] = [];
   while (offers.length < count) {
@@ -60,56 +60,62 @@ export function place(ledger: Ledger, wanted: Wanted, random: Random): Placed {
     offers.push({ node: node.facts.name, score });
     node.use.change(request, 1);
     taken.push(node);
-    rankAgain(block, wanted, random, tally);
+    rescore(block, query, random, counts);
     local?.add(block.domains);
     blocks.placed(block);
   }
   for (const node of taken) node.use.change(request, -1);
   if (offers.length >= count) return { offers };
-  for (const { why, heap } of blocks.all) if (why) tally.count(why, heap.length);
-  return { offers, decline: { nodes: tally.nodes, reasons: tally.reasons, hopeless: tally.hopeless } };
+  for (const { failure, heap } of blocks.all) if (failure) counts.count(failure, heap.length);
+  return { offers, decline: { nodes: counts.nodes, reasons: counts.reasons, hopeless: counts.hopeless } };
 }
 
 function candidatesIn(
   ledger: Ledger,
-  { request, profile, images, preferred, rules: demands }: Wanted,
+  { request, profile, images, preferred, rules: demands }: PlacementQuery,
   random: Random,
-  tally: Tally,
+  counts: FailureCounts,
   rules: LocalRules | undefined,
 ): DomainBlocks<Candidate> {
   const blocks = new DomainBlocks<Candidate>(rules);
-  const whyBarred = whyBarredBy(demands?.barred);
+  const checkBarred = barredNodeFilter(demands?.barred);
   for (const node of ledger.nodes) {
     const { facts, use } = node;
-    const unfit = profile.whyUnwelcome(facts, request) ?? profile.whyFull(facts, use, request) ?? whyBarred(facts.name);
-    if (unfit) {
-      tally.count(unfit);
+    const failure =
+      profile.checkEligibility(facts, request) ?? profile.checkCapacity(facts, use, request) ?? checkBarred(facts.name);
+    if (failure) {
+      counts.count(failure);
       continue;
     }
-    const kept = preferred?.has(facts.name) ? KEPT_POINTS : 0;
-    const liking = kept + profile.liking(facts, request, images);
+    const bonus = preferred?.has(facts.name) ? NOMINATED_NODE_BONUS : 0;
+    const staticScore = bonus + profile.staticScore(facts, request, images);
     blocks.add(facts.labels, {
       node,
-      liking,
-      score: liking + profile.room(facts, use, request),
-      chance: random.next(),
+      staticScore,
+      score: staticScore + profile.resourceScore(facts, use, request),
+      tieBreak: random.next(),
     });
   }
-  blocks.begin();
+  blocks.build();
   return blocks;
 }
 
 /** The first of the block has taken one more. */
-function rankAgain(block: Block<Candidate>, { request, profile }: Wanted, random: Random, tally: Tally): void {
+function rescore(
+  block: Block<Candidate>,
+  { request, profile }: PlacementQuery,
+  random: Random,
+  counts: FailureCounts,
+): void {
   const { first } = block;
   const { facts, use } = first.node;
-  const full = profile.whyFull(facts, use, request);
+  const full = profile.checkCapacity(facts, use, request);
   if (full) {
-    tally.count(full);
+    counts.count(full);
     block.dropFirst();
     return;
   }
-  first.score = first.liking + profile.room(facts, use, request);
-  first.chance = random.next();
+  first.score = first.staticScore + profile.resourceScore(facts, use, request);
+  first.tieBreak = random.next();
   block.reranked();
 }

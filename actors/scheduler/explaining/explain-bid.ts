@@ -2,62 +2,64 @@
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodesExplained, Obstacle, ReasonCount, ScoredNode } from '../../../schemas/messages/placement.js';
 import type { Ledger, LedgerNode } from '../bidding/ledger.js';
-import type { Wanted } from '../bidding/place.js';
-import { type Domains, domainsOf, type PlaceRules, pointsOf, whyNotThere } from '../topology/place-rules.js';
+import type { PlacementQuery } from '../bidding/place.js';
+import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from '../topology/topology-rules.js';
 import { localRules } from '../topology/local-rules.js';
-import { whyBarredBy } from '../volumes/barred-nodes.js';
-import { hurdlesOf, lackOf, type Trial, trialOf } from './hurdles.js';
+import { barredNodeFilter } from '../volumes/barred-nodes.js';
+import { hurdlesOf, shortfallOf, type HurdleInput, hurdleInputOf } from './hurdles.js';
 
 /** Nodes that an explanation names. */
 const BEST_MAX = 12;
 const NAMES_MAX = 3;
 const OBSTACLES_MAX = 16;
 
-type Sought = Pick<Wanted, 'request' | 'rules' | 'profile' | 'images'>;
+type ExplainQuery = Pick<PlacementQuery, 'request' | 'rules' | 'profile' | 'images'>;
 
 /** One pod, over all nodes of the ledger. */
-export function explainBid(ledger: Ledger, sought: Sought, runsOn?: string): NodesExplained {
-  const explained = new Explaining(sought);
-  for (const node of ledger.nodes) explained.look(node, node.facts.name === runsOn);
+export function explainBid(ledger: Ledger, query: ExplainQuery, runsOn?: string): NodesExplained {
+  const explained = new ExplanationBuilder(query);
+  for (const node of ledger.nodes) explained.addNode(node, node.facts.name === runsOn);
   return explained.result();
 }
 
-class Explaining {
-  readonly #trial: Trial;
-  readonly #rules: PlaceRules | undefined;
-  readonly #whyBarred: ReturnType<typeof whyBarredBy>;
+class ExplanationBuilder {
+  readonly #input: HurdleInput;
+  readonly #rules: TopologyRules | undefined;
+  readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
   readonly #reasons = new Map<string, { nodes: number; names: string[] }>();
   readonly #obstacles = new Map<string, Obstacle>();
   readonly #fitting: ScoredNode[] = [];
   #nodes = 0;
   #runsOn: ScoredNode | undefined;
 
-  constructor(private readonly sought: Sought) {
-    this.#trial = trialOf(sought.profile, sought.request);
-    this.#rules = sought.rules && localRules(sought.rules);
-    this.#whyBarred = whyBarredBy(sought.rules?.barred);
+  constructor(private readonly query: ExplainQuery) {
+    this.#input = hurdleInputOf(query.profile, query.request);
+    this.#rules = query.rules && localRules(query.rules);
+    this.#checkBarred = barredNodeFilter(query.rules?.barred);
   }
 
-  look(node: LedgerNode, isWhereItRuns: boolean): void {
-    const { profile, request } = this.sought;
+  addNode(node: LedgerNode, isCurrentNode: boolean): void {
+    const { profile, request } = this.query;
     const { facts, use } = node;
     const rules = this.#rules;
     const domains = rules && domainsOf(rules, facts.labels);
     this.#nodes++;
-    const unfit =
-      profile.whyUnfit(facts, use, request) ?? this.#whyBarred(facts.name) ?? (rules && whyNotThere(rules, domains!));
-    if (unfit) {
-      for (const reason of unfit.reasons) this.#count(reason, facts.name);
-      this.#obstruct(node, domains);
+    const failure =
+      profile.checkFit(facts, use, request) ??
+      this.#checkBarred(facts.name) ??
+      (rules && checkTopology(rules, domains!));
+    if (failure) {
+      for (const reason of failure.reasons) this.#count(reason, facts.name);
+      this.#addObstacle(node, domains);
       return;
     }
     const scored = this.#scored(node, domains);
     this.#fitting.push(scored);
-    if (isWhereItRuns) this.#runsOn = scored;
+    if (isCurrentNode) this.#runsOn = scored;
   }
 
   #scored({ facts, use }: LedgerNode, domains: Domains | undefined): ScoredNode {
-    const { profile, request, images } = this.sought;
+    const { profile, request, images } = this.query;
     const parts = { ...profile.parts(facts, use, request, images), ...this.#rulePoints(domains) };
     const total = Object.values(parts).reduce((sum, points) => sum + points, 0);
     return { node: facts.name, total, parts };
@@ -70,10 +72,10 @@ class Explaining {
       const points = rules.points.filter((each) => each.isSpread === isSpread);
       return points.length === 0 ? undefined : pointsOf({ ...rules, points }, domains);
     };
-    const [spread, company] = [of(true), of(false)];
+    const [spread, affinity] = [of(true), of(false)];
     return {
       ...(spread === undefined ? {} : { PodTopologySpread: spread }),
-      ...(company === undefined ? {} : { InterPodAffinity: company }),
+      ...(affinity === undefined ? {} : { InterPodAffinity: affinity }),
     };
   }
 
@@ -84,12 +86,12 @@ class Explaining {
     this.#reasons.set(reason, counted);
   }
 
-  #obstruct({ facts, use }: LedgerNode, domains: Domains | undefined): void {
-    const barred = this.#whyBarred(facts.name);
-    const hurdles = hurdlesOf(this.#trial, facts, use, { barred, rules: this.#rules, domains });
+  #addObstacle({ facts, use }: LedgerNode, domains: Domains | undefined): void {
+    const barred = this.#checkBarred(facts.name);
+    const hurdles = hurdlesOf(this.#input, facts, use, { barred, rules: this.#rules, domains });
     const lacking: Record<string, number> = {};
     for (const { kind, what } of hurdles)
-      if (kind === 'resource') lacking[what] = lackOf(what, this.#trial, facts, use);
+      if (kind === 'resource') lacking[what] = shortfallOf(what, this.#input, facts, use);
     const obstacle = {
       hurdles,
       nodes: 1,
@@ -97,7 +99,7 @@ class Explaining {
       ...(Object.keys(lacking).length > 0 ? { lacking } : {}),
     };
     const key = JSON.stringify(hurdles);
-    this.#obstacles.set(key, joinedObstacle(this.#obstacles.get(key), obstacle, this.sought.request));
+    this.#obstacles.set(key, mergeObstacles(this.#obstacles.get(key), obstacle, this.query.request));
   }
 
   result(): NodesExplained {
@@ -113,7 +115,7 @@ class Explaining {
 }
 
 /** Joins the explanations of several pools. */
-export function joinedNodes(all: readonly NodesExplained[], request: PodRequest): NodesExplained {
+export function mergeExplanations(all: readonly NodesExplained[], request: PodRequest): NodesExplained {
   const reasons = new Map<string, ReasonCount>();
   const obstacles = new Map<string, Obstacle>();
   for (const each of all) {
@@ -124,7 +126,7 @@ export function joinedNodes(all: readonly NodesExplained[], request: PodRequest)
     }
     for (const obstacle of each.obstacles) {
       const key = JSON.stringify(obstacle.hurdles);
-      obstacles.set(key, joinedObstacle(obstacles.get(key), obstacle, request));
+      obstacles.set(key, mergeObstacles(obstacles.get(key), obstacle, request));
     }
   }
   const runsOn = all.find((each) => each.runsOn)?.runsOn;
@@ -141,7 +143,7 @@ export function joinedNodes(all: readonly NodesExplained[], request: PodRequest)
   };
 }
 
-function joinedObstacle(known: Obstacle | undefined, more: Obstacle, request: PodRequest): Obstacle {
+function mergeObstacles(known: Obstacle | undefined, more: Obstacle, request: PodRequest): Obstacle {
   if (!known) return more;
   const [near, far] = distanceOf(more, request) < distanceOf(known, request) ? [more, known] : [known, more];
   return {

@@ -13,27 +13,27 @@ import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { Pool } from '../auction/pools.js';
-import type { RoundParts } from '../auction/rounds.js';
+import type { RoundDependencies } from '../auction/rounds.js';
 import { podRequestOf } from '../facts/pod-request.js';
 import { podIdentityOf } from '../facts/pod-identity.js';
 import { type BoundPod, type UnboundPod, unboundPodOf } from '../facts/scheduling-views.js';
-import { silentPool } from './auction-memory.js';
-import { joinedNodes } from './explain-bid.js';
+import { silentPool } from './auction-history.js';
+import { mergeExplanations } from './explain-bid.js';
 
 /** A pool that doesn't answer within this time counts as silent, since a user waits for the explanation. */
-const ANSWER_MS = 2_000;
+const TIMEOUT_MS = 2_000;
 
-export interface ExplainerParts extends RoundParts {
+export interface ExplainerDependencies extends RoundDependencies {
   readonly bound: View<BoundPod>;
 }
 
-type Said = { readonly pool: Pool; readonly bid: NodesExplained | undefined };
+type PoolAnswer = { readonly pool: Pool; readonly bid: NodesExplained | undefined };
 
 export class Explainer {
-  constructor(private readonly parts: ExplainerParts) {}
+  constructor(private readonly dependencies: ExplainerDependencies) {}
 
   async explain(key: ObjectKey): Promise<Explanation> {
-    const { self, configuration, memory } = this.parts;
+    const { self, configuration, history } = this.dependencies;
     const stored = await self.client.read('pods', key);
     if (!stored) return { kind: 'absent' };
     const pod = stored.object as Pod;
@@ -42,7 +42,7 @@ export class Explainer {
     const profiles = [...configuration.profiles.keys()];
     const standing = this.#standingOf(pod, profiles);
     const weights = configuration.profiles.get(request.profile)?.scores;
-    const held = memory.of(metadata.uid);
+    const held = history.of(metadata.uid);
     const message = status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
     return {
       kind: 'explained',
@@ -72,35 +72,35 @@ export class Explainer {
 
   /** What an auction of the pod alone would bring. Its profile is one of ours. */
   async now(pod: Pod, key: ObjectKey): Promise<AuctionNow> {
-    const { pools: keeper } = this.parts;
-    const sought = unboundPodOf(pod, key);
-    const pools = keeper.all.filter(({ nodes }) => nodes.size > 0);
-    const calls = this.#callsFor(sought, pod.spec.nodeName || undefined, pools);
+    const { pools: manager } = this.dependencies;
+    const incoming = unboundPodOf(pod, key);
+    const pools = manager.all.filter(({ nodes }) => nodes.size > 0);
+    const calls = this.#callsFor(incoming, pod.spec.nodeName || undefined, pools);
     const all = await Promise.all(pools.map((pool, i) => this.#ask(pool, calls[i]!)));
     const bids = all.flatMap(({ bid }) => bid ?? []);
     const silent = all.filter(({ bid }) => bid === undefined);
     return {
-      ...joinedNodes(bids, sought.request),
-      pools: all.map(poolSaid),
+      ...mergeExplanations(bids, incoming.request),
+      pools: all.map(summarizeAnswer),
       silentNodes: silent.reduce((sum, { pool }) => sum + pool.nodes.size, 0),
     };
   }
 
   /** Made in one go: meanwhile the pod is not in the locations. */
   #callsFor(pod: UnboundPod, node: string | undefined, pools: readonly Pool[]): CallForExplanation[] {
-    const { neighbourhood, configuration, unbound, images, pools: keeper } = this.parts;
+    const { cluster, configuration, unbound, images, pools: manager } = this.dependencies;
     const profile = configuration.profiles.get(pod.request.profile)!;
     const imageSpread = images.of(pod.request.images);
-    const rulesOfAll = neighbourhood.without(pod, () => {
-      const rules = neighbourhood.rulesFor(pod, profile);
-      return rules && pools.map((pool): DomainRules => neighbourhood.forPool(rules, pool));
+    const rulesOfAll = cluster.without(pod, () => {
+      const rules = cluster.rulesFor(pod, profile);
+      return rules && pools.map((pool): DomainRules => cluster.forPool(rules, pool));
     });
     return pools.map((pool, i) => ({
       request: pod.request,
       priority: pod.priority,
       count: 1,
       podsRevision: unbound.revision,
-      assignment: keeper.versionOf(pool),
+      assignment: manager.versionOf(pool),
       nominees: [pod.uid],
       ...(imageSpread ? { imageSpread } : {}),
       ...(rulesOfAll ? { rules: rulesOfAll[i]! } : {}),
@@ -108,11 +108,11 @@ export class Explainer {
     }));
   }
 
-  async #ask(pool: Pool, call: CallForExplanation): Promise<Said> {
-    const { pools: keeper } = this.parts;
-    if (!keeper.isServed(pool)) return { pool, bid: undefined };
+  async #ask(pool: Pool, call: CallForExplanation): Promise<PoolAnswer> {
+    const { pools: manager } = this.dependencies;
+    if (!manager.isAssigned(pool)) return { pool, bid: undefined };
     try {
-      const bid: BidExplained = await keeper.bidder(pool).explain(call, ANSWER_MS);
+      const bid: BidExplained = await manager.bidder(pool).explain(call, TIMEOUT_MS);
       return { pool, bid: bid.kind === 'explained' ? bid : undefined };
     } catch {
       return { pool, bid: undefined };
@@ -120,7 +120,7 @@ export class Explainer {
   }
 }
 
-function poolSaid({ pool, bid }: Said): PoolSaid {
+function summarizeAnswer({ pool, bid }: PoolAnswer): PoolSaid {
   if (!bid) return silentPool(pool);
   const [best] = bid.best;
   return {

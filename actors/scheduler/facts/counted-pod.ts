@@ -5,7 +5,7 @@ import { compareQuantities } from '../../../schemas/meta/quantity.js';
 type Requests = Readonly<Record<string, string>>;
 
 /** What the node's agent has set aside, and what it has put into effect: for a container, or, in the pod's status, for all of them together. */
-interface Held {
+interface ResourceStatus {
   readonly name?: string;
   readonly allocatedResources?: Requests;
   readonly resources?: { readonly requests?: Requests };
@@ -13,17 +13,17 @@ interface Held {
 
 /** The same pod, mostly: of pods that nobody resizes nothing is made. */
 export function asItCounts(pod: Pod): Pod {
-  const status = (pod.status ?? {}) as Held & {
-    containerStatuses?: readonly Held[];
-    initContainerStatuses?: readonly Held[];
+  const status = (pod.status ?? {}) as ResourceStatus & {
+    containerStatuses?: readonly ResourceStatus[];
+    initContainerStatuses?: readonly ResourceStatus[];
   };
   const { containerStatuses = [], initContainerStatuses = [] } = status;
   if (containerStatuses.length + initContainerStatuses.length === 0) return pod;
   const { containers, initContainers } = pod.spec;
   const infeasible = isInfeasible(pod);
-  const counted = countedAll(containers, containerStatuses, infeasible);
-  const countedInit = initContainers && countedAll(initContainers, initContainerStatuses, infeasible);
-  const whole = pod.spec.resources?.requests && status.resources && countedRequests(pod.spec, status, infeasible);
+  const counted = effectiveContainers(containers, containerStatuses, infeasible);
+  const countedInit = initContainers && effectiveContainers(initContainers, initContainerStatuses, infeasible);
+  const whole = pod.spec.resources?.requests && status.resources && effectiveRequests(pod.spec, status, infeasible);
   if (counted === containers && countedInit === initContainers && !whole) return pod;
   const spec = {
     ...pod.spec,
@@ -37,14 +37,18 @@ export function asItCounts(pod: Pod): Pod {
 const isInfeasible = ({ status }: Pod): boolean =>
   status?.conditions?.some(({ type, reason }) => type === 'PodResizePending' && reason === 'Infeasible') === true;
 
-function countedAll(containers: Container[], statuses: readonly Held[], infeasible: boolean): Container[] {
+function effectiveContainers(
+  containers: Container[],
+  statuses: readonly ResourceStatus[],
+  infeasible: boolean,
+): Container[] {
   let counted: Container[] | undefined;
   for (let i = 0; i < containers.length; i++) {
     const container = containers[i]!;
     // The agent reports them in the order of the spec.
     const status =
       statuses[i]?.name === container.name ? statuses[i] : statuses.find(({ name }) => name === container.name);
-    const requests = status && countedRequests(container, status, infeasible);
+    const requests = status && effectiveRequests(container, status, infeasible);
     if (!requests) continue;
     counted ??= [...containers];
     counted[i] = { ...container, resources: { ...container.resources, requests } } as Container;
@@ -53,22 +57,22 @@ function countedAll(containers: Container[], statuses: readonly Held[], infeasib
 }
 
 /** Undefined: as its spec says. */
-function countedRequests(
+function effectiveRequests(
   { resources }: Pick<Container, 'resources'>,
-  held: Held,
+  reported: ResourceStatus,
   infeasible: boolean,
 ): Requests | undefined {
-  const asked = (resources?.requests ?? {}) as Requests;
+  const requested = (resources?.requests ?? {}) as Requests;
   let counted: Record<string, string> | undefined;
-  for (const had of [held.allocatedResources, held.resources?.requests]) {
+  for (const had of [reported.allocatedResources, reported.resources?.requests]) {
     for (const name in had) {
       const amount = had[name]!;
-      const known = (counted ?? asked)[name];
+      const known = (counted ?? requested)[name];
       if (amount === known) continue;
       const isFirst = infeasible && counted?.[name] === undefined;
       if (known !== undefined && !isFirst && compareQuantities(amount, known) <= 0) continue;
-      counted = { ...(counted ?? (infeasible ? {} : asked)), [name]: amount };
+      counted = { ...(counted ?? (infeasible ? {} : requested)), [name]: amount };
     }
   }
-  return counted && { ...asked, ...counted };
+  return counted && { ...requested, ...counted };
 }

@@ -27,12 +27,12 @@ export const imageIds = (names: readonly string[]): readonly number[] => names.m
 type Listed = NonNullable<NonNullable<Node['status']>['images']>;
 
 /** By the list, which the versions of a node may share. */
-const remembered = new WeakMap<object, NodeImages>();
+const cache = new WeakMap<object, NodeImages>();
 
 export function nodeImages(listed: Listed | undefined): NodeImages {
   if (!listed?.length) return noImages;
-  let images = remembered.get(listed);
-  if (!images) remembered.set(listed, (images = packed(listed)));
+  let images = cache.get(listed);
+  if (!images) cache.set(listed, (images = packed(listed)));
   return images;
 }
 

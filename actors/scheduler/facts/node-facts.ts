@@ -22,7 +22,7 @@ export interface NodeFacts {
 }
 
 /** Without a prototype: `constructor` is a legal name of a label, and no node has it that wasn't given it. */
-const bare = (labels: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
+const withoutPrototype = (labels: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
   Object.setPrototypeOf({ ...labels }, null);
 
 export function nodeFacts(object: KubeObject): NodeFacts {
@@ -33,7 +33,7 @@ export function nodeFacts(object: KubeObject): NodeFacts {
   for (const resource in rest) others[resource] = valueOf(rest[resource] as string);
   const facts = {
     name: metadata.name,
-    labels: bare(metadata.labels),
+    labels: withoutPrototype(metadata.labels),
     taints: spec?.taints ?? [],
     unschedulable: spec?.unschedulable === true,
     cpuMillis: milliOf(cpu),

@@ -4,16 +4,16 @@ import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { hostPortsOf, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
 import type { NodeTerm, PodRequest } from '../../../schemas/messages/auction.js';
 import { mountedDisks } from './mounted-disks.js';
-import { companyOf } from './pod-company.js';
+import { topologyConstraintsOf } from './topology-constraints.js';
 import { requiredFeatures } from './required-features.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';
 
 /** What a container is thought to need when it doesn't say: spreads pods without requests. */
-const SCORED_IF_UNSAID = { cpu: 100, memory: 200 * 1024 * 1024 };
+const DEFAULT_SCORING_REQUESTS = { cpu: 100, memory: 200 * 1024 * 1024 };
 const CLASSES_MAX = 4096;
 
-type Asked = Omit<PodRequest, 'class'>;
+type RequestFields = Omit<PodRequest, 'class'>;
 
 function nodeRules({
   nodeSelector,
@@ -35,10 +35,10 @@ function imagesOf({ containers, initContainers = [] }: PodSpec): string[] {
   return [...initContainers, ...containers].flatMap(({ image }) => image ?? []);
 }
 
-function makeRequest(pod: Pod): Asked {
+function makeRequest(pod: Pod): RequestFields {
   const { spec } = pod;
   const { cpu = 0, memory = 0, ...others } = podNeeds(spec);
-  const scored = podNeeds(spec, SCORED_IF_UNSAID);
+  const scored = podNeeds(spec, DEFAULT_SCORING_REQUESTS);
   const [claims, disks, features] = [claimsOf(pod), mountedDisks(spec), requiredFeatures(spec)];
   return {
     profile: spec.schedulerName ?? DEFAULT_SCHEDULER,
@@ -54,13 +54,13 @@ function makeRequest(pod: Pod): Asked {
     ...(features.length > 0 ? { features } : {}),
     ...(claims.length > 0 ? { claims } : {}),
     ...(disks.length > 0 ? { disks } : {}),
-    ...companyOf(pod),
+    ...topologyConstraintsOf(pod),
   };
 }
 
 const known = new Map<string, PodRequest>();
 
-const asked = ({ resources, ports, restartPolicy, image }: Container) => [
+const schedulingFields = ({ resources, ports, restartPolicy, image }: Container) => [
   resources?.requests,
   ports,
   restartPolicy,
@@ -71,7 +71,7 @@ const asked = ({ resources, ports, restartPolicy, image }: Container) => [
  * By the spec, which the versions of a bound pod share: a change of status costs nothing. What is remembered must not lead back to the pod: until it collects everything,
  * the collector takes what a WeakMap holds for needed, and so would keep each pod that ever was.
  */
-const remembered = new WeakMap<PodSpec, PodRequest>();
+const cacheBySpec = new WeakMap<PodSpec, PodRequest>();
 
 /** The last unbound pod: several views ask for it right after each other, and never again, since it gets another spec with its node. */
 let last: { readonly pod: Pod; readonly request: PodRequest } | undefined;
@@ -80,29 +80,29 @@ let last: { readonly pod: Pod; readonly request: PodRequest } | undefined;
 export function podRequestOf(pod: Pod): PodRequest {
   const { spec } = pod;
   if (!spec.nodeName) {
-    if (last?.pod !== pod) last = { pod, request: interned(pod) };
+    if (last?.pod !== pod) last = { pod, request: intern(pod) };
     return last.request;
   }
-  let request = remembered.get(spec);
+  let request = cacheBySpec.get(spec);
   if (request) return request;
-  request = interned(pod);
-  if (!request.self) remembered.set(spec, request); // To a pod with selectors of its own its labels matter, too.
+  request = intern(pod);
+  if (!request.self) cacheBySpec.set(spec, request); // To a pod with selectors of its own its labels matter, too.
   return request;
 }
 
-function interned(pod: Pod): PodRequest {
+function intern(pod: Pod): PodRequest {
   const { spec } = pod;
-  const company = companyOf(pod);
+  const constraints = topologyConstraintsOf(pod);
   const key = JSON.stringify([
-    spec.containers.map(asked),
-    spec.initContainers?.map(asked),
+    spec.containers.map(schedulingFields),
+    spec.initContainers?.map(schedulingFields),
     spec.resources?.requests,
     spec.overhead,
     spec.nodeSelector,
     spec.affinity?.nodeAffinity,
     spec.tolerations,
     spec.schedulerName,
-    ...(company.self ? [company] : []),
+    ...(constraints.self ? [constraints] : []),
     ...claimsOf(pod),
     ...mountedDisks(spec),
     ...requiredFeatures(spec),

@@ -1,14 +1,14 @@
 /** Kubernetes' NodeAffinity: node selector and required terms. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
-import { hopeless, type Unfit } from './unfit.js';
+import { unresolvable, type FilterFailure } from './filter-failure.js';
 
-const NO_AFFINITY = hopeless("node(s) didn't match Pod's node affinity/selector");
+const NO_AFFINITY = unresolvable("node(s) didn't match Pod's node affinity/selector");
 
-export function whyUnwanted(
+export function checkRequiredNodeAffinity(
   node: Located,
   { nodeSelector, requiredTerms }: Pick<PodRequest, 'nodeSelector' | 'requiredTerms'>,
-): Unfit | undefined {
+): FilterFailure | undefined {
   for (const label in nodeSelector) if (node.labels[label] !== nodeSelector[label]) return NO_AFFINITY;
   if (requiredTerms && !requiredTerms.some((term) => matchesTerm(term, node))) return NO_AFFINITY;
   return undefined;

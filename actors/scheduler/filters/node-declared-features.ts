@@ -1,9 +1,9 @@
 /** Kubernetes' NodeDeclaredFeatures: nodes whose agents can do what the pod needs. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
-import { hopeless, type Unfit } from './unfit.js';
+import { unresolvable, type FilterFailure } from './filter-failure.js';
 
-const TOO_FEW = hopeless("node(s) didn't match Pod's required features");
+const MISSING_FEATURES = unresolvable("node(s) didn't match Pod's required features");
 
-export const whyUnable = (node: NodeFacts, { features }: PodRequest): Unfit | undefined =>
-  features?.every((feature) => node.features.includes(feature)) === false ? TOO_FEW : undefined;
+export const checkDeclaredFeatures = (node: NodeFacts, { features }: PodRequest): FilterFailure | undefined =>
+  features?.every((feature) => node.features.includes(feature)) === false ? MISSING_FEATURES : undefined;

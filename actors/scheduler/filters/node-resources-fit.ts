@@ -1,16 +1,16 @@
 /** Kubernetes' NodeResourcesFit: what is left of the node, for one more such pod. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
-import type { NodeUse, Unfit } from './unfit.js';
+import type { NodeUse, FilterFailure } from './filter-failure.js';
 
 /** Allocates nothing when it fits. */
-export function whyTooSmall(node: NodeFacts, use: NodeUse, request: PodRequest): Unfit | undefined {
+export function checkResources(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined {
   const { cpuMillis, memoryBytes, others } = request;
   let reasons: string[] | undefined;
-  let hopeless = false;
+  let unresolvable = false;
   const lacks = (reason: string, impossible: boolean) => {
     (reasons ??= []).push(reason);
-    hopeless ||= impossible;
+    unresolvable ||= impossible;
   };
   if (use.pods + 1 > node.pods) lacks('Too many pods', false);
   if (cpuMillis > 0 && use.cpuMillis + cpuMillis > node.cpuMillis)
@@ -24,5 +24,5 @@ export function whyTooSmall(node: NodeFacts, use: NodeUse, request: PodRequest):
     if (amount > 0 && (use.others.get(resource) ?? 0) + amount > total)
       lacks(`Insufficient ${resource}`, amount > total);
   }
-  return reasons && { reasons, hopeless };
+  return reasons && { reasons, unresolvable };
 }

@@ -2,11 +2,14 @@
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
-import { hopeless, type Unfit } from './unfit.js';
+import { unresolvable, type FilterFailure } from './filter-failure.js';
 
-const TAINTED = hopeless('node(s) had untolerated taint(s)');
+const TAINTED = unresolvable('node(s) had untolerated taint(s)');
 
-export function whyTainted({ taints }: NodeFacts, { tolerations }: Pick<PodRequest, 'tolerations'>): Unfit | undefined {
+export function checkTaints(
+  { taints }: NodeFacts,
+  { tolerations }: Pick<PodRequest, 'tolerations'>,
+): FilterFailure | undefined {
   for (const taint of taints) {
     if (taint.effect !== 'PreferNoSchedule' && !isTolerated(taint, tolerations)) return TAINTED;
   }

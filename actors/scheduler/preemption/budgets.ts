@@ -18,19 +18,19 @@ export class BudgetAllowance {
   constructor(private readonly budgets: View<PodDisruptionBudget>) {}
 
   /** Candidates must come in order of importance. Answers those whose eviction would exceed a budget, if all before them go. */
-  kept(candidates: readonly Occupant[]): ReadonlySet<Occupant> {
-    const kept = new Set<Occupant>();
-    if (this.budgets.size === 0) return kept;
+  violating(candidates: readonly Occupant[]): ReadonlySet<Occupant> {
+    const violating = new Set<Occupant>();
+    if (this.budgets.size === 0) return violating;
     const taken = new Map<string, number>();
     for (const candidate of candidates) {
       for (const budget of this.#budgetsOf(candidate)) {
         const { uid } = budget.metadata;
         const used = (taken.get(uid) ?? 0) + 1;
         taken.set(uid, used);
-        if (used > this.#left(budget)) kept.add(candidate);
+        if (used > this.#remaining(budget)) violating.add(candidate);
       }
     }
-    return kept;
+    return violating;
   }
 
   spend(victims: readonly Occupant[]): void {
@@ -42,7 +42,7 @@ export class BudgetAllowance {
     }
   }
 
-  #left(budget: PodDisruptionBudget): number {
+  #remaining(budget: PodDisruptionBudget): number {
     return statusOf(budget).disruptionsAllowed - (this.#spent.get(budget.metadata.uid) ?? 0);
   }
 

@@ -1,7 +1,7 @@
 /** Which pods of a node would have to go for a pod of higher priority: kube-scheduler's DefaultPreemption. Pure; the trial is as before afterwards. */
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.js';
-import type { Unfit } from '../filters/unfit.js';
+import type { FilterFailure } from '../filters/filter-failure.js';
 
 /** A pod that runs on the node, as far as a view shows it. */
 export interface Occupant {
@@ -16,14 +16,14 @@ export interface Occupant {
 }
 
 /** The node, with pods taken off and put back for a moment. */
-export interface Trial {
+export interface DryRun {
   remove(occupant: Occupant): void;
   add(occupant: Occupant): void;
   /** Why the newcomer would not fit now. */
-  whyUnfit(): Unfit | undefined;
+  checkFit(): FilterFailure | undefined;
 }
 
-export interface Sacrifice {
+export interface VictimSet {
   /** The most important first. Those that are going anyway are not among them. */
   readonly victims: readonly Occupant[];
   /** How many of them a disruption budget would keep. */
@@ -31,12 +31,12 @@ export interface Sacrifice {
 }
 
 /** none: no pod there is of lower priority, and the newcomer doesn't fit. unfit: it would not help if all such pods went. */
-export type Choice =
+export type VictimChoice =
   | { readonly kind: 'none' }
-  | { readonly kind: 'unfit'; readonly unfit: Unfit }
-  | { readonly kind: 'sacrifice'; readonly sacrifice: Sacrifice };
+  | { readonly kind: 'unfit'; readonly failure: FilterFailure }
+  | { readonly kind: 'victims'; readonly victimSet: VictimSet };
 
-const NONE: Choice = { kind: 'none' };
+const NONE: VictimChoice = { kind: 'none' };
 
 const started = ({ startTime }: Occupant): string => startTime ?? '~'; // Not yet: later than all.
 
@@ -54,36 +54,36 @@ function byImportance(a: Occupant, b: Occupant): number {
 export function chooseVictims(
   occupants: Iterable<Occupant>,
   priority: number,
-  trial: Trial,
-  kept: (candidates: readonly Occupant[]) => ReadonlySet<Occupant>,
-): Choice {
+  dryRun: DryRun,
+  findViolating: (candidates: readonly Occupant[]) => ReadonlySet<Occupant>,
+): VictimChoice {
   const lower: Occupant[] = [];
   for (const occupant of occupants) if (occupant.priority < priority) lower.push(occupant);
-  for (const occupant of lower) trial.remove(occupant);
-  const unfit = trial.whyUnfit();
-  if (unfit) {
-    for (const occupant of lower) trial.add(occupant);
-    return lower.length === 0 ? NONE : { kind: 'unfit', unfit };
+  for (const occupant of lower) dryRun.remove(occupant);
+  const failure = dryRun.checkFit();
+  if (failure) {
+    for (const occupant of lower) dryRun.add(occupant);
+    return lower.length === 0 ? NONE : { kind: 'unfit', failure };
   }
-  const sacrifice = reprieve(lower, trial, kept);
-  for (const occupant of lower) if (occupant.isTerminating) trial.add(occupant);
-  for (const victim of sacrifice.victims) trial.add(victim);
-  return { kind: 'sacrifice', sacrifice };
+  const victimSet = reprieve(lower, dryRun, findViolating);
+  for (const occupant of lower) if (occupant.isTerminating) dryRun.add(occupant);
+  for (const victim of victimSet.victims) dryRun.add(victim);
+  return { kind: 'victims', victimSet };
 }
 
 function reprieve(
   lower: readonly Occupant[],
-  trial: Trial,
-  kept: (candidates: readonly Occupant[]) => ReadonlySet<Occupant>,
-): Sacrifice {
+  dryRun: DryRun,
+  findViolating: (candidates: readonly Occupant[]) => ReadonlySet<Occupant>,
+): VictimSet {
   const candidates = lower.filter(({ isTerminating }) => !isTerminating).sort(byImportance);
-  const violating = kept(candidates);
+  const violating = findViolating(candidates);
   const victims: Occupant[] = [];
   let violations = 0;
   const consider = (candidate: Occupant): boolean => {
-    trial.add(candidate);
-    if (!trial.whyUnfit()) return false;
-    trial.remove(candidate);
+    dryRun.add(candidate);
+    if (!dryRun.checkFit()) return false;
+    dryRun.remove(candidate);
     victims.push(candidate);
     return true;
   };

@@ -7,19 +7,19 @@ import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
-import { isRefusedForNow } from '../refusals.js';
+import { isRetryableRejection } from '../refusals.js';
 
 const BUDGET_MS = 10_000;
-const PAUSE_MIN_MS = 100;
-const PAUSE_MAX_MS = 5_000;
+const RETRY_DELAY_MIN_MS = 100;
+const RETRY_DELAY_MAX_MS = 5_000;
 
 const isGone = (error: unknown): boolean => error instanceof StatusError && (error.code === 404 || error.code === 409);
 
 export class Evictions {
   /** By uid: victims that no view shows going yet. */
-  readonly #underWay = new Map<string, Victim>();
+  readonly #inFlight = new Map<string, Victim>();
   /** The same by node. */
-  readonly #leaving = new Map<string, Set<Victim>>();
+  readonly #inFlightByNode = new Map<string, Set<Victim>>();
 
   constructor(
     private readonly self: ActorContext,
@@ -28,35 +28,35 @@ export class Evictions {
   ) {}
 
   /** Somebody of lower priority is leaving the node. */
-  isLeft(node: string, priority: number): boolean {
-    for (const victim of this.#leaving.get(node) ?? []) if (victim.priority < priority) return true;
+  hasTerminatingVictim(node: string, priority: number): boolean {
+    for (const victim of this.#inFlightByNode.get(node) ?? []) if (victim.priority < priority) return true;
     for (const pod of this.bound.by('node', node)) if (pod.isTerminating && pod.priority < priority) return true;
     return false;
   }
 
-  underWay(): Victim[] {
-    return [...this.#underWay.values()];
+  inFlight(): Victim[] {
+    return [...this.#inFlight.values()];
   }
 
   /** Not awaited. */
-  begin(preemptor: UnboundPod, node: string, victims: readonly Victim[]): void {
+  start(preemptor: UnboundPod, node: string, victims: readonly Victim[]): void {
     for (const victim of victims) void this.#evict(preemptor, node, victim).catch(() => {}); // Stopped.
   }
 
   async #evict(preemptor: UnboundPod, node: string, victim: Victim): Promise<void> {
-    if (this.#underWay.has(victim.uid)) return;
-    const leaving = this.#leaving.get(node) ?? new Set();
-    this.#leaving.set(node, leaving.add(victim));
-    this.#underWay.set(victim.uid, victim);
+    if (this.#inFlight.has(victim.uid)) return;
+    const leaving = this.#inFlightByNode.get(node) ?? new Set();
+    this.#inFlightByNode.set(node, leaving.add(victim));
+    this.#inFlight.set(victim.uid, victim);
     try {
       const revision = await this.#evictUntilKnown(preemptor, victim);
       if (revision === undefined) return;
-      this.#tell(preemptor, node, victim);
+      this.#recordEvent(preemptor, node, victim);
       await this.bound.reached(revision);
     } finally {
-      this.#underWay.delete(victim.uid);
+      this.#inFlight.delete(victim.uid);
       leaving.delete(victim);
-      if (leaving.size === 0) this.#leaving.delete(node);
+      if (leaving.size === 0) this.#inFlightByNode.delete(node);
     }
   }
 
@@ -67,7 +67,7 @@ export class Evictions {
     const message = `${request.profile}: preempting to accommodate a higher priority pod`;
     const newId = () => `preempt/${uid}/${by}/${random.next()}`;
     let askId = newId();
-    for (let pauseMs = PAUSE_MIN_MS; ; pauseMs = Math.min(pauseMs * 2, PAUSE_MAX_MS)) {
+    for (let delayMs = RETRY_DELAY_MIN_MS; ; delayMs = Math.min(delayMs * 2, RETRY_DELAY_MAX_MS)) {
       try {
         const { stored } = await client.evict(
           key,
@@ -78,13 +78,13 @@ export class Evictions {
       } catch (error) {
         if (this.signal.aborted) throw error;
         if (isGone(error)) return undefined;
-        if (isRefusedForNow(error)) askId = newId();
+        if (isRetryableRejection(error)) askId = newId();
       }
-      await sleep(clock, pauseMs, this.signal);
+      await sleep(clock, delayMs, this.signal);
     }
   }
 
-  #tell({ uid: by, request }: UnboundPod, node: string, { key, uid }: Victim): void {
+  #recordEvent({ uid: by, request }: UnboundPod, node: string, { key, uid }: Victim): void {
     const { namespace, name } = splitKey(key);
     this.self.events.record({
       involved: { apiVersion: 'v1', kind: 'Pod', ...(namespace ? { namespace } : {}), name, uid },

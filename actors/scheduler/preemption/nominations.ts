@@ -31,7 +31,7 @@ export const nominatedPodsView: ViewSpec<NominatedPod> = {
 };
 
 /** Writes down which node is kept for a pod that waits; undefined: none. Repeatable. */
-export function keepPlace(
+export function setNominatedNode(
   client: ResourceClient,
   { key, uid }: Pick<NominatedPod, 'key' | 'uid'>,
   node: string | undefined,
@@ -43,25 +43,28 @@ export function keepPlace(
   });
 }
 
-interface Books {
+interface NominationLedger {
   /** Its place is taken already. */
   has(uid: string): boolean;
   node(name: string): { readonly use: { change(request: PodRequest, sign: 1 | -1): void } } | undefined;
 }
 
-export interface Kept {
+export interface AppliedNominations {
   /** Nodes that are kept for the pods of the call themselves. */
   readonly own: ReadonlySet<string> | undefined;
   undo(): void;
 }
 
-const NOTHING: Kept = { own: undefined, undo: () => {} };
+const NOTHING: AppliedNominations = { own: undefined, undo: () => {} };
 
-export class KeptPlaces {
+export class Nominations {
   constructor(private readonly nominated: View<NominatedPod>) {}
 
   /** Counts as taken what is kept from the pods of a call, and the places of the others of their group, until it is undone. */
-  apply(books: Books, { priority = Number.POSITIVE_INFINITY, nominees = [], besides = [] }: CallForBids): Kept {
+  apply(
+    ledger: NominationLedger,
+    { priority = Number.POSITIVE_INFINITY, nominees = [], besides = [] }: CallForBids,
+  ): AppliedNominations {
     if (besides.length + this.nominated.size === 0) return NOTHING;
     const uids = new Set(nominees);
     const own = new Set<string>();
@@ -69,13 +72,13 @@ export class KeptPlaces {
     const placed = new Set(besides.map(({ uid }) => uid));
     for (const [, pod] of this.nominated.all()) {
       if (uids.has(pod.uid)) own.add(pod.node);
-      else if (pod.priority >= priority && !placed.has(pod.uid) && !books.has(pod.uid)) taken.push(pod);
+      else if (pod.priority >= priority && !placed.has(pod.uid) && !ledger.has(pod.uid)) taken.push(pod);
     }
-    for (const { node, request } of taken) books.node(node)?.use.change(request, 1);
+    for (const { node, request } of taken) ledger.node(node)?.use.change(request, 1);
     return {
       own: own.size > 0 ? own : undefined,
       undo: () => {
-        for (const { node, request } of taken) books.node(node)?.use.change(request, -1);
+        for (const { node, request } of taken) ledger.node(node)?.use.change(request, -1);
       },
     };
   }

@@ -1,82 +1,82 @@
 /** The cheapest places for so many equal pods if pods of lower priority went, each counting on those before it. The ledger is as before afterwards. */
 import type { CallForVictims, PodRequest, VictimOffer, VictimsBid } from '../../../schemas/messages/auction.js';
-import type { NodeUse, Unfit } from '../filters/unfit.js';
+import type { NodeUse, FilterFailure } from '../filters/filter-failure.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { CompiledProfile } from '../profiles/compiled-profile.js';
 import type { LocalRules } from '../topology/local-rules.js';
-import { domainsOf } from '../topology/place-rules.js';
-import { whyBarredBy } from '../volumes/barred-nodes.js';
+import { domainsOf } from '../topology/topology-rules.js';
+import { barredNodeFilter } from '../volumes/barred-nodes.js';
 import type { BudgetAllowance } from './budgets.js';
-import { type Choice, chooseVictims, type Occupant, type Sacrifice, type Trial } from './choose-victims.js';
-import { type Company, CompanyTrial } from './company-trial.js';
+import { type VictimChoice, chooseVictims, type Occupant, type VictimSet, type DryRun } from './choose-victims.js';
+import { type PreemptorSelectors, TopologyDryRun } from './topology-dry-run.js';
 import { comparePrices, priceOf } from './price.js';
 
 export const NOT_HELPFUL = 'Preemption is not helpful for scheduling';
 export const NO_VICTIMS = 'No preemption victims found for incoming pod';
 
 /** A node of the ledger. */
-export interface TrialNode {
+export interface DryRunNode {
   readonly facts: NodeFacts;
   readonly use: NodeUse & { change(request: PodRequest, sign: 1 | -1): void };
 }
 
 /** What is looked for, how many times. */
-export interface Sought extends Pick<CallForVictims, 'request' | 'priority' | 'count' | 'rules'> {
-  readonly profile: Pick<CompiledProfile, 'whyUnwelcome' | 'whyFull'>;
+export interface VictimQuery extends Pick<CallForVictims, 'request' | 'priority' | 'count' | 'rules'> {
+  readonly profile: Pick<CompiledProfile, 'checkEligibility' | 'checkCapacity'>;
   /** Where other pods matter: what the rules say, and which pods they mean. */
-  readonly company?: { readonly rules: LocalRules; readonly of: Company } | undefined;
+  readonly topology?: { readonly rules: LocalRules; readonly of: PreemptorSelectors } | undefined;
 }
 
 interface Candidate {
-  readonly node: TrialNode;
-  readonly sacrifice: Sacrifice;
+  readonly node: DryRunNode;
+  readonly victimSet: VictimSet;
   readonly offer: VictimOffer;
 }
 
-class NodeTrial implements Trial {
-  readonly #company: CompanyTrial | undefined;
+class NodeDryRun implements DryRun {
+  readonly #topology: TopologyDryRun | undefined;
 
   constructor(
-    private readonly node: TrialNode,
-    private readonly sought: Sought,
+    private readonly node: DryRunNode,
+    private readonly query: VictimQuery,
   ) {
-    const { company } = sought;
-    if (!company) return;
-    this.#company = new CompanyTrial(company.rules, company.of, domainsOf(company.rules, node.facts.labels));
+    const { topology } = query;
+    if (!topology) return;
+    this.#topology = new TopologyDryRun(topology.rules, topology.of, domainsOf(topology.rules, node.facts.labels));
   }
 
   remove(occupant: Occupant): void {
     this.node.use.change(occupant.request, -1);
-    this.#company?.change(occupant, 1);
+    this.#topology?.change(occupant, 1);
   }
 
   add(occupant: Occupant): void {
     this.node.use.change(occupant.request, 1);
-    this.#company?.change(occupant, -1);
+    this.#topology?.change(occupant, -1);
   }
 
-  whyUnfit(): Unfit | undefined {
+  checkFit(): FilterFailure | undefined {
     const { facts, use } = this.node;
-    return this.sought.profile.whyFull(facts, use, this.sought.request) ?? this.#company?.whyUnfit();
+    return this.query.profile.checkCapacity(facts, use, this.query.request) ?? this.#topology?.checkFit();
   }
 }
 
 export class VictimSearch {
   readonly #outcomes: Record<string, number> = {};
-  readonly #whyBarred: ReturnType<typeof whyBarredBy>;
+  readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
   #nodes = 0;
   /** Pods that earlier offers of the call have sacrificed. */
-  readonly #sacrificed = new Set<string>();
+  readonly #chosenVictims = new Set<string>();
 
   constructor(
-    private readonly sought: Sought,
+    private readonly query: VictimQuery,
     private readonly occupantsOf: (node: string) => Iterable<Occupant>,
     private readonly budgets: BudgetAllowance,
   ) {
-    this.#whyBarred = whyBarredBy(sought.rules?.barred);
+    this.#checkBarred = barredNodeFilter(query.rules?.barred);
   }
 
-  run(nodes: Iterable<TrialNode>): Extract<VictimsBid, { kind: 'victims' }> {
+  run(nodes: Iterable<DryRunNode>): Extract<VictimsBid, { kind: 'victims' }> {
     const candidates: Candidate[] = [];
     for (const node of nodes) {
       this.#nodes++;
@@ -86,7 +86,7 @@ export class VictimSearch {
     candidates.sort(byPrice);
     const offers: VictimOffer[] = [];
     const undo: (() => void)[] = [];
-    while (offers.length < this.sought.count && candidates.length > 0) {
+    while (offers.length < this.query.count && candidates.length > 0) {
       const best = candidates.shift()!;
       offers.push(best.offer);
       undo.push(this.#take(best));
@@ -97,50 +97,53 @@ export class VictimSearch {
     return { kind: 'victims', offers, nodes: this.#nodes, outcomes: this.#outcomes };
   }
 
-  #candidate(node: TrialNode): Candidate | undefined {
+  #candidate(node: DryRunNode): Candidate | undefined {
     const choice = this.#choose(node);
-    if (choice.kind !== 'sacrifice') {
+    if (choice.kind !== 'victims') {
       const reasons =
-        choice.kind === 'none' ? [NO_VICTIMS] : choice.unfit.hopeless ? [NOT_HELPFUL] : choice.unfit.reasons;
+        choice.kind === 'none' ? [NO_VICTIMS] : choice.failure.unresolvable ? [NOT_HELPFUL] : choice.failure.reasons;
       for (const reason of reasons) this.#outcomes[reason] = (this.#outcomes[reason] ?? 0) + 1;
       return undefined;
     }
-    const { sacrifice } = choice;
-    const victims = sacrifice.victims.map(({ key, uid, priority }) => ({ key, uid, priority }));
-    return { node, sacrifice, offer: { node: node.facts.name, price: priceOf(sacrifice), victims } };
+    const { victimSet } = choice;
+    const victims = victimSet.victims.map(({ key, uid, priority }) => ({ key, uid, priority }));
+    return { node, victimSet, offer: { node: node.facts.name, price: priceOf(victimSet), victims } };
   }
 
-  #choose(node: TrialNode): Choice {
-    const { request, priority, profile } = this.sought;
-    const trial = new NodeTrial(node, this.sought);
-    const unfit =
-      profile.whyUnwelcome(node.facts, request) ?? this.#whyBarred(node.facts.name) ?? hopelessOnly(trial.whyUnfit());
-    if (unfit) return { kind: 'unfit', unfit };
-    return chooseVictims(this.#left(node), priority, trial, (pods) => this.budgets.kept(pods));
+  #choose(node: DryRunNode): VictimChoice {
+    const { request, priority, profile } = this.query;
+    const dryRun = new NodeDryRun(node, this.query);
+    const failure =
+      profile.checkEligibility(node.facts, request) ??
+      this.#checkBarred(node.facts.name) ??
+      unresolvableOnly(dryRun.checkFit());
+    if (failure) return { kind: 'unfit', failure };
+    return chooseVictims(this.#remaining(node), priority, dryRun, (pods) => this.budgets.violating(pods));
   }
 
-  *#left({ facts }: TrialNode): IterableIterator<Occupant> {
-    for (const occupant of this.occupantsOf(facts.name)) if (!this.#sacrificed.has(occupant.uid)) yield occupant;
+  *#remaining({ facts }: DryRunNode): IterableIterator<Occupant> {
+    for (const occupant of this.occupantsOf(facts.name)) if (!this.#chosenVictims.has(occupant.uid)) yield occupant;
   }
 
   /** As it will be; answers how to undo that. */
-  #take({ node, sacrifice }: Candidate): () => void {
-    const { request, company } = this.sought;
-    for (const victim of sacrifice.victims) {
+  #take({ node, victimSet }: Candidate): () => void {
+    const { request, topology } = this.query;
+    for (const victim of victimSet.victims) {
       node.use.change(victim.request, -1);
-      this.#sacrificed.add(victim.uid);
+      this.#chosenVictims.add(victim.uid);
     }
     node.use.change(request, 1);
-    this.budgets.spend(sacrifice.victims);
-    company?.rules.add(domainsOf(company.rules, node.facts.labels));
+    this.budgets.spend(victimSet.victims);
+    topology?.rules.add(domainsOf(topology.rules, node.facts.labels));
     return () => {
       node.use.change(request, -1);
-      for (const victim of sacrifice.victims) node.use.change(victim.request, 1);
+      for (const victim of victimSet.victims) node.use.change(victim.request, 1);
     };
   }
 }
 
-const hopelessOnly = (unfit: Unfit | undefined): Unfit | undefined => (unfit?.hopeless ? unfit : undefined);
+const unresolvableOnly = (failure: FilterFailure | undefined): FilterFailure | undefined =>
+  failure?.unresolvable ? failure : undefined;
 
 const byPrice = (a: Candidate, b: Candidate): number => comparePrices(a.offer.price, b.offer.price);
 

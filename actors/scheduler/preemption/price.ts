@@ -1,11 +1,11 @@
 /** What a place costs that others must leave, and which of two is cheaper: the criteria of kube-scheduler, in their order. Pure. */
 import type { Price } from '../../../schemas/messages/auction.js';
-import type { Sacrifice } from './choose-victims.js';
+import type { VictimSet } from './choose-victims.js';
 
 /** More pods cost more, however low their priorities. */
 const PRIORITY_OFFSET = 2 ** 31;
 
-export function priceOf({ victims, violations }: Sacrifice): Price {
+export function priceOf({ victims, violations }: VictimSet): Price {
   const highest = victims[0]?.priority ?? Number.MIN_SAFE_INTEGER;
   let sum = 0;
   let earliestStart = '~';

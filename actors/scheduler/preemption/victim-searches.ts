@@ -8,8 +8,8 @@ import type { CompiledProfile } from '../profiles/compiled-profile.js';
 import { localRules } from '../topology/local-rules.js';
 import { BudgetAllowance, budgetsView } from './budgets.js';
 import type { Occupant } from './choose-victims.js';
-import { Company } from './company-trial.js';
-import { type TrialNode, VictimSearch } from './offer-victims.js';
+import { PreemptorSelectors } from './topology-dry-run.js';
+import { type DryRunNode, VictimSearch } from './offer-victims.js';
 
 export class VictimSearches {
   private constructor(
@@ -28,17 +28,17 @@ export class VictimSearches {
   }
 
   /** Places that others would have to leave, among `nodes`. Changes nothing. */
-  search(call: CallForVictims, profile: CompiledProfile, nodes: Iterable<TrialNode>): VictimsBid {
+  search(call: CallForVictims, profile: CompiledProfile, nodes: Iterable<DryRunNode>): VictimsBid {
     const { request, identity, rules, leaving = [] } = call;
     const labelsOf = (namespace: string) => this.namespaces.get(namespace);
-    const company = rules && { rules: localRules(rules), of: new Company(request, identity, labelsOf) };
+    const topology = rules && { rules: localRules(rules), of: new PreemptorSelectors(request, identity, labelsOf) };
     const allowance = new BudgetAllowance(this.budgets);
     for (const { key } of leaving) {
       const pod = this.pods.get(key);
       if (pod && !pod.isTerminating) allowance.spend([pod]);
     }
     const gone = new Set(leaving.map(({ uid }) => uid));
-    const search = new VictimSearch({ ...call, profile, company }, (node) => this.#occupants(node, gone), allowance);
+    const search = new VictimSearch({ ...call, profile, topology }, (node) => this.#occupants(node, gone), allowance);
     return search.run(nodes);
   }
 

@@ -3,27 +3,27 @@ import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { isExtendedResource } from '../../../schemas/kinds/resource-names.js';
 import type { NodeFacts } from '../facts/node-facts.js';
-import { whyFull } from '../filters/fit.js';
+import { checkCapacity } from '../filters/fit.js';
 import { matchesTerm } from '../../../schemas/meta/node-terms.js';
-import { whyUnwanted } from '../filters/node-affinity.js';
-import { whyUnable } from '../filters/node-declared-features.js';
-import { whyCordoned } from '../filters/node-unschedulable.js';
-import { whyTainted } from '../filters/taint-toleration.js';
-import { hopeless, type NodeUse, type Unfit } from '../filters/unfit.js';
+import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
+import { checkDeclaredFeatures } from '../filters/node-declared-features.js';
+import { checkCordon } from '../filters/node-unschedulable.js';
+import { checkTaints } from '../filters/taint-toleration.js';
+import { unresolvable, type NodeUse, type FilterFailure } from '../filters/filter-failure.js';
 import { type Scorer, scorerOf } from '../scores/score.js';
 import { defaultProfile } from './default-profile.js';
 
 export interface CompiledProfile extends Scorer {
   readonly settings: SchedulerProfile;
   /** What a node's labels, taints and cordon say to the pod, whatever runs there. */
-  whyUnwelcome(node: NodeFacts, request: PodRequest): Unfit | undefined;
+  checkEligibility(node: NodeFacts, request: PodRequest): FilterFailure | undefined;
   /** What is left of the node, for one more such pod. */
-  whyFull(node: NodeFacts, use: NodeUse, request: PodRequest): Unfit | undefined;
+  checkCapacity(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined;
   /** Undefined where the pod fits. */
-  whyUnfit(node: NodeFacts, use: NodeUse, request: PodRequest): Unfit | undefined;
+  checkFit(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined;
 }
 
-type Welcome = CompiledProfile['whyUnwelcome'];
+type EligibilityFilter = CompiledProfile['checkEligibility'];
 
 const COMPILED_MAX = 256;
 const compiled = new Map<string, CompiledProfile>();
@@ -39,21 +39,21 @@ export function compiledProfile(settings: SchedulerProfile): CompiledProfile {
   return profile;
 }
 
-const NOT_ENFORCED = hopeless("node(s) didn't match scheduler-enforced node affinity");
+const NOT_ENFORCED = unresolvable("node(s) didn't match scheduler-enforced node affinity");
 
 function compile(settings: SchedulerProfile): CompiledProfile {
-  const welcome = welcomeOf(settings);
-  const asked = askedOf(settings);
+  const eligibility = compileEligibility(settings);
+  const filtered = compileIgnoredResources(settings);
   return {
     settings,
     ...scorerOf(settings),
-    whyUnwelcome: welcome,
-    whyFull: (node, use, request) => whyFull(node, use, asked(request)),
-    whyUnfit: (node, use, request) => welcome(node, request) ?? whyFull(node, use, asked(request)),
+    checkEligibility: eligibility,
+    checkCapacity: (node, use, request) => checkCapacity(node, use, filtered(request)),
+    checkFit: (node, use, request) => eligibility(node, request) ?? checkCapacity(node, use, filtered(request)),
   };
 }
 
-function welcomeOf({ filters, addedAffinity }: SchedulerProfile): Welcome {
+function compileEligibility({ filters, addedAffinity }: SchedulerProfile): EligibilityFilter {
   const [cordon, taints, affinity, features] = [
     'NodeUnschedulable',
     'TaintToleration',
@@ -62,27 +62,34 @@ function welcomeOf({ filters, addedAffinity }: SchedulerProfile): Welcome {
   ].map((name) => filters.includes(name));
   const enforced = affinity ? addedAffinity?.requiredTerms : undefined;
   return (node, request) => {
-    const unfit = (cordon && whyCordoned(node, request)) || (taints && whyTainted(node, request));
-    if (unfit) return unfit;
+    const failure = (cordon && checkCordon(node, request)) || (taints && checkTaints(node, request));
+    if (failure) return failure;
     if (enforced && !enforced.some((term) => matchesTerm(term, node))) return NOT_ENFORCED;
-    return (affinity && whyUnwanted(node, request)) || (features && whyUnable(node, request)) || undefined;
+    return (
+      (affinity && checkRequiredNodeAffinity(node, request)) ||
+      (features && checkDeclaredFeatures(node, request)) ||
+      undefined
+    );
   };
 }
 
 /** Without the extended resources that the profile overlooks. */
-function askedOf({ ignoredResources, ignoredResourceGroups }: SchedulerProfile): (request: PodRequest) => PodRequest {
+function compileIgnoredResources({
+  ignoredResources,
+  ignoredResourceGroups,
+}: SchedulerProfile): (request: PodRequest) => PodRequest {
   if (ignoredResources.length + ignoredResourceGroups.length === 0) return (request) => request;
   const isIgnored = (name: string) =>
     isExtendedResource(name) &&
     (ignoredResources.includes(name) || ignoredResourceGroups.includes(name.slice(0, name.indexOf('/'))));
-  const remembered = new WeakMap<PodRequest, PodRequest>();
+  const cache = new WeakMap<PodRequest, PodRequest>();
   return (request) => {
-    let asked = remembered.get(request);
-    if (!asked) {
+    let filtered = cache.get(request);
+    if (!filtered) {
       const others = Object.entries(request.others).filter(([name]) => !isIgnored(name));
-      remembered.set(request, (asked = { ...request, others: Object.fromEntries(others) }));
+      cache.set(request, (filtered = { ...request, others: Object.fromEntries(others) }));
     }
-    return asked;
+    return filtered;
   };
 }
 

@@ -51,7 +51,7 @@ function readArgs(reader: FieldReader, name: string, value: unknown, at: string)
   const path = child(at, 'args');
   if (!args) {
     if (!plugIns.has(name) || removedPlugIns.has(name)) reader.say(`${at}: plugin "${name}" does not exist`);
-    else if (plugIns.get(name)?.isMissing) reader.say(`${at}: plugin "${name}" is not supported`);
+    else if (plugIns.get(name)?.isUnsupported) reader.say(`${at}: plugin "${name}" is not supported`);
     else if (value) reader.refuse(forbidden(path, `plugin "${name}" has no arguments`));
     return {};
   }

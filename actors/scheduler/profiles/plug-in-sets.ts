@@ -16,27 +16,27 @@ interface PlugInSet {
   readonly disabled: ReadonlySet<string>;
 }
 
-type Place = ExtensionPoint | 'multiPoint';
-export type PlugInSets = ReadonlyMap<Place, PlugInSet>;
+type SetName = ExtensionPoint | 'multiPoint';
+export type PlugInSets = ReadonlyMap<SetName, PlugInSet>;
 
-const places: readonly Place[] = [...extensionPoints, 'multiPoint'];
+const setNames: readonly SetName[] = [...extensionPoints, 'multiPoint'];
 const none: PlugInSet = { enabled: new Map(), disabled: new Set() };
 const VERSION = 'kubescheduler.config.k8s.io/v1';
 
 export function readPlugInSets(reader: FieldReader, value: unknown, path: string): PlugInSets {
-  const fields = reader.fields(value, path, places);
-  return new Map(places.map((place) => [place, readSet(reader, fields[place], child(path, place), place)]));
+  const fields = reader.fields(value, path, setNames);
+  return new Map(setNames.map((setName) => [setName, readSet(reader, fields[setName], child(path, setName), setName)]));
 }
 
-function readSet(reader: FieldReader, value: unknown, path: string, place: Place): PlugInSet {
+function readSet(reader: FieldReader, value: unknown, path: string, setName: SetName): PlugInSet {
   const fields = reader.fields(value, path, ['enabled', 'disabled']);
   const enabled = new Map<string, number>();
   const disabled = new Set<string>();
-  const kind = place === 'multiPoint' ? 'plugin' : `${place[0]!.toUpperCase()}${place.slice(1)}Plugin`;
+  const kind = setName === 'multiPoint' ? 'plugin' : `${setName[0]!.toUpperCase()}${setName.slice(1)}Plugin`;
   for (const [i, entry] of reader.list(fields['enabled'], child(path, 'enabled')).entries()) {
     const at = `${child(path, 'enabled')}[${i}]`;
     const { name, weight } = readPlugIn(reader, entry, at);
-    const why = whyNotEnabled(name, place, kind, enabled);
+    const why = validateEnabled(name, setName, kind, enabled);
     if (why) reader.say(`${at}: ${why}`);
     else enabled.set(name, weight);
   }
@@ -61,9 +61,9 @@ function readPlugIn(reader: FieldReader, value: unknown, path: string): { name: 
   return { name: reader.text(fields['name'], child(path, 'name')), weight };
 }
 
-function whyNotEnabled(
+function validateEnabled(
   name: string,
-  place: Place,
+  setName: SetName,
   kind: string,
   enabled: ReadonlyMap<string, number>,
 ): string | undefined {
@@ -71,8 +71,8 @@ function whyNotEnabled(
     return `Invalid value: "${name}": was invalid in version "${VERSION}" (KubeSchedulerConfiguration is version "${VERSION}")`;
   const plugIn = plugIns.get(name);
   if (!plugIn) return `${kind} "${name}" does not exist`;
-  if (plugIn.isMissing) return `plugin "${name}" is not supported`;
-  if (place !== 'multiPoint' && !plugIn.points.includes(place))
+  if (plugIn.isUnsupported) return `plugin "${name}" is not supported`;
+  if (setName !== 'multiPoint' && !plugIn.points.includes(setName))
     return `plugin "${name}" does not extend ${kind} plugin`;
   return enabled.has(name) ? `plugin "${name}" already registered as "${kind}"` : undefined;
 }
@@ -82,7 +82,7 @@ export function enabledAt(point: ExtensionPoint, sets: PlugInSets): ReadonlyMap<
   const own = sets.get(point) ?? none;
   const enabled = new Map<string, number>();
   if (!own.disabled.has('*')) {
-    for (const [name, weight] of enabledEverywhere(sets.get('multiPoint') ?? none)) {
+    for (const [name, weight] of enabledByMultiPoint(sets.get('multiPoint') ?? none)) {
       if (plugIns.get(name)?.points.includes(point) && !own.disabled.has(name)) enabled.set(name, weight);
     }
   }
@@ -92,7 +92,7 @@ export function enabledAt(point: ExtensionPoint, sets: PlugInSets): ReadonlyMap<
   );
 }
 
-function enabledEverywhere({ enabled, disabled }: PlugInSet): Map<string, number> {
+function enabledByMultiPoint({ enabled, disabled }: PlugInSet): Map<string, number> {
   const all = new Map<string, number>();
   if (!disabled.has('*')) {
     for (const name of defaultPlugIns) if (!disabled.has(name)) all.set(name, defaultScores[name] ?? 0);

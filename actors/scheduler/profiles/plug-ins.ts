@@ -22,7 +22,7 @@ interface PlugIn {
   /** Only for plug-ins that score and are on by default. */
   readonly weight?: number;
   /** Kubernetes has it, Troupe hasn't. */
-  readonly isMissing?: true;
+  readonly isUnsupported?: true;
 }
 
 const filters = ['preFilter', 'filter'] as const;
@@ -49,8 +49,8 @@ export const plugIns: ReadonlyMap<string, PlugIn> = new Map<string, PlugIn>([
   ['NodeResourcesBalancedAllocation', { points: scores, weight: 1 }],
   ['ImageLocality', { points: ['score'], weight: 1 }],
   ['DefaultBinder', { points: ['bind'] }],
-  ['DynamicResources', { points: ['preEnqueue', ...filters, 'postFilter', 'reserve', 'preBind'], isMissing: true }],
-  ['GangScheduling', { points: ['preEnqueue', 'reserve', 'permit'], isMissing: true }],
+  ['DynamicResources', { points: ['preEnqueue', ...filters, 'postFilter', 'reserve', 'preBind'], isUnsupported: true }],
+  ['GangScheduling', { points: ['preEnqueue', 'reserve', 'permit'], isUnsupported: true }],
 ]);
 
 /** Plug-ins that only earlier versions of the configuration have. */
@@ -61,7 +61,7 @@ export const removedPlugIns: ReadonlySet<string> = new Set([
   'GCEPDLimits',
 ]);
 
-const byDefault = [...plugIns].filter(([, { isMissing }]) => !isMissing);
+const byDefault = [...plugIns].filter(([, { isUnsupported }]) => !isUnsupported);
 
 export const defaultPlugIns: readonly string[] = byDefault.map(([name]) => name);
 

@@ -12,7 +12,7 @@ const KIND = 'KubeSchedulerConfiguration';
 const PROFILES_MAX = 64;
 
 /** These fields are about kube-scheduler's process and not about scheduling, so they are ignored. */
-const OF_THE_PROCESS = [
+const IGNORED_PROCESS_FIELDS = [
   'parallelism',
   'leaderElection',
   'clientConnection',
@@ -28,10 +28,10 @@ const FIELDS = [
   'podInitialBackoffSeconds',
   'podMaxBackoffSeconds',
   'extenders',
-  ...OF_THE_PROCESS,
+  ...IGNORED_PROCESS_FIELDS,
 ];
 /** What a node's agent checks again: without them pods would be bound to nodes that refuse them. */
-const FILTERS_ALWAYS = ['NodeName', 'NodePorts', 'NodeResourcesFit'];
+const REQUIRED_FILTERS = ['NodeName', 'NodePorts', 'NodeResourcesFit'];
 
 /** One line for each problem. */
 export class SchedulerConfigurationError extends Error {
@@ -45,7 +45,7 @@ export class SchedulerConfigurationError extends Error {
 /** `document`: parsed YAML or JSON. Throws SchedulerConfigurationError, which names all that is wrong. */
 export function schedulerConfiguration(document: unknown): SchedulerConfiguration {
   const reader = new FieldReader();
-  const why = whyOtherKind(document);
+  const why = validateKind(document);
   if (why) throw new SchedulerConfigurationError([why]);
   const fields = reader.fields(document, '', FIELDS);
   if (reader.list(fields['extenders'], 'extenders').length > 0)
@@ -59,7 +59,7 @@ export function schedulerConfiguration(document: unknown): SchedulerConfiguratio
   return configuration;
 }
 
-function whyOtherKind(document: unknown): string | undefined {
+function validateKind(document: unknown): string | undefined {
   const { apiVersion, kind } = (document ?? {}) as { apiVersion?: unknown; kind?: unknown };
   if (!kind) return "Object 'Kind' is missing";
   if (!apiVersion) return "Object 'apiVersion' is missing";
@@ -121,7 +121,7 @@ function readProfile(
   const fields = reader.fields(value, path, known);
   const schedulerName = reader.text(fields['schedulerName'], child(path, 'schedulerName'), name);
   const sets = readPlugInSets(reader, fields['plugins'], child(path, 'plugins'));
-  refuseIncomplete(reader, sets, path, schedulerName);
+  checkRequiredPlugIns(reader, sets, path, schedulerName);
   return {
     ...defaultProfile,
     schedulerName,
@@ -138,7 +138,7 @@ const scoresOf = (sets: PlugInSets): Record<string, number> =>
   Object.fromEntries([...enabledAt('score', sets)].filter(([name]) => name in defaultScores));
 
 /** A profile needs an order, a binder, and what the API and the agents hold to anyway. */
-function refuseIncomplete(reader: FieldReader, sets: PlugInSets, path: string, name: string): void {
+function checkRequiredPlugIns(reader: FieldReader, sets: PlugInSets, path: string, name: string): void {
   const at = child(path, 'plugins');
   if (!enabledAt('queueSort', sets).has('PrioritySort'))
     reader.say(`${at}: only one queue sort plugin required for profile with scheduler name "${name}", but got 0`);
@@ -147,7 +147,7 @@ function refuseIncomplete(reader: FieldReader, sets: PlugInSets, path: string, n
   if (!enabledAt('preEnqueue', sets).has('SchedulingGates'))
     reader.say(`${at}.preEnqueue: SchedulingGates can't be disabled: a pod with gates is not bound`);
   const filters = enabledAt('filter', sets);
-  const off = FILTERS_ALWAYS.filter((filter) => !filters.has(filter));
+  const off = REQUIRED_FILTERS.filter((filter) => !filters.has(filter));
   if (off.length > 0)
     reader.say(`${at}.filter: ${off.join(', ')} can't be disabled: nodes refuse pods that don't pass`);
 }

@@ -4,6 +4,6 @@ import { defaultConfiguration, type SchedulerConfiguration } from '../profiles/d
 export type BackOff = Pick<SchedulerConfiguration, 'podInitialBackoffMs' | 'podMaxBackoffMs'>;
 
 /** After so many failed attempts in a row, at least one. */
-export function restMs(attempts: number, limits: BackOff = defaultConfiguration): number {
+export function backoffMs(attempts: number, limits: BackOff = defaultConfiguration): number {
   return Math.min(limits.podInitialBackoffMs * 2 ** Math.min(attempts - 1, 10), limits.podMaxBackoffMs);
 }

@@ -4,9 +4,9 @@
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import { type BackOff, restMs } from './back-off.js';
+import { type BackOff, backoffMs } from './back-off.js';
 import type { PodGroup } from './pod-group.js';
-import { cause } from './wakes.js';
+import { cause } from './wake-causes.js';
 
 /** Pods for one call: of one request and one priority, or of one group, whatever they ask. Oldest first. */
 export interface PodBatch {
@@ -14,7 +14,7 @@ export interface PodBatch {
   readonly group: PodGroup | undefined;
 }
 
-type State = 'ready' | 'waiting' | 'resting' | 'awarded';
+type State = 'ready' | 'waiting' | 'backoff' | 'awarded';
 
 interface Entry {
   pod: UnboundPod;
@@ -33,7 +33,7 @@ interface Queue {
   readonly ready: Map<string, Entry>;
   readonly waiting: Map<string, Entry>;
   /** The events that may help those that wait. */
-  wakes: number;
+  wakeCauses: number;
   awarded: number;
   /** In whatever state. */
   pods: number;
@@ -42,13 +42,13 @@ interface Queue {
 export class PendingPods {
   readonly #entries = new Map<string, Entry>();
   readonly #queues = new Map<string, Queue>();
-  readonly #resting = new Set<Entry>();
+  readonly #backingOff = new Set<Entry>();
   /** None of them has rested before. */
-  #restEndsMs = Number.POSITIVE_INFINITY;
+  #nextBackoffExpiryMs = Number.POSITIVE_INFINITY;
   /** By the node that is kept for them. */
   readonly #nominated = new Map<string, Set<Entry>>();
   /** What happened since the present batch was handed out, which its answer may not know: bits of `cause`, and pods to be tried again. */
-  #missed = 0;
+  #missedCauses = 0;
   readonly #retried = new Set<string>();
   #ready = 0;
   #waiting = 0;
@@ -85,7 +85,7 @@ export class PendingPods {
       old.pod = pod;
       return;
     }
-    if (old) this.#leave(old);
+    if (old) this.#detach(old);
     const entry: Entry = {
       pod,
       queue: this.#queueOf(pod),
@@ -95,7 +95,7 @@ export class PendingPods {
       order: old?.order ?? ++this.#orders,
     };
     this.#entries.set(pod.uid, entry);
-    this.#nominate(entry);
+    this.#indexNomination(entry);
     this.#enter(entry, 'ready');
     this.#makeReady(entry); // One more may be what the group waited for.
   }
@@ -104,15 +104,15 @@ export class PendingPods {
   refresh(pod: UnboundPod): void {
     const entry = this.#entries.get(pod.uid);
     if (!entry) return;
-    this.#denominate(entry);
+    this.#unindexNomination(entry);
     entry.pod = pod;
-    this.#nominate(entry);
+    this.#indexNomination(entry);
   }
 
   remove(uid: string): void {
     const entry = this.#entries.get(uid);
     if (!entry) return;
-    this.#leave(entry);
+    this.#detach(entry);
     this.#entries.delete(uid);
   }
 
@@ -122,7 +122,7 @@ export class PendingPods {
   }
 
   /** An award that came to nothing. */
-  giveBack(uid: string): void {
+  cancelAward(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.state === 'awarded') this.#move(entry, 'ready');
   }
@@ -139,18 +139,18 @@ export class PendingPods {
   }
 
   /** Nobody took it: it waits for one of the events `wakes` (bits of `cause`), and has to rest as well. */
-  wait(pod: UnboundPod, wakes: number): void {
+  wait(pod: UnboundPod, wakeCauses: number): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
     this.#fail(entry);
-    this.#await(entry, wakes);
+    this.#await(entry, wakeCauses);
     // The others of its batch will fail, too.
     const isIdle = this.#ready === entry.queue.ready.size;
-    if ((this.#missed & wakes) !== 0 || this.#retried.has(pod.uid)) this.#rouse(entry, isIdle);
+    if ((this.#missedCauses & wakeCauses) !== 0 || this.#retried.has(pod.uid)) this.#activate(entry, isIdle);
   }
 
   /** It has a place, and waits for what it needs there: it needs no rest, unless that fails. */
-  waitAtPlace(pod: UnboundPod): void {
+  waitForVolumes(pod: UnboundPod): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
     entry.triedMs = Number.NEGATIVE_INFINITY;
@@ -158,20 +158,20 @@ export class PendingPods {
   }
 
   /** What it waited for at its place came to nothing: it rests before it is tried again. */
-  failAtPlace(uid: string): void {
+  recordFailure(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry) this.#fail(entry);
   }
 
   /** Something happened (bits of `cause`) that may change answers: pods that have rested are ready now, the others after their rest. */
   wake(causes: number): void {
-    this.#missed |= causes;
+    this.#missedCauses |= causes;
     if (this.#waiting === 0) return;
     const isIdle = this.#ready === 0;
     for (const queue of this.#queues.values()) {
-      if (queue.waiting.size === 0 || (queue.wakes & causes) === 0) continue;
+      if (queue.waiting.size === 0 || (queue.wakeCauses & causes) === 0) continue;
       for (const entry of Array.from(queue.waiting.values())) {
-        if (entry.state === 'waiting') this.#rouse(entry, isIdle);
+        if (entry.state === 'waiting') this.#activate(entry, isIdle);
       }
     }
   }
@@ -179,30 +179,30 @@ export class PendingPods {
   /** It waits for nothing: it is ready when it has rested. */
   retry(uid: string): void {
     const entry = this.#entries.get(uid);
-    if (entry?.state === 'waiting') this.#rouse(entry, true);
+    if (entry?.state === 'waiting') this.#activate(entry, true);
     else if (entry?.state === 'ready') this.#retried.add(uid);
   }
 
   /** Room came free on a node: the pods for which it is kept are ready. */
   wakeNominated(node: string): void {
     for (const entry of this.#nominated.get(node) ?? []) {
-      if (entry.state === 'waiting' || entry.state === 'resting') this.#makeReady(entry);
+      if (entry.state === 'waiting' || entry.state === 'backoff') this.#makeReady(entry);
     }
   }
 
   /** Those that have rested are ready. Answers in how many milliseconds the next will have; undefined where none rests. */
-  release(): number | undefined {
-    if (this.#resting.size === 0) return undefined;
+  flushBackoff(): number | undefined {
+    if (this.#backingOff.size === 0) return undefined;
     const nowMs = this.clock.monotonic();
-    if (nowMs >= this.#restEndsMs) {
-      this.#restEndsMs = Number.POSITIVE_INFINITY;
-      for (const entry of Array.from(this.#resting)) {
-        const endsMs = this.#restEnds(entry);
-        if (endsMs <= nowMs) this.#makeReady(entry);
-        else this.#restEndsMs = Math.min(this.#restEndsMs, endsMs);
+    if (nowMs >= this.#nextBackoffExpiryMs) {
+      this.#nextBackoffExpiryMs = Number.POSITIVE_INFINITY;
+      for (const entry of Array.from(this.#backingOff)) {
+        const expiryMs = this.#backoffExpiryMs(entry);
+        if (expiryMs <= nowMs) this.#makeReady(entry);
+        else this.#nextBackoffExpiryMs = Math.min(this.#nextBackoffExpiryMs, expiryMs);
       }
     }
-    return this.#resting.size === 0 ? undefined : this.#restEndsMs - nowMs;
+    return this.#backingOff.size === 0 ? undefined : this.#nextBackoffExpiryMs - nowMs;
   }
 
   /** Most urgent first, at most `podsMax` to a batch, but groups whole. Ends early where something more urgent became ready meanwhile. */
@@ -212,7 +212,7 @@ export class PendingPods {
     for (const { pods, group } of queues.map(urgencyOf).sort(byUrgency)) {
       const size = group ? pods.length : podsMax;
       for (let i = 0; i < pods.length; i += size) {
-        this.#missed = 0;
+        this.#missedCauses = 0;
         this.#retried.clear();
         yield { pods: pods.slice(i, i + size), group };
         if (this.#newlyReady > pods[0]!.priority) return;
@@ -225,17 +225,17 @@ export class PendingPods {
     entry.triedMs = this.clock.monotonic();
   }
 
-  #await(entry: Entry, wakes: number): void {
+  #await(entry: Entry, wakeCauses: number): void {
     const { queue } = entry;
-    queue.wakes = queue.waiting.size === 0 ? wakes : queue.wakes | wakes;
+    queue.wakeCauses = queue.waiting.size === 0 ? wakeCauses : queue.wakeCauses | wakeCauses;
     this.#move(entry, 'waiting');
   }
 
   /** The first failure delays nobody while there is nothing else to do. */
-  #rouse(entry: Entry, isIdle: boolean): void {
-    const hasRested = this.#restEnds(entry) <= this.clock.monotonic();
-    if (hasRested || (isIdle && entry.attempts === 1)) this.#makeReady(entry);
-    else this.#move(entry, 'resting');
+  #activate(entry: Entry, isIdle: boolean): void {
+    const hasExpired = this.#backoffExpiryMs(entry) <= this.clock.monotonic();
+    if (hasExpired || (isIdle && entry.attempts === 1)) this.#makeReady(entry);
+    else this.#move(entry, 'backoff');
   }
 
   /** A group comes whole. */
@@ -244,11 +244,11 @@ export class PendingPods {
     const { queue } = entry;
     if (!queue.group) return;
     for (const member of Array.from(queue.waiting.values())) this.#move(member, 'ready');
-    for (const member of Array.from(this.#resting)) if (member.queue === queue) this.#move(member, 'ready');
+    for (const member of Array.from(this.#backingOff)) if (member.queue === queue) this.#move(member, 'ready');
   }
 
-  #restEnds({ attempts, triedMs }: Entry): number {
-    return attempts === 0 ? 0 : triedMs + restMs(attempts, this.backOff);
+  #backoffExpiryMs({ attempts, triedMs }: Entry): number {
+    return attempts === 0 ? 0 : triedMs + backoffMs(attempts, this.backOff);
   }
 
   #queueOf(pod: UnboundPod): Queue {
@@ -258,7 +258,7 @@ export class PendingPods {
     if (!queue)
       this.#queues.set(
         id,
-        (queue = { id, group, ready: new Map(), waiting: new Map(), wakes: 0, pods: 0, awarded: 0 }),
+        (queue = { id, group, ready: new Map(), waiting: new Map(), wakeCauses: 0, pods: 0, awarded: 0 }),
       );
     queue.pods++;
     return queue;
@@ -279,10 +279,10 @@ export class PendingPods {
     } else if (state === 'waiting') {
       this.#waiting++;
       queue.waiting.set(pod.uid, entry);
-    } else if (state === 'resting') {
+    } else if (state === 'backoff') {
       this.#waiting++;
-      this.#resting.add(entry);
-      this.#restEndsMs = Math.min(this.#restEndsMs, this.#restEnds(entry));
+      this.#backingOff.add(entry);
+      this.#nextBackoffExpiryMs = Math.min(this.#nextBackoffExpiryMs, this.#backoffExpiryMs(entry));
     } else queue.awarded++;
   }
 
@@ -295,20 +295,20 @@ export class PendingPods {
     } else if (state === 'waiting') {
       this.#waiting--;
       queue.waiting.delete(uid);
-    } else if (state === 'resting') {
+    } else if (state === 'backoff') {
       this.#waiting--;
-      this.#resting.delete(entry);
+      this.#backingOff.delete(entry);
     } else queue.awarded--;
   }
 
-  #leave(entry: Entry): void {
+  #detach(entry: Entry): void {
     this.#exit(entry);
-    this.#denominate(entry);
+    this.#unindexNomination(entry);
     const { queue } = entry;
     if (--queue.pods === 0) this.#queues.delete(queue.id);
   }
 
-  #nominate(entry: Entry): void {
+  #indexNomination(entry: Entry): void {
     const node = entry.pod.nominatedNode;
     if (node === undefined) return;
     const entries = this.#nominated.get(node);
@@ -316,7 +316,7 @@ export class PendingPods {
     else this.#nominated.set(node, new Set([entry]));
   }
 
-  #denominate(entry: Entry): void {
+  #unindexNomination(entry: Entry): void {
     const node = entry.pod.nominatedNode;
     const entries = node === undefined ? undefined : this.#nominated.get(node);
     if (!entries?.delete(entry) || entries.size > 0) return;

@@ -10,26 +10,26 @@ import type { View } from '../../../runtime/views/view.js';
 import type { Explainer } from '../explaining/explainer.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import { type BoundPod, unboundPodOf } from '../facts/scheduling-views.js';
-import { whyTainted } from '../filters/taint-toleration.js';
-import { whyUnwanted } from '../filters/node-affinity.js';
+import { checkTaints } from '../filters/taint-toleration.js';
+import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
 import type { SchedulerConfiguration } from '../profiles/default-profile.js';
-import { domainsOf, whyNotThere } from '../topology/place-rules.js';
-import type { Neighbourhood } from '../topology/neighbourhood.js';
+import { domainsOf, checkTopology } from '../topology/topology-rules.js';
+import type { ClusterState } from '../topology/cluster-state.js';
 import { type MovablePod, movablePodsView } from './movable-pods.js';
 import { NodeLoads } from './node-loads.js';
-import { evictPolitely } from './polite-eviction.js';
+import { tryEvict } from './try-evict.js';
 import type { RebalanceSettings } from './rebalance-settings.js';
 
 /** Dry auctions of one look, so that auctions have the bidders for themselves. */
-const TRIALS_MAX = 64;
+const DRY_RUNS_MAX = 64;
 /** Pods of one look; the next goes on after them. */
-const LOOKED_AT_MAX = 4_096;
+const PODS_PER_PASS_MAX = 4_096;
 
-export interface RebalancerParts {
+export interface RebalancerDependencies {
   readonly self: ActorContext;
   readonly nodes: View<NodeFacts>;
   readonly bound: View<BoundPod>;
-  readonly neighbourhood: Neighbourhood;
+  readonly cluster: ClusterState;
   readonly explainer: Explainer;
   readonly configuration: SchedulerConfiguration;
   /** No pods are being placed now. */
@@ -49,16 +49,16 @@ export class Rebalancer {
   #from = 0;
 
   private constructor(
-    private readonly parts: RebalancerParts,
+    private readonly dependencies: RebalancerDependencies,
     private readonly settings: RebalanceSettings,
     private readonly movable: View<MovablePod>,
   ) {}
 
-  static async start(parts: RebalancerParts, settings: RebalanceSettings): Promise<Rebalancer> {
-    const { views } = parts.self;
+  static async start(dependencies: RebalancerDependencies, settings: RebalanceSettings): Promise<Rebalancer> {
+    const { views } = dependencies.self;
     const movable = await views.of(movablePodsView);
-    const rebalancer = new Rebalancer(parts, settings, movable);
-    rebalancer.#lookLater();
+    const rebalancer = new Rebalancer(dependencies, settings, movable);
+    rebalancer.#schedulePass();
     return rebalancer;
   }
 
@@ -67,30 +67,30 @@ export class Rebalancer {
     this.#timer?.cancel();
   }
 
-  #lookLater(): void {
-    this.#timer = this.parts.self.clock.after(this.settings.everyMs, () => {
+  #schedulePass(): void {
+    this.#timer = this.dependencies.self.clock.after(this.settings.everyMs, () => {
       // What fails is tried at the next look.
-      void this.#look()
+      void this.#runPass()
         .catch(() => {})
-        .finally(() => this.#isStopped || this.#lookLater());
+        .finally(() => this.#isStopped || this.#schedulePass());
     });
   }
 
-  async #look(): Promise<void> {
-    if (!this.parts.isIdle()) return;
-    const loads = new NodeLoads(this.parts.bound.all());
+  async #runPass(): Promise<void> {
+    if (!this.dependencies.isIdle()) return;
+    const loads = new NodeLoads(this.dependencies.bound.all());
     const [owners, targets] = [new Set<string>(), new Set<string>()];
-    let trials = 0;
+    let dryRuns = 0;
     for (const { pod, why, isOverfull } of this.#misplaced(loads)) {
-      if (this.#isStopped || !this.parts.isIdle() || trials === TRIALS_MAX) return;
+      if (this.#isStopped || !this.dependencies.isIdle() || dryRuns === DRY_RUNS_MAX) return;
       if (owners.size === this.settings.evictionsMax) return;
       if (owners.has(pod.owner)) continue;
-      trials++;
-      const target = await this.#betterPlace(pod, isOverfull, loads, targets);
-      if (!target || !(await evictPolitely(this.parts.self.client, pod.key, pod.uid))) continue;
+      dryRuns++;
+      const target = await this.#findBetterNode(pod, isOverfull, loads, targets);
+      if (!target || !(await tryEvict(this.dependencies.self.client, pod.key, pod.uid))) continue;
       owners.add(pod.owner);
       targets.add(target);
-      this.#tell(pod, `${why}; there is a place on ${target}`);
+      this.#recordEvent(pod, `${why}; there is a place on ${target}`);
     }
   }
 
@@ -98,12 +98,12 @@ export class Rebalancer {
   #misplaced(loads: NodeLoads): Misplaced[] {
     const found: Misplaced[] = [];
     for (const pod of this.#nextPods()) {
-      const node = this.parts.nodes.get(pod.node as never);
-      const bound = this.parts.bound.get(pod.key);
+      const node = this.dependencies.nodes.get(pod.node as never);
+      const bound = this.dependencies.bound.get(pod.key);
       if (!node || bound?.uid !== pod.uid) continue;
-      const why = this.#whyNotThere(bound, node);
+      const why = this.#findViolation(bound, node);
       if (why) found.push({ pod, why: `${node.name}: ${why}`, isOverfull: false });
-      else if (this.#isCramped(bound, node, loads)) {
+      else if (this.#isOverfull(bound, node, loads)) {
         const percent = Math.round(loads.percent(node));
         found.push({ pod, why: `${percent} % of ${node.name} are asked for`, isOverfull: true });
       }
@@ -114,60 +114,60 @@ export class Rebalancer {
 
   #nextPods(): MovablePod[] {
     const all = [...this.movable.all()].map(([, pod]) => pod);
-    if (all.length <= LOOKED_AT_MAX) return all;
+    if (all.length <= PODS_PER_PASS_MAX) return all;
     const from = this.#from % all.length;
-    this.#from = from + LOOKED_AT_MAX;
-    return [...all.slice(from), ...all.slice(0, from)].slice(0, LOOKED_AT_MAX);
+    this.#from = from + PODS_PER_PASS_MAX;
+    return [...all.slice(from), ...all.slice(0, from)].slice(0, PODS_PER_PASS_MAX);
   }
 
   /** What a filter of its profile says, had the pod to be placed there now. A cordon doesn't send pods away. */
-  #whyNotThere(bound: BoundPod, node: NodeFacts): string | undefined {
-    const { neighbourhood, configuration } = this.parts;
+  #findViolation(bound: BoundPod, node: NodeFacts): string | undefined {
+    const { cluster, configuration } = this.dependencies;
     const profile = configuration.profiles.get(bound.request.profile);
     if (!profile) return undefined;
     const { filters } = profile;
     const uncordoned = { ...node, taints: node.taints.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') };
-    const unfit =
-      (filters.includes('TaintToleration') ? whyTainted(uncordoned, bound.request) : undefined) ??
-      (filters.includes('NodeAffinity') ? whyUnwanted(node, bound.request) : undefined) ??
-      neighbourhood.without(bound, () => {
-        const rules = neighbourhood.rulesOfBound(bound, profile);
-        return rules && whyNotThere(rules, domainsOf(rules, node.labels));
+    const failure =
+      (filters.includes('TaintToleration') ? checkTaints(uncordoned, bound.request) : undefined) ??
+      (filters.includes('NodeAffinity') ? checkRequiredNodeAffinity(node, bound.request) : undefined) ??
+      cluster.without(bound, () => {
+        const rules = cluster.rulesOfBound(bound, profile);
+        return rules && checkTopology(rules, domainsOf(rules, node.labels));
       });
-    return unfit?.reasons.join(', ');
+    return failure?.reasons.join(', ');
   }
 
   /** A profile that packs wants full nodes. */
-  #isCramped({ request }: BoundPod, node: NodeFacts, loads: NodeLoads): boolean {
-    const profile = this.parts.configuration.profiles.get(request.profile);
+  #isOverfull({ request }: BoundPod, node: NodeFacts, loads: NodeLoads): boolean {
+    const profile = this.dependencies.configuration.profiles.get(request.profile);
     if (!profile || profile.scoring.type !== 'LeastAllocated' || request.cpuMillis + request.memoryBytes === 0)
       return false;
     return loads.percent(node) > this.settings.overfullPercent;
   }
 
   /** The node that an auction would give it now, if that is a better one. */
-  async #betterPlace(
+  async #findBetterNode(
     { key, uid, node }: MovablePod,
     isOverfull: boolean,
     loads: NodeLoads,
     taken: ReadonlySet<string>,
   ): Promise<string | undefined> {
-    const pod = (await this.parts.self.client.read('pods', key))?.object as Pod | undefined;
+    const pod = (await this.dependencies.self.client.read('pods', key))?.object as Pod | undefined;
     if (pod?.metadata.uid !== uid || pod.spec.nodeName !== node) return undefined;
-    const now: AuctionNow = await this.parts.explainer.now(pod, key);
+    const now: AuctionNow = await this.dependencies.explainer.now(pod, key);
     const [best] = now.best;
     if (!best || best.node === node || now.silentNodes > 0) return undefined;
     if (!isOverfull) return best.node;
-    const target = this.parts.nodes.get(best.node as never);
+    const target = this.dependencies.nodes.get(best.node as never);
     const { request } = unboundPodOf(pod, key);
     if (!target || taken.has(best.node) || loads.percent(target, request) > this.settings.targetPercent)
       return undefined;
     return best.node;
   }
 
-  #tell({ key, uid }: MovablePod, why: string): void {
+  #recordEvent({ key, uid }: MovablePod, why: string): void {
     const { namespace, name } = splitKey(key);
-    this.parts.self.events.record({
+    this.dependencies.self.events.record({
       involved: { apiVersion: 'v1', kind: 'Pod', ...(namespace ? { namespace } : {}), name, uid },
       type: 'Normal',
       reason: 'Rebalanced',

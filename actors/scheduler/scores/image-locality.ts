@@ -6,7 +6,7 @@ const BYTES_MIN = 23 * MIB;
 const BYTES_MAX_PER_IMAGE = 1000 * MIB;
 
 /** A pod's images, and which part of the cluster's nodes has each. */
-export interface WantedImages {
+export interface PodImages {
   readonly ids: readonly number[];
   readonly spread: readonly number[];
 }
@@ -45,13 +45,11 @@ export class ImageSpread {
 }
 
 /** Made once for each call. `spread` comes from ImageSpread. */
-export const wantedImages = (
-  names: readonly string[],
-  spread: readonly number[] | undefined,
-): WantedImages | undefined => spread && { ids: imageIds(names), spread };
+export const podImages = (names: readonly string[], spread: readonly number[] | undefined): PodImages | undefined =>
+  spread && { ids: imageIds(names), spread };
 
 /** 0…100. */
-export function imageLocality(images: NodeImages, { ids, spread }: WantedImages): number {
+export function imageLocality(images: NodeImages, { ids, spread }: PodImages): number {
   let sum = 0;
   for (let i = 0; i < ids.length; i++) if (spread[i]! > 0) sum += bytesOf(images, ids[i]!) * spread[i]!;
   const most = BYTES_MAX_PER_IMAGE * ids.length;

@@ -4,7 +4,7 @@ import type { SchedulerProfile, ScoringStrategy } from '../../../schemas/message
 import type { NodeFacts } from '../facts/node-facts.js';
 import { allocationScore, type AllocationScore, type ScoredUse } from './allocation.js';
 import { balancedAllocation } from './balanced-allocation.js';
-import { imageLocality, type WantedImages } from './image-locality.js';
+import { imageLocality, type PodImages } from './image-locality.js';
 import { leastAllocated } from './least-allocated.js';
 import { mostAllocated } from './most-allocated.js';
 import { nodeAffinity } from './node-affinity.js';
@@ -14,11 +14,11 @@ import { taintToleration } from './taint-toleration.js';
 /** A profile's scores, compiled: nothing is allocated per node. Those of topology (PodTopologySpread, InterPodAffinity) come on top. */
 export interface Scorer {
   /** What doesn't depend on what runs there. */
-  liking(node: NodeFacts, request: PodRequest, images?: WantedImages): number;
+  staticScore(node: NodeFacts, request: PodRequest, images?: PodImages): number;
   /** What each pod that comes changes. */
-  room(node: NodeFacts, use: ScoredUse, request: PodRequest): number;
+  resourceScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number;
   /** Both by plug-in, weighted: to be shown. */
-  parts(node: NodeFacts, use: ScoredUse, request: PodRequest, images?: WantedImages): Record<string, number>;
+  parts(node: NodeFacts, use: ScoredUse, request: PodRequest, images?: PodImages): Record<string, number>;
 }
 
 export function scorerOf(profile: SchedulerProfile): Scorer {
@@ -33,7 +33,7 @@ export function scorerOf(profile: SchedulerProfile): Scorer {
   const fitScore = strategyScore(profile.scoring);
   const balanceScore = balancedAllocation(profile.balancedResources);
   return {
-    liking(node, request, images) {
+    staticScore(node, request, images) {
       let score = 0;
       if (affinity > 0 && (request.preferredTerms || added)) {
         score += affinity * nodeAffinity(node, request.preferredTerms, added);
@@ -42,7 +42,7 @@ export function scorerOf(profile: SchedulerProfile): Scorer {
       if (locality > 0 && images) score += locality * imageLocality(node.images, images);
       return score;
     },
-    room(node, use, request) {
+    resourceScore(node, use, request) {
       let score = 0;
       if (fit > 0) score += fit * fitScore(node, use, request);
       if (balance > 0) score += balance * balanceScore(node, use, request);

@@ -1,19 +1,20 @@
 /** Candidates for the pods of a call, in blocks of those whose nodes lie in the same domains: the rules are asked once for a block. */
 import type { Labels } from '../../../schemas/meta/label-selector.js';
-import type { Unfit } from '../filters/unfit.js';
-import { type Domains, domainsOf, type PlaceRules, pointsOf, whyNotThere } from './place-rules.js';
+import type { FilterFailure } from '../filters/filter-failure.js';
+import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from './topology-rules.js';
 
 export interface Ranked {
   /** The score of the node alone, without the points of its domains. */
   readonly score: number;
   /** Decides among equals. */
-  readonly chance: number;
+  readonly tieBreak: number;
 }
 
-const isBetter = (a: Ranked, b: Ranked): boolean => a.score > b.score || (a.score === b.score && a.chance > b.chance);
+const isBetter = (a: Ranked, b: Ranked): boolean =>
+  a.score > b.score || (a.score === b.score && a.tieBreak > b.tieBreak);
 
 /** Restores the heap below `at`: the best is first. */
-function sink<T extends Ranked>(heap: T[], at: number): void {
+function siftDown<T extends Ranked>(heap: T[], at: number): void {
   for (let i = at; ; ) {
     const [left, right] = [2 * i + 1, 2 * i + 2];
     let best = i;
@@ -27,7 +28,7 @@ function sink<T extends Ranked>(heap: T[], at: number): void {
 
 export class Block<T extends Ranked> {
   readonly heap: T[] = [];
-  why: Unfit | undefined;
+  failure: FilterFailure | undefined;
   points = 0;
 
   constructor(
@@ -41,14 +42,14 @@ export class Block<T extends Ranked> {
 
   /** The first has another rank now. */
   reranked(): void {
-    sink(this.heap, 0);
+    siftDown(this.heap, 0);
   }
 
   dropFirst(): void {
     const last = this.heap.pop()!;
     if (this.heap.length === 0) return;
     this.heap[0] = last;
-    sink(this.heap, 0);
+    siftDown(this.heap, 0);
   }
 }
 
@@ -61,10 +62,10 @@ export class DomainBlocks<T extends Ranked> {
   readonly #totals: number[] = [];
   /** By key of the rules, then by domain. */
   readonly #sharing: readonly Map<string, Block<T>[]>[];
-  #leasts: number[] = [];
+  #minimums: number[] = [];
   #isFirst = false;
 
-  constructor(private readonly rules?: PlaceRules) {
+  constructor(private readonly rules?: TopologyRules) {
     this.#sharing = (rules?.keys ?? []).map(() => new Map());
   }
 
@@ -96,7 +97,7 @@ export class DomainBlocks<T extends Ranked> {
     return block;
   }
 
-  #idOf({ keys }: PlaceRules, labels: Labels): string | undefined {
+  #idOf({ keys }: TopologyRules, labels: Labels): string | undefined {
     if (keys.length === 1) return labels[keys[0]!];
     return keys.map((key) => labels[key] ?? '\u0001').join('\u0000');
   }
@@ -111,9 +112,9 @@ export class DomainBlocks<T extends Ranked> {
     }
   }
 
-  begin(): void {
-    for (const { heap } of this.#blocks) for (let i = (heap.length >> 1) - 1; i >= 0; i--) sink(heap, i);
-    this.#judgeAll();
+  build(): void {
+    for (const { heap } of this.#blocks) for (let i = (heap.length >> 1) - 1; i >= 0; i--) siftDown(heap, i);
+    this.#evaluateAll();
   }
 
   /** The block whose first candidate is the best that the rules allow. */
@@ -124,7 +125,7 @@ export class DomainBlocks<T extends Ranked> {
     for (let i = 0; i < totals.length; i++) {
       const each = totals[i]!;
       if (each < total || each === CLOSED) continue;
-      if (each === total && best >= 0 && this.#blocks[best]!.first.chance > this.#blocks[i]!.first.chance) continue;
+      if (each === total && best >= 0 && this.#blocks[best]!.first.tieBreak > this.#blocks[i]!.first.tieBreak) continue;
       best = i;
       total = each;
     }
@@ -134,36 +135,36 @@ export class DomainBlocks<T extends Ranked> {
   /** The block's first candidate was taken: it has another rank, or is dropped, and a pod went to its domains, which the rules count. */
   placed(block: Block<T>): void {
     const { rules } = this;
-    if (!rules) return this.#weigh(block);
-    let hasTurned = this.#isFirst !== rules.isFirst();
-    for (let i = 0; i < rules.spread.length; i++) hasTurned ||= rules.spread[i]!.least() !== this.#leasts[i];
-    if (hasTurned) return this.#judgeAll();
+    if (!rules) return this.#updateTotal(block);
+    let affectsAll = this.#isFirst !== rules.isFirst();
+    for (let i = 0; i < rules.spread.length; i++) affectsAll ||= rules.spread[i]!.least() !== this.#minimums[i];
+    if (affectsAll) return this.#evaluateAll();
     for (let key = 0; key < block.domains.length; key++) {
       const domain = block.domains[key];
-      if (domain !== undefined) for (const other of this.#sharing[key]!.get(domain)!) this.#judge(other, rules);
+      if (domain !== undefined) for (const other of this.#sharing[key]!.get(domain)!) this.#evaluate(other, rules);
     }
-    this.#weigh(block);
+    this.#updateTotal(block);
   }
 
-  #judgeAll(): void {
+  #evaluateAll(): void {
     const { rules } = this;
     if (rules) {
-      this.#leasts = rules.spread.map((rule) => rule.least());
+      this.#minimums = rules.spread.map((rule) => rule.least());
       this.#isFirst = rules.isFirst();
     }
     for (const block of this.#blocks)
-      if (rules) this.#judge(block, rules);
-      else this.#weigh(block);
+      if (rules) this.#evaluate(block, rules);
+      else this.#updateTotal(block);
   }
 
-  #judge(block: Block<T>, rules: PlaceRules): void {
-    block.why = whyNotThere(rules, block.domains);
-    if (!block.why) block.points = pointsOf(rules, block.domains);
-    this.#weigh(block);
+  #evaluate(block: Block<T>, rules: TopologyRules): void {
+    block.failure = checkTopology(rules, block.domains);
+    if (!block.failure) block.points = pointsOf(rules, block.domains);
+    this.#updateTotal(block);
   }
 
-  #weigh(block: Block<T>): void {
-    const isOpen = block.heap.length > 0 && !block.why;
+  #updateTotal(block: Block<T>): void {
+    const isOpen = block.heap.length > 0 && !block.failure;
     this.#totals[block.index] = isOpen ? block.points + block.first.score : CLOSED;
   }
 }

@@ -62,11 +62,11 @@ export class SpreadTally implements Tally {
 
   /** Infinity without domains. */
   least(): number {
-    return this.leastBut(NONE);
+    return this.leastExcept(NONE);
   }
 
   /** The lowest count in domains other than the given ones, of which `others[n]` have n pods. */
-  leastBut(others: readonly number[]): number {
+  leastExcept(others: readonly number[]): number {
     const counts = this.#domainsWith;
     while (this.#least < this.#most && counts[this.#least] === 0) this.#least++;
     for (let n = this.#least; n <= this.#most; n++) if ((counts[n] ?? 0) > (others[n] ?? 0)) return n;

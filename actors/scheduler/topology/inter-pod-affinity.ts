@@ -1,12 +1,12 @@
 /** Kubernetes' InterPodAffinity: the pods that must be near, those that must not, and those whose own terms keep this pod away. Pure. */
-import { curable, hopeless, type Unfit } from '../filters/unfit.js';
-import type { Counted, Domains, PlaceRules } from './place-rules.js';
+import { resolvable, unresolvable, type FilterFailure } from '../filters/filter-failure.js';
+import type { Counted, Domains, TopologyRules } from './topology-rules.js';
 
-const LONELY = hopeless("node(s) didn't match pod affinity rules");
-const DISLIKED = curable("node(s) didn't match pod anti-affinity rules");
-const UNWANTED = curable("node(s) didn't satisfy existing pods anti-affinity rules");
+const AFFINITY_MISMATCH = unresolvable("node(s) didn't match pod affinity rules");
+const ANTI_AFFINITY_MISMATCH = resolvable("node(s) didn't match pod anti-affinity rules");
+const EXISTING_ANTI_AFFINITY_MISMATCH = resolvable("node(s) didn't satisfy existing pods anti-affinity rules");
 
-function isNear(rules: readonly Counted[], domains: Domains): boolean {
+function hasMatchInDomain(rules: readonly Counted[], domains: Domains): boolean {
   for (const rule of rules) {
     const domain = domains[rule.key];
     if (domain !== undefined && rule.of(domain) > 0) return true;
@@ -14,7 +14,7 @@ function isNear(rules: readonly Counted[], domains: Domains): boolean {
   return false;
 }
 
-function hasCompany({ affinity, isFirst }: Affine, domains: Domains): boolean {
+function satisfiesAffinity({ affinity, isFirst }: AffinityRules, domains: Domains): boolean {
   let isThere = true;
   for (const rule of affinity) {
     const domain = domains[rule.key];
@@ -24,10 +24,13 @@ function hasCompany({ affinity, isFirst }: Affine, domains: Domains): boolean {
   return isThere || isFirst();
 }
 
-type Affine = Pick<PlaceRules, 'affinity' | 'isFirst'>;
+type AffinityRules = Pick<TopologyRules, 'affinity' | 'isFirst'>;
 
-export function whyApart(rules: Omit<PlaceRules, 'keys' | 'points' | 'spread'>, domains: Domains): Unfit | undefined {
-  if (rules.affinity.length > 0 && !hasCompany(rules, domains)) return LONELY;
-  if (isNear(rules.antiAffinity, domains)) return DISLIKED;
-  return isNear(rules.existing, domains) ? UNWANTED : undefined;
+export function checkInterPodAffinity(
+  rules: Omit<TopologyRules, 'keys' | 'points' | 'spread'>,
+  domains: Domains,
+): FilterFailure | undefined {
+  if (rules.affinity.length > 0 && !satisfiesAffinity(rules, domains)) return AFFINITY_MISMATCH;
+  if (hasMatchInDomain(rules.antiAffinity, domains)) return ANTI_AFFINITY_MISMATCH;
+  return hasMatchInDomain(rules.existing, domains) ? EXISTING_ANTI_AFFINITY_MISMATCH : undefined;
 }

@@ -2,8 +2,8 @@
 import type { PodIdentity, PodTerm } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { DomainTally } from './domain-tally.js';
-import type { Carried, PodLocations } from './pod-locations.js';
-import type { CompanyOf, Counted, Keys, Points } from './place-rules.js';
+import type { TrackedTerm, PodLocations } from './pod-locations.js';
+import type { IncomingPod, Counted, Keys, Points } from './topology-rules.js';
 
 export interface LiveCount extends Counted {
   readonly tally: DomainTally;
@@ -38,43 +38,48 @@ const count = (tally: DomainTally, countsItself: boolean, keys: Keys): LiveCount
 function required(locations: PodLocations, terms: readonly PodTerm[], self: PodIdentity, keys: Keys): LiveCount[] {
   if (terms.length === 0) return [];
   const pods = locations.selected(terms, false);
-  const isSuch = locations.means(terms, self);
-  return terms.map(({ topologyKey }) => count(pods.perDomain(topologyKey), isSuch, keys));
+  const matchesSelf = locations.matchesAll(terms, self);
+  return terms.map(({ topologyKey }) => count(pods.perDomain(topologyKey), matchesSelf, keys));
 }
 
 /** What a pod in a domain is worth there. */
-interface Worth {
+interface WeightedTally {
   readonly tally: DomainTally;
   readonly weight: number;
   readonly countsItself: boolean;
 }
 
-function ownWorths(locations: PodLocations, { request, identity }: CompanyOf): Worth[] {
+function ownPreferences(locations: PodLocations, { request, identity }: IncomingPod): WeightedTally[] {
   const { podAffinity, podAntiAffinity } = request;
   const self = request.self ?? identity;
-  const worth = (term: PodTerm, weight: number): Worth => ({
+  const weighted = (term: PodTerm, weight: number): WeightedTally => ({
     tally: locations.selected([term], false).perDomain(term.topologyKey),
     weight,
-    countsItself: locations.means([term], self),
+    countsItself: locations.matchesAll([term], self),
   });
   return [
-    ...(podAffinity?.preferred ?? []).map(({ weight, term }) => worth(term, weight)),
-    ...(podAntiAffinity?.preferred ?? []).map(({ weight, term }) => worth(term, -weight)),
+    ...(podAffinity?.preferred ?? []).map(({ weight, term }) => weighted(term, weight)),
+    ...(podAntiAffinity?.preferred ?? []).map(({ weight, term }) => weighted(term, -weight)),
   ];
 }
 
-function pointsPerKey(locations: PodLocations, worths: readonly Worth[], weight: number, keys: Keys): LivePoints[] {
-  const perKey = Map.groupBy(worths, ({ tally }) => tally.key);
-  const of = (group: readonly Worth[], domain: string) =>
+function pointsPerKey(
+  locations: PodLocations,
+  tallies: readonly WeightedTally[],
+  weight: number,
+  keys: Keys,
+): LivePoints[] {
+  const perKey = Map.groupBy(tallies, ({ tally }) => tally.key);
+  const of = (group: readonly WeightedTally[], domain: string) =>
     group.reduce((sum, { tally, weight: each }) => sum + each * tally.of(domain), 0);
-  const step = (group: readonly Worth[]) =>
+  const step = (group: readonly WeightedTally[]) =>
     group.reduce((sum, { countsItself, weight: each }) => sum + (countsItself ? each : 0), 0);
   // Kubernetes normalises between the least and the most of the nodes that remain; here of all nodes, each key on its own.
   let range = 0;
   for (const [key, group] of perKey) {
     const domains = new Set(group.flatMap(({ tally }) => [...tally.domains.keys()]));
     const values = [...domains].map((domain) => of(group, domain));
-    if (!locations.isEverywhere(key, domains.size)) values.push(0);
+    if (!locations.coversAllNodes(key, domains.size)) values.push(0);
     let [least, most] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     for (const value of values) {
       least = Math.min(least, value);
@@ -95,53 +100,53 @@ function pointsPerKey(locations: PodLocations, worths: readonly Worth[], weight:
 
 function points(
   locations: PodLocations,
-  pod: CompanyOf,
+  pod: IncomingPod,
   profile: SchedulerProfile,
-  met: readonly Carried[],
+  matching: readonly TrackedTerm[],
   keys: Keys,
 ) {
   const weight = profile.scores[NAME] ?? 0;
   if (weight === 0) return [];
   const hard = profile.hardPodAffinityWeight;
-  const own = new Set(locations.carriedBy(pod.request));
-  const worths = ownWorths(locations, pod);
-  for (const carried of met) {
+  const own = new Set(locations.termsOf(pod.request));
+  const tallies = ownPreferences(locations, pod);
+  for (const carried of matching) {
     const isOwn = own.has(carried);
     if (!isOwn && (carried.count.total === 0 || profile.ignorePreferredTermsOfExistingPods)) continue;
-    const value = carried.carriage === 'hard' ? hard : carried.carriage;
+    const value = carried.effect === 'hard' ? hard : carried.effect;
     if (value === 'repels' || value === 0) continue;
     const tally = carried.count.perDomain(carried.term.topologyKey);
-    worths.push({ tally, weight: value, countsItself: isOwn });
+    tallies.push({ tally, weight: value, countsItself: isOwn });
   }
-  return worths.length > 0 ? pointsPerKey(locations, worths, weight, keys) : [];
+  return tallies.length > 0 ? pointsPerKey(locations, tallies, weight, keys) : [];
 }
 
 export function liveAffinity(
   locations: PodLocations,
-  pod: CompanyOf,
+  pod: IncomingPod,
   profile: SchedulerProfile,
   keys: Keys,
 ): LiveAffinity {
   const { request } = pod;
   const { podAffinity, podAntiAffinity } = request;
-  locations.carriedBy(request); // So that the pod's own terms are among those that it meets.
-  const met = locations.termsThatMatch(pod.identity);
-  if (!podAffinity && !podAntiAffinity && met.length === 0) return NONE;
+  locations.termsOf(request); // So that the pod's own terms are among those that it meets.
+  const matching = locations.termsThatMatch(pod.identity);
+  if (!podAffinity && !podAntiAffinity && matching.length === 0) return NONE;
   const self = request.self ?? pod.identity;
   const filters = profile.filters.includes(NAME);
   const affinity = filters ? required(locations, podAffinity?.required ?? [], self, keys) : [];
   const antiAffinity = (filters ? (podAntiAffinity?.required ?? []) : []).map((term) =>
-    count(locations.selected([term], false).perDomain(term.topologyKey), locations.means([term], self), keys),
+    count(locations.selected([term], false).perDomain(term.topologyKey), locations.matchesAll([term], self), keys),
   );
-  const existing = (filters ? met : [])
-    .filter(({ carriage, count: pods }) => carriage === 'repels' && pods.total > 0)
+  const existing = (filters ? matching : [])
+    .filter(({ effect, count: pods }) => effect === 'repels' && pods.total > 0)
     .map(({ term, count: pods }) => count(pods.perDomain(term.topologyKey), false, keys));
-  const isSuch = affinity[0]?.countsItself === true;
+  const matchesSelf = affinity[0]?.countsItself === true;
   return {
     affinity,
     antiAffinity,
     existing,
-    points: points(locations, pod, profile, met, keys),
-    isFirst: () => isSuch && affinity.every(({ tally }) => tally.domains.size === 0),
+    points: points(locations, pod, profile, matching, keys),
+    isFirst: () => matchesSelf && affinity.every(({ tally }) => tally.domains.size === 0),
   };
 }

@@ -3,22 +3,22 @@ import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { type LiveCount, liveAffinity, type LivePoints } from './live-affinity.js';
 import { type LiveSkew, liveSpread } from './live-spread.js';
-import type { WhyNotOn } from '../volumes/volume-users.js';
+import type { VolumeFilter } from '../volumes/volume-users.js';
 import type { PodLocations } from './pod-locations.js';
-import { type CompanyOf, Keys, type PlaceRules } from './place-rules.js';
+import { type IncomingPod, Keys, type TopologyRules } from './topology-rules.js';
 
 /** The values of a topology key that a pool's nodes have. */
 export type PoolDomains = (key: string) => ReadonlySet<string>;
 
-export interface LiveRules extends PlaceRules {
+export interface LiveRules extends TopologyRules {
   /** Where the pod's volumes can't be; absent: they can be everywhere. */
-  readonly whyNotOn?: WhyNotOn;
+  readonly checkVolumes?: VolumeFilter;
   /** As plain data, with what concerns a pool. */
   forPool(domains: PoolDomains): DomainRules;
 }
 
 /** For pods to which no other matters. */
-export const NO_COMPANY: LiveRules = {
+export const NO_RULES: LiveRules = {
   keys: [],
   spread: [],
   affinity: [],
@@ -30,7 +30,7 @@ export const NO_COMPANY: LiveRules = {
 };
 
 /** Undefined where other pods don't matter. */
-export function liveRules(locations: PodLocations, pod: CompanyOf, profile: SchedulerProfile): LiveRules | undefined {
+export function liveRules(locations: PodLocations, pod: IncomingPod, profile: SchedulerProfile): LiveRules | undefined {
   const keys = new Keys();
   const { skews, points: spreadPoints } = liveSpread(locations, pod, profile, keys);
   const affine = liveAffinity(locations, pod, profile, keys);
@@ -83,7 +83,7 @@ function spreadRule({ key, tally, maxSkew, minDomains, self }: LiveSkew, keys: K
     pods,
     countsItself: self === 1,
     maxSkew,
-    leastElsewhere: tally.leastBut(listed),
+    leastElsewhere: tally.leastExcept(listed),
     isLeastZero: tally.domains.size < minDomains,
   };
 }

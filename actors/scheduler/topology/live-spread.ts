@@ -2,13 +2,13 @@
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
-import { whyUnwanted } from '../filters/node-affinity.js';
-import { whyTainted } from '../filters/taint-toleration.js';
+import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
+import { checkTaints } from '../filters/taint-toleration.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { SpreadTally } from './domain-tally.js';
 import type { LivePoints } from './live-affinity.js';
 import type { PodLocations } from './pod-locations.js';
-import type { CompanyOf, Keys, Skew } from './place-rules.js';
+import type { IncomingPod, Keys, Skew } from './topology-rules.js';
 
 export interface LiveSkew extends Skew {
   readonly tally: SpreadTally;
@@ -24,7 +24,7 @@ interface Counting {
 }
 
 /** Nodes that lack one of the keys don't count, nor those that a policy leaves out. */
-function counting(locations: PodLocations, pod: CompanyOf, constraints: readonly SpreadConstraint[]): Counting[] {
+function counting(locations: PodLocations, pod: IncomingPod, constraints: readonly SpreadConstraint[]): Counting[] {
   const { request } = pod;
   const identity = (request.spread && request.self) ?? pod.identity;
   const keys = constraints.map(({ topologyKey }) => topologyKey);
@@ -32,8 +32,8 @@ function counting(locations: PodLocations, pod: CompanyOf, constraints: readonly
     const { topologyKey, labelSelector, honorsAffinity, honorsTaints } = constraint;
     const counts = (node: NodeFacts): boolean =>
       keys.every((key) => node.labels[key] !== undefined) &&
-      !(honorsAffinity && whyUnwanted(node, request)) &&
-      !(honorsTaints && whyTainted(node, request));
+      !(honorsAffinity && checkRequiredNodeAffinity(node, request)) &&
+      !(honorsTaints && checkTaints(node, request));
     const which = JSON.stringify([
       keys,
       honorsAffinity && [request.nodeSelector, request.requiredTerms],
@@ -88,7 +88,7 @@ function spreadPoints(all: readonly Counting[], weight: number, keys: Keys): Liv
 
 export function liveSpread(
   locations: PodLocations,
-  pod: CompanyOf,
+  pod: IncomingPod,
   { filters, scores }: SchedulerProfile,
   keys: Keys,
 ): { skews: LiveSkew[]; points: LivePoints[] } {

@@ -1,6 +1,6 @@
 /** The rules as they came with a call for bids: own offers of the call count as they are made. */
 import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../schemas/messages/auction.js';
-import { type Counted, type Domains, Keys, type PlaceRules, type Points, type Skew } from './place-rules.js';
+import { type Counted, type Domains, Keys, type TopologyRules, type Points, type Skew } from './topology-rules.js';
 
 interface Changing {
   /** A pod of the call comes there. */
@@ -95,7 +95,7 @@ class LocalPoints implements Points, Changing {
   }
 }
 
-export interface LocalRules extends PlaceRules, Changing {}
+export interface LocalRules extends TopologyRules, Changing {}
 
 export function localRules(rules: DomainRules): LocalRules {
   const keys = new Keys();

@@ -9,7 +9,7 @@ import { PodCount } from './pod-count.js';
 import { jointPredicate, type PodPredicate, type Selection, selectionKey, usesNamespaceLabels } from './pod-matcher.js';
 
 const SELECTORS_MAX = 1024;
-const CARRIED_MAX = 4096;
+const TERMS_MAX = 4096;
 
 export interface LocatedPod {
   readonly uid: string;
@@ -22,7 +22,7 @@ export interface LocatedPod {
 export interface Entry {
   readonly pod: LocatedPod;
   /** Not: an award that no view shows yet. */
-  readonly isSeen: boolean;
+  readonly isObserved: boolean;
 }
 
 /** Pods that a selector matches. */
@@ -35,13 +35,13 @@ interface Selected {
 }
 
 /** `repels`: no matching pod may come near. `hard`: the term is one of required affinity. A number: how much more (or less) matching pods are wanted near. */
-export type Carriage = 'repels' | 'hard' | number;
+export type TermEffect = 'repels' | 'hard' | number;
 
 /** Pods whose own term this is. */
-export interface Carried {
+export interface TrackedTerm {
   readonly id: number;
   readonly term: PodTerm;
-  readonly carriage: Carriage;
+  readonly effect: TermEffect;
   readonly matches: PodPredicate;
   readonly count: PodCount;
 }
@@ -50,11 +50,11 @@ export class PodLocations {
   readonly nodes = new Map<string, NodeFacts>();
   readonly #pods = new Map<string, Entry>();
   readonly #selected = new Map<string, Selected>();
-  readonly #carried = new Map<string, Carried>();
-  #carriedOf = new WeakMap<PodRequest, readonly Carried[]>();
+  readonly #trackedTerms = new Map<string, TrackedTerm>();
+  #termsByRequest = new WeakMap<PodRequest, readonly TrackedTerm[]>();
   /** Until a selector, or a term, is new. */
   #matchingSelectors = new WeakMap<PodIdentity, readonly Selected[]>();
-  #matchingTerms = new WeakMap<PodIdentity, readonly Carried[]>();
+  #matchingTerms = new WeakMap<PodIdentity, readonly TrackedTerm[]>();
   readonly #domains = new Map<
     string,
     { readonly version: number; readonly number: number; readonly isWhole: boolean }
@@ -84,27 +84,27 @@ export class PodLocations {
   #nodeChanged(before: NodeFacts | undefined, after: NodeFacts | undefined): void {
     this.nodesVersion++;
     for (const { count } of this.#selected.values()) count.nodeChanged(before, after);
-    for (const { count } of this.#carried.values()) count.nodeChanged(before, after);
+    for (const { count } of this.#trackedTerms.values()) count.nodeChanged(before, after);
   }
 
   /** A view shows the pod bound, or changed. */
-  see(pod: LocatedPod): void {
-    this.#enter({ pod, isSeen: true });
+  observe(pod: LocatedPod): void {
+    this.#upsert({ pod, isObserved: true });
   }
 
   /** Counts at once. What a view shows stays. */
   award(pod: LocatedPod): void {
-    if (!this.#pods.get(pod.uid)?.isSeen) this.#enter({ pod, isSeen: false });
+    if (!this.#pods.get(pod.uid)?.isObserved) this.#upsert({ pod, isObserved: false });
   }
 
   /** A view that showed the pod no longer does. */
-  unsee(uid: string): void {
-    if (this.#pods.get(uid)?.isSeen) this.#remove(uid);
+  removeObserved(uid: string): void {
+    if (this.#pods.get(uid)?.isObserved) this.#remove(uid);
   }
 
   /** The award came to nothing, or a view shows that the pod has gone. */
   release(uid: string): void {
-    if (this.#pods.get(uid)?.isSeen === false) this.#remove(uid);
+    if (this.#pods.get(uid)?.isObserved === false) this.#remove(uid);
   }
 
   /** For a moment: `putBack` follows in the same turn. */
@@ -115,10 +115,10 @@ export class PodLocations {
   }
 
   putBack(entry: Entry): void {
-    this.#enter(entry);
+    this.#upsert(entry);
   }
 
-  #enter(entry: Entry): void {
+  #upsert(entry: Entry): void {
     const { pod } = entry;
     const known = this.#pods.get(pod.uid);
     this.#pods.set(pod.uid, entry);
@@ -137,7 +137,7 @@ export class PodLocations {
     for (const { skipsTerminating, count } of this.#selectorsThatMatch(pod.identity)) {
       if (!skipsTerminating || !pod.isTerminating) count.change(pod.node, by);
     }
-    for (const { count } of this.carriedBy(pod.request)) count.change(pod.node, by);
+    for (const { count } of this.termsOf(pod.request)) count.change(pod.node, by);
   }
 
   /** Labels of namespaces changed: what was counted by them is counted anew when it is asked for. */
@@ -159,7 +159,7 @@ export class PodLocations {
       this.#selected.set(key, known);
       return known.count;
     }
-    if (this.#selected.size >= SELECTORS_MAX) this.#forgetOldest();
+    if (this.#selected.size >= SELECTORS_MAX) this.#evictOldestSelector();
     const selected: Selected = {
       matches: jointPredicate(selections, this.labelsOf),
       skipsTerminating,
@@ -172,7 +172,7 @@ export class PodLocations {
     return selected.count;
   }
 
-  #forgetOldest(): void {
+  #evictOldestSelector(): void {
     for (const [oldest] of this.#selected) {
       this.#selected.delete(oldest);
       return;
@@ -190,12 +190,12 @@ export class PodLocations {
   }
 
   /** Whether all the selections match the pod. */
-  means(selections: readonly Selection[], identity: PodIdentity): boolean {
+  matchesAll(selections: readonly Selection[], identity: PodIdentity): boolean {
     return jointPredicate(selections, this.labelsOf)(identity);
   }
 
   /** Every node lies in one of so many domains, which are all there are. */
-  isEverywhere(key: string, domains: number): boolean {
+  coversAllNodes(key: string, domains: number): boolean {
     const { number, isWhole } = this.#domainsOf(key);
     return isWhole && number <= domains;
   }
@@ -218,21 +218,21 @@ export class PodLocations {
   }
 
   get hasTerms(): boolean {
-    return this.#carried.size > 0;
+    return this.#trackedTerms.size > 0;
   }
 
   /** Equal for identities that the same terms mean. */
-  meetingKey(identity: PodIdentity): string {
+  matchingTermsKey(identity: PodIdentity): string {
     const terms = this.termsThatMatch(identity);
     return terms.length === 0 ? '' : terms.map(({ id }) => id).join(' ');
   }
 
   /** The terms of pods that are there, or may be, which mean a pod of this identity. */
-  termsThatMatch(identity: PodIdentity): readonly Carried[] {
-    if (this.#carried.size === 0) return NO_TERMS;
+  termsThatMatch(identity: PodIdentity): readonly TrackedTerm[] {
+    if (this.#trackedTerms.size === 0) return NO_TERMS;
     let terms = this.#matchingTerms.get(identity);
     if (!terms) {
-      terms = [...this.#carried.values()].filter(({ matches }) => matches(identity));
+      terms = [...this.#trackedTerms.values()].filter(({ matches }) => matches(identity));
       this.#matchingTerms.set(identity, terms);
     }
     return terms;
@@ -249,49 +249,49 @@ export class PodLocations {
   }
 
   /** The terms of such a pod, as others meet them. */
-  carriedBy(request: PodRequest): readonly Carried[] {
+  termsOf(request: PodRequest): readonly TrackedTerm[] {
     const { podAffinity, podAntiAffinity } = request;
     if (!podAffinity && !podAntiAffinity) return NO_TERMS;
-    let carried = this.#carriedOf.get(request);
-    if (!carried) {
-      carried = [
-        ...(podAntiAffinity?.required ?? []).map((term) => this.#carry(term, 'repels')),
-        ...(podAffinity?.required ?? []).map((term) => this.#carry(term, 'hard')),
-        ...(podAffinity?.preferred ?? []).map(({ weight, term }) => this.#carry(term, weight)),
-        ...(podAntiAffinity?.preferred ?? []).map(({ weight, term }) => this.#carry(term, -weight)),
+    let tracked = this.#termsByRequest.get(request);
+    if (!tracked) {
+      tracked = [
+        ...(podAntiAffinity?.required ?? []).map((term) => this.#track(term, 'repels')),
+        ...(podAffinity?.required ?? []).map((term) => this.#track(term, 'hard')),
+        ...(podAffinity?.preferred ?? []).map(({ weight, term }) => this.#track(term, weight)),
+        ...(podAntiAffinity?.preferred ?? []).map(({ weight, term }) => this.#track(term, -weight)),
       ];
-      this.#carriedOf.set(request, carried);
+      this.#termsByRequest.set(request, tracked);
     }
-    return carried;
+    return tracked;
   }
 
-  #carry(term: PodTerm, carriage: Carriage): Carried {
-    const key = `${carriage} ${term.topologyKey} ${selectionKey([term])}`;
-    let carried = this.#carried.get(key);
-    if (!carried) {
-      if (this.#carried.size >= CARRIED_MAX) this.#forgetUncarried();
-      carried = {
+  #track(term: PodTerm, effect: TermEffect): TrackedTerm {
+    const key = `${effect} ${term.topologyKey} ${selectionKey([term])}`;
+    let tracked = this.#trackedTerms.get(key);
+    if (!tracked) {
+      if (this.#trackedTerms.size >= TERMS_MAX) this.#evictUnusedTerms();
+      tracked = {
         id: ++this.#lastId,
         term,
-        carriage,
+        effect,
         matches: jointPredicate([term], this.labelsOf),
         count: new PodCount(this.nodes),
       };
-      this.#carried.set(key, carried);
+      this.#trackedTerms.set(key, tracked);
       this.#matchingTerms = new WeakMap();
     }
-    return carried;
+    return tracked;
   }
 
   /** Requests remember their terms, so those that come back must look again. */
-  #forgetUncarried(): void {
-    for (const [key, { count }] of this.#carried) if (count.total === 0) this.#carried.delete(key);
-    this.#carriedOf = new WeakMap();
+  #evictUnusedTerms(): void {
+    for (const [key, { count }] of this.#trackedTerms) if (count.total === 0) this.#trackedTerms.delete(key);
+    this.#termsByRequest = new WeakMap();
     this.#matchingTerms = new WeakMap();
   }
 }
 
-const NO_TERMS: readonly Carried[] = [];
+const NO_TERMS: readonly TrackedTerm[] = [];
 const NO_SELECTORS: readonly Selected[] = [];
 
 const isSame = (a: LocatedPod, b: LocatedPod): boolean =>

@@ -1,11 +1,11 @@
 /** Kubernetes' PodTopologySpread: the constraints that must hold. Pure. */
-import { curable, hopeless, type Unfit } from '../filters/unfit.js';
-import type { Domains, PlaceRules } from './place-rules.js';
+import { resolvable, unresolvable, type FilterFailure } from '../filters/filter-failure.js';
+import type { Domains, TopologyRules } from './topology-rules.js';
 
-const SKEWED = curable("node(s) didn't match pod topology spread constraints");
-const UNLABELLED = hopeless("node(s) didn't match pod topology spread constraints (missing required label)");
+const SKEWED = resolvable("node(s) didn't match pod topology spread constraints");
+const UNLABELLED = unresolvable("node(s) didn't match pod topology spread constraints (missing required label)");
 
-export function whySkewed({ spread }: Pick<PlaceRules, 'spread'>, domains: Domains): Unfit | undefined {
+export function checkSpread({ spread }: Pick<TopologyRules, 'spread'>, domains: Domains): FilterFailure | undefined {
   for (const rule of spread) {
     const domain = domains[rule.key];
     if (domain === undefined) return UNLABELLED;

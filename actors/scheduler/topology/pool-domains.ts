@@ -7,22 +7,22 @@ interface Pool {
   readonly version: number;
 }
 
-interface Remembered {
+interface CacheEntry {
   readonly version: string;
   readonly perKey: Map<string, ReadonlySet<string>>;
 }
 
 const KEYS_MAX = 64;
 
-export type PoolDomainsMemory = (pool: Pool) => PoolDomains;
+export type PoolDomainsCache = (pool: Pool) => PoolDomains;
 
-export function rememberingDomains(locations: PodLocations): PoolDomainsMemory {
-  const known = new WeakMap<Pool, Remembered>();
+export function createDomainsCache(locations: PodLocations): PoolDomainsCache {
+  const known = new WeakMap<Pool, CacheEntry>();
   return (pool) => {
     const version = `${pool.version} ${locations.nodesVersion}`;
-    let remembered = known.get(pool);
-    if (remembered?.version !== version) known.set(pool, (remembered = { version, perKey: new Map() }));
-    const { perKey } = remembered;
+    let entry = known.get(pool);
+    if (entry?.version !== version) known.set(pool, (entry = { version, perKey: new Map() }));
+    const { perKey } = entry;
     return (key) => {
       let domains = perKey.get(key);
       if (!domains) {

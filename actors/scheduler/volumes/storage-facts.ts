@@ -149,7 +149,7 @@ const volumeLimitsView: ViewSpec<ReadonlyMap<string, number>> = {
 };
 
 /** Drivers that report how much room they have. */
-const measuredDriversView: ViewSpec<true> = {
+const capacityDriversView: ViewSpec<true> = {
   type: 'csidrivers.storage.k8s.io',
   project: ({ spec }: KubeObject) => ((spec as any)?.storageCapacity ? true : undefined),
 };
@@ -170,21 +170,21 @@ export interface StorageViews {
   readonly volumes: View<VolumeFacts>;
   readonly classes: View<ClassFacts>;
   readonly limits: View<ReadonlyMap<string, number>>;
-  readonly measured: View<true>;
+  readonly capacityDrivers: View<true>;
   readonly capacities: View<CapacityFacts>;
 }
 
 /** Resolves when they hold what was there at the call. */
 export async function openStorageViews(views: Views): Promise<StorageViews> {
-  const [claims, volumes, classes, limits, measured, capacities] = await Promise.all([
+  const [claims, volumes, classes, limits, capacityDrivers, capacities] = await Promise.all([
     views.of(claimsView),
     views.of(volumesView),
     views.of(storageClassesView),
     views.of(volumeLimitsView),
-    views.of(measuredDriversView),
+    views.of(capacityDriversView),
     views.of(capacitiesView),
   ]);
-  const opened = { claims, volumes, classes, limits, measured, capacities };
+  const opened = { claims, volumes, classes, limits, capacityDrivers, capacities };
   await Promise.all(Object.values(opened).map((view) => view.fresh()));
   return opened;
 }

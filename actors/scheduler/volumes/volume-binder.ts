@@ -7,7 +7,7 @@ import type { Written } from '../../../schemas/messages/resource.js';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { StorageViews } from './storage-facts.js';
-import type { Choice } from './volume-binding.js';
+import type { VolumeChoice } from './volume-binding.js';
 
 const annotated = (object: KubeObject, name: string, value: string): KubeObject => ({
   ...object,
@@ -18,21 +18,21 @@ const annotated = (object: KubeObject, name: string, value: string): KubeObject 
 export async function bindVolume(
   client: ResourceClient,
   { claims, volumes }: StorageViews,
-  { claim, volume }: Choice,
+  { claim, volume }: VolumeChoice,
   node: string,
 ): Promise<void> {
   if (!volume) {
     if (claim.selectedNode === node) return;
     const selected = (object: KubeObject) => annotated(object, SELECTED_NODE, node);
-    await seen(claims, await client.update('persistentvolumeclaims', claim.key, claim.uid, selected));
+    await waitUntilObserved(claims, await client.update('persistentvolumeclaims', claim.key, claim.uid, selected));
   } else if (!volume.claim?.uid) {
     const claimed = (object: KubeObject) => claimedBy(object, claim);
-    await seen(volumes, await client.update('persistentvolumes', volume.name, volume.uid, claimed));
+    await waitUntilObserved(volumes, await client.update('persistentvolumes', volume.name, volume.uid, claimed));
   }
 }
 
 /** Undefined where it is the claim's already. Throws ConflictError where it is another's by now. */
-function claimedBy(volume: KubeObject, { key, name, uid }: Choice['claim']): KubeObject | undefined {
+function claimedBy(volume: KubeObject, { key, name, uid }: VolumeChoice['claim']): KubeObject | undefined {
   const { claimRef, ...spec } = volume['spec'] as { claimRef?: { namespace: string; name: string; uid?: string } };
   if (claimRef?.uid === uid) return undefined;
   if (claimRef && (claimRef.uid || `${claimRef.namespace}/${claimRef.name}` !== key)) {
@@ -47,6 +47,9 @@ function claimedBy(volume: KubeObject, { key, name, uid }: Choice['claim']): Kub
   return claimRef ? owned : annotated(owned, BOUND_BY_CONTROLLER, 'yes');
 }
 
-export async function seen(view: Pick<View<unknown>, 'reached'>, written: Written | undefined): Promise<void> {
+export async function waitUntilObserved(
+  view: Pick<View<unknown>, 'reached'>,
+  written: Written | undefined,
+): Promise<void> {
   if (written) await view.reached(decodeResourceVersion(written.stored.resourceVersion)?.revision ?? 0);
 }

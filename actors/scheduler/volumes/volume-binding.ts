@@ -2,9 +2,9 @@
 import { isReachable, type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { CapacityFacts, ClaimFacts, ClassFacts, VolumeFacts } from './storage-facts.js';
 
-const OUT_OF_REACH = "node(s) didn't match PersistentVolume's node affinity";
+const NODE_AFFINITY_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const NONE_FREE = "node(s) didn't find available persistent volumes to bind";
-const TOO_LITTLE_LEFT = 'node(s) did not have enough free storage';
+const INSUFFICIENT_STORAGE = 'node(s) did not have enough free storage';
 const VOLUME_GONE = 'node(s) unavailable due to one or more pvc(s) bound to non-existent pv(s)';
 const OTHER_ZONE = 'node(s) had no available volume zone';
 
@@ -18,12 +18,12 @@ const ZONE_LABELS: Readonly<Record<string, string>> = {
 };
 
 /** A node, with what it has besides processors and memory. */
-interface Place extends Located {
+interface StorageNode extends Located {
   readonly others?: Readonly<Record<string, number>>;
 }
 
 /** A claim that is bound when it is known where its pod runs. */
-export interface OpenClaim {
+export interface UnboundClaim {
   readonly claim: ClaimFacts;
   readonly class: ClassFacts;
   readonly fitting: FittingVolumes;
@@ -35,11 +35,11 @@ export interface PodStorage {
   /** The volumes of bound claims; undefined for a volume that is gone. */
   readonly bound: readonly (VolumeFacts | undefined)[];
   /** The smallest first: they choose in turn. */
-  readonly open: readonly OpenClaim[];
+  readonly unbound: readonly UnboundClaim[];
 }
 
 /** A volume for a claim; without one, it is to be made for the node. */
-export interface Choice {
+export interface VolumeChoice {
   readonly claim: ClaimFacts;
   readonly volume?: VolumeFacts;
 }
@@ -82,14 +82,15 @@ function hostsOf({ terms }: VolumeFacts): ReadonlySet<string> | undefined {
 }
 
 /** A volume for each open claim, or why the node can't have one for all. */
-export function chooseVolumes(open: readonly OpenClaim[], node: Place): readonly Choice[] | string {
-  if (open.some(({ claim }) => claim.selectedNode !== undefined && claim.selectedNode !== node.name)) return NONE_FREE;
+export function chooseVolumes(unbound: readonly UnboundClaim[], node: StorageNode): readonly VolumeChoice[] | string {
+  if (unbound.some(({ claim }) => claim.selectedNode !== undefined && claim.selectedNode !== node.name))
+    return NONE_FREE;
   const taken = new Set<string>();
-  const choices: Choice[] = [];
-  for (const each of open) {
+  const choices: VolumeChoice[] = [];
+  for (const each of unbound) {
     const { claim, fitting } = each;
     const volume = claim.selectedNode === undefined ? fitting.best(node, taken) : undefined;
-    const why = volume ? undefined : whyNotMade(each, node);
+    const why = volume ? undefined : checkProvisioning(each, node);
     if (why) return why;
     if (volume) taken.add(volume.name);
     choices.push(volume ? { claim, volume } : { claim });
@@ -97,29 +98,35 @@ export function chooseVolumes(open: readonly OpenClaim[], node: Place): readonly
   return choices;
 }
 
-function whyNotMade({ claim, class: { provisioner, isOnNodes, topologies }, capacities }: OpenClaim, node: Place) {
+function checkProvisioning(
+  { claim, class: { provisioner, isOnNodes, topologies }, capacities }: UnboundClaim,
+  node: StorageNode,
+) {
   if (provisioner === undefined) return NONE_FREE;
   if (isOnNodes && claim.bytes > (node.others?.['ephemeral-storage'] ?? Number.POSITIVE_INFINITY))
-    return TOO_LITTLE_LEFT;
+    return INSUFFICIENT_STORAGE;
   if (topologies.length > 0 && !topologies.some((term) => matchesTerm(term, node))) return NONE_FREE;
   const hasRoom = capacities?.some(({ bytes, isWithin }) => bytes >= claim.bytes && isWithin(node.labels)) ?? true;
-  return hasRoom ? undefined : TOO_LITTLE_LEFT;
+  return hasRoom ? undefined : INSUFFICIENT_STORAGE;
 }
 
 /** Kubernetes' reasons; none: the node can have all volumes. */
-export function whyUnbindable({ bound, open }: PodStorage, node: Place): readonly string[] {
-  const astray = bound.find((volume) => !volume || !isReachable(volume.terms, node));
-  const isGone = bound.includes(undefined) && !astray;
-  const chosen = chooseVolumes(open, node);
+export function checkVolumeBinding({ bound, unbound }: PodStorage, node: StorageNode): readonly string[] {
+  const unreachable = bound.find((volume) => !volume || !isReachable(volume.terms, node));
+  const isGone = bound.includes(undefined) && !unreachable;
+  const chosen = chooseVolumes(unbound, node);
   return [
-    ...(astray ? [OUT_OF_REACH] : []),
+    ...(unreachable ? [NODE_AFFINITY_CONFLICT] : []),
     ...(typeof chosen === 'string' ? [chosen] : []),
     ...(isGone ? [VOLUME_GONE] : []),
   ];
 }
 
 /** By the labels that volumes have from before they had a node affinity. Nodes without any such label are of one zone. */
-export function whyOtherZone(volumes: readonly (VolumeFacts | undefined)[], { labels }: Located): string | undefined {
+export function checkVolumeZone(
+  volumes: readonly (VolumeFacts | undefined)[],
+  { labels }: Located,
+): string | undefined {
   if (!Object.keys(ZONE_LABELS).some((key) => labels[key] !== undefined)) return undefined;
   for (const volume of volumes) {
     for (const key in ZONE_LABELS) {

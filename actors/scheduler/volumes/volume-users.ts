@@ -16,16 +16,16 @@ import {
 } from './volume-sharing.js';
 
 /** The pod whose volumes are asked about. */
-export interface Asking {
+export interface VolumePod {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly request: PodRequest;
 }
 
 /** Kubernetes' reasons why the pod's volumes can't be on the node; none: they can. */
-export type WhyNotOn = (node: NodeFacts) => readonly string[];
+export type VolumeFilter = (node: NodeFacts) => readonly string[];
 
-type Use = Pick<Asking, 'uid' | 'request'>;
+type Use = Pick<VolumePod, 'uid' | 'request'>;
 
 export const hasVolumes = ({ claims, disks }: PodRequest): boolean => claims !== undefined || disks !== undefined;
 
@@ -69,7 +69,7 @@ export class VolumeUsers {
     return false;
   }
 
-  whyTaken({ uid, request: { claims = [], disks = [] } }: Use): WhyNotOn {
+  restrictionsFilter({ uid, request: { claims = [], disks = [] } }: Use): VolumeFilter {
     const exclusive = claimsIn(this.views, claims).filter(isExclusive);
     const isClaimed = exclusive.some(({ key }) => this.#isUsed(key, uid));
     return ({ name }) => {
@@ -79,7 +79,7 @@ export class VolumeUsers {
     };
   }
 
-  whyTooMany({ uid, request }: Use): WhyNotOn {
+  limitsFilter({ uid, request }: Use): VolumeFilter {
     const wanted = this.#attachmentsOf(request);
     return ({ name }) => {
       const limits = wanted.length > 0 ? this.views.limits.get(name) : undefined;

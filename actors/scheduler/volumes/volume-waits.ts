@@ -1,51 +1,51 @@
 /** Keeps pods that have won a node and wait until their volumes are bound, and wakes pods that wait for a change of claims or volumes. */
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
-import type { Won } from '../auction/awards.js';
+import type { Placement } from '../auction/awards.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
-import { keepPlace } from '../preemption/nominations.js';
+import { setNominatedNode } from '../preemption/nominations.js';
 import type { PendingPods } from '../queue/pending-pods.js';
-import { cause } from '../queue/wakes.js';
+import { cause } from '../queue/wake-causes.js';
 import type { ClaimFacts, VolumeFacts } from './storage-facts.js';
-import { bindVolume, seen } from './volume-binder.js';
-import type { Choice } from './volume-binding.js';
-import type { VolumeBook } from './volume-book.js';
+import { bindVolume, waitUntilObserved } from './volume-binder.js';
+import type { VolumeChoice } from './volume-binding.js';
+import type { VolumeState } from './volume-state.js';
 
 /** What the auctioneer does for it. */
-export interface VolumeWaitsEnds {
-  award(won: readonly Won[]): void;
+export interface VolumeWaitsCallbacks {
+  award(won: readonly Placement[]): void;
   /** The place is kept, though no bidder has got the award. */
-  kept(won: Won): void;
+  onNominated(won: Placement): void;
   /** The place counts no more. */
-  lost(won: Won): void;
+  onCancelled(won: Placement): void;
   /** Bits of `cause`. */
   wake(causes: number): void;
 }
 
-const PATIENCE_MS = 1_000;
+const NOMINATION_WAIT_MS = 1_000;
 
 export class VolumeWaits {
   constructor(
     private readonly self: Pick<ActorContext, 'client' | 'clock'>,
-    private readonly book: VolumeBook,
+    private readonly state: VolumeState,
     private readonly unbound: View<UnboundPod>,
     private readonly pending: PendingPods,
-    private readonly ends: VolumeWaitsEnds,
+    private readonly callbacks: VolumeWaitsCallbacks,
   ) {}
 
   /** Awards to pods with nothing left to be bound. The others' places are kept, mostly before this resolves; they are auctioned again when their volumes are bound. */
-  async give(won: readonly Won[]): Promise<void> {
-    const open = won.filter(({ pod }) => !this.book.hasBoundClaims(pod));
-    const ready = open.length === 0 ? won : won.filter(({ pod }) => this.book.hasBoundClaims(pod));
-    for (const { pod } of ready) if (pod.request.claims) this.book.forget(pod); // Its claims may have been bound just now.
-    this.ends.award(ready);
-    if (open.length > 0) await this.#soon(Promise.all(open.map((each) => this.#keep(each))));
+  async awardOrWait(won: readonly Placement[]): Promise<void> {
+    const open = won.filter(({ pod }) => !this.state.hasBoundClaims(pod));
+    const ready = open.length === 0 ? won : won.filter(({ pod }) => this.state.hasBoundClaims(pod));
+    for (const { pod } of ready) if (pod.request.claims) this.state.forget(pod); // Its claims may have been bound just now.
+    this.callbacks.award(ready);
+    if (open.length > 0) await this.#waitBriefly(Promise.all(open.map((each) => this.#nominate(each))));
   }
 
   /** What bidders don't know yet they may give to others; but nobody shall wait for a write that takes long. */
-  #soon(work: Promise<unknown>): Promise<void> {
+  #waitBriefly(work: Promise<unknown>): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.self.clock.after(PATIENCE_MS, resolve);
+      const timer = this.self.clock.after(NOMINATION_WAIT_MS, resolve);
       void work.then(() => {
         timer.cancel();
         resolve();
@@ -53,77 +53,77 @@ export class VolumeWaits {
     });
   }
 
-  async #keep(won: Won): Promise<void> {
+  async #nominate(won: Placement): Promise<void> {
     const { pod, node } = won;
-    const choices = this.book.choicesOf(pod);
-    if (!choices) return this.#forgo(won);
+    const choices = this.state.choicesOf(pod);
+    if (!choices) return this.#cancel(won);
     try {
-      await seen(this.unbound, await keepPlace(this.self.client, pod, node));
+      await waitUntilObserved(this.unbound, await setNominatedNode(this.self.client, pod, node));
       void this.#bind(won, choices);
     } catch {
-      await this.#forgo(won);
+      await this.#cancel(won);
     }
   }
 
-  async #bind(won: Won, choices: readonly Choice[]): Promise<void> {
-    const { views } = this.book;
+  async #bind(won: Placement, choices: readonly VolumeChoice[]): Promise<void> {
+    const { views } = this.state;
     // What was written holds, whatever became of the rest.
     await Promise.allSettled(choices.map((choice) => bindVolume(this.self.client, views, choice, won.node)));
     // A provisioner may have given up by now.
-    if (!choices.every((choice) => this.book.isPublished(choice, won.node))) return this.#forgo(won);
-    this.#waitAtPlace(won);
-    this.ends.kept(won);
-    if (this.book.hasBoundClaims(won.pod)) this.#retry(won.pod);
+    if (!choices.every((choice) => this.state.isPublished(choice, won.node))) return this.#cancel(won);
+    this.#requeue(won);
+    this.callbacks.onNominated(won);
+    if (this.state.hasBoundClaims(won.pod)) this.#retry(won.pod);
   }
 
   /** The pod stays awarded until the node is kept for it no more: it would go there again. */
-  async #forgo(won: Won): Promise<void> {
-    await this.#leave(won.pod);
-    this.#waitAtPlace(won);
-    this.ends.lost(won);
-    this.pending.failAtPlace(won.pod.uid);
+  async #cancel(won: Placement): Promise<void> {
+    await this.#clearNomination(won.pod);
+    this.#requeue(won);
+    this.callbacks.onCancelled(won);
+    this.pending.recordFailure(won.pod.uid);
     this.#retry(won.pod);
   }
 
-  #waitAtPlace({ pod }: Won): void {
-    this.book.forget(pod);
-    this.pending.giveBack(pod.uid);
-    this.pending.waitAtPlace(pod);
+  #requeue({ pod }: Placement): void {
+    this.state.forget(pod);
+    this.pending.cancelAward(pod.uid);
+    this.pending.waitForVolumes(pod);
   }
 
-  async #leave(pod: UnboundPod): Promise<void> {
+  async #clearNomination(pod: UnboundPod): Promise<void> {
     try {
-      await seen(this.unbound, await keepPlace(this.self.client, pod, undefined));
+      await waitUntilObserved(this.unbound, await setNominatedNode(this.self.client, pod, undefined));
     } catch {
       // The pod has gone, or the next auction finds the node kept still.
     }
   }
 
   /** No volume could be made there: another node may do. */
-  async #goElsewhere(pod: UnboundPod): Promise<void> {
-    this.pending.failAtPlace(pod.uid);
-    await this.#leave(pod);
+  async #reschedule(pod: UnboundPod): Promise<void> {
+    this.pending.recordFailure(pod.uid);
+    await this.#clearNomination(pod);
     this.#retry(pod);
   }
 
   #retry({ uid }: Pick<UnboundPod, 'uid'>): void {
     this.pending.retry(uid);
-    this.ends.wake(0);
+    this.callbacks.wake(0);
   }
 
   /** Until the returned function is called. */
-  follow(): () => void {
-    const { claims, volumes, classes, limits, measured, capacities } = this.book.views;
-    const wake = () => this.ends.wake(cause.volume);
-    const ends = [
+  subscribe(): () => void {
+    const { claims, volumes, classes, limits, capacityDrivers, capacities } = this.state.views;
+    const wake = () => this.callbacks.wake(cause.volume);
+    const callbacks = [
       claims.onChange(({ key, before, after }) => this.#claimChanged(key, before, after)),
       volumes.onChange(({ before, after }) => {
         if (after && mayHelp(before, after)) wake();
       }),
-      ...[classes, limits, measured, capacities].map((view) => view.onChange(wake)),
+      ...[classes, limits, capacityDrivers, capacities].map((view) => view.onChange(wake)),
     ];
     return () => {
-      for (const end of ends) end();
+      for (const unsubscribe of callbacks) unsubscribe();
     };
   }
 
@@ -132,7 +132,7 @@ export class VolumeWaits {
     const isGivenUp = before?.selectedNode !== undefined && after?.selectedNode === undefined && !after?.isBound;
     if (!isGivenUp && stateOf(before) === stateOf(after)) return;
     for (const pod of Array.from(this.unbound.by('claim', key))) {
-      if (isGivenUp && !this.pending.isAwarded(pod.uid)) void this.#goElsewhere(pod);
+      if (isGivenUp && !this.pending.isAwarded(pod.uid)) void this.#reschedule(pod);
       else this.#retry(pod);
     }
   }

@@ -10,7 +10,7 @@ export const fullMutations: readonly Mutation[] = [
   },
   {
     name: 'nothing is held after a raise',
-    module: 'actors/scheduler/auction/raise-hold.js',
+    module: 'actors/scheduler/auction/recovery-hold.js',
     find: 'this.#isOn = true;',
     replace: '',
   },

@@ -2,7 +2,7 @@
  * What bidders hold in reserve, and when they are awarded something: seen from outside, by wrapping the ledger's and the bidder's methods, since no protocol tells it.
  * A process is known by its clock.
  */
-import { RaiseHold } from '../../../actors/scheduler/auction/raise-hold.js';
+import { RecoveryHold } from '../../../actors/scheduler/auction/recovery-hold.js';
 import { BidderActor } from '../../../actors/scheduler/bidding/bidder-actor.js';
 import { Ledger } from '../../../actors/scheduler/bidding/ledger.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
@@ -44,15 +44,15 @@ BidderActor.prototype.stop = function (this: BidderActor) {
   stop.call(this);
 };
 
-const { run } = RaiseHold.prototype;
-RaiseHold.prototype.run = async function (this: RaiseHold, nodes, stopped) {
+const { run } = RecoveryHold.prototype;
+RecoveryHold.prototype.run = async function (this: RecoveryHold, nodes, stopped) {
   const held = run.call(this, nodes, stopped);
   const { clock } = (this as unknown as { self: Pick<ActorContext, 'clock'> }).self;
   await held;
-  if (await this.takesBack(0)) listeners.get(clock)?.('hold'); // It has waited for agents, however shortly.
+  if (await this.allowsTakeBack(0)) listeners.get(clock)?.('hold'); // It has waited for agents, however shortly.
 };
 
-const { reserve, see, release } = Ledger.prototype;
+const { reserve, observe, release } = Ledger.prototype;
 Ledger.prototype.reserve = function (this: Ledger, uid, node, request) {
   reserve.call(this, uid, node, request);
   if (!awarded) return;
@@ -62,8 +62,8 @@ Ledger.prototype.reserve = function (this: Ledger, uid, node, request) {
   const ledgers = ledgersOf.get(clock) ?? new Map<BidderActor, Ledger>();
   ledgersOf.set(clock, ledgers.set(awarded, this));
 };
-Ledger.prototype.see = function (this: Ledger, uid, node, request) {
-  see.call(this, uid, node, request);
+Ledger.prototype.observe = function (this: Ledger, uid, node, request) {
+  observe.call(this, uid, node, request);
   held.get(this)?.delete(uid);
 };
 Ledger.prototype.release = function (this: Ledger, uid) {

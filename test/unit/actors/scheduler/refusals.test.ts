@@ -51,7 +51,7 @@ test('a victim is asked to go soon after the store is back', async (t) => {
   const bound = { reached: async () => {} };
   const evictions = new Evictions(self as never, bound as never, new AbortController().signal);
   const preemptor = { uid: 'p', request: { profile: 'default-scheduler' } };
-  evictions.begin(preemptor as never, 'n1', [{ key: 'default/v', uid: 'v', priority: 0 } as never]);
+  evictions.start(preemptor as never, 'n1', [{ key: 'default/v', uid: 'v', priority: 0 } as never]);
   await clock.advance(1_000);
   t.is(ids.length, 2);
   await told.promise;

@@ -30,14 +30,14 @@ test('pools that have become small are merged, those that changed are told, and 
   const pools = new Pools(8);
   pools.fill(names(16));
   const [one, two] = pools.all;
-  one!.served = one!.version;
-  two!.served = two!.version;
+  one!.assignedVersion = one!.version;
+  two!.assignedVersion = two!.version;
   for (const name of names(5)) pools.remove(name);
   t.deepEqual(sizes(pools), [3, 8]);
-  t.is(two!.served, two!.version, 'not touched');
+  t.is(two!.assignedVersion, two!.version, 'not touched');
   for (const name of names(15).slice(8)) pools.remove(name);
   t.deepEqual(sizes(pools), [4]);
-  t.true(one!.served !== one!.version && two!.served !== two!.version);
+  t.true(one!.assignedVersion !== one!.version && two!.assignedVersion !== two!.version);
   t.deepEqual([...one!.nodes, ...two!.nodes].sort(), ['n15', 'n5', 'n6', 'n7']);
   for (const name of names(8, 'm')) pools.add(name);
   t.deepEqual(

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { PendingPods } from '../../../../../actors/scheduler/queue/pending-pods.js';
-import { ANYTHING, cause, causesOfNode, wakesOf } from '../../../../../actors/scheduler/queue/wakes.js';
+import { ANY_CAUSE, cause, causesOfNode, wakeCausesOf } from '../../../../../actors/scheduler/queue/wake-causes.js';
 import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import type { UnboundPod } from '../../../../../actors/scheduler/facts/scheduling-views.js';
 import { aNode } from '../auction/hall.js';
@@ -24,7 +24,7 @@ const start = () => {
   let nowMs = 0;
   const pending = new PendingPods({ monotonic: () => nowMs });
   const batches = () => [...pending.batches(1024)].map(({ pods }) => pods.map(({ name }) => name).join(' '));
-  const fail = (pod: UnboundPod, wakes: number = cause.podGone) => pending.wait(pod, wakes);
+  const fail = (pod: UnboundPod, wakes: number = cause.podRemoved) => pending.wait(pod, wakes);
   return { pending, batches, fail, pass: (ms: number) => (nowMs += ms) };
 };
 
@@ -46,8 +46,8 @@ test('a big pod that waits longer is asked for before the stream of smaller ones
   for (let i = 0; i < 20; i++) {
     pass(1_000);
     pending.add(waiting(`small-${i}`, { createdMs: 2000 + i, size: 10 }));
-    pending.wake(cause.podGone);
-    pending.release();
+    pending.wake(cause.podRemoved);
+    pending.flushBackoff();
     const [first] = batches();
     if (pending.isReady('big')) {
       t.is(first, 'big');
@@ -80,13 +80,13 @@ test('a pod rests 1 s after its first failure, 2 s after the second, and never m
   pending.add(waiting('other', { size: 7 })); // There is something else to do.
   for (const restMs of [1, 2, 4, 8, 10, 10].map((seconds) => seconds * 1000)) {
     fail(pod);
-    pending.wake(cause.podGone);
+    pending.wake(cause.podRemoved);
     t.false(pending.isReady('pod'));
-    t.is(pending.release(), restMs);
+    t.is(pending.flushBackoff(), restMs);
     pass(restMs - 1);
-    t.is(pending.release(), 1);
+    t.is(pending.flushBackoff(), 1);
     pass(1);
-    t.is(pending.release(), undefined);
+    t.is(pending.flushBackoff(), undefined);
     t.true(pending.isReady('pod'));
   }
 });
@@ -96,10 +96,10 @@ test('while there is nothing else to do the first failure delays nobody', (t) =>
   const pod = waiting('pod');
   pending.add(pod);
   fail(pod);
-  pending.wake(cause.podGone);
+  pending.wake(cause.podRemoved);
   t.true(pending.isReady('pod'));
   fail(pod);
-  pending.wake(cause.podGone);
+  pending.wake(cause.podRemoved);
   t.false(pending.isReady('pod'));
 });
 
@@ -108,55 +108,55 @@ test('what happens while an answer is awaited is not missed', (t) => {
   const [first, second] = [waiting('a', { size: 1 }), waiting('b', { size: 2 })];
   for (const pod of [first, second]) pending.add(pod);
   t.deepEqual(batches(), ['b', 'a']);
-  pending.wake(cause.podGone);
+  pending.wake(cause.podRemoved);
   pending.retry('b');
-  fail(first, cause.nodeCame);
+  fail(first, cause.nodeAdded);
   t.deepEqual(batches(), ['b'], 'nothing came that helps the other one');
   pending.retry('b');
-  fail(second, cause.nodeCame);
+  fail(second, cause.nodeAdded);
   t.deepEqual(batches(), ['b']);
-  pending.wake(cause.podGone);
-  fail(second, cause.podGone);
+  pending.wake(cause.podRemoved);
+  fail(second, cause.podRemoved);
   t.deepEqual(batches(), [], 'it has to rest by now');
-  t.is(pending.release(), 2_000);
+  t.is(pending.flushBackoff(), 2_000);
 });
 
 test('only what may help wakes', (t) => {
   const { pending, fail, pass } = start();
   const [lacksCpu, dislikesNode] = [waiting('a', { size: 1 }), waiting('b', { size: 2 })];
   for (const pod of [lacksCpu, dislikesNode]) pending.add(pod);
-  fail(lacksCpu, wakesOf({ 'Insufficient cpu': 3 }));
-  fail(dislikesNode, wakesOf({ "node(s) didn't match Pod's node affinity/selector": 3 }));
+  fail(lacksCpu, wakeCausesOf({ 'Insufficient cpu': 3 }));
+  fail(dislikesNode, wakeCausesOf({ "node(s) didn't match Pod's node affinity/selector": 3 }));
   pass(60_000);
-  pending.wake(cause.nodeTaints | cause.podCame | cause.podLabels);
+  pending.wake(cause.nodeTaints | cause.podAdded | cause.podLabels);
   t.is(pending.ready, 0);
-  pending.wake(cause.podGone);
+  pending.wake(cause.podRemoved);
   t.deepEqual([pending.isReady('a'), pending.isReady('b')], [true, false]);
   pending.wake(cause.nodeLabels);
   t.true(pending.isReady('b'));
 });
 
 test('each reason of a filter is woken by its own events', (t) => {
-  const wakes = (reason: string, event: number) => (wakesOf({ [reason]: 1 }) & event) !== 0;
-  t.true(wakes('Too many pods', cause.podGone));
+  const wakes = (reason: string, event: number) => (wakeCausesOf({ [reason]: 1 }) & event) !== 0;
+  t.true(wakes('Too many pods', cause.podRemoved));
   t.false(wakes('Insufficient memory', cause.nodeLabels));
-  t.true(wakes('Insufficient memory', cause.nodeRoom));
+  t.true(wakes('Insufficient memory', cause.nodeAllocatable));
   t.true(wakes('node(s) had untolerated taint(s)', cause.nodeTaints));
-  t.false(wakes('node(s) were unschedulable', cause.podGone));
-  t.true(wakes("node(s) didn't match pod affinity rules", cause.podCame));
-  t.false(wakes("node(s) didn't match pod anti-affinity rules", cause.podCame));
-  t.true(wakes("node(s) didn't satisfy existing pods anti-affinity rules", cause.podGone));
-  t.true(wakes("node(s) didn't match pod topology spread constraints", cause.nodeGone));
+  t.false(wakes('node(s) were unschedulable', cause.podRemoved));
+  t.true(wakes("node(s) didn't match pod affinity rules", cause.podAdded));
+  t.false(wakes("node(s) didn't match pod anti-affinity rules", cause.podAdded));
+  t.true(wakes("node(s) didn't satisfy existing pods anti-affinity rules", cause.podRemoved));
+  t.true(wakes("node(s) didn't match pod topology spread constraints", cause.nodeRemoved));
   t.true(wakes("node(s) didn't match pod topology spread constraints (missing required label)", cause.nodeLabels));
-  t.is(wakesOf({ 'something that nobody knows': 1 }), ANYTHING);
-  t.is(wakesOf({}), cause.nodeCame);
+  t.is(wakeCausesOf({ 'something that nobody knows': 1 }), ANY_CAUSE);
+  t.is(wakeCausesOf({}), cause.nodeAdded);
 });
 
 test('of a node, what it grants and not what it takes away is news', (t) => {
   const facts = (more: any = {}) => nodeFacts({ ...aNode('n1', more) } as never);
-  t.is(causesOfNode(undefined, facts()), cause.nodeCame);
-  t.is(causesOfNode(facts(), undefined), cause.nodeGone);
-  t.is(causesOfNode(facts(), facts({ allocatable: { cpu: '5' } })), cause.nodeRoom);
+  t.is(causesOfNode(undefined, facts()), cause.nodeAdded);
+  t.is(causesOfNode(facts(), undefined), cause.nodeRemoved);
+  t.is(causesOfNode(facts(), facts({ allocatable: { cpu: '5' } })), cause.nodeAllocatable);
   t.is(causesOfNode(facts(), facts({ allocatable: { cpu: '3' } })), 0);
   t.is(causesOfNode(facts(), facts({ unschedulable: true })), cause.nodeTaints);
   t.is(causesOfNode(facts(), facts({ labels: { a: 'b' } })), cause.nodeLabels);
@@ -183,17 +183,17 @@ test('a group comes whole: who wakes one wakes all, and a newcomer too', (t) => 
   const members = [waiting('a', { group, size: 1 }), waiting('b', { group, size: 2, priority: 7 })];
   for (const pod of members) pending.add(pod);
   t.deepEqual(batches(), ['b a']);
-  for (const pod of members) fail(pod, ANYTHING);
+  for (const pod of members) fail(pod, ANY_CAUSE);
   t.is(pending.ready, 0);
   pending.add(waiting('c', { group, size: 3 }));
   t.deepEqual(batches(), ['b a c']);
   for (const pod of [...members, waiting('c')]) {
-    fail(pod, cause.podGone);
+    fail(pod, cause.podRemoved);
     pass(5);
   }
-  pending.wake(cause.podGone);
+  pending.wake(cause.podRemoved);
   pass(1990);
-  pending.release();
+  pending.flushBackoff();
   t.is(pending.ready, 3);
 });
 
@@ -204,8 +204,8 @@ test('awarded pods are nobody else’s until they are given back', (t) => {
   pending.award(pod);
   pending.add(pod);
   fail(pod);
-  pending.wake(ANYTHING);
+  pending.wake(ANY_CAUSE);
   t.deepEqual(batches(), []);
-  pending.giveBack('pod');
+  pending.cancelAward('pod');
   t.deepEqual(batches(), ['pod']);
 });

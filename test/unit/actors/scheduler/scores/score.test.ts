@@ -4,7 +4,7 @@ import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
 import { defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
 import { allocationScore } from '../../../../../actors/scheduler/scores/allocation.js';
 import { balancedAllocation } from '../../../../../actors/scheduler/scores/balanced-allocation.js';
-import { imageLocality, ImageSpread, wantedImages } from '../../../../../actors/scheduler/scores/image-locality.js';
+import { imageLocality, ImageSpread, podImages } from '../../../../../actors/scheduler/scores/image-locality.js';
 import { leastAllocated } from '../../../../../actors/scheduler/scores/least-allocated.js';
 import { mostAllocated } from '../../../../../actors/scheduler/scores/most-allocated.js';
 import { nodeAffinity } from '../../../../../actors/scheduler/scores/node-affinity.js';
@@ -134,7 +134,7 @@ test('an image counts by its size times the part of the nodes that have it, betw
   t.deepEqual(spread.of(['web:1', 'db']), [0.75, 0]);
   t.is(spread.of(['db']), undefined);
   spread.remove(none);
-  const wanted = wantedImages(['web:1'], spread.of(['web:1']))!;
+  const wanted = podImages(['web:1'], spread.of(['web:1']))!;
   t.is(imageLocality(big, wanted), (100 * 500) / 977);
   t.is(imageLocality(small, wanted), 0);
   t.is(imageLocality(none, wanted), 0);
@@ -159,8 +159,8 @@ test('the sum is weighted by the profile, and a plug-in that is off is not in it
   const tainted = node({ taints: [{ key: 'a', effect: 'PreferNoSchedule' }] });
   const pod = request(1000, 2 * GIB);
   const whole = scorerOf(defaultProfile);
-  t.is(whole.liking(node(), pod) - whole.liking(tainted, pod), 3 * 75);
-  t.is(whole.room(node(), use(), pod), 75 + 75);
+  t.is(whole.staticScore(node(), pod) - whole.staticScore(tainted, pod), 3 * 75);
+  t.is(whole.resourceScore(node(), use(), pod), 75 + 75);
   t.deepEqual(whole.parts(node(), use(), pod), {
     TaintToleration: 300,
     NodeAffinity: 0,
@@ -173,7 +173,7 @@ test('the sum is weighted by the profile, and a plug-in that is off is not in it
     scores: { NodeResourcesFit: 5 },
     scoring: { type: 'MostAllocated', resources: [{ name: 'cpu', weight: 1 }] },
   });
-  t.is(packing.liking(tainted, pod), 0);
-  t.is(packing.room(node(), use(1000), pod), 250);
+  t.is(packing.staticScore(tainted, pod), 0);
+  t.is(packing.resourceScore(node(), use(1000), pod), 250);
   t.deepEqual(packing.parts(node(), use(1000), pod), { NodeResourcesFit: 250 });
 });

@@ -5,7 +5,7 @@ import { podRequestOf } from '../../../../../actors/scheduler/facts/pod-request.
 import { defaultProfile } from '../../../../../actors/scheduler/profiles/default-profile.js';
 import { liveRules } from '../../../../../actors/scheduler/topology/live-rules.js';
 import { localRules } from '../../../../../actors/scheduler/topology/local-rules.js';
-import { domainsOf, pointsOf, whyNotThere } from '../../../../../actors/scheduler/topology/place-rules.js';
+import { domainsOf, pointsOf, checkTopology } from '../../../../../actors/scheduler/topology/topology-rules.js';
 import { PodLocations } from '../../../../../actors/scheduler/topology/pod-locations.js';
 import { aNode, aPod } from '../auction/hall.js';
 
@@ -61,8 +61,8 @@ for (const [title, spec] of Object.entries(specs)) {
       const open: string[] = [];
       for (const name of names) {
         const [mine, theirs] = [domainsOf(local, labelsOf.get(name)), domainsOf(live, labelsOf.get(name))];
-        const why = whyNotThere(live, theirs);
-        t.is(whyNotThere(local, mine), why);
+        const why = checkTopology(live, theirs);
+        t.is(checkTopology(local, mine), why);
         if (!why) open.push(name);
         const difference = pointsOf(local, mine) - pointsOf(live, theirs);
         t.true(Math.abs(difference) < 1e-6, `${name} after ${i}: ${difference}`);
@@ -79,7 +79,7 @@ for (const [title, spec] of Object.entries(specs)) {
 test('a pod without constraints that nobody minds has no rules', (t) => {
   const locations = new PodLocations();
   t.is(liveRules(locations, aPodOf({}), defaultProfile), undefined);
-  locations.carriedBy(aPodOf(specs['anti-affinity']).request);
+  locations.termsOf(aPodOf(specs['anti-affinity']).request);
   t.is(liveRules(locations, aPodOf({}), defaultProfile), undefined, 'nobody carries the term any more');
 });
 
@@ -88,7 +88,7 @@ test('a bidder of some nodes holds back for domains that it does not serve', (t)
   for (const zone of zones) locations.setNode(nodeFacts(aNode(`n-${zone}`, { labels: { [ZONE]: zone } }) as never));
   const live = liveRules(locations, aPodOf(specs['spread over zones and hosts']), defaultProfile)!;
   const [a] = [localRules(live.forPool((key) => new Set(key === ZONE ? ['a'] : ['n-a'])))];
-  t.is(whyNotThere(a!, ['a', 'n-a']), undefined);
+  t.is(checkTopology(a!, ['a', 'n-a']), undefined);
   a!.add(['a', 'n-a']);
-  t.truthy(whyNotThere(a!, ['a', 'n-a']));
+  t.truthy(checkTopology(a!, ['a', 'n-a']));
 });

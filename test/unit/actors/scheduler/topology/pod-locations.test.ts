@@ -36,23 +36,23 @@ const perZone = (locations: PodLocations, app = 'x') =>
 
 test('a selector that is new is counted over all pods, one that is known as pods come, go, move and change', (t) => {
   const locations = aCensus();
-  locations.see(pod('p1', 'n1', { app: 'x' }));
+  locations.observe(pod('p1', 'n1', { app: 'x' }));
   t.deepEqual(perZone(locations), { a: 1 });
-  locations.see(pod('p2', 'n2', { app: 'x' }));
-  locations.see(pod('p3', 'n3', { app: 'x' }));
-  locations.see(pod('p4', 'n4', { app: 'x' }));
-  locations.see(pod('p5', 'n3', { app: 'y' }));
+  locations.observe(pod('p2', 'n2', { app: 'x' }));
+  locations.observe(pod('p3', 'n3', { app: 'x' }));
+  locations.observe(pod('p4', 'n4', { app: 'x' }));
+  locations.observe(pod('p5', 'n3', { app: 'y' }));
   t.deepEqual(perZone(locations), { a: 2, b: 1 });
-  locations.see(pod('p3', 'n3', { app: 'y' }));
-  locations.unsee('p1');
+  locations.observe(pod('p3', 'n3', { app: 'y' }));
+  locations.removeObserved('p1');
   t.deepEqual(perZone(locations), { a: 1 });
   t.deepEqual(perZone(locations, 'y'), { b: 2 });
 });
 
 test('a node that is relabelled, goes or comes takes its pods along', (t) => {
   const locations = aCensus();
-  locations.see(pod('p1', 'n1', { app: 'x' }));
-  locations.see(pod('p2', 'late', { app: 'x' }));
+  locations.observe(pod('p1', 'n1', { app: 'x' }));
+  locations.observe(pod('p2', 'late', { app: 'x' }));
   t.deepEqual(perZone(locations), { a: 1 });
   locations.setNode(node('n1', 'b'));
   locations.setNode(node('late', 'c'));
@@ -68,26 +68,26 @@ test('an award counts at once, and until a view shows it or it is released; what
   locations.award(pod('p2', 'n3', { app: 'x' }));
   t.deepEqual(perZone(locations), { a: 1, b: 1 });
   locations.release('p1');
-  locations.see(pod('p2', 'n3', { app: 'x' }));
+  locations.observe(pod('p2', 'n3', { app: 'x' }));
   locations.release('p2');
   locations.award(pod('p2', 'n1', { app: 'x' }));
   t.deepEqual(perZone(locations), { b: 1 });
-  locations.unsee('p2');
+  locations.removeObserved('p2');
   t.deepEqual(perZone(locations), {});
 });
 
 test('spreading counts empty domains of nodes that count, and leaves out pods that are being deleted', (t) => {
   const locations = aCensus();
-  locations.see(pod('p1', 'n1', { app: 'x' }));
+  locations.observe(pod('p1', 'n1', { app: 'x' }));
   const tally = locations.selected(ofApp('x'), true).spread(ZONE, 'all', ({ labels }) => labels[ZONE] !== undefined);
   t.deepEqual([tally.least(), tally.most(), tally.domains.size], [0, 1, 2]);
-  locations.see(pod('p2', 'n3', { app: 'x' }));
-  locations.see(pod('p3', 'n3', { app: 'x' }));
+  locations.observe(pod('p2', 'n3', { app: 'x' }));
+  locations.observe(pod('p3', 'n3', { app: 'x' }));
   t.deepEqual([tally.least(), tally.most()], [1, 2]);
-  locations.see(pod('p3', 'n3', { app: 'x' }, { isTerminating: true }));
+  locations.observe(pod('p3', 'n3', { app: 'x' }, { isTerminating: true }));
   t.deepEqual([tally.least(), tally.most()], [1, 1]);
-  t.is(tally.leastBut([0, 1]), 1);
-  t.is(tally.leastBut([0, 2]), Number.POSITIVE_INFINITY);
+  t.is(tally.leastExcept([0, 1]), 1);
+  t.is(tally.leastExcept([0, 2]), Number.POSITIVE_INFINITY);
   locations.setNode(node('n5', 'c'));
   t.is(tally.least(), 0);
 });
@@ -96,11 +96,11 @@ test('terms of pods are met by those whom they mean, for as long as somebody car
   const locations = aCensus();
   const term = { labelSelector: { matchLabels: { app: 'x' } }, topologyKey: ZONE };
   const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
-  locations.see(pod('shy', 'n1', { app: 'shy' }, { spec: { affinity } }));
+  locations.observe(pod('shy', 'n1', { app: 'shy' }, { spec: { affinity } }));
   const [met] = locations.termsThatMatch(pod('p', '', { app: 'x' }).identity);
   t.deepEqual(Object.fromEntries(met!.count.perDomain(ZONE).domains), { a: 1 });
-  t.is(locations.meetingKey(pod('p', '', { app: 'y' }).identity), '');
-  t.not(locations.meetingKey(pod('p', '', { app: 'x' }).identity), '');
-  locations.unsee('shy');
+  t.is(locations.matchingTermsKey(pod('p', '', { app: 'y' }).identity), '');
+  t.not(locations.matchingTermsKey(pod('p', '', { app: 'x' }).identity), '');
+  locations.removeObserved('shy');
   t.is(met!.count.total, 0);
 });

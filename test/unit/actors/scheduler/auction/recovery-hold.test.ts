@@ -1,6 +1,6 @@
 import test from 'ava';
 import { nodeFacts } from '../../../../../actors/scheduler/facts/node-facts.js';
-import { RaiseHold } from '../../../../../actors/scheduler/auction/raise-hold.js';
+import { RecoveryHold } from '../../../../../actors/scheduler/auction/recovery-hold.js';
 import { MemoryBus } from '../../../../../bus/memory-bus.js';
 import { nodeAskSubject } from '../../../../../bus/subjects.js';
 import type { KubeObject } from '../../../../../schemas/meta/object.js';
@@ -16,7 +16,7 @@ function held(generation: number, agents: Record<string, number | undefined>) {
   for (const [node, storeGeneration] of known)
     if (storeGeneration !== undefined)
       bus.serve(nodeAskSubject(node), async () => ({ storeGeneration: known.get(node), revision: 1 }));
-  const hold = new RaiseHold({ bus, clock }, { holdMs: 10_000, podsGeneration: async () => generation });
+  const hold = new RecoveryHold({ bus, clock }, { holdMs: 10_000, podsGeneration: async () => generation });
   const nodes = Object.keys(agents).map((name) => nodeFacts(aNode(name) as unknown as KubeObject));
   let isOver = false;
   void hold.run(nodes, new AbortController().signal).then(() => (isOver = true));
@@ -29,24 +29,24 @@ test('a store that was never raised holds nothing, and nobody takes pods back', 
   const { clock, hold, isOver } = held(0, { a: undefined });
   await clock.advance(1);
   t.true(isOver());
-  t.deepEqual([hold.isOn, await hold.takesBack(0)], [false, false]);
+  t.deepEqual([hold.isOn, await hold.allowsTakeBack(0)], [false, false]);
 });
 
 test('after a raise nothing is awarded until the agents that are behind have told what they run', async (t) => {
   const { clock, hold, known, isOver } = held(7, { a: 7, b: 0 });
   await clock.advance(3_000);
-  t.deepEqual([isOver(), hold.isOn, await hold.takesBack(7)], [false, true, true]);
+  t.deepEqual([isOver(), hold.isOn, await hold.allowsTakeBack(7)], [false, true, true]);
   known.set('b', 7);
   await clock.advance(500);
   t.deepEqual([isOver(), hold.isOn], [true, false]);
   await clock.advance(60_000);
-  t.false(await hold.takesBack(7));
+  t.false(await hold.allowsTakeBack(7));
 });
 
 test('an auctioneer of before the loss refuses nobody for good', async (t) => {
   const { clock, hold } = held(0, { a: undefined });
   await clock.advance(1);
-  await t.throwsAsync(hold.takesBack(7), { instanceOf: ServiceUnavailableError });
+  await t.throwsAsync(hold.allowsTakeBack(7), { instanceOf: ServiceUnavailableError });
 });
 
 test('while the store does not tell its generation nobody is refused to take his pods back, and nothing is awarded', async (t) => {
@@ -56,10 +56,10 @@ test('while the store does not tell its generation nobody is refused to take his
     if (isAway) throw new Error('the store is away');
     return 7;
   };
-  const hold = new RaiseHold({ bus: new MemoryBus(), clock }, { holdMs: 10_000, podsGeneration });
+  const hold = new RecoveryHold({ bus: new MemoryBus(), clock }, { holdMs: 10_000, podsGeneration });
   void hold.run([], new AbortController().signal);
   let takesBack: boolean | undefined;
-  void hold.takesBack(7).then((answer) => (takesBack = answer));
+  void hold.allowsTakeBack(7).then((answer) => (takesBack = answer));
   await clock.advance(20_000);
   t.deepEqual([takesBack, hold.isOn], [undefined, true]);
   isAway = false;

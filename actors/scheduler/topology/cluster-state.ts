@@ -7,10 +7,10 @@ import type { NodeFacts } from '../facts/node-facts.js';
 import { type BoundPod, namespaceLabelsView, type UnboundPod } from '../facts/scheduling-views.js';
 import { DefaultSelectors } from './default-selectors.js';
 import { barredNodes } from '../volumes/barred-nodes.js';
-import { VolumeBook } from '../volumes/volume-book.js';
-import { type LiveRules, liveRules, NO_COMPANY } from './live-rules.js';
+import { VolumeState } from '../volumes/volume-state.js';
+import { type LiveRules, liveRules, NO_RULES } from './live-rules.js';
 import { PodLocations } from './pod-locations.js';
-import { type PoolDomainsMemory, rememberingDomains } from './pool-domains.js';
+import { type PoolDomainsCache, createDomainsCache } from './pool-domains.js';
 
 interface Pool {
   readonly nodes: ReadonlySet<string>;
@@ -19,19 +19,19 @@ interface Pool {
 
 export type Awarded = Pick<UnboundPod, 'uid' | 'identity' | 'request'>;
 
-export class Neighbourhood {
+export class ClusterState {
   readonly locations: PodLocations;
-  readonly #domains: PoolDomainsMemory;
+  readonly #domains: PoolDomainsCache;
 
   private constructor(
     private readonly namespaces: View<Labels>,
     private readonly bound: View<BoundPod>,
-    readonly volumes: VolumeBook,
+    readonly volumes: VolumeState,
     private readonly selectors: DefaultSelectors,
     private readonly profiles: ReadonlyMap<string, SchedulerProfile>,
   ) {
     this.locations = new PodLocations((namespace) => this.namespaces.get(namespace as never));
-    this.#domains = rememberingDomains(this.locations);
+    this.#domains = createDomainsCache(this.locations);
   }
 
   static async open(
@@ -39,16 +39,16 @@ export class Neighbourhood {
     nodes: View<NodeFacts>,
     bound: View<BoundPod>,
     profiles: ReadonlyMap<string, SchedulerProfile>,
-  ): Promise<Neighbourhood> {
+  ): Promise<ClusterState> {
     const namespaces = await views.of(namespaceLabelsView);
     await namespaces.fresh();
     const [volumes, selectors] = await Promise.all([
-      VolumeBook.open(views, bound, nodes),
+      VolumeState.open(views, bound, nodes),
       DefaultSelectors.open(views),
     ]);
-    const opened = new Neighbourhood(namespaces, bound, volumes, selectors, profiles);
+    const opened = new ClusterState(namespaces, bound, volumes, selectors, profiles);
     for (const [, node] of nodes.all()) opened.locations.setNode(node);
-    for (const [, pod] of bound.all()) opened.locations.see(pod);
+    for (const [, pod] of bound.all()) opened.locations.observe(pod);
     return opened;
   }
 
@@ -67,9 +67,9 @@ export class Neighbourhood {
   }
 
   boundChanged(before: BoundPod | undefined, after: BoundPod | undefined): void {
-    if (before && before.uid !== after?.uid) this.locations.unsee(before.uid);
+    if (before && before.uid !== after?.uid) this.locations.removeObserved(before.uid);
     if (!after) return;
-    this.locations.see(after);
+    this.locations.observe(after);
     this.volumes.users.release(after.uid);
   }
 
@@ -108,26 +108,26 @@ export class Neighbourhood {
   }
 
   /** Pods of one request as groups that are alike to all other pods, too. Each for itself, where the first one's place decides where its volumes are. */
-  alike(pods: readonly UnboundPod[]): readonly (readonly UnboundPod[])[] {
+  groupEquivalent(pods: readonly UnboundPod[]): readonly (readonly UnboundPod[])[] {
     if (pods.length > 1 && !this.volumes.isShareable(pods[0]!)) return pods.map((pod) => [pod]);
-    const isSpread = pods.length > 0 && this.#defaultsThatMatter(pods[0]!).length > 0;
+    const isSpread = pods.length > 0 && this.#effectiveDefaults(pods[0]!).length > 0;
     if (!this.locations.hasTerms && !isSpread) return [pods];
     const groups = Map.groupBy(pods, (pod) => {
       const selector = isSpread ? JSON.stringify([pod.namespace, this.selectors.of(pod)]) : '';
-      return `${this.locations.meetingKey(pod.identity)} ${selector}`;
+      return `${this.locations.matchingTermsKey(pod.identity)} ${selector}`;
     });
     return [...groups.values()];
   }
 
   /** The profile's constraints for pods that have none. A soft one over fewer than two domains changes nothing. */
-  #defaultsThatMatter({ request }: UnboundPod): readonly SpreadConstraint[] {
+  #effectiveDefaults({ request }: UnboundPod): readonly SpreadConstraint[] {
     if (request.spread) return [];
     const { defaultSpread = [] } = this.profiles.get(request.profile) ?? {};
     return defaultSpread.filter(({ isHard, topologyKey }) => isHard || this.locations.numberOfDomains(topologyKey) > 1);
   }
 
   #defaultSpread(pod: UnboundPod): readonly SpreadConstraint[] | undefined {
-    const constraints = this.#defaultsThatMatter(pod);
+    const constraints = this.#effectiveDefaults(pod);
     const labelSelector = constraints.length > 0 ? this.selectors.of(pod) : undefined;
     return labelSelector && constraints.map((constraint) => ({ ...constraint, labelSelector }));
   }
@@ -136,8 +136,8 @@ export class Neighbourhood {
   rulesFor(pod: UnboundPod, profile: SchedulerProfile): LiveRules | undefined {
     const { request, identity } = pod;
     const rules = liveRules(this.locations, { request, identity, defaultSpread: this.#defaultSpread(pod) }, profile);
-    const whyNotOn = this.volumes.whyNotOn(pod, profile);
-    return whyNotOn ? { ...(rules ?? NO_COMPANY), whyNotOn } : rules;
+    const checkVolumes = this.volumes.checkVolumes(pod, profile);
+    return checkVolumes ? { ...(rules ?? NO_RULES), checkVolumes } : rules;
   }
 
   /** Likewise for one that runs: of its own words, not of its profile's defaults. */
@@ -146,7 +146,7 @@ export class Neighbourhood {
   }
 
   forPool(rules: LiveRules, pool: Pool): DomainRules {
-    const barred = rules.whyNotOn && barredNodes(pool.nodes, this.locations.nodes, rules.whyNotOn);
+    const barred = rules.checkVolumes && barredNodes(pool.nodes, this.locations.nodes, rules.checkVolumes);
     return { ...rules.forPool(this.#domains(pool)), ...(barred ? { barred } : {}) };
   }
 }

@@ -3,17 +3,17 @@ import type { NodeFacts } from '../facts/node-facts.js';
 
 /** Events, as bits. */
 export const cause = {
-  nodeCame: 1,
+  nodeAdded: 1,
   /** And what its agent can do. */
   nodeLabels: 2,
   /** Taints and cordons. */
   nodeTaints: 4,
   /** More allocatable. */
-  nodeRoom: 8,
-  nodeGone: 16,
+  nodeAllocatable: 8,
+  nodeRemoved: 16,
   /** A bound pod has gone, and what it took is free. */
-  podGone: 32,
-  podCame: 64,
+  podRemoved: 32,
+  podAdded: 64,
   podLabels: 128,
   namespace: 256,
   volume: 512,
@@ -21,41 +21,52 @@ export const cause = {
   time: 1024,
 } as const;
 
-export const ANYTHING = 2047;
+export const ANY_CAUSE = 2047;
 
-const { nodeCame, nodeLabels, nodeTaints, nodeRoom, nodeGone, podGone, podCame, podLabels, namespace, volume } = cause;
-const ROOM = nodeCame | nodeRoom | podGone;
+const {
+  nodeAdded,
+  nodeLabels,
+  nodeTaints,
+  nodeAllocatable,
+  nodeRemoved,
+  podRemoved,
+  podAdded,
+  podLabels,
+  namespace,
+  volume,
+} = cause;
+const CAPACITY = nodeAdded | nodeAllocatable | podRemoved;
 
 /** The first that matches speaks. A reason that nobody knows is woken by anything. */
 const RULES: readonly (readonly [RegExp, number])[] = [
-  [/^(Insufficient |Too many pods)/, ROOM],
-  [/free ports/, nodeCame | podGone],
-  [/were unschedulable|untolerated taint/, nodeCame | nodeTaints],
-  [/node affinity\/selector|requested node name|required features/, nodeCame | nodeLabels],
-  [/anti-affinity rules/, nodeCame | nodeLabels | podGone | podLabels | namespace],
-  [/pod affinity rules/, nodeCame | nodeLabels | podCame | podGone | podLabels | namespace],
-  [/topology spread/, nodeCame | nodeLabels | nodeTaints | nodeGone | podCame | podGone | podLabels],
-  [/volume|claim|disk|free storage/i, nodeCame | nodeLabels | podGone | volume],
+  [/^(Insufficient |Too many pods)/, CAPACITY],
+  [/free ports/, nodeAdded | podRemoved],
+  [/were unschedulable|untolerated taint/, nodeAdded | nodeTaints],
+  [/node affinity\/selector|requested node name|required features/, nodeAdded | nodeLabels],
+  [/anti-affinity rules/, nodeAdded | nodeLabels | podRemoved | podLabels | namespace],
+  [/pod affinity rules/, nodeAdded | nodeLabels | podAdded | podRemoved | podLabels | namespace],
+  [/topology spread/, nodeAdded | nodeLabels | nodeTaints | nodeRemoved | podAdded | podRemoved | podLabels],
+  [/volume|claim|disk|free storage/i, nodeAdded | nodeLabels | podRemoved | volume],
 ];
 
-const known = new Map<string, number>();
+const cache = new Map<string, number>();
 const KNOWN_MAX = 1_000;
 
-function wakesOfReason(reason: string): number {
-  let wakes = known.get(reason);
-  if (wakes === undefined) {
-    wakes = RULES.find(([pattern]) => pattern.test(reason))?.[1] ?? ANYTHING;
-    if (known.size >= KNOWN_MAX) known.clear();
-    known.set(reason, wakes);
+function wakeCausesOfReason(reason: string): number {
+  let wakeCauses = cache.get(reason);
+  if (wakeCauses === undefined) {
+    wakeCauses = RULES.find(([pattern]) => pattern.test(reason))?.[1] ?? ANY_CAUSE;
+    if (cache.size >= KNOWN_MAX) cache.clear();
+    cache.set(reason, wakeCauses);
   }
-  return wakes;
+  return wakeCauses;
 }
 
 /** The events that may help a pod which was declined for these reasons; without any (no nodes at all), new nodes. */
-export function wakesOf(reasons: Readonly<Record<string, number>>): number {
-  let wakes = nodeCame;
-  for (const reason in reasons) wakes |= wakesOfReason(reason);
-  return wakes;
+export function wakeCausesOf(reasons: Readonly<Record<string, number>>): number {
+  let wakeCauses = nodeAdded;
+  for (const reason in reasons) wakeCauses |= wakeCausesOfReason(reason);
+  return wakeCauses;
 }
 
 function hasGrown(before: NodeFacts, after: NodeFacts): boolean {
@@ -71,11 +82,11 @@ const differ = (a: unknown, b: unknown): boolean => a !== b && JSON.stringify(a)
 
 /** What became of a node, as bits. 0: nothing that could help a pod. */
 export function causesOfNode(before: NodeFacts | undefined, after: NodeFacts | undefined): number {
-  if (!before) return after ? nodeCame : 0;
-  if (!after) return nodeGone;
+  if (!before) return after ? nodeAdded : 0;
+  if (!after) return nodeRemoved;
   let causes = 0;
   if (differ(before.labels, after.labels) || differ(before.features, after.features)) causes |= nodeLabels;
   if (before.unschedulable !== after.unschedulable || differ(before.taints, after.taints)) causes |= nodeTaints;
-  if (hasGrown(before, after)) causes |= nodeRoom;
+  if (hasGrown(before, after)) causes |= nodeAllocatable;
   return causes;
 }

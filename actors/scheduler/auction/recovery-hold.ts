@@ -8,34 +8,34 @@ import { ping } from '../../../runtime/reconcile/node-ping.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
-export interface RaiseHoldOptions {
+export interface RecoveryHoldOptions {
   /** 0: the store loses nothing at a raise (embedded). */
   readonly holdMs: number;
   readonly podsGeneration: () => Promise<number>;
 }
 
-export const noHold: RaiseHoldOptions = { holdMs: 0, podsGeneration: () => Promise.resolve(0) };
+export const noHold: RecoveryHoldOptions = { holdMs: 0, podsGeneration: () => Promise.resolve(0) };
 
 const PING_MS = 1_000;
-const PAUSE_MS = 100;
+const RETRY_DELAY_MS = 100;
 /** A late agent's pods are still bound where they run, if nobody else has them by then. */
-const TAKES_BACK_MS = 60_000;
+const TAKE_BACK_WINDOW_MS = 60_000;
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 const RECENT_MINUTES = 2;
 const UNREACHABLE = 'node.kubernetes.io/unreachable';
 
 type Self = Pick<ActorContext, 'bus' | 'clock'>;
 
-export class RaiseHold {
+export class RecoveryHold {
   #isOn = false;
-  #takesBackUntilMs = Number.NEGATIVE_INFINITY;
-  readonly #known = Promise.withResolvers<void>();
+  #takeBackUntilMs = Number.NEGATIVE_INFINITY;
+  readonly #generationLoaded = Promise.withResolvers<void>();
   /** The store generation of pods when the auctioneer began. */
   #storeGeneration = 0;
 
   constructor(
     private readonly self: Self,
-    private readonly options: RaiseHoldOptions,
+    private readonly options: RecoveryHoldOptions,
   ) {}
 
   /** Nothing may be awarded but what agents run already. */
@@ -47,25 +47,25 @@ export class RaiseHold {
    * Whether agents may still claim pods that they run already. Resolves only when that is known, because an agent that is refused stops its pods. Throws
    * ServiceUnavailableError if the agent has heard of a later store generation: then this auctioneer is from before the loss, and has not noticed it.
    */
-  async takesBack(storeGeneration: number): Promise<boolean> {
-    await this.#known.promise;
+  async allowsTakeBack(storeGeneration: number): Promise<boolean> {
+    await this.#generationLoaded.promise;
     if (this.options.holdMs > 0 && this.#storeGeneration < storeGeneration)
       throw new ServiceUnavailableError('this auctioneer does not know yet that the store has lost something');
-    return this.self.clock.monotonic() < this.#takesBackUntilMs;
+    return this.self.clock.monotonic() < this.#takeBackUntilMs;
   }
 
   /** Resolves at its end, at once where nothing was raised. Never rejects. */
   async run(nodes: Iterable<NodeFacts>, stopped: AbortSignal): Promise<void> {
     const { clock } = this.self;
     const { holdMs } = this.options;
-    if (holdMs === 0) return this.#known.resolve();
+    if (holdMs === 0) return this.#generationLoaded.resolve();
     this.#isOn = true;
     try {
       const storeGeneration = (this.#storeGeneration = await this.#podsGeneration(stopped));
-      if (storeGeneration > 0) this.#takesBackUntilMs = clock.monotonic() + TAKES_BACK_MS;
-      this.#known.resolve();
+      if (storeGeneration > 0) this.#takeBackUntilMs = clock.monotonic() + TAKE_BACK_WINDOW_MS;
+      this.#generationLoaded.resolve();
       if (storeGeneration === 0) return;
-      await this.#heard(storeGeneration, reachable(nodes), clock.monotonic() + holdMs, stopped);
+      await this.#waitForAgents(storeGeneration, reachable(nodes), clock.monotonic() + holdMs, stopped);
     } catch {
       // Stopped.
     } finally {
@@ -79,12 +79,17 @@ export class RaiseHold {
       try {
         return await this.options.podsGeneration();
       } catch {
-        await sleep(this.self.clock, PAUSE_MS, stopped);
+        await sleep(this.self.clock, RETRY_DELAY_MS, stopped);
       }
     }
   }
 
-  async #heard(storeGeneration: number, nodes: readonly string[], endMs: number, stopped: AbortSignal): Promise<void> {
+  async #waitForAgents(
+    storeGeneration: number,
+    nodes: readonly string[],
+    endMs: number,
+    stopped: AbortSignal,
+  ): Promise<void> {
     const { bus, clock } = this.self;
     let missing = nodes;
     for (let isFirst = true; missing.length > 0 && clock.monotonic() < endMs; isFirst = false) {
@@ -95,7 +100,7 @@ export class RaiseHold {
       missing = missing.filter((_, i) => (pongs[i]?.storeGeneration ?? -1) < storeGeneration);
       // An auctioneer that only moved to another host doesn't wait for dead nodes: living ones have reported long ago.
       if (isFirst && answered > 0 && behind.length === 0 && !this.#isRecent(storeGeneration)) return;
-      if (missing.length > 0) await sleep(clock, PAUSE_MS, stopped);
+      if (missing.length > 0) await sleep(clock, RETRY_DELAY_MS, stopped);
     }
   }
 

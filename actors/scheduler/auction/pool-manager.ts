@@ -6,11 +6,11 @@ import { sleep } from '../../../runtime/process/clock.js';
 import { type Pool, Pools } from './pools.js';
 
 const ASSIGN_BUDGET_MS = 30_000;
-const PAUSE_MS = 200;
+const RETRY_DELAY_MS = 200;
 
-const isStale = ({ version, served }: Pool): boolean => version !== served;
+const isStale = ({ version, assignedVersion }: Pool): boolean => version !== assignedVersion;
 
-export class PoolKeeper {
+export class PoolManager {
   readonly #pools: Pools;
   #assigning: Promise<void> | undefined;
 
@@ -51,13 +51,13 @@ export class PoolKeeper {
     return this.self.directory.ref<BidderProtocol>('bidder', pool.name);
   }
 
-  isServed(pool: Pool): boolean {
+  isAssigned(pool: Pool): boolean {
     return !isStale(pool);
   }
 
   /** The bidder was restarted: it is assigned anew before the next call. */
-  lost(pool: Pool): void {
-    pool.served = -1;
+  onNotBound(pool: Pool): void {
+    pool.assignedVersion = -1;
   }
 
   versionOf(pool: Pool, version = pool.version): string {
@@ -93,7 +93,7 @@ export class PoolKeeper {
     const message: Assignment = { version: this.versionOf(pool, version), nodes, profiles: this.profiles };
     try {
       await this.bidder(pool).assign(message, ASSIGN_BUDGET_MS);
-      pool.served = version;
+      pool.assignedVersion = version;
       return true;
     } catch {
       return false; // It is sent again after a pause.
@@ -101,6 +101,6 @@ export class PoolKeeper {
   }
 
   async #pause(): Promise<void> {
-    await sleep(this.self.clock, PAUSE_MS, this.signal).catch(() => {});
+    await sleep(this.self.clock, RETRY_DELAY_MS, this.signal).catch(() => {});
   }
 }

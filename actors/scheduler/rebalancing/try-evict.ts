@@ -6,7 +6,7 @@ import type { ResourceClient } from '../../../runtime/admission/resource-client.
 const EVICTED = { reason: 'EvictionByEvictionAPI', message: 'Eviction API: evicting' };
 
 /** False where a budget doesn't allow it, or the pod is another by now. Whoever looks again later asks again. Rejects where the outcome is unknown. */
-export async function evictPolitely(client: ResourceClient, key: ObjectKey, uid: string): Promise<boolean> {
+export async function tryEvict(client: ResourceClient, key: ObjectKey, uid: string): Promise<boolean> {
   try {
     await client.evictWithinBudgets(key, { ...EVICTED, preconditions: { uid } });
     return true;

@@ -10,24 +10,24 @@ import type { NodeFacts } from '../facts/node-facts.js';
 import type { BoundPod } from '../facts/scheduling-views.js';
 import { type ClaimFacts, openStorageViews, type StorageViews, type VolumeFacts } from './storage-facts.js';
 import {
-  type Choice,
+  type VolumeChoice,
   chooseVolumes,
   FittingVolumes,
-  type OpenClaim,
+  type UnboundClaim,
   type PodStorage,
-  whyOtherZone,
-  whyUnbindable,
+  checkVolumeZone,
+  checkVolumeBinding,
 } from './volume-binding.js';
-import { type Asking, claimsIn, hasVolumes, isExclusive, VolumeUsers, type WhyNotOn } from './volume-users.js';
+import { type VolumePod, claimsIn, hasVolumes, isExclusive, VolumeUsers, type VolumeFilter } from './volume-users.js';
 
 const NOT_FOUND = ' not found';
 const UNBOUND = 'pod has unbound immediate PersistentVolumeClaims';
 
-export class VolumeBook {
+export class VolumeState {
   /** By claim: what was chosen for it, until the views show it. */
-  readonly #chosen = new Map<ObjectKey, Choice & { readonly node: string }>();
+  readonly #chosen = new Map<ObjectKey, VolumeChoice & { readonly node: string }>();
   /** The same by pod, for all its claims that were open. */
-  readonly #choices = new Map<string, readonly Choice[]>();
+  readonly #choices = new Map<string, readonly VolumeChoice[]>();
 
   private constructor(
     readonly views: StorageViews,
@@ -35,33 +35,33 @@ export class VolumeBook {
     private readonly nodes: View<NodeFacts>,
   ) {}
 
-  static async open(views: Views, bound: View<BoundPod>, nodes: View<NodeFacts>): Promise<VolumeBook> {
+  static async open(views: Views, bound: View<BoundPod>, nodes: View<NodeFacts>): Promise<VolumeState> {
     const storage = await openStorageViews(views);
-    return new VolumeBook(storage, new VolumeUsers(storage, bound, nodes), nodes);
+    return new VolumeState(storage, new VolumeUsers(storage, bound, nodes), nodes);
   }
 
   /** Volumes for the open claims of a pod that has won a node: nobody else gets them until they are forgotten. */
-  choose(pod: Asking, name: string): void {
+  choose(pod: VolumePod, name: string): void {
     const node = this.hasBoundClaims(pod) ? undefined : this.nodes.get(name);
-    const chosen = node && chooseVolumes(this.#storageOf(pod).open, node);
+    const chosen = node && chooseVolumes(this.#storageOf(pod).unbound, node);
     if (!chosen || typeof chosen === 'string') return; // They have gone since the pod was auctioned.
     this.#choices.set(pod.uid, chosen);
     for (const choice of chosen) this.#chosen.set(choice.claim.key, { ...choice, node: name });
   }
 
   /** Undefined where there were none for all of its claims. */
-  choicesOf({ uid }: Pick<Asking, 'uid'>): readonly Choice[] | undefined {
+  choicesOf({ uid }: Pick<VolumePod, 'uid'>): readonly VolumeChoice[] | undefined {
     return this.#choices.get(uid);
   }
 
   /** The views show it, or it came to nothing. */
-  forget({ uid }: Pick<Asking, 'uid'>): void {
+  forget({ uid }: Pick<VolumePod, 'uid'>): void {
     for (const { claim } of this.#choices.get(uid) ?? []) this.#chosen.delete(claim.key);
     this.#choices.delete(uid);
   }
 
   /** Whoever binds or makes the volume can see what was chosen. */
-  isPublished({ claim: { key, uid }, volume }: Choice, node: string): boolean {
+  isPublished({ claim: { key, uid }, volume }: VolumeChoice, node: string): boolean {
     const claim = this.views.claims.get(key);
     if (claim?.uid !== uid) return false; // Another one has its name by now.
     if (claim.isBound) return true;
@@ -69,24 +69,24 @@ export class VolumeBook {
   }
 
   /** Nothing is left to be bound, so the pod can be. */
-  hasBoundClaims({ request: { claims = [] } }: Pick<Asking, 'request'>): boolean {
+  hasBoundClaims({ request: { claims = [] } }: Pick<VolumePod, 'request'>): boolean {
     return claims.every(({ key }) => this.views.claims.get(key)?.isBound);
   }
 
   /** Equal pods can be placed together: where one is changes nothing for the volumes of the next. */
-  isShareable(pod: Pick<Asking, 'request'>): boolean {
+  isShareable(pod: Pick<VolumePod, 'request'>): boolean {
     const { claims = [], disks } = pod.request;
     return !disks && this.hasBoundClaims(pod) && !claimsIn(this.views, claims).some(isExclusive);
   }
 
   /** Why no node is worth a look, in Kubernetes' words. */
-  refusalOf({ key, uid, request: { claims = [] } }: Asking, { filters }: SchedulerProfile): string | undefined {
+  preFilter({ key, uid, request: { claims = [] } }: VolumePod, { filters }: SchedulerProfile): string | undefined {
     if (!filters.includes('VolumeBinding')) return undefined;
     const { classes, volumes } = this.views;
-    const whys = claims.flatMap(
-      (mounted) => whyUseless(mounted, this.views.claims.get(mounted.key), { key, uid }) ?? [],
+    const reasons = claims.flatMap(
+      (mounted) => checkClaim(mounted, this.views.claims.get(mounted.key), { key, uid }) ?? [],
     );
-    if (whys.length > 0) return whys.find((why) => why.endsWith(NOT_FOUND)) ?? whys[0];
+    if (reasons.length > 0) return reasons.find((why) => why.endsWith(NOT_FOUND)) ?? reasons[0];
     const isImmediate = (claim: ClaimFacts) =>
       !claim.isBound && (claim.volume !== '' || !classes.get(claim.className)?.waitsForConsumer);
     if (claimsIn(this.views, claims).some(isImmediate)) return UNBOUND;
@@ -99,16 +99,16 @@ export class VolumeBook {
   }
 
   /** Undefined where the pod has no volumes that matter. */
-  whyNotOn(pod: Asking, profile: SchedulerProfile): WhyNotOn | undefined {
+  checkVolumes(pod: VolumePod, profile: SchedulerProfile): VolumeFilter | undefined {
     if (!hasVolumes(pod.request)) return undefined;
-    const refusal = this.refusalOf(pod, profile);
+    const refusal = this.preFilter(pod, profile);
     if (refusal) return () => [refusal];
     const storage = this.#storageOf(pod);
-    const checks: readonly (readonly [plugIn: string, check: WhyNotOn])[] = [
-      ['VolumeRestrictions', this.users.whyTaken(pod)],
-      ['NodeVolumeLimits', this.users.whyTooMany(pod)],
-      ['VolumeBinding', (node) => whyUnbindable(storage, node)],
-      ['VolumeZone', (node) => listOf(whyOtherZone(storage.bound, node))],
+    const checks: readonly (readonly [plugIn: string, check: VolumeFilter])[] = [
+      ['VolumeRestrictions', this.users.restrictionsFilter(pod)],
+      ['NodeVolumeLimits', this.users.limitsFilter(pod)],
+      ['VolumeBinding', (node) => checkVolumeBinding(storage, node)],
+      ['VolumeZone', (node) => listOf(checkVolumeZone(storage.bound, node))],
     ];
     const enabled = checks.filter(([plugIn]) => profile.filters.includes(plugIn)).map(([, check]) => check);
     return (node) => {
@@ -120,16 +120,16 @@ export class VolumeBook {
     };
   }
 
-  #storageOf({ request: { claims = [] } }: Asking): PodStorage {
+  #storageOf({ request: { claims = [] } }: VolumePod): PodStorage {
     const all = claimsIn(this.views, claims);
     const open = all.filter(({ isBound }) => !isBound).sort((a, b) => a.bytes - b.bytes);
     return {
       bound: all.filter(({ isBound }) => isBound).map(({ volume }) => this.views.volumes.get(volume)),
-      open: open.flatMap((claim) => this.#openClaim(claim) ?? []),
+      unbound: open.flatMap((claim) => this.#unboundClaim(claim) ?? []),
     };
   }
 
-  #openClaim(claim: ClaimFacts): OpenClaim | undefined {
+  #unboundClaim(claim: ClaimFacts): UnboundClaim | undefined {
     const storageClass = this.views.classes.get(claim.className);
     if (!storageClass) return undefined;
     const chosen = this.#chosen.get(claim.key);
@@ -140,7 +140,7 @@ export class VolumeBook {
       claim: isProvisioned ? { ...claim, selectedNode: chosen.node } : claim,
       class: storageClass,
       fitting: new FittingVolumes(own ? [own] : volumes.filter((volume) => this.#isFree(volume, claim))),
-      capacities: this.views.measured.get(storageClass.provisioner ?? '') && [
+      capacities: this.views.capacityDrivers.get(storageClass.provisioner ?? '') && [
         ...this.views.capacities.by('class', storageClass.name),
       ],
     };
@@ -168,10 +168,10 @@ const listOf = (reason: string | undefined): readonly string[] => (reason === un
 const isFor = ({ claim }: VolumeFacts, { key, uid }: ClaimFacts): boolean =>
   claim !== undefined && claim.key === key && (!claim.uid || claim.uid === uid);
 
-function whyUseless(
+function checkClaim(
   { key, isEphemeral }: MountedClaim,
   claim: ClaimFacts | undefined,
-  pod: Pick<Asking, 'key' | 'uid'>,
+  pod: Pick<VolumePod, 'key' | 'uid'>,
 ): string | undefined {
   const { name } = splitKey(key);
   const named = `persistentvolumeclaim ${JSON.stringify(name)}`;

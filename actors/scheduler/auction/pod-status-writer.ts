@@ -17,7 +17,7 @@ type NominatedNode = string | null | undefined;
 /** Writes at once: ten thousand pods that nobody takes must not crowd out those that somebody does. */
 const WRITES_MAX = 32;
 
-export class Verdicts {
+export class PodStatusWriter {
   /** By pod: the newest verdict only. */
   readonly #queue = new Map<string, () => Promise<unknown>>();
   #writing = 0;
@@ -25,19 +25,19 @@ export class Verdicts {
   constructor(private readonly self: ActorContext) {}
 
   /** `helps`: what preemption has to say. `isKept`: the place that was kept for it still is. */
-  unschedulable(pod: UnboundPod, decline: Decline, helps: string, isKept: boolean): void {
-    this.#fail(pod, 'Unschedulable', declineMessage(decline, helps), isKept ? undefined : null);
+  unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void {
+    this.#fail(pod, 'Unschedulable', declineMessage(decline, preemptionMessage), keepsNomination ? undefined : null);
   }
 
   /** In words of our own. */
-  waits(pod: UnboundPod, message: string): void {
+  waiting(pod: UnboundPod, message: string): void {
     this.#fail(pod, 'Unschedulable', message, undefined);
   }
 
   /** A place is kept for the pod. Answers the revision at which that is written; undefined where it isn't, for all that is known. */
   async nominated(pod: UnboundPod, decline: Decline, node: string): Promise<number | undefined> {
     const message = declineMessage(decline, '');
-    if (pod.message !== message) this.#tell(pod, message);
+    if (pod.message !== message) this.#recordEvent(pod, message);
     this.#queue.delete(pod.uid);
     try {
       const written = await this.#update(pod, 'Unschedulable', message, node);
@@ -53,13 +53,13 @@ export class Verdicts {
   }
 
   #fail(pod: UnboundPod, reason: 'Unschedulable' | 'SchedulerError', message: string, node: NominatedNode): void {
-    const isTold = pod.reason === reason && pod.message === message;
-    if (isTold && (node === undefined || pod.nominatedNode === undefined)) return;
-    if (!isTold) this.#tell(pod, message);
+    const isReported = pod.reason === reason && pod.message === message;
+    if (isReported && (node === undefined || pod.nominatedNode === undefined)) return;
+    if (!isReported) this.#recordEvent(pod, message);
     this.#write(pod, reason, message, node);
   }
 
-  #tell({ namespace, name, uid, request }: UnboundPod, message: string): void {
+  #recordEvent({ namespace, name, uid, request }: UnboundPod, message: string): void {
     this.self.events.record({
       involved: { apiVersion: 'v1', kind: 'Pod', namespace, name, uid },
       type: 'Warning',

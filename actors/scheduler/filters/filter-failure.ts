@@ -11,10 +11,10 @@ export interface NodeUse {
 }
 
 /** Kubernetes' words for why not. `hopeless`: no removal of other pods would help. */
-export interface Unfit {
+export interface FilterFailure {
   readonly reasons: readonly string[];
-  readonly hopeless: boolean;
+  readonly unresolvable: boolean;
 }
 
-export const hopeless = (reason: string): Unfit => ({ reasons: [reason], hopeless: true });
-export const curable = (reason: string): Unfit => ({ reasons: [reason], hopeless: false });
+export const unresolvable = (reason: string): FilterFailure => ({ reasons: [reason], unresolvable: true });
+export const resolvable = (reason: string): FilterFailure => ({ reasons: [reason], unresolvable: false });

@@ -1,21 +1,21 @@
 /** The last auctions, so that placements of bound pods can be explained: bounded by auctions and by pods, the oldest forgotten first. */
 import type { AuctionHeld, PoolSaid } from '../../../schemas/messages/placement.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { Sale } from '../auction/bid-round.js';
+import type { PoolBid } from '../auction/bid-round.js';
 import type { Pool } from '../auction/pools.js';
-import type { Won } from '../auction/awards.js';
+import type { Placement } from '../auction/awards.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
 
 const AUCTIONS_MAX = 2_048;
 const PODS_MAX = 16_384;
 
-interface Heard {
+interface CallResults {
   readonly pools: number;
-  readonly sales: readonly Sale[];
+  readonly poolBids: readonly PoolBid[];
   readonly silent: readonly Pool[];
 }
 
-interface Held {
+interface AuctionRecord {
   readonly atMs: number;
   readonly pods: number;
   readonly pools: number;
@@ -32,7 +32,7 @@ export const silentPool = ({ name, nodes }: Pool): PoolSaid => ({
   offers: 0,
 });
 
-function said({ pool, bid: { offers, decline } }: Sale): PoolSaid {
+function said({ pool, bid: { offers, decline } }: PoolBid): PoolSaid {
   const [best] = offers;
   return {
     pool: pool.name,
@@ -44,29 +44,34 @@ function said({ pool, bid: { offers, decline } }: Sale): PoolSaid {
   };
 }
 
-export class AuctionMemory {
+export class AuctionHistory {
   /** Oldest first. */
-  readonly #held: Held[] = [];
+  readonly #records: AuctionRecord[] = [];
   #pods = 0;
 
-  note(atMs: number, { pools, sales, silent }: Heard, won: readonly Won[], rest: readonly UnboundPod[]): void {
+  record(
+    atMs: number,
+    { pools, poolBids, silent }: CallResults,
+    won: readonly Placement[],
+    rest: readonly UnboundPod[],
+  ): void {
     const places = new Map<string, string | undefined>();
     for (const { pod, node } of won) places.set(pod.uid, node);
     for (const { uid } of rest) places.set(uid, undefined);
-    const asked = [...sales.map(said), ...silent.map(silentPool)];
-    this.#held.push({ atMs, pods: won.length + rest.length, pools, asked, awarded: won.length, places });
+    const asked = [...poolBids.map(said), ...silent.map(silentPool)];
+    this.#records.push({ atMs, pods: won.length + rest.length, pools, asked, awarded: won.length, places });
     this.#pods += places.size;
-    while (this.#held.length > AUCTIONS_MAX || (this.#pods > PODS_MAX && this.#held.length > 1)) {
-      this.#pods -= this.#held.shift()!.places.size;
+    while (this.#records.length > AUCTIONS_MAX || (this.#pods > PODS_MAX && this.#records.length > 1)) {
+      this.#pods -= this.#records.shift()!.places.size;
     }
   }
 
   /** The newest that the pod was in. */
   of(uid: string): AuctionHeld | undefined {
-    const held = this.#held.findLast(({ places }) => places.has(uid));
+    const held = this.#records.findLast(({ places }) => places.has(uid));
     if (!held) return undefined;
-    const { atMs, places, ...told } = held;
+    const { atMs, places, ...summary } = held;
     const node = places.get(uid);
-    return { at: formatTime(atMs), ...told, ...(node === undefined ? {} : { node }) };
+    return { at: formatTime(atMs), ...summary, ...(node === undefined ? {} : { node }) };
   }
 }

@@ -1,35 +1,35 @@
 /** How long a call waits for bidders that don't answer: for as long as they are needed. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
-import type { Sale } from './bid-round.js';
+import type { PoolBid } from './bid-round.js';
 import type { Pool } from './pools.js';
 
 /** A bidder answers within milliseconds, unless its host is away: then it takes a take-over of seconds. */
 export const LATE_MS = 350;
 
-export interface Patience {
+export interface BidDeadline {
   /** Resolves when `done` has, or when that is late. */
   isLate(done: Promise<unknown>): Promise<boolean>;
   /** Somebody is waited for, as the others don't have enough. */
-  waits(heard: readonly Sale[], silent: readonly Pool[]): void;
+  onWaiting(received: readonly PoolBid[], silent: readonly Pool[]): void;
 }
 
-export const endless: Patience = {
+export const noDeadline: BidDeadline = {
   isLate: async (done) => {
     await done;
     return false;
   },
-  waits: () => {},
+  onWaiting: () => {},
 };
 
 /** The patience with the answers to one call. */
-export class LimitedPatience implements Patience {
-  readonly #begunMs: number;
+export class SoftDeadline implements BidDeadline {
+  readonly #startedMs: number;
 
   constructor(
     private readonly clock: Clock,
-    private readonly tell: (heard: readonly Sale[], silent: readonly Pool[], forMs: number) => void,
+    private readonly report: (received: readonly PoolBid[], silent: readonly Pool[], forMs: number) => void,
   ) {
-    this.#begunMs = clock.monotonic();
+    this.#startedMs = clock.monotonic();
   }
 
   isLate(done: Promise<unknown>): Promise<boolean> {
@@ -39,7 +39,7 @@ export class LimitedPatience implements Patience {
     });
   }
 
-  waits(heard: readonly Sale[], silent: readonly Pool[]): void {
-    this.tell(heard, silent, this.clock.monotonic() - this.#begunMs);
+  onWaiting(received: readonly PoolBid[], silent: readonly Pool[]): void {
+    this.report(received, silent, this.clock.monotonic() - this.#startedMs);
   }
 }

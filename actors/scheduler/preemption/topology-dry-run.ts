@@ -1,17 +1,23 @@
 /** What other pods mean for a node while some of its own are taken off for a moment: a victim's going may make the company right. Pure. */
 import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.js';
 import { compileSelector } from '../../../schemas/meta/label-selector.js';
-import type { Unfit } from '../filters/unfit.js';
-import { type Counted, type Domains, type PlaceRules, type Skew, whyNotThere } from '../topology/place-rules.js';
+import type { FilterFailure } from '../filters/filter-failure.js';
+import {
+  type Counted,
+  type Domains,
+  type TopologyRules,
+  type Skew,
+  checkTopology,
+} from '../topology/topology-rules.js';
 import { jointPredicate, type NamespaceLabels, podPredicate, type PodPredicate } from '../topology/pod-matcher.js';
 import type { Occupant } from './choose-victims.js';
 
 /** The pod that needs a place, with the pods that its rules select, in the order of the rules. */
-export class Company {
+export class PreemptorSelectors {
   readonly affinity: PodPredicate;
   readonly antiAffinity: readonly PodPredicate[];
   readonly spread: readonly PodPredicate[];
-  readonly #meetings = new WeakMap<PodRequest, ReadonlyMap<string, number>>();
+  readonly #conflicts = new WeakMap<PodRequest, ReadonlyMap<string, number>>();
 
   constructor(
     { podAffinity, podAntiAffinity, spread = [] }: PodRequest,
@@ -29,22 +35,22 @@ export class Company {
   }
 
   /** Topology key → how many of a pod's own terms forbid the newcomer there. */
-  meetings(request: PodRequest): ReadonlyMap<string, number> {
-    let meetings = this.#meetings.get(request);
-    if (!meetings) {
+  conflicts(request: PodRequest): ReadonlyMap<string, number> {
+    let conflicts = this.#conflicts.get(request);
+    if (!conflicts) {
       const counts = new Map<string, number>();
       for (const term of request.podAntiAffinity?.required ?? []) {
         if (!podPredicate(term, this.labelsOf)(this.identity)) continue;
         counts.set(term.topologyKey, (counts.get(term.topologyKey) ?? 0) + 1);
       }
-      this.#meetings.set(request, (meetings = counts));
+      this.#conflicts.set(request, (conflicts = counts));
     }
-    return meetings;
+    return conflicts;
   }
 }
 
-class Less implements Counted {
-  gone = 0;
+class ReducedCount implements Counted {
+  removed = 0;
 
   constructor(
     readonly key: number,
@@ -53,13 +59,13 @@ class Less implements Counted {
 
   /** The number of pods in a domain, which is the one of the node that is tried. */
   of(domain: string): number {
-    let total = -this.gone;
+    let total = -this.removed;
     for (const count of this.counts) total += count.of(domain);
     return total;
   }
 }
 
-class LessSkew extends Less implements Skew {
+class ReducedSkew extends ReducedCount implements Skew {
   constructor(
     private readonly skew: Skew,
     private readonly domains: Domains,
@@ -81,47 +87,49 @@ class LessSkew extends Less implements Skew {
   }
 }
 
-interface LessRules extends Omit<PlaceRules, 'spread' | 'affinity' | 'antiAffinity' | 'existing'> {
-  readonly spread: readonly LessSkew[];
-  readonly affinity: readonly Less[];
-  readonly antiAffinity: readonly Less[];
-  readonly existing: readonly Less[];
+interface ReducedRules extends Omit<TopologyRules, 'spread' | 'affinity' | 'antiAffinity' | 'existing'> {
+  readonly spread: readonly ReducedSkew[];
+  readonly affinity: readonly ReducedCount[];
+  readonly antiAffinity: readonly ReducedCount[];
+  readonly existing: readonly ReducedCount[];
 }
 
-export class CompanyTrial {
-  readonly #rules: LessRules;
+export class TopologyDryRun {
+  readonly #rules: ReducedRules;
 
   constructor(
-    rules: PlaceRules,
-    private readonly company: Company,
+    rules: TopologyRules,
+    private readonly selectors: PreemptorSelectors,
     private readonly domains: Domains,
   ) {
-    const less = (count: Counted) => new Less(count.key, [count]);
+    const reduced = (count: Counted) => new ReducedCount(count.key, [count]);
     this.#rules = {
       ...rules,
       isFirst: () => rules.isFirst(),
-      spread: rules.spread.map((skew) => new LessSkew(skew, domains)),
-      affinity: rules.affinity.map(less),
-      antiAffinity: rules.antiAffinity.map(less),
+      spread: rules.spread.map((skew) => new ReducedSkew(skew, domains)),
+      affinity: rules.affinity.map(reduced),
+      antiAffinity: rules.antiAffinity.map(reduced),
       // Which pod's term is which rule isn't known, but how many of them forbid it in all.
-      existing: [...Map.groupBy(rules.existing, ({ key }) => key)].map(([key, counts]) => new Less(key, counts)),
+      existing: [...Map.groupBy(rules.existing, ({ key }) => key)].map(
+        ([key, counts]) => new ReducedCount(key, counts),
+      ),
     };
   }
 
   /** By 1: it goes. By −1: it is put back. */
   change({ identity, request, isTerminating }: Occupant, by: 1 | -1): void {
     const { affinity, antiAffinity, existing, spread, keys } = this.#rules;
-    if (affinity.length > 0 && this.company.affinity(identity)) for (const rule of affinity) rule.gone += by;
-    for (const [i, rule] of antiAffinity.entries()) if (this.company.antiAffinity[i]?.(identity)) rule.gone += by;
+    if (affinity.length > 0 && this.selectors.affinity(identity)) for (const rule of affinity) rule.removed += by;
+    for (const [i, rule] of antiAffinity.entries()) if (this.selectors.antiAffinity[i]?.(identity)) rule.removed += by;
     if (!isTerminating) {
-      for (const [i, rule] of spread.entries()) if (this.company.spread[i]?.(identity)) rule.gone += by;
+      for (const [i, rule] of spread.entries()) if (this.selectors.spread[i]?.(identity)) rule.removed += by;
     }
     if (existing.length === 0 || !request.podAntiAffinity) return;
-    const meetings = this.company.meetings(request);
-    for (const rule of existing) rule.gone += by * (meetings.get(keys[rule.key]!) ?? 0);
+    const conflicts = this.selectors.conflicts(request);
+    for (const rule of existing) rule.removed += by * (conflicts.get(keys[rule.key]!) ?? 0);
   }
 
-  whyUnfit(): Unfit | undefined {
-    return whyNotThere(this.#rules, this.domains);
+  checkFit(): FilterFailure | undefined {
+    return checkTopology(this.#rules, this.domains);
   }
 }

@@ -1,12 +1,12 @@
 /** What other pods mean for a place: rules over the values of topology keys. The bidder keeps them as they came with the call, the auctioneer looks at the locations. Pure. */
 import type { PodIdentity, PodRequest, SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
-import type { Unfit } from '../filters/unfit.js';
-import { whyApart } from './inter-pod-affinity.js';
-import { whySkewed } from './pod-topology-spread.js';
+import type { FilterFailure } from '../filters/filter-failure.js';
+import { checkInterPodAffinity } from './inter-pod-affinity.js';
+import { checkSpread } from './pod-topology-spread.js';
 
 /** The pod that needs a place. */
-export interface CompanyOf {
+export interface IncomingPod {
   readonly request: PodRequest;
   readonly identity: PodIdentity;
   /** Constraints for a pod that has none of its own. */
@@ -47,7 +47,7 @@ export interface Points {
   of(domain: string): number;
 }
 
-export interface PlaceRules {
+export interface TopologyRules {
   readonly keys: readonly string[];
   readonly spread: readonly Skew[];
   readonly affinity: readonly Counted[];
@@ -59,11 +59,11 @@ export interface PlaceRules {
 }
 
 /** In the order of kube-scheduler's filters. */
-export const whyNotThere = (rules: PlaceRules, domains: Domains): Unfit | undefined =>
-  whySkewed(rules, domains) ?? whyApart(rules, domains);
+export const checkTopology = (rules: TopologyRules, domains: Domains): FilterFailure | undefined =>
+  checkSpread(rules, domains) ?? checkInterPodAffinity(rules, domains);
 
 /** The points of a node's domains, by the weights of the profile. */
-export function pointsOf({ points }: PlaceRules, domains: Domains): number {
+export function pointsOf({ points }: TopologyRules, domains: Domains): number {
   let total = 0;
   let ofSpread = 0;
   let lacksKey = false;
@@ -76,4 +76,4 @@ export function pointsOf({ points }: PlaceRules, domains: Domains): number {
   return lacksKey ? total : total + ofSpread;
 }
 
-export const domainsOf = ({ keys }: PlaceRules, labels: Labels): Domains => keys.map((key) => labels[key]);
+export const domainsOf = ({ keys }: TopologyRules, labels: Labels): Domains => keys.map((key) => labels[key]);

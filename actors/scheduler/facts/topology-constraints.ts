@@ -9,9 +9,9 @@ import type {
   SpreadConstraint,
 } from '../../../schemas/messages/auction.js';
 
-export type Company = Pick<PodRequest, 'self' | 'podAffinity' | 'podAntiAffinity' | 'spread'>;
+export type TopologyConstraints = Pick<PodRequest, 'self' | 'podAffinity' | 'podAntiAffinity' | 'spread'>;
 
-const NO_COMPANY: Company = {};
+const NO_CONSTRAINTS: TopologyConstraints = {};
 
 function podTerm(term: any, namespace: string): PodTerm {
   const { topologyKey, labelSelector, namespaceSelector, namespaces = [] } = term;
@@ -68,15 +68,15 @@ function selfOf(namespace: string, labels: Labels, rules: readonly (PodRules | u
 }
 
 /** matchLabelKeys and mismatchLabelKeys are in the selectors since the pod's creation. */
-export function companyOf({ metadata, spec }: Pod): Company {
+export function topologyConstraintsOf({ metadata, spec }: Pod): TopologyConstraints {
   const { affinity } = spec;
   const constraints = spec.topologySpreadConstraints;
-  if (!affinity?.podAffinity && !affinity?.podAntiAffinity && !constraints?.length) return NO_COMPANY;
+  if (!affinity?.podAffinity && !affinity?.podAntiAffinity && !constraints?.length) return NO_CONSTRAINTS;
   const namespace = metadata.namespace ?? '';
   const podAffinity = podRules(affinity?.podAffinity, namespace);
   const podAntiAffinity = podRules(affinity?.podAntiAffinity, namespace);
   const spread = constraints?.length ? constraints.map(spreadConstraint) : undefined;
-  if (!podAffinity && !podAntiAffinity && !spread) return NO_COMPANY;
+  if (!podAffinity && !podAntiAffinity && !spread) return NO_CONSTRAINTS;
   return {
     self: selfOf(namespace, metadata.labels ?? {}, [podAffinity, podAntiAffinity], spread),
     ...(podAffinity ? { podAffinity } : {}),

@@ -1,0 +1,31 @@
+/** Whether any node of a pool is one that a pod's node selector and affinity ask for: remembered per request until nodes or pools change. */
+import type { PodRequest } from '../../../schemas/messages/auction.js';
+import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
+import type { PodLocations } from '../topology/pod-locations.js';
+import type { Pool } from './pools.js';
+
+interface Answer {
+  readonly version: string;
+  readonly hasMatchingNode: boolean;
+}
+
+const cache = new WeakMap<PodRequest, WeakMap<Pool, Answer>>();
+
+export function hasMatchingNode(pool: Pool, request: PodRequest, locations: PodLocations): boolean {
+  if (!request.nodeSelector && !request.requiredTerms) return true;
+  let answers = cache.get(request);
+  if (!answers) cache.set(request, (answers = new WeakMap()));
+  const version = `${pool.version} ${locations.nodesVersion}`;
+  let answer = answers.get(pool);
+  if (answer?.version !== version)
+    answers.set(pool, (answer = { version, hasMatchingNode: scanNodes(pool, request, locations) }));
+  return answer.hasMatchingNode;
+}
+
+function scanNodes({ nodes }: Pool, request: PodRequest, locations: PodLocations): boolean {
+  for (const name of nodes) {
+    const node = locations.nodes.get(name);
+    if (node && !checkRequiredNodeAffinity(node, request)) return true;
+  }
+  return false;
+}
