@@ -1,4 +1,4 @@
-/** The scheduler's actors, for the host that runs them. Bidders are named by the auctioneer, which keeps the pools. */
+/** The scheduler's actor definitions. Bidders are addressed by pool name; the auctioneer creates the pools. */
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { podsHome } from '../../runtime/shards/ranking.js';
 import { AuctioneerActor } from './auction/auctioneer-actor.js';
@@ -10,7 +10,7 @@ export const schedulerDefinitions = (
   hold: RecoveryHoldOptions = noHold,
   configuration: SchedulerConfiguration = defaultConfiguration,
 ): readonly ActorDefinition[] => [
-  // Small clusters have no other bidder than the first; further ones are there to share the work.
+  // The first bidder, a small cluster's only one, is hosted with the pods. Further bidders are meant to spread load.
   { type: 'bidder', homes: { 'pool-1': podsHome }, create: (context) => new BidderActor(context) },
   {
     type: 'auctioneer',
@@ -20,5 +20,5 @@ export const schedulerDefinitions = (
   },
 ];
 
-/** For a store that loses nothing. */
+/** The definitions without a recovery hold, for a store that never loses commits. */
 export const schedulerActors: readonly ActorDefinition[] = schedulerDefinitions();

@@ -1,6 +1,9 @@
-/** What became of an ask that failed. */
+/** Classifies failed requests for retrying. */
 import { StatusError } from '../../schemas/errors.js';
 
-/** Nothing was done, and may be now: under a new ask id, since hosts remember what they refused. After anything else that is unknown, the id must stay. */
+/**
+ * True if the request had no effect and may be retried. The retry needs a new ask ID, because hosts remember their
+ * rejections. After any other error with an unknown outcome, the retry must reuse the ID.
+ */
 export const isRetryableRejection = (error: unknown): boolean =>
   error instanceof StatusError && (error.code === 503 || error.code === 429);

@@ -1,6 +1,7 @@
 /**
- * Collects pods that wait for a node, calls for bids on them, and awards: the one decider. Also keeps the pools. Address: `auctioneer/main`.
- * It keeps no snapshot: after a claim it rebuilds from its views.
+ * The auctioneer makes all placement decisions: it queues unbound pods, calls for bids and awards each pod to a node.
+ * It also divides the nodes into pools. It has no snapshot: a new instance rebuilds its state from views. Address:
+ * `auctioneer/main`.
  */
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import type {
@@ -45,7 +46,7 @@ import { VolumeWaits } from '../volumes/volume-waits.js';
 
 const BATCH_PODS_MAX = 1024;
 const RETRY_DELAY_MS = 200;
-/** For what no wake-up foresaw. */
+/** All waiting pods are retried at this interval, in case no wake-up cause covers the event that would help them. */
 const FLUSH_INTERVAL_MS = 300_000;
 
 export class AuctioneerActor implements Actor, AuctioneerProtocol {
@@ -210,20 +211,20 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#stopped.abort(new Error('the auctioneer was stopped'));
   }
 
-  // What could change the answer.
+  // Event handlers: changes that may make a pending pod schedulable.
 
   #unboundChanged(before: UnboundPod | undefined, now: UnboundPod | undefined): void {
     if (before && before.uid !== now?.uid) {
       this.#pending.remove(before.uid);
       this.self.turn.afterThisTurn(() => this.#cluster.releaseUnlessBound(before));
     }
-    // A place that was kept is kept no more: for whoever found it taken meanwhile.
+    // The nomination was cleared or moved. Wake the pods that were declined because its capacity was reserved.
     if (before?.nominatedNode && before.nominatedNode !== now?.nominatedNode) {
       if (now && !now.nominatedNode && !this.#pending.isAwarded(now.uid)) this.#cluster.release(now);
       this.#wake(cause.podRemoved);
     }
     const profile = now && this.configuration.profiles.get(now.request.profile);
-    if (!profile) return; // Others are another scheduler's.
+    if (!profile) return; // The pod belongs to another scheduler.
     const after = profile.preempts ? now : { ...now, neverPreempts: true };
     if (after.gated) {
       this.#pending.remove(after.uid);
@@ -256,14 +257,14 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   #boundChanged(before: BoundPod | undefined, after: BoundPod | undefined): void {
     this.#cluster.boundChanged(before, after);
     if (!before) this.#wake(cause.podAdded);
-    // Resized: as if it had gone, and another had come.
+    // A resized pod is handled like the removal of one pod and the addition of another.
     else if (before.request.class !== after?.request.class) this.#requestChanged(before, after);
-    // A pod on its way out counts no more where pods are spread.
+    // A terminating pod no longer counts for topology spread.
     else if (before.identity !== after.identity || before.isTerminating !== after.isTerminating)
       this.#wake(cause.podLabels);
   }
 
-  /** A pod takes more or less room than before, or none. */
+  /** Handles a bound pod that was resized or removed. */
   #requestChanged(before: BoundPod, after: BoundPod | undefined): void {
     const pool = this.#pools.of(before.node);
     if (pool) adjustDigest(pool, before, -1);
@@ -272,17 +273,17 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     this.#wake(cause.podRemoved);
   }
 
-  /** Bits of `cause`. */
+  /** Wakes the pods that wait for any of `causes`, a bit mask of `cause`. */
   #wake(causes: number): void {
     if (causes !== 0) this.#pending.wake(causes);
     this.#scheduleBackoffExpiry();
     this.#schedule();
   }
 
-  /** Pods that were woken before they had rested are ready later. */
+  /** Activates the pods whose back-off has expired, and sets a timer for the next expiry. */
   #scheduleBackoffExpiry(): void {
     this.#backoffTimer?.cancel();
-    // Less than a millisecond may be too little to move the clock.
+    // Round the delay up: a fraction of a millisecond may not advance the clock.
     const leftMs = this.#pending.flushBackoff();
     this.#backoffTimer =
       leftMs === undefined ? undefined : this.self.clock.after(Math.ceil(leftMs), () => this.#wake(0));
@@ -299,9 +300,11 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     await sleep(this.self.clock, RETRY_DELAY_MS, this.#stopped.signal).catch(() => {});
   }
 
-  // Rounds.
+  // Auction rounds.
 
-  /** Collects what this turn brings, and begins a round unless one is on. */
+  /**
+   * Starts the auction loop after this turn, so that pods which arrive together are batched. Does nothing if it runs.
+   */
   #schedule(): void {
     if (this.#isScheduled || this.#isBusy || this.#hold.isOn || this.#pending.ready === 0) return;
     this.#isScheduled = true;
@@ -312,7 +315,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
   }
 
   async #work(): Promise<void> {
-    if (this.#isBusy || this.#hold.isOn) return; // What was there at the start fell due before the hold began.
+    if (this.#isBusy || this.#hold.isOn) return; // A run may have been scheduled before the hold began.
     this.#isBusy = true;
     try {
       while (this.#pending.ready > 0 && !this.#stopped.signal.aborted) {
@@ -321,15 +324,18 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
           if (await this.#tryAuction(batch)) isStuck = false;
           if (this.#stopped.signal.aborted) return;
         }
-        this.#scheduleBackoffExpiry(); // What happened while pods were auctioned may have sent them to rest, and nothing else may ever happen.
-        if (isStuck) await this.#pause(); // Bidders were silent: nothing is concluded from that.
+        // Events during the auction may have put pods into back-off, and no later event may come to set the timer.
+        this.#scheduleBackoffExpiry();
+        if (isStuck) await this.#pause(); // No bidder answered, so nothing was decided.
       }
     } finally {
       this.#isBusy = false;
     }
   }
 
-  /** A batch that breaks an invariant must not hold up the others: its pods wait for a change. */
+  /**
+   * Isolates failures: if a batch throws, its pods report the error and wait for any change while other batches go on.
+   */
   async #tryAuction(batch: PodBatch): Promise<boolean> {
     try {
       return await this.#auction(batch);
@@ -342,7 +348,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     }
   }
 
-  /** Answers false where nothing could be concluded. */
+  /** Auctions one batch. Returns false if nothing could be decided. */
   async #auction({ pods, group }: PodBatch): Promise<boolean> {
     await this.#pools.waitForAssignments();
     if (group) return this.#groups.auction(group);
@@ -351,7 +357,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     return isDecided;
   }
 
-  /** Call after call, as long as each places some. */
+  /** Repeats calls for bids on equivalent pods for as long as each call places at least one. */
   async #auctionEquivalent(pods: readonly UnboundPod[]): Promise<boolean> {
     let isDecided = false;
     let rest = pods;
@@ -379,7 +385,7 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
 
   #placementNominated({ pod, node, pool }: Placement): void {
     adjustDigest(pool, pod, -1);
-    // Somebody more important may have taken it meanwhile.
+    // A pod of higher priority may have displaced the nomination in the meantime.
     if (this.#unbound.get(pod.key)?.nominatedNode !== node) this.#cluster.release(pod);
   }
 
@@ -400,7 +406,8 @@ export class AuctioneerActor implements Actor, AuctioneerProtocol {
     const pod = lost.get(key);
     if (pod?.uid !== uid) return { kind: 'gone' };
     const outcome = await this.#bindToNode({ ...pod, key, node }, true);
-    // A bidder that has just started may not serve the node yet. An agent that is refused for good stops the running pod, so this error has it ask again, for as long as pods are taken back.
+    // A bidder that has just started may not serve the node yet. An agent stops the running pod on a refusal, so throw
+    // instead: the agent then retries until the take-back window closes.
     if (outcome.kind === 'refused') throw new ServiceUnavailableError(outcome.why);
     return outcome;
   }

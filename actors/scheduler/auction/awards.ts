@@ -1,4 +1,4 @@
-/** Hands awards to bidders, until their outcome is known. */
+/** Sends awards to bidders and retries until their outcome is known. */
 import type { Award, AwardOutcome } from '../../../schemas/messages/auction.js';
 import type { Guard } from '../../../schemas/messages/resource.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
@@ -7,7 +7,7 @@ import type { UnboundPod } from '../facts/scheduling-views.js';
 import type { PoolManager } from './pool-manager.js';
 import type { Pool } from './pools.js';
 
-/** How long an award may go unanswered before it is repeated: the bidder answers when the fate of all is known. */
+/** Timeout after which an award is sent again. The bidder replies only when it knows the outcome of every bind. */
 const AWARD_BUDGET_MS = 60_000;
 const RETRY_DELAY_MS = 200;
 
@@ -18,9 +18,9 @@ export interface Placement {
 }
 
 export interface AwardCallbacks {
-  /** Not bound: for this pod, the award counts no more. */
+  /** The pod was not bound, so its placement must no longer be counted. */
   onNotBound(won: Placement): void;
-  /** It may be tried again; a pause after the refusal. */
+  /** The award was refused and the pod may be auctioned again. Called after a short delay. */
   onRefused(won: Placement): void;
 }
 
@@ -37,14 +37,20 @@ export class Awards {
     return this.self.setGuards('pods', new Map([[this.guard.name, this.guard.value]]));
   }
 
-  /** Not awaited by the round: a bidder has reserved when it has the message, and its next bids count with it. */
+  /**
+   * Sends the awards without waiting for the outcome. A bidder reserves the capacity as soon as it receives an award,
+   * so its later bids account for it.
+   */
   send(all: readonly Placement[]): void {
     for (const won of Map.groupBy(all, ({ pool }) => pool).values()) {
       for (const alike of Map.groupBy(won, ({ pod }) => pod.request).values()) void this.#sendToBidder(alike);
     }
   }
 
-  /** An award of one pod. No bid has shown that the bidder still knows its nodes, and one that has started anew refuses: it is told them, and asked once more. */
+  /**
+   * Awards a single pod without a preceding bid. A restarted bidder has lost its assignment and refuses, and no bid has
+   * revealed that. So after a refusal the pool is assigned again and the award is retried once.
+   */
   async sendWithoutBid(pool: Pool, award: Award): Promise<AwardOutcome> {
     const ask = async () => (await this.manager.bidder(pool).award(award, AWARD_BUDGET_MS))[0]!;
     const outcome = await ask();
@@ -60,15 +66,18 @@ export class Awards {
     const outcomes = await this.#sendUntilAnswered(pool, { request: pod.request, pods, guard: this.guard });
     if (!outcomes) return;
     for (const [i, { kind }] of outcomes.entries()) if (kind !== 'bound') this.callbacks.onNotBound(won[i]!);
-    // Bound and gone pods leave by the view.
+    // Pods that were bound or deleted leave the queue when the view of unbound pods drops them.
     if (!outcomes.some(({ kind }) => kind === 'refused')) return;
-    // A lost guard would refuse for ever: it is taken again, which fails unless the shard is still ours.
+    // If the guard was lost, every award would be refused. Reacquiring it succeeds only if this host owns the shard.
     await this.acquireGuard().catch(() => {});
     await this.#pause();
     for (const [i, { kind }] of outcomes.entries()) if (kind === 'refused') this.callbacks.onRefused(won[i]!);
   }
 
-  /** Repeated until answered: while nobody knows, the pods are nobody else's. */
+  /**
+   * Retries until the bidder answers or the auctioneer stops. While the outcome is unknown, the pods must not be
+   * awarded elsewhere.
+   */
   async #sendUntilAnswered(pool: Pool, award: Award): Promise<readonly AwardOutcome[] | undefined> {
     while (!this.signal.aborted) {
       try {

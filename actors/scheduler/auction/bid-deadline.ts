@@ -1,15 +1,15 @@
-/** How long a call waits for bidders that don't answer: for as long as they are needed. */
+/** A soft deadline for a call for bids: after it, slow bidders are awaited only if their offers are needed. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { PoolBid } from './bid-round.js';
 import type { Pool } from './pools.js';
 
-/** A bidder answers within milliseconds, unless its host is away: then it takes a take-over of seconds. */
+/** A bidder normally answers within milliseconds. If its host is down, failover takes seconds. */
 export const LATE_MS = 350;
 
 export interface BidDeadline {
-  /** Resolves when `done` has, or when that is late. */
+  /** Resolves to false when `done` resolves in time, and to true when the deadline passes first. */
   isLate(done: Promise<unknown>): Promise<boolean>;
-  /** Somebody is waited for, as the others don't have enough. */
+  /** Called when the call keeps waiting past the deadline because it has too few offers. */
   onWaiting(received: readonly PoolBid[], silent: readonly Pool[]): void;
 }
 
@@ -21,7 +21,7 @@ export const noDeadline: BidDeadline = {
   onWaiting: () => {},
 };
 
-/** The patience with the answers to one call. */
+/** The deadline of one call for bids. Each `isLate` allows `LATE_MS`. */
 export class SoftDeadline implements BidDeadline {
   readonly #startedMs: number;
 

@@ -1,4 +1,4 @@
-/** One call for bids: which pools are asked, and what they answer. */
+/** Runs one call for bids: selects the pools to query and collects their bids. */
 import type { Bid, CallForBids } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
@@ -16,23 +16,25 @@ export interface PoolBid {
   readonly bid: Extract<Bid, { kind: 'bid' }>;
 }
 
-/** `isComplete`: every pool has answered. */
+/** The result of a call for bids. `isComplete` is true if every non-empty pool answered. */
 export interface BidResults {
   readonly poolBids: PoolBid[];
   readonly isComplete: boolean;
-  /** The pools that were asked, or should have been, and have not answered. */
+  /** Pools that were queried, or should have been, and did not answer. */
   readonly silent: readonly Pool[];
-  /** All that have nodes. */
+  /** The number of non-empty pools. */
   readonly pools: number;
-  /** How many places were asked for. */
+  /** The number of placements requested. */
   readonly count: number;
 }
 
 export type Call = Omit<CallForBids, 'assignment' | 'rules'>;
 
 /**
- * Those that can help first; all, where these can't place everything. Where few of many pools are asked, they are asked for one place per node: others may be
- * emptier by then. Nobody waits for a bidder that is late while the others offer enough.
+ * Queries the most promising pools first, and the remaining pools only if the first cannot place enough pods.
+ *
+ * If only some pools are queried, at most one placement per node is requested, because other pools may be emptier after
+ * that. A slow bidder is not awaited if the others have made enough offers.
  */
 export async function callForBids(
   manager: PoolManager,
@@ -67,13 +69,16 @@ export async function callForBids(
     deadline.onWaiting(received, silentOf(pools, received));
     await allDone;
   }
-  const poolBids = [...received]; // What comes later is of no use.
+  const poolBids = [...received]; // Copy the list: bids that arrive later are ignored.
   const isComplete = poolBids.length === pools.length;
   const silent = isComplete ? NO_POOLS : silentOf(asksAll ? pools : first, poolBids);
   return { poolBids, isComplete, silent, pools: pools.length, count };
 }
 
-/** Pools that are alike win alike: twice its share is seldom too little, and then it is asked again. */
+/**
+ * The number of offers to request from each pool: twice an even share. Similar pools win similar shares, so this is
+ * rarely too few; if it is, another call follows.
+ */
 const shareOf = (count: number, pools: number): number => Math.min(count, Math.ceil((2 * count) / pools));
 
 const NO_POOLS: readonly Pool[] = [];
@@ -106,13 +111,16 @@ async function askPools(
         poolBids.push({ pool, bid });
       } else manager.onNotBound(pool);
     } catch {
-      // Silence is no decline.
+      // A missing answer is not a decline: the pool is reported as silent.
     }
   };
   await Promise.all(pools.map(ask));
 }
 
-/** The bidder's word ages: what it was awarded since, and what has left its nodes. */
+/**
+ * Keeps a pool's digest current between bids: `sign` is 1 for an awarded pod and -1 for a removed one. After a removal
+ * the largest free capacity is unknown, so it is treated as unlimited.
+ */
 export function adjustDigest({ digest }: Pool, { request }: Pick<UnboundPod, 'request'>, sign: 1 | -1): void {
   if (!digest) return;
   digest.usedCpuMillis += sign * request.scoredCpuMillis;

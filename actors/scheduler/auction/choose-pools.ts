@@ -1,4 +1,7 @@
-/** Which pools a call asks first: those that may have room, and the emptiest of these, so that pods spread over all though few are asked; of a profile that packs, the fullest. */
+/**
+ * Selects the pools that a call for bids queries first: the emptiest of those that may fit the pod. Pods thus spread
+ * over all pools although each call queries only a few. `MostAllocated` profiles prefer the fullest pools.
+ */
 import type { CallForBids, PodRequest, PoolDigest } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { namedNodes } from '../filters/node-affinity.js';
@@ -9,21 +12,21 @@ import { hasMatchingNode } from './pool-affinity.js';
 import type { Pool } from './pools.js';
 
 const POOLS_ASKED_FIRST = 4;
-/** Few pods find a good place among fewer nodes, too. */
+/** For a small batch, fewer pools are enough to find good nodes. */
 const POOLS_ASKED_FIRST_FOR_FEW = 2;
 const FEW_PODS = 64;
-/** The pools to ask are the best among this many times their number. */
+/** With topology scores, the pools to query are the best among this multiple of their number. */
 const CHOICES = 2;
 
 interface Ranked {
   readonly pool: Pool;
-  /** 0: its nodes may have a place; 1: as far as is known, none has. */
+  /** 0 if one of the pool's nodes may fit the pod; 1 if none is known to. */
   readonly tier: 0 | 1;
   readonly load: number;
   readonly chance: number;
 }
 
-/** The ones to ask first, and the others. */
+/** Returns the pools to query first, and the remaining pools. */
 export function choosePools(
   pools: readonly Pool[],
   { request, count }: Pick<CallForBids, 'request' | 'count'>,
@@ -53,7 +56,10 @@ function poolsAskedFirst(pools: number, count: number, { percentageOfNodesToScor
   return count <= FEW_PODS ? POOLS_ASKED_FIRST_FOR_FEW : POOLS_ASKED_FIRST;
 }
 
-/** Those with the most points of the first that the rules allow; the first, where they allow none. */
+/**
+ * Among the first pools that the topology rules allow, returns those with the highest topology score. Falls back to the
+ * first pools of `sorted` if the rules allow none.
+ */
 function bestByRules(
   sorted: readonly Pool[],
   askedFirst: number,
@@ -80,14 +86,17 @@ function hasRoom(digest: PoolDigest | undefined, { cpuMillis, memoryBytes }: Pod
   return !digest || (digest.freeCpuMillisMost >= cpuMillis && digest.freeMemoryBytesMost >= memoryBytes);
 }
 
-/** With one such pod more, 0…1. */
+/** The mean of the pool's CPU and memory utilization with one more such pod, where 1 is full. */
 function loadOf(digest: PoolDigest, { scoredCpuMillis, scoredMemoryBytes }: PodRequest): number {
   const cpu = (digest.usedCpuMillis + scoredCpuMillis) / Math.max(digest.cpuMillis, 1);
   const memory = (digest.usedMemoryBytes + scoredMemoryBytes) / Math.max(digest.memoryBytes, 1);
   return (cpu + memory) / 2;
 }
 
-/** The best points among the pool's domains that the rules allow; undefined if they allow none. Points are rounded, so that nearly equal ones are equal. */
+/**
+ * Returns the highest topology score among the pool's allowed domains, or undefined if the rules allow none. Scores are
+ * rounded so that nearly equal pools tie.
+ */
 function bestPoints(pool: Pool, rules: LiveRules, cluster: ClusterState): number | undefined {
   let best: number | undefined;
   for (const domains of domainsOfPool(pool, rules, cluster)) {

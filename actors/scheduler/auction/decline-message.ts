@@ -1,9 +1,8 @@
-/** Why nobody takes a pod, in the scheduler's words. Pure. */
+/** Formats kube-scheduler's message for an unschedulable pod. */
 import type { Decline } from '../../../schemas/messages/auction.js';
 
 const NO_NODES = 'no nodes available to schedule pods';
 
-/** Declines of several pools as one. */
 export function mergeDeclines(declines: readonly Decline[]): Decline {
   const reasons: Record<string, number> = {};
   let [nodes, hopeless] = [0, 0];
@@ -15,7 +14,7 @@ export function mergeDeclines(declines: readonly Decline[]): Decline {
   return { nodes, reasons, hopeless };
 }
 
-/** Kubernetes' form: sorted, with numbers of nodes. */
+/** Formats reasons with their node counts, sorted as in Kubernetes: `1 Insufficient memory, 3 Insufficient cpu`. */
 export function histogram(reasons: Readonly<Record<string, number>>): string {
   const counted = Object.entries(reasons).filter(([, nodes]) => nodes > 0);
   return counted
@@ -24,7 +23,10 @@ export function histogram(reasons: Readonly<Record<string, number>>): string {
     .join(', ');
 }
 
-/** `0/5 nodes are available: 3 Insufficient cpu, …. no new claims to deallocate, preemption: 0/5 nodes are available: …`. `helps` is empty where preemption found a place. */
+/**
+ * Builds a message such as `0/5 nodes are available: 3 Insufficient cpu, ….` The explanation from preemption is
+ * appended unless `preemptionMessage` is empty, as it is when preemption found a node.
+ */
 export function declineMessage(decline: Decline, preemptionMessage: string): string {
   if (decline.nodes === 0) return NO_NODES;
   const reasons = decline.isOfPod ? Object.keys(decline.reasons).join(', ') : histogram(decline.reasons);

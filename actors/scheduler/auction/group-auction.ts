@@ -1,4 +1,4 @@
-/** Auctions pods of a group: either all that it needs have places, or none is awarded. */
+/** Gang scheduling: no pod of a group is awarded until the group's minimum number of pods can be placed. */
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { BoundPod, UnboundPod } from '../facts/scheduling-views.js';
@@ -16,7 +16,6 @@ export interface GroupDependencies {
   readonly cluster: ClusterState;
   readonly bound: View<BoundPod>;
   readonly rounds: Rounds;
-  /** Sends the awards to the bidders. */
   sendAwards(won: readonly Placement[]): Promise<void>;
   readonly statusWriter: PodStatusWriter;
   decline(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void>;
@@ -25,7 +24,10 @@ export interface GroupDependencies {
 export class GroupAuction {
   constructor(private readonly dependencies: GroupDependencies) {}
 
-  /** All or none: nothing is awarded before enough pods have places. Answers false if nothing could be concluded. */
+  /**
+   * Auctions the ready pods of a group, and cancels their placements if there are too few. Returns false if nothing
+   * could be decided because bidders did not answer.
+   */
   async auction(group: PodGroup): Promise<boolean> {
     const missing = group.min - this.#countPlaced(group);
     const present = this.dependencies.pending.readyOf(group);
@@ -56,7 +58,7 @@ export class GroupAuction {
     }
     for (const each of won) this.dependencies.rounds.cancel(each);
     if (isSilent) return false;
-    // Some came or left meanwhile: the group is tried again as it is now.
+    // If pods joined or left during the auction, leave the group ready so that it is retried with its current members.
     const now = this.dependencies.pending.readyOf(group);
     if (now.length !== present.length || now.some(({ uid }, i) => uid !== present[i]!.uid)) return true;
     const decline = declined[0]!.decline!;
@@ -68,7 +70,7 @@ export class GroupAuction {
     return true;
   }
 
-  /** Pods of a group that have places. */
+  /** Counts the group's pods that are awarded, or bound and not terminating. */
   #countPlaced(group: PodGroup): number {
     let placed = this.dependencies.pending.awardedOf(group);
     for (const { isTerminating } of this.dependencies.bound.by('group', group.key)) if (!isTerminating) placed++;

@@ -1,4 +1,4 @@
-/** Why a group of pods waits, all of it. */
+/** Status messages for a pod group that cannot be scheduled. */
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { PodGroup } from '../queue/pod-group.js';
 import { declineMessage } from './decline-message.js';

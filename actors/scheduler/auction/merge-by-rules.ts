@@ -1,4 +1,7 @@
-/** Places out of several bidders' offers where other pods matter: each winner counts before the next is chosen, so no two break a rule against each other. */
+/**
+ * Merges the offers of several bidders under topology rules. Each winner is counted before the next is chosen, so the
+ * winners cannot violate a rule among themselves.
+ */
 import type { Offer } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import { DomainBlocks, type Ranked } from '../topology/domain-blocks.js';
@@ -8,8 +11,9 @@ import type { Win } from './merge-offers.js';
 interface Candidate extends Ranked, Win {}
 
 /**
- * At most `count`. `labelsOf` a node that isn't known leaves its offers out. `award` must make the i-th win count in the rules before it returns. An offer that
- * the rules forbid at its turn may still be taken later, when others have won.
+ * Picks at most `count` offers. Offers for a node are skipped if `labelsOf` returns undefined for it. `award` must add
+ * the i-th win to the rules' counts before it returns. An offer that the rules forbid at first may still be taken after
+ * other offers have won.
  */
 export function mergeByRules(
   offers: readonly (readonly Offer[])[],

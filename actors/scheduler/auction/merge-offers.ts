@@ -1,4 +1,4 @@
-/** One order of places out of several bidders' offers. Pure. */
+/** Merges the offers of several bidders into one ranking. */
 import type { Offer } from '../../../schemas/messages/auction.js';
 
 export interface Win {
@@ -7,8 +7,9 @@ export interface Win {
 }
 
 /**
- * The best `count`: each bidder's offers are taken in its order, the best head first; among equals chance decides. Ends early where a bidder that `hasMore` than it was
- * asked for has no offer left: its next may be the best.
+ * Picks the best `count` offers. Each bidder's offers are taken in order, the highest score first, and ties are broken
+ * at random. Stops early when a bidder for which `hasMore` is true runs out of offers, since its next might be the
+ * best.
  */
 export function mergeOffers(
   offers: readonly (readonly Offer[])[],

@@ -1,4 +1,4 @@
-/** Shows users why a pod waits: the condition PodScheduled, and the event FailedScheduling. Written only when there is something new to say. */
+/** Reports why a pod is pending, in its PodScheduled condition and a FailedScheduling event. Writes only on changes. */
 import type { Decline } from '../../../schemas/messages/auction.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition, Pod } from '../../../schemas/meta/object.js';
@@ -11,30 +11,33 @@ import type { UnboundPod } from '../facts/scheduling-views.js';
 const GATED = 'Scheduling is blocked due to non-empty scheduling gates';
 const EVENT_MESSAGE_CHARACTERS_MAX = 1024;
 
-/** null: none any longer. undefined: as it is. */
+/** A node name sets `status.nominatedNodeName`, null clears it, and undefined leaves it unchanged. */
 type NominatedNode = string | null | undefined;
 
-/** Writes at once: ten thousand pods that nobody takes must not crowd out those that somebody does. */
+/** Limits concurrent status writes, so that thousands of unschedulable pods cannot starve the binds of other pods. */
 const WRITES_MAX = 32;
 
 export class PodStatusWriter {
-  /** By pod: the newest verdict only. */
+  /** Pending writes by pod UID. A newer write replaces an older one. */
   readonly #queue = new Map<string, () => Promise<unknown>>();
   #writing = 0;
 
   constructor(private readonly self: ActorContext) {}
 
-  /** `helps`: what preemption has to say. `isKept`: the place that was kept for it still is. */
+  /** Reports that no node fits the pod. Clears its nominated node unless `keepsNomination` is set. */
   unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void {
     this.#fail(pod, 'Unschedulable', declineMessage(decline, preemptionMessage), keepsNomination ? undefined : null);
   }
 
-  /** In words of our own. */
+  /** Reports the pod as unschedulable with a Troupe-specific message. Leaves its nominated node unchanged. */
   waiting(pod: UnboundPod, message: string): void {
     this.#fail(pod, 'Unschedulable', message, undefined);
   }
 
-  /** A place is kept for the pod. Answers the revision at which that is written; undefined where it isn't, for all that is known. */
+  /**
+   * Writes the pod's nominated node, bypassing the queue. Returns the revision of the write, 0 if nothing was written,
+   * or undefined if the write failed or its outcome is unknown.
+   */
   async nominated(pod: UnboundPod, decline: Decline, node: string): Promise<number | undefined> {
     const message = declineMessage(decline, '');
     if (pod.message !== message) this.#recordEvent(pod, message);
@@ -47,7 +50,7 @@ export class PodStatusWriter {
     }
   }
 
-  /** The scheduler itself failed. */
+  /** Reports an internal error of the scheduler. */
   failed(pod: UnboundPod, error: unknown): void {
     this.#fail(pod, 'SchedulerError', error instanceof Error ? error.message : JSON.stringify(error), undefined);
   }
@@ -73,7 +76,7 @@ export class PodStatusWriter {
     if (pod.reason !== 'SchedulingGated') this.#write(pod, 'SchedulingGated', GATED);
   }
 
-  /** Not awaited: the pod's next change shows the verdict, and a lost one is written again at the next decline. */
+  /** Queues a write without waiting for it. If it fails, the pod's next decline writes the status again. */
   #write(pod: UnboundPod, reason: string, message: string, node?: NominatedNode): void {
     this.#queue.set(pod.uid, () => this.#update(pod, reason, message, node));
     while (this.#writing < WRITES_MAX && this.#queue.size > 0) void this.#writeNext();

@@ -1,4 +1,7 @@
-/** Whether any node of a pool is one that a pod's node selector and affinity ask for: remembered per request until nodes or pools change. */
+/**
+ * Checks whether any node of a pool matches a pod's node selector and required node affinity. The result is cached per
+ * request until the pool or any node changes.
+ */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { checkRequiredNodeAffinity } from '../filters/node-affinity.js';
 import type { PodLocations } from '../topology/pod-locations.js';

@@ -1,4 +1,4 @@
-/** Keeps the pools, and sends each bidder its nodes until it has confirmed them. */
+/** Maintains the pools and sends each bidder its assignment until the bidder confirms it. */
 import type { Assignment, BidderProtocol } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { ActorContext, Ref } from '../../../runtime/actor/actor.js';
@@ -14,7 +14,7 @@ export class PoolManager {
   readonly #pools: Pools;
   #assigning: Promise<void> | undefined;
 
-  /** `assigned` is called when a bidder has learned its nodes. */
+  /** `assigned` is called when at least one bidder has confirmed a new assignment. */
   constructor(
     private readonly self: ActorContext,
     private readonly profiles: readonly SchedulerProfile[],
@@ -33,12 +33,12 @@ export class PoolManager {
     return this.#pools.of(node);
   }
 
-  /** The first nodes of all. */
+  /** Distributes the initial nodes. */
   fill(nodes: readonly string[]): void {
     this.#pools.fill(nodes);
   }
 
-  /** Bidders hear of it by `assignAll`. */
+  /** Adds a node to a pool. The bidder is not notified until `assignAll` is called. */
   add(node: string): void {
     this.#pools.add(node);
   }
@@ -55,7 +55,7 @@ export class PoolManager {
     return !isStale(pool);
   }
 
-  /** The bidder was restarted: it is assigned anew before the next call. */
+  /** Records that the bidder has lost its assignment, as after a restart. It is sent again before the next call. */
   onNotBound(pool: Pool): void {
     pool.assignedVersion = -1;
   }
@@ -64,12 +64,14 @@ export class PoolManager {
     return `${this.self.token}/${version}`;
   }
 
-  /** Waits a moment for bidders that are just getting their nodes. One that is down must not hold up the others. */
+  /**
+   * Waits briefly for pending assignments. The wait is bounded so that an unavailable bidder cannot block the others.
+   */
   async waitForAssignments(pools: readonly Pool[] = this.#pools.all): Promise<void> {
     if (pools.some(isStale)) await Promise.race([this.assignAll(), this.#pause()]);
   }
 
-  /** Until all know. One at work at a time. */
+  /** Sends assignments until every bidder has confirmed its own. Concurrent calls share one run. */
   assignAll(): Promise<void> {
     this.#assigning ??= this.#assignPools().finally(() => {
       this.#assigning = undefined;
@@ -96,7 +98,7 @@ export class PoolManager {
       pool.assignedVersion = version;
       return true;
     } catch {
-      return false; // It is sent again after a pause.
+      return false; // The caller retries after a delay.
     }
   }
 

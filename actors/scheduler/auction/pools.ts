@@ -1,6 +1,9 @@
 /**
- * Which nodes belong to which pool: kept while the auctioneer lives, and safe to decide anew, since guards decide which bidder may bind. A full pool is split in halves, and two
- * that fit together into half of one are merged, so that pools stay alike in size and few nodes ever move.
+ * The partition of nodes into pools. It is not persisted: a new auctioneer may safely partition differently, because
+ * guards determine which bidder may bind to a node.
+ *
+ * A full pool is split in half, and two pools are merged if together they are at most half full. Pools thus stay
+ * similar in size, and few nodes ever move.
  */
 import type { PoolDigest } from '../../../schemas/messages/auction.js';
 
@@ -9,11 +12,11 @@ const POOL_NODES_MAX = 256;
 export interface Pool {
   readonly name: string;
   readonly nodes: Set<string>;
-  /** Grows with every change. */
+  /** Incremented whenever a node is added or removed. */
   version: number;
-  /** The version that its bidder has. */
+  /** The version that the bidder has confirmed. */
   assignedVersion: number;
-  /** The bidder's last report, with what was awarded since. */
+  /** The bidder's last capacity summary, adjusted for pods awarded or removed since. */
   digest?: PoolDigest | undefined;
 }
 
@@ -23,7 +26,7 @@ export class Pools {
 
   constructor(private readonly nodesMax = POOL_NODES_MAX) {}
 
-  /** Also the empty ones, until their bidders know. */
+  /** Includes empty pools, whose bidders still have to be told that they have no nodes. */
   get all(): readonly Pool[] {
     return this.#pools;
   }
@@ -32,7 +35,7 @@ export class Pools {
     return this.#poolOf.get(node);
   }
 
-  /** The first nodes of all, in equal shares. */
+  /** Distributes the initial nodes evenly over as few pools as possible. */
   fill(nodes: readonly string[]): void {
     const shares = Math.ceil(nodes.length / this.nodesMax);
     for (let i = 0; i < shares; i++) {
@@ -42,7 +45,7 @@ export class Pools {
     }
   }
 
-  /** The smallest pool takes it. */
+  /** Adds the node to the smallest pool, splitting that pool first if it is full. */
   add(node: string): void {
     if (this.#poolOf.has(node)) return;
     const smallest = this.#smallest();
@@ -100,7 +103,7 @@ export class Pools {
     return smallest;
   }
 
-  /** An empty one, so that names stay few. */
+  /** Returns an empty pool. Existing ones are reused to keep the number of bidder addresses small. */
   #unused(): Pool {
     const empty = this.#pools.find(({ nodes }) => nodes.size === 0);
     if (empty) return empty;

@@ -1,6 +1,9 @@
 /**
- * After a raise of pods' store generation the store may have lost binds, while the pods run on. So nothing is awarded until agents have reported what they run
- * (docs/protocol.md, Controllers, scheduler, nodes), or for `holdMs`. An agent that answers with the new store generation has reported everything, and what was lost is bound again.
+ * Pauses scheduling after a bump of the store generation of pods. The store may have lost binds of pods that are still
+ * running, so nothing is awarded until the agents have reported their pods, or `holdMs` has passed. An agent that
+ * answers a ping with the new generation has reported all its pods, and their lost binds have been restored.
+ *
+ * The protocol specifies this (docs/protocol.md, Controllers, scheduler, nodes).
  */
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import { sleep } from '../../../runtime/process/clock.js';
@@ -9,7 +12,7 @@ import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
 export interface RecoveryHoldOptions {
-  /** 0: the store loses nothing at a raise (embedded). */
+  /** The maximum duration of the hold. 0 disables it, for the embedded store, which loses no commits. */
   readonly holdMs: number;
   readonly podsGeneration: () => Promise<number>;
 }
@@ -18,7 +21,10 @@ export const noHold: RecoveryHoldOptions = { holdMs: 0, podsGeneration: () => Pr
 
 const PING_MS = 1_000;
 const RETRY_DELAY_MS = 100;
-/** A late agent's pods are still bound where they run, if nobody else has them by then. */
+/**
+ * For this long, an agent that reports late can still have its running pods bound again, unless they were bound
+ * elsewhere.
+ */
 const TAKE_BACK_WINDOW_MS = 60_000;
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 const RECENT_MINUTES = 2;
@@ -30,7 +36,7 @@ export class RecoveryHold {
   #isOn = false;
   #takeBackUntilMs = Number.NEGATIVE_INFINITY;
   readonly #generationLoaded = Promise.withResolvers<void>();
-  /** The store generation of pods when the auctioneer began. */
+  /** The store generation of pods when the auctioneer started. */
   #storeGeneration = 0;
 
   constructor(
@@ -38,14 +44,17 @@ export class RecoveryHold {
     private readonly options: RecoveryHoldOptions,
   ) {}
 
-  /** Nothing may be awarded but what agents run already. */
+  /** While true, only pods that agents already run may be bound. */
   get isOn(): boolean {
     return this.#isOn;
   }
 
   /**
-   * Whether agents may still claim pods that they run already. Resolves only when that is known, because an agent that is refused stops its pods. Throws
-   * ServiceUnavailableError if the agent has heard of a later store generation: then this auctioneer is from before the loss, and has not noticed it.
+   * Returns whether agents may still reclaim pods that they already run. Waits until the store generation is loaded,
+   * because an agent stops its pods when it is refused.
+   *
+   * Throws ServiceUnavailableError if the agent knows a later store generation: this auctioneer then predates the data
+   * loss and has not noticed it yet.
    */
   async allowsTakeBack(storeGeneration: number): Promise<boolean> {
     await this.#generationLoaded.promise;
@@ -54,7 +63,7 @@ export class RecoveryHold {
     return this.self.clock.monotonic() < this.#takeBackUntilMs;
   }
 
-  /** Resolves at its end, at once where nothing was raised. Never rejects. */
+  /** Resolves when the hold ends, without waiting for agents if the generation was never bumped. Never rejects. */
   async run(nodes: Iterable<NodeFacts>, stopped: AbortSignal): Promise<void> {
     const { clock } = this.self;
     const { holdMs } = this.options;
@@ -67,13 +76,13 @@ export class RecoveryHold {
       if (storeGeneration === 0) return;
       await this.#waitForAgents(storeGeneration, reachable(nodes), clock.monotonic() + holdMs, stopped);
     } catch {
-      // Stopped.
+      // The auctioneer was stopped.
     } finally {
       this.#isOn = false;
     }
   }
 
-  /** Asks until the store answers. Nothing can be awarded meanwhile anyway. */
+  /** Retries until the store answers. Nothing can be bound while it is unavailable anyway. */
   async #podsGeneration(stopped: AbortSignal): Promise<number> {
     for (;;) {
       try {
@@ -98,13 +107,17 @@ export class RecoveryHold {
       const behind = pongs.filter((pong) => pong && pong.storeGeneration < storeGeneration);
       const answered = pongs.filter(Boolean).length;
       missing = missing.filter((_, i) => (pongs[i]?.storeGeneration ?? -1) < storeGeneration);
-      // An auctioneer that only moved to another host doesn't wait for dead nodes: living ones have reported long ago.
+      // The bump is old and every responding agent knows it, so the auctioneer has merely moved to another host. Do not
+      // wait for dead nodes.
       if (isFirst && answered > 0 && behind.length === 0 && !this.#isRecent(storeGeneration)) return;
       if (missing.length > 0) await sleep(clock, RETRY_DELAY_MS, stopped);
     }
   }
 
-  /** A raised store generation is at least the minute of the raise. Clocks may differ: this only decides whether silent nodes are waited for. */
+  /**
+   * A bumped generation is at least the time of the bump, in minutes since `MINUTES_ZERO_MS`. Clock skew is tolerable
+   * here: the result only decides whether to wait for nodes that do not answer.
+   */
   #isRecent(storeGeneration: number): boolean {
     const nowMinutes = (this.self.clock.now() - MINUTES_ZERO_MS) / 60_000;
     return Math.abs(nowMinutes - storeGeneration) <= RECENT_MINUTES;

@@ -1,4 +1,4 @@
-/** Calls for bids, and chooses the winners. */
+/** Runs auction rounds: each calls for bids and chooses the winning offers. */
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
@@ -21,12 +21,12 @@ import { SoftDeadline, type BidDeadline } from './bid-deadline.js';
 import type { SilentPoolReporter } from './silent-pool-reporter.js';
 import { callForVictims } from './victim-round.js';
 
-/** What came of a call. decline: all bidders have said why there is no place for the rest. */
+/** The result of one round. `decline` is set if every bidder has explained why it cannot place the `rest`. */
 export interface Round {
   readonly won: readonly Placement[];
   readonly rest: readonly UnboundPod[];
   readonly decline?: Decline;
-  /** Other pods matter for the place. */
+  /** True if topology rules or volumes constrain the placement. */
   readonly dependsOnOtherPods: boolean;
 }
 
@@ -47,7 +47,10 @@ export interface RoundDependencies {
 export class Rounds {
   constructor(private readonly dependencies: RoundDependencies) {}
 
-  /** Makes one call and chooses the winners. Their places count at once, before any bidder gets the award. `besides` are places of others that no bidder knows of yet. */
+  /**
+   * Makes one call for bids and chooses the winners. Their placements are counted immediately, before any bidder
+   * receives the award. `besides` lists placements of other pods that no bidder knows about yet.
+   */
   async run(asked: readonly UnboundPod[], besides: readonly Placement[] = []): Promise<Round> {
     const first = asked.find(({ uid }) => this.dependencies.pending.isReady(uid));
     if (!first) return NOTHING_DONE;
@@ -69,13 +72,13 @@ export class Rounds {
     );
     const { poolBids, isComplete, count } = results;
     const ready = asked.filter(({ uid }) => this.dependencies.pending.isReady(uid));
-    // What matters to these pods may be other than when the call was made.
+    // The rules that apply to these pods may have changed while the call was in flight.
     const [pods = []] = this.dependencies.cluster.groupEquivalent(ready);
     const rulesNow = pods.length > 0 ? this.dependencies.cluster.rulesFor(pods[0]!, profile) : undefined;
     const won = this.#choose(pods.slice(0, count), poolBids, rulesNow);
     const winners = new Set(won.map(({ pod }) => pod));
     const rest = ready.filter((pod) => !winners.has(pod));
-    // What came to nothing because bidders were silent is repeated until they speak.
+    // A round that placed nothing because bidders were silent will be repeated, so it is not recorded.
     if (won.length > 0 || isComplete)
       this.dependencies.history.record(this.dependencies.self.clock.now(), results, won, rest);
     const dependsOnOtherPods = rules !== undefined || rulesNow !== undefined;
@@ -85,14 +88,15 @@ export class Rounds {
     if (won.length === 0 && results.silent.length > 0)
       this.dependencies.silentPools.report(rest, poolBids, results.silent);
     const declines = poolBids.flatMap(({ bid }) => bid.decline ?? []);
-    // A bidder that had more to offer is asked again; and so it is where winning changes the answer, or the pods are not alike any more.
+    // The rest is not declined yet if a bidder had more to offer, if the pods are no longer equivalent, or if the
+    // placements just made may change what the rules allow. Another round follows in those cases.
     const isExhausted = declines.length === poolBids.length && won.length < count && pods.length === ready.length;
     if (!isComplete || !isExhausted) return round;
     if (dependsOnOtherPods && poolBids.some(({ bid }) => bid.offers.length > 0)) return round;
     return { ...round, decline: mergeDeclines(declines) };
   }
 
-  /** No bidder needs to be asked. */
+  /** Declines the pods on all nodes without querying any bidder. */
   #refused(asked: readonly UnboundPod[], reason: string): Round {
     const { pending, cluster } = this.dependencies;
     const nodes = cluster.locations.nodes.size;
@@ -124,7 +128,10 @@ export class Rounds {
     };
   }
 
-  /** Asks the bidders for places that others would have to leave: first where places are kept for the pods, which may have come free just now. */
+  /**
+   * Requests preemption offers. Pools with a node nominated for one of the pods are queried first, since that node may
+   * just have become free.
+   */
   requestVictims(sought: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]> {
     const profile = this.dependencies.configuration.profiles.get(sought.request.profile)!;
     const rules = this.dependencies.cluster.rulesFor(pods[0]!, profile);
@@ -136,7 +143,7 @@ export class Rounds {
     );
   }
 
-  /** What is won counts at once for what other pods ask. */
+  /** Chooses the winning offers, and counts each placement immediately for the rules of other pods. */
   #choose(pods: readonly UnboundPod[], poolBids: readonly PoolBid[], rules: LiveRules | undefined): Placement[] {
     const offers = poolBids.map(({ bid }) => bid.offers);
     const random = () => this.dependencies.self.random.next();
@@ -151,7 +158,8 @@ export class Rounds {
     };
     const labelsOf = (name: string) => {
       const node = this.dependencies.cluster.locations.nodes.get(name);
-      const isBarred = node && rules?.checkVolumes && rules.checkVolumes(node).length > 0; // By now.
+      // Volumes may have changed since the call.
+      const isBarred = node && rules?.checkVolumes && rules.checkVolumes(node).length > 0;
       return isBarred ? undefined : node?.labels;
     };
     if (rules) mergeByRules(offers, pods.length, rules, labelsOf, random, win);
@@ -162,7 +170,7 @@ export class Rounds {
     return won;
   }
 
-  /** Gives up a place that was won and that no bidder knows of yet. */
+  /** Cancels a placement that has not been sent to a bidder yet. */
   cancel({ pod, pool }: Placement): void {
     this.dependencies.cluster.release(pod);
     this.dependencies.cluster.volumes.forget(pod);

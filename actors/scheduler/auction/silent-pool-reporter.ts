@@ -1,4 +1,7 @@
-/** While some pools don't answer, pods that found no place on the other nodes stay in the auction, since nothing is concluded. This writes into their status why they wait. */
+/**
+ * Reports why pods are waiting while some pools do not answer. Pods that fit none of the other nodes cannot be declared
+ * unschedulable then, so they stay in the auction.
+ */
 import type { Decline } from '../../../schemas/messages/auction.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
@@ -11,7 +14,7 @@ import type { PodStatusWriter } from './pod-status-writer.js';
 const NO_OWNER = 'node(s) were in a pool that has no owner at the moment';
 const PODS_MAX = 10_000;
 
-/** The reasons of the pools that answered, and the number of nodes in the others. */
+/** Combines the reasons of the pools that answered with the number of nodes in the silent pools. */
 function partialDecline(poolBids: readonly PoolBid[], silent: readonly Pool[]): Decline {
   const answered = mergeDeclines(poolBids.flatMap(({ bid }) => bid.decline ?? []));
   const silentNodes = silent.reduce((sum, { nodes }) => sum + nodes.size, 0);
@@ -23,7 +26,7 @@ function partialDecline(poolBids: readonly PoolBid[], silent: readonly Pool[]): 
 }
 
 export class SilentPoolReporter {
-  /** Pod uid → since when. */
+  /** Pod UID → monotonic time at which the pod began to wait. */
   readonly #since = new Map<string, number>();
 
   constructor(
@@ -31,7 +34,7 @@ export class SilentPoolReporter {
     private readonly statusWriter: Pick<PodStatusWriter, 'waiting'>,
   ) {}
 
-  /** `forMs`: how long these pods have waited for an answer already. */
+  /** `forMs` is how long these pods have already waited for an answer. */
   report(pods: readonly UnboundPod[], poolBids: readonly PoolBid[], silent: readonly Pool[], forMs = 0): void {
     const nowMs = this.clock.monotonic();
     if (this.#since.size > PODS_MAX) this.#since.clear();
@@ -39,13 +42,13 @@ export class SilentPoolReporter {
     for (const pod of pods) {
       const sinceMs = this.#since.get(pod.uid) ?? nowMs - forMs;
       this.#since.set(pod.uid, sinceMs);
-      if (nowMs - sinceMs < LATE_MS) continue; // A bidder that is just getting its nodes is not worth a message.
+      if (nowMs - sinceMs < LATE_MS) continue; // A short silence, such as during an assignment, is not worth reporting.
       message ??= declineMessage(partialDecline(poolBids, silent), '');
       this.statusWriter.waiting(pod, message);
     }
   }
 
-  /** All pools answer. */
+  /** Call when all pools have answered. */
   clear(): void {
     if (this.#since.size > 0) this.#since.clear();
   }

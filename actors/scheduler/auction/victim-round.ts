@@ -1,16 +1,19 @@
-/** One call for places that others would have to leave. */
+/** Runs one call for preemption offers. */
 import type { CallForBids, CallForVictims } from '../../../schemas/messages/auction.js';
 import type { VictimsAnswer } from '../preemption/preemptor.js';
 import type { PoolManager } from './pool-manager.js';
 import type { Pool } from './pools.js';
 
 const BID_BUDGET_MS = 5_000;
-/** More than kube-scheduler's tenth of the nodes in all but the biggest clusters. */
+/** Covers more than the 10% of nodes that kube-scheduler examines, except in the largest clusters. */
 const POOLS_ASKED_FIRST = 4;
 
 export type VictimCall = Omit<CallForVictims, 'assignment' | 'rules'>;
 
-/** Some pools, the lowest by `rank`; all, where those have too few places or only such that break a budget. Silence is left out. */
+/**
+ * Queries the pools with the lowest `rank` first, and the remaining pools if there are too few offers that respect all
+ * disruption budgets. Pools that do not answer are omitted from the result.
+ */
 export async function callForVictims(
   manager: PoolManager,
   call: VictimCall,
@@ -42,7 +45,7 @@ async function askPools(
       if (bid.kind === 'victims') answers.push(bid);
       else manager.onNotBound(pool);
     } catch {
-      // Whoever is silent is asked another time.
+      // The pool is queried again at the pod's next attempt.
     }
   };
   await Promise.all(pools.map(ask));

@@ -1,4 +1,7 @@
-/** Bids for pods on behalf of one pool of nodes, and is the only writer of their capacity. Address: `bidder/<pool>`. */
+/**
+ * A bidder bids for pods on behalf of one pool of nodes, and is the only actor that allocates their capacity. Address:
+ * `bidder/<pool>`.
+ */
 import type {
   Assignment,
   Award,
@@ -33,17 +36,20 @@ const nodeGuard = (node: string): string => `node/${node}`;
 export class BidderActor implements Actor, BidderProtocol {
   readonly #ledger = new Ledger();
   readonly #stopped = new AbortController();
-  /** Nodes whose guard is ours, and since when our views were fresh enough to offer them. */
+  /** Nodes that may be offered: this bidder holds their guard and has refreshed its views since acquiring it. */
   readonly #served = new Set<string>();
-  /** Those of the last assignment. */
+  /** The nodes of the latest assignment. */
   #wanted: ReadonlySet<string> = new Set();
-  /** Binds under way, by uid: a repeated award waits for the first. */
+  /** Binds in flight, by pod UID. A repeated award joins the existing bind. */
   readonly #binds = new Map<string, Promise<AwardOutcome>>();
-  /** By node: what ends our listening to it and its pods. A node that has left stays among them, since its pods are still in our books. */
+  /**
+   * Node name → function that unsubscribes from the node and its pods. Nodes that have left the pool stay subscribed,
+   * because their pods are still in the ledger.
+   */
   readonly #subscriptions = new Map<string, () => void>();
-  /** The auctioneer's profiles by schedulerName. */
+  /** The auctioneer's profiles, by `schedulerName`. */
   #profiles: ReadonlyMap<string, CompiledProfile> = new Map();
-  /** How many binds have been asked for. */
+  /** Counter that makes the ask ID of each bind unique. */
   #bindRequests = 0;
   #assignment: string | undefined;
   #assigning: Promise<void> = Promise.resolve();
@@ -61,7 +67,7 @@ export class BidderActor implements Actor, BidderProtocol {
     this.#victims = await VictimSearches.open(views);
   }
 
-  /** Follows the pods of a node of our own. To follow all nodes would cost pods × pools. */
+  /** Subscribes to one node and its pods. Subscribing every bidder to all pods would cost pods × pools. */
   #subscribe(node: string): void {
     if (this.#subscriptions.has(node)) return;
     const unsubscribeNode = this.#nodes.onChangeOf('key', node, ({ after }) => {
@@ -90,7 +96,7 @@ export class BidderActor implements Actor, BidderProtocol {
     this.#stopped.abort(new Error('the bidder was stopped'));
   }
 
-  /** One at a time, in the order of arrival. */
+  /** Applies assignments one at a time, in order of arrival. */
   assign(message: Assignment): Promise<void> {
     const next = this.#assigning.then(() => this.#assign(message));
     this.#assigning = next.catch(() => {});
@@ -110,7 +116,10 @@ export class BidderActor implements Actor, BidderProtocol {
     this.#assignment = version;
   }
 
-  /** Fence, then read, then wait: from here on nobody else binds to these nodes, and our views hold what others bound. */
+  /**
+   * Acquires the nodes' guards, then refreshes the views. In that order, no other bidder can bind to the nodes any
+   * more, and the views contain every pod that others bound before.
+   */
   async #takeOver(nodes: readonly string[]): Promise<void> {
     if (nodes.length === 0) return;
     for (const node of nodes) this.#subscribe(node);
@@ -125,8 +134,9 @@ export class BidderActor implements Actor, BidderProtocol {
   }
 
   /**
-   * A lost guard would refuse for ever: it is taken again, which fails unless the shard is still ours. Until then, and until our views hold what others bound under
-   * theirs, the node isn't ours to give. By then it may be another pool's.
+   * Reacquires a node's guard after a refused bind, since a lost guard would fail every later bind. This succeeds only
+   * if this host still owns the shard. The node is not offered until the views contain what others bound to it, and is
+   * not reacquired if it has moved to another pool meanwhile.
    */
   #reacquire(node: string): Promise<void> {
     if (!this.#served.delete(node)) return this.#assigning;
@@ -135,7 +145,7 @@ export class BidderActor implements Actor, BidderProtocol {
       if (this.#wanted.has(node) && !this.#served.has(node)) await this.#takeOver([node]);
     });
     this.#assigning = this.#assigning.catch(() => {
-      this.#assignment = undefined; // All is assigned anew.
+      this.#assignment = undefined; // Forces the auctioneer to send the assignment again.
     });
     return this.#assigning;
   }
@@ -179,7 +189,7 @@ export class BidderActor implements Actor, BidderProtocol {
     return true;
   }
 
-  /** Pods that another scheduler places are held to the default one's filters. */
+  /** Pods placed by another scheduler are checked against the filters of the default profile. */
   #profileOf({ profile }: PodRequest): CompiledProfile {
     return this.#profiles.get(profile) ?? compiledDefault;
   }
@@ -188,13 +198,13 @@ export class BidderActor implements Actor, BidderProtocol {
     return Promise.all(award.pods.map((pod) => this.#binds.get(pod.uid) ?? this.#acceptAward(pod, award)));
   }
 
-  /** Reserves before the first await: what follows in this turn counts with it. */
+  /** Reserves synchronously, so that every later bid and award sees the reservation. */
   #acceptAward(pod: AwardedPod, { request, guard, areRunning }: Award): Promise<AwardOutcome> {
     const node = this.#ledger.node(pod.node);
     if (!node) return Promise.resolve({ kind: 'refused', why: `${pod.node} is not served by ${this.self.name}` });
     if (!this.#ledger.has(pod.uid)) {
       const profile = this.#profileOf(request);
-      // Other awards may have landed since our bid.
+      // Other awards may have used the capacity since the bid.
       const failure = profile[areRunning ? 'checkCapacity' : 'checkFit'](node.facts, node.use, request);
       if (failure) return Promise.resolve({ kind: 'refused', why: `${pod.node}: ${failure.reasons.join(', ')}` });
       this.#ledger.reserve(pod.uid, pod.node, request);
@@ -213,8 +223,8 @@ export class BidderActor implements Actor, BidderProtocol {
     const outcome = await bindUntilKnown(client, clock, wanted, newId, this.#stopped.signal);
     switch (outcome.kind) {
       case 'bound':
-        if (!binding) this.#recordEvent(pod, request); // Another scheduler reports its own binds.
-        this.#releaseIfGone(uid, outcome.revision).catch(() => {}); // Stopped: the ledger goes with us.
+        if (!binding) this.#recordEvent(pod, request); // Another scheduler records its own events.
+        this.#releaseIfGone(uid, outcome.revision).catch(() => {}); // Fails only on stop, which discards the ledger.
         return { kind: 'bound' };
       case 'gone':
         this.#releaseReservation(uid);
@@ -231,7 +241,7 @@ export class BidderActor implements Actor, BidderProtocol {
     this.#ledger.releaseReservation(uid);
   }
 
-  /** The pod was not bound by us; if the view shows it bound, it keeps its room. */
+  /** Releases the reservation of a pod that this bidder did not bind. A pod that the view shows bound stays counted. */
   #releaseReservation(uid: string): void {
     this.#ledger.releaseReservation(uid);
   }

@@ -1,4 +1,7 @@
-/** Binds one reserved pod and finds out, whatever happens on the way, whether it is bound: a reservation ends only when that is known. */
+/**
+ * Binds one pod and determines the outcome despite failures. The pod's reservation may be released only once the
+ * outcome is known.
+ */
 import { StatusError } from '../../../schemas/errors.js';
 import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
@@ -13,11 +16,16 @@ export interface Binding {
   readonly uid: string;
   readonly node: string;
   readonly guards: readonly Guard[];
-  /** What another scheduler gives the pod. */
+  /** Labels and annotations from another scheduler's Binding. */
   readonly binding?: AdmittedBinding | undefined;
 }
 
-/** bound: `revision` of pods at which it is. refused: not bound, though the pod still waits; `why` in words. gone: no such pod, or bound elsewhere. */
+/**
+ * The outcome of a bind:
+ * - `bound`: the pod is bound as of `revision`.
+ * - `gone`: the pod was deleted or is bound to another node.
+ * - `refused`: the pod is still unbound, for the reason in `why`.
+ */
 export type BindOutcome =
   | { readonly kind: 'bound'; readonly revision: number }
   | { readonly kind: 'gone' }
@@ -27,12 +35,14 @@ const BUDGET_MS = 10_000;
 const RETRY_DELAY_MIN_MS = 100;
 const RETRY_DELAY_MAX_MS = 5_000;
 
-/** What a caller cannot know to have failed. */
+/** Errors after which the bind is retried, because they do not settle its outcome. */
 const isOutcomeUnknown = (error: unknown): boolean =>
   !(error instanceof StatusError) || error.code >= 500 || error.code === 429;
 
 /**
- * Repeats until the store has said yes or no, or a fenced read shows the pod. Rejects only when `signal` aborts. */
+ * Retries the bind with exponential back-off until it succeeds or is definitely rejected. Rejects only if `signal`
+ * aborts.
+ */
 export async function bindUntilKnown(
   client: ResourceClient,
   clock: Clock,
@@ -60,10 +70,10 @@ function bound(written: Written): BindOutcome {
   return { kind: 'bound', revision: decodeResourceVersion(written.stored.resourceVersion)?.revision ?? 0 };
 }
 
-/** A refusal says that this try did nothing; a fenced read says what is. */
+/** A rejection only means that this attempt had no effect. A fenced read shows the pod's actual state. */
 async function readOutcome(client: ResourceClient, { key, uid, node }: Binding, why: string): Promise<BindOutcome> {
   const stored = await client.read('pods', key).catch(() => null);
-  // Refused is known even where the read fails: nothing was bound by us.
+  // Even if the read fails, the rejection shows that this bind did not take effect.
   if (stored === null) return { kind: 'refused', why };
   const pod = stored?.object as Pod | undefined;
   if (!stored || pod?.metadata.uid !== uid) return { kind: 'gone' };

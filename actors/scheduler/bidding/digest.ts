@@ -1,4 +1,4 @@
-/** Sums up a pool in six numbers, so that the auctioneer first asks the pools that can help. */
+/** Summarizes a pool's capacity, so that the auctioneer can query the most promising pools first. */
 import type { PoolDigest } from '../../../schemas/messages/auction.js';
 import type { Ledger } from './ledger.js';
 

@@ -1,6 +1,7 @@
 /**
- * What is taken of a pool's nodes: pods seen bound, and reservations that no view shows yet. The bidder is its single writer. A reservation ends only by `releaseUnseen`,
- * `release`, or by the pod being seen (docs/protocol.md, Controllers, scheduler, nodes).
+ * Tracks the resources in use on a pool's nodes: by pods observed as bound, and by reservations that no view shows yet.
+ * Only the bidder writes it. A reservation never expires: it ends when it is released or the pod is observed
+ * (docs/protocol.md, Controllers, scheduler, nodes).
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { SparseMap } from '../../../schemas/meta/sparse.js';
@@ -10,7 +11,7 @@ import type { NodeFacts } from '../facts/node-facts.js';
 interface Entry {
   readonly node: string;
   readonly request: PodRequest;
-  /** Reserved: not (yet) seen bound in the view. */
+  /** False for a reservation; true once a view shows the pod bound. */
   isObserved: boolean;
 }
 
@@ -54,7 +55,7 @@ export interface LedgerNode {
 
 export class Ledger {
   readonly #nodes = new Map<string, LedgerNode>();
-  /** By pod uid; also of nodes whose facts are not known. */
+  /** By pod UID. Includes pods on nodes that are not in `#nodes`. */
   readonly #entries = new Map<string, Entry>();
   readonly #uses = new Map<string, Use>();
 
@@ -72,14 +73,14 @@ export class Ledger {
     return use;
   }
 
-  /** Makes a node biddable, or brings its facts up to date. */
+  /** Adds a node that may be offered, or updates its facts. */
   setNode(facts: NodeFacts): void {
     const node = this.#nodes.get(facts.name);
     if (node) node.facts = facts;
     else this.#nodes.set(facts.name, { facts, use: this.#useOf(facts.name) });
   }
 
-  /** Its pods stay in the books: they may still run there, and the node may come back. */
+  /** Stops offering a node. Its pods stay counted, because they may still be running and the node may return. */
   dropNode(name: string): void {
     this.#nodes.delete(name);
   }
@@ -92,7 +93,7 @@ export class Ledger {
     this.#upsert(uid, node, request, false);
   }
 
-  /** A view shows the pod bound. */
+  /** Records that a view shows the pod bound, replacing any reservation. */
   observe(uid: string, node: string, request: PodRequest): void {
     this.#upsert(uid, node, request, true);
   }
@@ -108,7 +109,7 @@ export class Ledger {
     this.#useOf(node).change(request, 1);
   }
 
-  /** As if the pod weren't there, until what is answered is called. */
+  /** Temporarily stops counting a pod. Returns a function that counts it again. */
   exclude(uid: string): () => void {
     const entry = this.#entries.get(uid);
     if (!entry) return () => {};
@@ -117,17 +118,20 @@ export class Ledger {
     return () => use.change(entry.request, 1);
   }
 
-  /** A view that showed the pod bound no longer does: it is gone or finished. */
+  /** Removes a pod that was deleted or has finished. Leaves a reservation in place. */
   removeObserved(uid: string): void {
     if (this.#entries.get(uid)?.isObserved) this.release(uid);
   }
 
-  /** The bind is in the view's past: if the view doesn't show the pod, it has gone since. */
+  /**
+   * Releases the pod's reservation, but keeps a pod that was observed as bound. Call when the bind has failed, or when
+   * the view has passed the bind's revision: if it does not show the pod by then, the pod is gone.
+   */
   releaseReservation(uid: string): void {
     if (this.#entries.get(uid)?.isObserved === false) this.release(uid);
   }
 
-  /** The pod is not bound, for certain. */
+  /** Removes the pod unconditionally. The caller must be certain that it no longer uses the node. */
   release(uid: string): void {
     const entry = this.#entries.get(uid);
     if (!entry) return;

@@ -1,4 +1,7 @@
-/** The best places for so many equal pods, each counting on those before it. Pure but for chance among equals; the ledger is as before afterwards. */
+/**
+ * Computes a bidder's offers: the best nodes for a number of equivalent pods, where each offer assumes that the
+ * previous ones are accepted. Ties are broken at random. The ledger is restored before returning.
+ */
 import type { CallForBids, Decline, Offer } from '../../../schemas/messages/auction.js';
 import type { Random } from '../../../runtime/process/random.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
@@ -16,7 +19,7 @@ interface Candidate {
   tieBreak: number;
 }
 
-/** Above all that plug-ins give together. */
+/** Outweighs the sum of all plugin scores, so that a pod's nominated node is offered first. */
 const NOMINATED_NODE_BONUS = 1e9;
 
 class FailureCounts {
@@ -31,12 +34,11 @@ class FailureCounts {
   }
 }
 
-/** What is looked for, how many times. */
 export interface PlacementQuery extends Pick<CallForBids, 'request' | 'count'> {
   readonly rules?: CallForBids['rules'] | undefined;
   readonly profile: CompiledProfile;
   readonly images?: PodImages | undefined;
-  /** Nodes that are kept for such pods. */
+  /** Nodes that are nominated for pods of this call. */
   readonly preferred?: ReadonlySet<string> | undefined;
 }
 
@@ -45,7 +47,7 @@ export interface PlacementResult {
   readonly decline?: Decline;
 }
 
-/** At most `count` offers; a decline says why there are no more. */
+/** Returns at most `count` offers. If there are fewer, `decline` gives the reasons. */
 export function place(ledger: Ledger, query: PlacementQuery, random: Random): PlacementResult {
   const { request, count, rules } = query;
   const local = rules && localRules(rules);
@@ -100,7 +102,7 @@ function candidatesIn(
   return blocks;
 }
 
-/** The first of the block has taken one more. */
+/** Rescores the block's best node after a pod was added to it, or drops the node if it is now full. */
 function rescore(
   block: Block<Candidate>,
   { request, profile }: PlacementQuery,

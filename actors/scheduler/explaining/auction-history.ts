@@ -1,4 +1,4 @@
-/** The last auctions, so that placements of bound pods can be explained: bounded by auctions and by pods, the oldest forgotten first. */
+/** Recent auctions, kept to explain placements. Bounded by the number of auctions and of pods; the oldest go first. */
 import type { AuctionHeld, PoolSaid } from '../../../schemas/messages/placement.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { PoolBid } from '../auction/bid-round.js';
@@ -21,7 +21,7 @@ interface AuctionRecord {
   readonly pools: number;
   readonly asked: readonly PoolSaid[];
   readonly awarded: number;
-  /** Pod uid → its place; undefined: it got none. */
+  /** Pod UID → the node that it won, or undefined if it won none. */
   readonly places: ReadonlyMap<string, string | undefined>;
 }
 
@@ -66,7 +66,7 @@ export class AuctionHistory {
     }
   }
 
-  /** The newest that the pod was in. */
+  /** Returns the latest auction that included the pod. */
   of(uid: string): AuctionHeld | undefined {
     const held = this.#records.findLast(({ places }) => places.has(uid));
     if (!held) return undefined;

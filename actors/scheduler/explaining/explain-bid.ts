@@ -1,4 +1,7 @@
-/** A bid explained in full: each node's scores by part, or all that stands in its way. Pure; the ledger is as before afterwards. */
+/**
+ * Explains a bid in full: the per-plugin scores of nodes that fit, and every obstacle on the others. Does not modify
+ * the ledger.
+ */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodesExplained, Obstacle, ReasonCount, ScoredNode } from '../../../schemas/messages/placement.js';
 import type { Ledger, LedgerNode } from '../bidding/ledger.js';
@@ -8,14 +11,14 @@ import { localRules } from '../topology/local-rules.js';
 import { barredNodeFilter } from '../volumes/barred-nodes.js';
 import { hurdlesOf, shortfallOf, type HurdleInput, hurdleInputOf } from './hurdles.js';
 
-/** Nodes that an explanation names. */
+/** Limits on the size of an explanation. */
 const BEST_MAX = 12;
 const NAMES_MAX = 3;
 const OBSTACLES_MAX = 16;
 
 type ExplainQuery = Pick<PlacementQuery, 'request' | 'rules' | 'profile' | 'images'>;
 
-/** One pod, over all nodes of the ledger. */
+/** Evaluates one pod against all nodes of the ledger. */
 export function explainBid(ledger: Ledger, query: ExplainQuery, runsOn?: string): NodesExplained {
   const explained = new ExplanationBuilder(query);
   for (const node of ledger.nodes) explained.addNode(node, node.facts.name === runsOn);
@@ -114,7 +117,7 @@ class ExplanationBuilder {
   }
 }
 
-/** Joins the explanations of several pools. */
+/** Merges the explanations of several pools. */
 export function mergeExplanations(all: readonly NodesExplained[], request: PodRequest): NodesExplained {
   const reasons = new Map<string, ReasonCount>();
   const obstacles = new Map<string, Obstacle>();
@@ -153,7 +156,7 @@ function mergeObstacles(known: Obstacle | undefined, more: Obstacle, request: Po
   };
 }
 
-/** What lacks, in parts of what is asked. */
+/** How far a node is from fitting: the sum of its resource shortfalls, each as a fraction of the pod's request. */
 function distanceOf({ lacking = {} }: Obstacle, { cpuMillis, memoryBytes, others }: PodRequest): number {
   const asked: Record<string, number> = { ...others, cpu: cpuMillis, memory: memoryBytes, pods: 1 };
   return Object.entries(lacking).reduce((sum, [resource, lack]) => sum + lack / Math.max(asked[resource] ?? 1, 1), 0);
@@ -162,5 +165,5 @@ function distanceOf({ lacking = {} }: Obstacle, { cpuMillis, memoryBytes, others
 const byTotal = (a: ScoredNode, b: ScoredNode): number => b.total - a.total || (a.node < b.node ? -1 : 1);
 const byNodes = (a: ReasonCount, b: ReasonCount): number => b.nodes - a.nodes || (a.reason < b.reason ? -1 : 1);
 
-/** The fewest things to change first, and among these what helps with the most nodes. */
+/** Sorts by the fewest required changes, then by the most nodes affected. */
 const byEase = (a: Obstacle, b: Obstacle): number => a.hurdles.length - b.hurdles.length || b.nodes - a.nodes;

@@ -1,4 +1,7 @@
-/** The auctioneer's side of an explanation: a dry auction of one pod over all pools, in which a bound pod is thought away. Nothing is reserved or awarded. */
+/**
+ * The auctioneer's side of `explain-placement`: a dry-run auction of one pod across all pools. A bound pod is treated
+ * as if it were not on its node. Nothing is reserved or awarded.
+ */
 import type { DomainRules } from '../../../schemas/messages/auction.js';
 import type {
   AuctionNow,
@@ -20,7 +23,7 @@ import { type BoundPod, type UnboundPod, unboundPodOf } from '../facts/schedulin
 import { silentPool } from './auction-history.js';
 import { mergeExplanations } from './explain-bid.js';
 
-/** A pool that doesn't answer within this time counts as silent, since a user waits for the explanation. */
+/** A pool that does not answer in time is reported as silent. The timeout is short because a user is waiting. */
 const TIMEOUT_MS = 2_000;
 
 export interface ExplainerDependencies extends RoundDependencies {
@@ -70,7 +73,7 @@ export class Explainer {
     return (spec.schedulingGates ?? []).length > 0 ? 'gated' : 'waiting';
   }
 
-  /** What an auction of the pod alone would bring. Its profile is one of ours. */
+  /** Runs a dry-run auction for the pod. Its `schedulerName` must name a configured profile. */
   async now(pod: Pod, key: ObjectKey): Promise<AuctionNow> {
     const { pools: manager } = this.dependencies;
     const incoming = unboundPodOf(pod, key);
@@ -86,7 +89,7 @@ export class Explainer {
     };
   }
 
-  /** Made in one go: meanwhile the pod is not in the locations. */
+  /** Builds the calls for all pools synchronously, because the pod is removed from the topology counts meanwhile. */
   #callsFor(pod: UnboundPod, node: string | undefined, pools: readonly Pool[]): CallForExplanation[] {
     const { cluster, configuration, unbound, images, pools: manager } = this.dependencies;
     const profile = configuration.profiles.get(pod.request.profile)!;

@@ -1,4 +1,4 @@
-/** All that stands between a pod and a node, where a bid names only the first. Pure. */
+/** Lists everything that keeps a pod off a node. A normal bid stops at the first filter that fails. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { Hurdle } from '../../../schemas/messages/placement.js';
 import { labelHurdles, taintHurdles } from '../../../schemas/meta/node-hurdles.js';
@@ -18,7 +18,7 @@ const CORDON_TAINT = 'node.kubernetes.io/unschedulable';
 export interface HurdleInput {
   readonly profile: CompiledProfile;
   readonly request: PodRequest;
-  /** The same without host ports, whose filter would hide those behind it. */
+  /** The request without host ports, since a port conflict would hide the results of the resource filter. */
   readonly portless: PodRequest;
 }
 
@@ -28,14 +28,14 @@ export const hurdleInputOf = (profile: CompiledProfile, request: PodRequest): Hu
   portless: request.hostPorts.length === 0 ? request : { ...request, hostPorts: [] },
 });
 
-/** What of the cluster stands in the way: the pod's volumes, and other pods. */
+/** Constraints from outside the node: the pod's volumes and other pods. */
 export interface ClusterConstraints {
   readonly barred?: FilterFailure | undefined;
   readonly rules?: TopologyRules | undefined;
   readonly domains?: Domains | undefined;
 }
 
-/** In the order of kube-scheduler's filters. None: the node would take the pod. */
+/** Returns the hurdles, roughly in the order of kube-scheduler's filters. An empty list means that the pod fits. */
 export function hurdlesOf(
   input: HurdleInput,
   node: NodeFacts,
@@ -63,7 +63,7 @@ function* eligibilityHurdles(
   const isCordoned = filters.includes('NodeUnschedulable') && checkCordon(node, request) !== undefined;
   if (isCordoned) yield { kind: 'cordon', what: '' };
   if (filters.includes('TaintToleration')) {
-    // One taint goes with the cordon.
+    // A cordoned node also has the unschedulable taint. Do not report both.
     const taints = isCordoned ? node.taints.filter(({ key }) => key !== CORDON_TAINT) : node.taints;
     yield* taintHurdles(taints, request.tolerations);
   }
@@ -93,7 +93,7 @@ function* resourceHurdles({ profile, portless }: HurdleInput, node: NodeFacts, u
 const ruleHurdles = (...failures: (FilterFailure | undefined)[]): Hurdle[] =>
   failures.flatMap((failure) => (failure?.reasons ?? []).map((what) => ({ kind: 'rule' as const, what })));
 
-/** How much of a resource is too little on the node; cpu in thousandths, others in their whole units. */
+/** Returns how much of a resource the node lacks: CPU in millicores, other resources in their base units. */
 export function shortfallOf(resource: string, { request }: HurdleInput, node: NodeFacts, use: NodeUse): number {
   switch (resource) {
     case 'pods':

@@ -1,17 +1,20 @@
-/** A bound pod as it counts while its containers are resized (KEP-1287): the larger of what a container asks for and what it still has; where the resize is infeasible, what it has. Pure. */
+/**
+ * The effective requests of a bound pod during an in-place resize (KEP-1287): for each container, the larger of its
+ * spec and its current allocation. If the resize is infeasible, only the current allocation counts.
+ */
 import type { Container, Pod } from '../../../schemas/meta/object.js';
 import { compareQuantities } from '../../../schemas/meta/quantity.js';
 
 type Requests = Readonly<Record<string, string>>;
 
-/** What the node's agent has set aside, and what it has put into effect: for a container, or, in the pod's status, for all of them together. */
+/** The resources that the node agent has allocated and applied, for one container or for the whole pod. */
 interface ResourceStatus {
   readonly name?: string;
   readonly allocatedResources?: Requests;
   readonly resources?: { readonly requests?: Requests };
 }
 
-/** The same pod, mostly: of pods that nobody resizes nothing is made. */
+/** Returns the pod with its effective requests. Usually that is the same object, so other pods cost no allocation. */
 export function asItCounts(pod: Pod): Pod {
   const status = (pod.status ?? {}) as ResourceStatus & {
     containerStatuses?: readonly ResourceStatus[];
@@ -45,7 +48,7 @@ function effectiveContainers(
   let counted: Container[] | undefined;
   for (let i = 0; i < containers.length; i++) {
     const container = containers[i]!;
-    // The agent reports them in the order of the spec.
+    // Fast path: the agent reports statuses in the order of the spec.
     const status =
       statuses[i]?.name === container.name ? statuses[i] : statuses.find(({ name }) => name === container.name);
     const requests = status && effectiveRequests(container, status, infeasible);
@@ -56,7 +59,7 @@ function effectiveContainers(
   return counted ?? containers;
 }
 
-/** Undefined: as its spec says. */
+/** Returns undefined if the requests in the spec apply unchanged. */
 function effectiveRequests(
   { resources }: Pick<Container, 'resources'>,
   reported: ResourceStatus,

@@ -1,7 +1,12 @@
-/** Which images a pod runs and a node has, as numbers: names are long, and thousands of nodes have the same. Pure. */
+/**
+ * Represents image names as 32-bit hashes to save memory: names are long, and thousands of nodes list the same ones.
+ */
 import type { Node } from '../../../schemas/meta/object.js';
 
-/** Sorted by id; sizes to seven digits. An id stands for a name; two names share one about once in four billion, which only a score would feel. */
+/**
+ * A node's images, sorted by ID. Sizes have about seven significant digits. Two names share an ID with a probability of
+ * about one in four billion, and a collision affects only a score.
+ */
 export interface NodeImages {
   readonly ids: Uint32Array;
   readonly bytes: Float32Array;
@@ -9,24 +14,24 @@ export interface NodeImages {
 
 const noImages: NodeImages = { ids: new Uint32Array(0), bytes: new Float32Array(0) };
 
-/** As nodes list it: with `:latest` where neither tag nor digest is said. */
+/** Appends `:latest` to a name without a tag or digest, to match how nodes list images. */
 function normalized(name: string): string {
   return name.lastIndexOf(':') <= name.lastIndexOf('/') ? `${name}:latest` : name;
 }
 
-/** FNV-1a. */
+/** 32-bit FNV-1a. */
 function imageId(name: string): number {
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
   return hash >>> 0;
 }
 
-/** The ids of a pod's images, which are given as its containers name them. */
+/** Returns the IDs of images named as in a container spec. */
 export const imageIds = (names: readonly string[]): readonly number[] => names.map((name) => imageId(normalized(name)));
 
 type Listed = NonNullable<NonNullable<Node['status']>['images']>;
 
-/** By the list, which the versions of a node may share. */
+/** Keyed by the image list, which successive versions of a Node may share. */
 const cache = new WeakMap<object, NodeImages>();
 
 export function nodeImages(listed: Listed | undefined): NodeImages {
@@ -43,7 +48,7 @@ function packed(listed: Listed): NodeImages {
   return { ids, bytes: Float32Array.from(ids, (id) => sizes.get(id) ?? 0) };
 }
 
-/** 0 where the node doesn't have the image. */
+/** Returns the image's size, or 0 if the node does not have it. */
 export function bytesOf({ ids, bytes }: NodeImages, id: number): number {
   let [low, high] = [0, ids.length - 1];
   while (low <= high) {

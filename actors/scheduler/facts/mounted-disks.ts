@@ -1,4 +1,4 @@
-/** Disks that pods name without a claim, as far as two pods can't have the same on one node. Pure. */
+/** Extracts the inline disk volumes (those without a claim) that can conflict between pods on one node. */
 import type { MountedDisk } from '../../../schemas/messages/auction.js';
 import type { PodSpec, Volume } from '../../../schemas/meta/object.js';
 
@@ -16,7 +16,7 @@ function disksOf({ gcePersistentDisk, awsElasticBlockStore, iscsi, rbd }: Volume
   if (gcePersistentDisk) return [disk('gce', gcePersistentDisk.pdName, gcePersistentDisk.readOnly)];
   if (awsElasticBlockStore) return [disk('aws', awsElasticBlockStore.volumeID)];
   if (iscsi) return [disk('iscsi', iscsi.iqn, iscsi.readOnly)];
-  // An image is the same where one of its monitors is.
+  // Two RBD volumes are the same disk if pool and image are equal and they share at least one monitor.
   return (rbd?.monitors ?? []).map((monitor) =>
     disk('rbd', `${monitor} ${rbd!.pool ?? 'rbd'}/${rbd!.image}`, rbd!.readOnly),
   );

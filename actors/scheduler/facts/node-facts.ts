@@ -1,4 +1,4 @@
-/** What a node offers and demands, as far as it decides where pods run. */
+/** The fields of a Node that affect scheduling. */
 import type { KubeObject, Node, Taint } from '../../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
@@ -13,15 +13,15 @@ export interface NodeFacts {
   readonly memoryBytes: number;
   readonly pods: number;
   readonly others: Readonly<Record<string, number>>;
-  /** What its agent says that it can do (KEP-5328). */
+  /** The features that the node's agent declares (KEP-5328). */
   readonly features: readonly string[];
-  /** Not in the signature: an image more changes no answer, only a score. */
+  /** Not part of `signature`, because images affect only scores and never whether a pod fits. */
   readonly images: NodeImages;
-  /** Equal for equal facts: heartbeats change nothing. */
+  /** The other facts, serialized. Used to ignore updates that do not affect scheduling, such as heartbeats. */
   readonly signature: string;
 }
 
-/** Without a prototype: `constructor` is a legal name of a label, and no node has it that wasn't given it. */
+/** `constructor` is a valid label name, so lookups must not find inherited properties. */
 const withoutPrototype = (labels: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> =>
   Object.setPrototypeOf({ ...labels }, null);
 

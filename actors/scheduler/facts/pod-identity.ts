@@ -1,4 +1,4 @@
-/** Namespace and labels, shared by pods that have the same: what is found out about one holds for all. */
+/** Interns a pod's namespace and labels, so that selector results can be cached for all pods that share them. */
 import type { Pod } from '../../../schemas/meta/object.js';
 import type { PodIdentity } from '../../../schemas/messages/auction.js';
 
@@ -6,7 +6,10 @@ const IDENTITIES_MAX = 16_384;
 const NO_LABELS = Object.freeze({});
 const known = new Map<string, PodIdentity>();
 
-/** The same object for equal pods, mostly. Not remembered by pod: a WeakMap takes longer to note one than its key takes to make. */
+/**
+ * Returns the same object for equal namespace and labels, until the cache fills and is cleared. There is no per-pod
+ * cache, because inserting into a WeakMap costs more than building the key.
+ */
 export function podIdentityOf({ metadata }: Pod): PodIdentity {
   const { namespace = '', labels = NO_LABELS } = metadata;
   const key = `${namespace} ${JSON.stringify(labels)}`;

@@ -1,4 +1,4 @@
-/** What a pod asks of a node. Pure, and remembered: equal pods share one request. */
+/** Derives what a pod requires of a node. Requests are interned: equivalent pods share one object. */
 import type { Container, Pod, PodSpec } from '../../../schemas/meta/object.js';
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { hostPortsOf, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
@@ -9,7 +9,7 @@ import { requiredFeatures } from './required-features.js';
 
 export const DEFAULT_SCHEDULER = 'default-scheduler';
 
-/** What a container is thought to need when it doesn't say: spreads pods without requests. */
+/** Assumed in scoring for containers without requests, so that such pods still spread over nodes. */
 const DEFAULT_SCORING_REQUESTS = { cpu: 100, memory: 200 * 1024 * 1024 };
 const CLASSES_MAX = 4096;
 
@@ -68,15 +68,18 @@ const schedulingFields = ({ resources, ports, restartPolicy, image }: Container)
 ];
 
 /**
- * By the spec, which the versions of a bound pod share: a change of status costs nothing. What is remembered must not lead back to the pod: until it collects everything,
- * the collector takes what a WeakMap holds for needed, and so would keep each pod that ever was.
+ * Keyed by the spec, which all versions of a bound pod share, so status updates cost nothing. Values must not reference
+ * the pod: minor garbage collections treat WeakMap values as live, so every pod would survive until a full collection.
  */
 const cacheBySpec = new WeakMap<PodSpec, PodRequest>();
 
-/** The last unbound pod: several views ask for it right after each other, and never again, since it gets another spec with its node. */
+/**
+ * A one-entry cache for unbound pods. Several views project the same pod in a row, and never again afterwards, because
+ * binding gives it a new spec.
+ */
 let last: { readonly pod: Pod; readonly request: PodRequest } | undefined;
 
-/** The same request for equal pods. */
+/** Returns the same object for equivalent pods, until the cache fills and is cleared. */
 export function podRequestOf(pod: Pod): PodRequest {
   const { spec } = pod;
   if (!spec.nodeName) {
@@ -86,7 +89,7 @@ export function podRequestOf(pod: Pod): PodRequest {
   let request = cacheBySpec.get(spec);
   if (request) return request;
   request = intern(pod);
-  if (!request.self) cacheBySpec.set(spec, request); // To a pod with selectors of its own its labels matter, too.
+  if (!request.self) cacheBySpec.set(spec, request); // With `self`, the request also depends on the pod's labels.
   return request;
 }
 

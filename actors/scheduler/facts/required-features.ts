@@ -1,4 +1,4 @@
-/** What a pod asks of a node's agent that not every agent can do (KEP-5328: node-declared features). Pure. */
+/** Derives the node-declared features that a pod requires (KEP-5328). */
 import type { Container, PodSpec } from '../../../schemas/meta/object.js';
 
 const NONE: readonly string[] = [];
@@ -6,7 +6,7 @@ const NONE: readonly string[] = [];
 const restartsAll = (container: Container): boolean =>
   container.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers') === true;
 
-/** Kubernetes' names of the features. */
+/** Returns the features by their Kubernetes names. */
 export function requiredFeatures(spec: PodSpec): readonly string[] {
   const { containers, initContainers, hostNetwork, hostUsers } = spec;
   const restarts = containers.some(restartsAll) || initContainers?.some(restartsAll);

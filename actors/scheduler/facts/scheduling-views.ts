@@ -1,4 +1,4 @@
-/** The scheduler's two views of pods: those that take room, and those that wait for it. */
+/** The scheduler's views of pods and namespaces. Bound pods use node capacity; unbound pods wait for it. */
 import { type KubeObject, type ObjectKey, type Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -19,7 +19,7 @@ export interface BoundPod {
   readonly request: PodRequest;
   readonly identity: PodIdentity;
   readonly priority: number;
-  /** As on the wire, which sorts. */
+  /** RFC 3339, so string order is time order. */
   readonly startTime: string | undefined;
   readonly isTerminating: boolean;
 }
@@ -32,7 +32,10 @@ const claimKeys = ({ request }: { readonly request: PodRequest }): readonly stri
 const isFinished = ({ status }: Pod) => isTerminalPhase(status?.phase);
 const isUnbound = (_: ObjectKey, fields: Readonly<Record<string, string>>) => !fields['spec.nodeName'];
 
-/** Bound pods that have not finished. A pod that is being deleted takes room until it is gone. Indexes: `node`, `claim` and `group` by key. */
+/**
+ * Bound pods that have not finished. A terminating pod uses capacity until it is removed. Indexed by `node`, and by the
+ * keys of `claim` and `group`.
+ */
 export const boundPodsView: ViewSpec<BoundPod> = {
   type: 'pods',
   concerns: (_, fields) => Boolean(fields['spec.nodeName']) && !isTerminalPhase(fields['status.phase']),
@@ -59,7 +62,7 @@ export const boundPodsView: ViewSpec<BoundPod> = {
   },
 };
 
-/** Labels of the namespaces, for affinity terms that select namespaces. */
+/** Namespace labels, for affinity terms with a `namespaceSelector`. */
 export const namespaceLabelsView: ViewSpec<Labels> = {
   type: 'namespaces',
   project: ({ metadata }) => metadata.labels ?? {},
@@ -77,18 +80,18 @@ export interface UnboundPod {
   readonly gated: boolean;
   readonly request: PodRequest;
   readonly identity: PodIdentity;
-  /** That controls it. */
+  /** The ReplicaSet that controls the pod, if any. */
   readonly replicaSet: ObjectKey | undefined;
-  /** Those that it runs with or not at all. */
+  /** The group with which the pod must be scheduled, if any. */
   readonly group: PodGroup | undefined;
-  /** The node that is kept for it (status.nominatedNodeName). */
+  /** `status.nominatedNodeName`: the node on which capacity is reserved for the pod. */
   readonly nominatedNode: string | undefined;
-  /** The condition PodScheduled as it stands. */
+  /** The current reason and message of the PodScheduled condition. */
   readonly reason: string | undefined;
   readonly message: string | undefined;
 }
 
-/** Unbound pods of any scheduler: what an agent may run all the same when the store has lost its tail. */
+/** All unbound pods, for any scheduler. After the store has lost commits, an agent may still be running one of them. */
 export const lostPodsView: ViewSpec<Pick<UnboundPod, 'uid' | 'request' | 'identity'>> = {
   type: 'pods',
   concerns: isUnbound,
@@ -104,7 +107,7 @@ function replicaSetOf({ metadata }: Pod): ObjectKey | undefined {
   return owner?.kind === 'ReplicaSet' ? (`${metadata.namespace}/${owner.name}` as ObjectKey) : undefined;
 }
 
-/** What of a pod decides where it goes, whether it is bound or not. */
+/** Extracts the fields that determine a pod's placement. Also works for a bound pod. */
 export function unboundPodOf(pod: Pod, key: ObjectKey): UnboundPod {
   const { metadata, spec, status } = pod;
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
@@ -128,7 +131,7 @@ export function unboundPodOf(pod: Pod, key: ObjectKey): UnboundPod {
   };
 }
 
-/** Pods that wait for a node, of any scheduler. Index: `claim` by key. */
+/** Pods that wait for a node, for any scheduler. Indexed by `claim` key. */
 export const unboundPodsView: ViewSpec<UnboundPod> = {
   type: 'pods',
   concerns: isUnbound,

@@ -1,4 +1,4 @@
-/** What a pod says about the company it wants: pod affinity, anti-affinity, topology spread. Pure. */
+/** Extracts a pod's constraints on other pods: pod affinity, pod anti-affinity and topology spread. */
 import type { LabelSelector, Labels } from '../../../schemas/meta/label-selector.js';
 import type { Pod } from '../../../schemas/meta/object.js';
 import type {
@@ -54,7 +54,10 @@ function addKeys(keys: Set<string>, selector: LabelSelector | undefined): void {
   for (const { key } of selector?.matchExpressions ?? []) keys.add(key);
 }
 
-/** Other labels differ between equal pods (a StatefulSet's names, a Job's indexes). */
+/**
+ * Keeps only the labels that the pod's own selectors use. Others may differ between otherwise equivalent pods, such as
+ * StatefulSet pod names and Job indexes.
+ */
 function selfOf(namespace: string, labels: Labels, rules: readonly (PodRules | undefined)[], spread: any): PodIdentity {
   const keys = new Set<string>();
   for (const { required = [], preferred = [] } of rules.flatMap((rule) => rule ?? [])) {
@@ -67,7 +70,7 @@ function selfOf(namespace: string, labels: Labels, rules: readonly (PodRules | u
   return { namespace, labels: own };
 }
 
-/** matchLabelKeys and mismatchLabelKeys are in the selectors since the pod's creation. */
+/** `matchLabelKeys` and `mismatchLabelKeys` need no handling: they were merged into the selectors at pod creation. */
 export function topologyConstraintsOf({ metadata, spec }: Pod): TopologyConstraints {
   const { affinity } = spec;
   const constraints = spec.topologySpreadConstraints;

@@ -1,16 +1,16 @@
-/** What a filter answers, and what it may look at. */
+/** The input and result types that all filters share. */
 
-/** What is taken of a node: bound and reserved. */
+/** The resources in use on a node, by bound pods and reservations. */
 export interface NodeUse {
   readonly cpuMillis: number;
   readonly memoryBytes: number;
   readonly pods: number;
   readonly others: ReadonlyMap<string, number>;
-  /** `TCP/80` → address → pods. */
+  /** Protocol and port (`TCP/80`) → host IP → number of pods. */
   readonly ports: ReadonlyMap<string, ReadonlyMap<string, number>>;
 }
 
-/** Kubernetes' words for why not. `hopeless`: no removal of other pods would help. */
+/** Why a filter rejected a node, in Kubernetes' wording. `unresolvable` means that preemption would not help. */
 export interface FilterFailure {
   readonly reasons: readonly string[];
   readonly unresolvable: boolean;

@@ -1,4 +1,4 @@
-/** Kubernetes' NodeAffinity: node selector and required terms. */
+/** The NodeAffinity filter: `nodeSelector` and required node affinity terms. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import { type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
 import { unresolvable, type FilterFailure } from './filter-failure.js';
@@ -14,7 +14,10 @@ export function checkRequiredNodeAffinity(
   return undefined;
 }
 
-/** The only nodes that the pod may run on, where its terms name them, as a DaemonSet's do. */
+/**
+ * Returns the only nodes that the pod can run on if every required term names nodes, as for DaemonSet pods. Returns
+ * undefined otherwise.
+ */
 export function namedNodes({ requiredTerms }: Pick<PodRequest, 'requiredTerms'>): ReadonlySet<string> | undefined {
   if (!requiredTerms) return undefined;
   const names = new Set<string>();

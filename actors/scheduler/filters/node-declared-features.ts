@@ -1,4 +1,4 @@
-/** Kubernetes' NodeDeclaredFeatures: nodes whose agents can do what the pod needs. */
+/** The NodeDeclaredFeatures filter: the node must declare every feature that the pod requires. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import { unresolvable, type FilterFailure } from './filter-failure.js';

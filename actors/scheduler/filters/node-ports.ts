@@ -1,4 +1,4 @@
-/** Kubernetes' NodePorts: host ports are a node's once per address and protocol. */
+/** The NodePorts filter: a host port can be used once per node, address and protocol. */
 import type { HostPort, PodRequest } from '../../../schemas/messages/auction.js';
 import { resolvable, type NodeUse, type FilterFailure } from './filter-failure.js';
 

@@ -1,9 +1,9 @@
-/** Kubernetes' NodeResourcesFit: what is left of the node, for one more such pod. */
+/** The NodeResourcesFit filter: the node's free resources must cover the pod's requests. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { NodeUse, FilterFailure } from './filter-failure.js';
 
-/** Allocates nothing when it fits. */
+/** Returns undefined if the pod fits; no result object is allocated in that case. */
 export function checkResources(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined {
   const { cpuMillis, memoryBytes, others } = request;
   let reasons: string[] | undefined;

@@ -1,4 +1,4 @@
-/** Kubernetes' NodeUnschedulable: cordoned nodes, unless the pod tolerates it. */
+/** The NodeUnschedulable filter: rejects cordoned nodes unless the pod tolerates the unschedulable taint. */
 import type { Taint } from '../../../schemas/meta/object.js';
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { PodRequest } from '../../../schemas/messages/auction.js';

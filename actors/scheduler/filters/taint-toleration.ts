@@ -1,4 +1,4 @@
-/** Kubernetes' TaintToleration: taints that keep pods out. */
+/** The TaintToleration filter: the pod must tolerate all NoSchedule and NoExecute taints. */
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';

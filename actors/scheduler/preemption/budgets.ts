@@ -1,23 +1,28 @@
-/** The disruption budgets that victims are covered by. */
+/** Accounts for PodDisruptionBudgets during a search for preemption victims. */
 import { BUDGETS, covers, statusOf } from '../../../schemas/kinds/policy/disruptions.js';
 import { type ObjectKey, type PodDisruptionBudget, splitKey } from '../../../schemas/meta/object.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Occupant } from './choose-victims.js';
 
-/** Index: `namespace`. */
+/** Indexed by `namespace`. */
 export const budgetsView: ViewSpec<PodDisruptionBudget> = {
   type: BUDGETS,
   project: (object) => object as PodDisruptionBudget,
   indexes: { namespace: ({ metadata }) => [metadata.namespace ?? ''] },
 };
 
-/** What budgets allow during one call: what is sacrificed for one pod is not there for the next. */
+/**
+ * Tracks the disruptions that budgets allow during one call. Victims chosen for one pod reduce what the next may use.
+ */
 export class BudgetAllowance {
   readonly #spent = new Map<string, number>();
 
   constructor(private readonly budgets: View<PodDisruptionBudget>) {}
 
-  /** Candidates must come in order of importance. Answers those whose eviction would exceed a budget, if all before them go. */
+  /**
+   * Returns the candidates whose eviction would violate a budget if all earlier candidates were evicted too.
+   * `candidates` must be sorted by descending importance.
+   */
   violating(candidates: readonly Occupant[]): ReadonlySet<Occupant> {
     const violating = new Set<Occupant>();
     if (this.budgets.size === 0) return violating;
@@ -46,7 +51,7 @@ export class BudgetAllowance {
     return statusOf(budget).disruptionsAllowed - (this.#spent.get(budget.metadata.uid) ?? 0);
   }
 
-  /** Those that have not counted the pod as gone already. */
+  /** Yields the budgets that cover the pod and do not already list it as disrupted. */
   *#budgetsOf({ key, identity }: Occupant): IterableIterator<PodDisruptionBudget> {
     const name = nameOf(key);
     for (const budget of this.budgets.by('namespace', identity.namespace)) {

@@ -1,36 +1,44 @@
-/** Which pods of a node would have to go for a pod of higher priority: kube-scheduler's DefaultPreemption. Pure; the trial is as before afterwards. */
+/**
+ * Selects the pods to evict from one node for a pod of higher priority, as kube-scheduler's DefaultPreemption does. The
+ * dry run is restored before returning.
+ */
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 
-/** A pod that runs on the node, as far as a view shows it. */
+/** A pod that a view shows on the node. */
 export interface Occupant {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly priority: number;
-  /** As on the wire, which sorts. */
+  /** RFC 3339, so string order is time order. */
   readonly startTime: string | undefined;
   readonly request: PodRequest;
   readonly identity: PodIdentity;
   readonly isTerminating: boolean;
 }
 
-/** The node, with pods taken off and put back for a moment. */
+/** Simulates removing pods from a node and adding them back. */
 export interface DryRun {
   remove(occupant: Occupant): void;
   add(occupant: Occupant): void;
-  /** Why the newcomer would not fit now. */
+  /** Returns why the preemptor does not fit in the current state, or undefined if it fits. */
   checkFit(): FilterFailure | undefined;
 }
 
 export interface VictimSet {
-  /** The most important first. Those that are going anyway are not among them. */
+  /** Sorted by descending importance. Excludes pods that are already terminating. */
   readonly victims: readonly Occupant[];
-  /** How many of them a disruption budget would keep. */
+  /** The number of victims whose eviction violates a disruption budget. */
   readonly violations: number;
 }
 
-/** none: no pod there is of lower priority, and the newcomer doesn't fit. unfit: it would not help if all such pods went. */
+/**
+ * The result for one node:
+ * - `none`: the preemptor does not fit, and no pod has a lower priority.
+ * - `unfit`: it would not fit even if all pods of lower priority were evicted.
+ * - `victims`: it fits after the given evictions.
+ */
 export type VictimChoice =
   | { readonly kind: 'none' }
   | { readonly kind: 'unfit'; readonly failure: FilterFailure }
@@ -38,9 +46,9 @@ export type VictimChoice =
 
 const NONE: VictimChoice = { kind: 'none' };
 
-const started = ({ startTime }: Occupant): string => startTime ?? '~'; // Not yet: later than all.
+const started = ({ startTime }: Occupant): string => startTime ?? '~'; // Not started yet: sorts last.
 
-/** Pods of higher priority come first, then those that run longer. */
+/** Sorts by descending priority, then by earliest start. */
 function byImportance(a: Occupant, b: Occupant): number {
   if (a.priority !== b.priority) return b.priority - a.priority;
   const [one, other] = [started(a), started(b)];
@@ -48,8 +56,9 @@ function byImportance(a: Occupant, b: Occupant): number {
 }
 
 /**
- * Takes off all pods of lower priority, then puts back as many as leave room: first those that budgets would keep, and the more important ones first.
- * `kept`: of pods in order of importance, those whose going would violate a budget.
+ * Removes all pods of lower priority, then adds back as many as still let the preemptor fit: first those protected by a
+ * budget, then the others, each by descending importance. `findViolating` returns the candidates whose eviction would
+ * violate a budget.
  */
 export function chooseVictims(
   occupants: Iterable<Occupant>,

@@ -1,4 +1,7 @@
-/** Evicts victims, with repeats until each is known to go. The pod that waits for them has its place written down already. */
+/**
+ * Evicts preemption victims, retrying until each is known to be terminating or gone. The preemptor's nomination has
+ * already been written by then.
+ */
 import { StatusError } from '../../../schemas/errors.js';
 import type { Victim } from '../../../schemas/messages/auction.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
@@ -16,9 +19,8 @@ const RETRY_DELAY_MAX_MS = 5_000;
 const isGone = (error: unknown): boolean => error instanceof StatusError && (error.code === 404 || error.code === 409);
 
 export class Evictions {
-  /** By uid: victims that no view shows going yet. */
+  /** By pod UID: victims that the view does not show as terminating yet. */
   readonly #inFlight = new Map<string, Victim>();
-  /** The same by node. */
   readonly #inFlightByNode = new Map<string, Set<Victim>>();
 
   constructor(
@@ -27,7 +29,7 @@ export class Evictions {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Somebody of lower priority is leaving the node. */
+  /** True if a pod below `priority` is terminating on the node or being evicted from it. */
   hasTerminatingVictim(node: string, priority: number): boolean {
     for (const victim of this.#inFlightByNode.get(node) ?? []) if (victim.priority < priority) return true;
     for (const pod of this.bound.by('node', node)) if (pod.isTerminating && pod.priority < priority) return true;
@@ -38,9 +40,9 @@ export class Evictions {
     return [...this.#inFlight.values()];
   }
 
-  /** Not awaited. */
+  /** Starts the evictions without waiting for them. */
   start(preemptor: UnboundPod, node: string, victims: readonly Victim[]): void {
-    for (const victim of victims) void this.#evict(preemptor, node, victim).catch(() => {}); // Stopped.
+    for (const victim of victims) void this.#evict(preemptor, node, victim).catch(() => {}); // Rejects on stop.
   }
 
   async #evict(preemptor: UnboundPod, node: string, victim: Victim): Promise<void> {
@@ -60,7 +62,7 @@ export class Evictions {
     }
   }
 
-  /** The revision at which it is going; undefined: it was gone already. */
+  /** Returns the revision of the eviction, or undefined if the pod was already gone. */
   async #evictUntilKnown({ request, uid: by }: UnboundPod, { key, uid }: Victim): Promise<number | undefined> {
     const { client, clock, random } = this.self;
     const reason = 'PreemptionByScheduler';

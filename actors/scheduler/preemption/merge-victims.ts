@@ -1,10 +1,10 @@
-/** The cheapest places out of several bidders' offers. Pure. */
+/** Merges the preemption offers of several bidders. */
 import type { VictimOffer, VictimsBid } from '../../../schemas/messages/auction.js';
 import { comparePrices } from './price.js';
 
 type Bid = Extract<VictimsBid, { kind: 'victims' }>;
 
-/** At most `count`; each bidder's offers are taken in its order, since each counts on those before it. */
+/** Picks the cheapest `count` offers. A bidder's offers are taken in order, since each assumes the previous ones. */
 export function cheapest(bids: readonly Bid[], count: number): VictimOffer[] {
   const heads = bids.map(() => 0);
   const chosen: VictimOffer[] = [];
@@ -23,7 +23,7 @@ export function cheapest(bids: readonly Bid[], count: number): VictimOffer[] {
   return chosen;
 }
 
-/** Why there are no (more) places, with numbers of nodes. */
+/** Sums up why there are no more offers: the number of nodes examined, and the number of nodes for each reason. */
 export function outcomesOf(bids: readonly Bid[]): { nodes: number; outcomes: Record<string, number> } {
   const outcomes: Record<string, number> = {};
   let nodes = 0;

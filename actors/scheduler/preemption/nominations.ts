@@ -1,4 +1,7 @@
-/** Places that are kept for pods which wait for their victims to go: they count as taken for pods of the same or a lower priority. */
+/**
+ * A nomination reserves capacity on a node for a pod that waits for its victims to terminate or its volumes to be
+ * bound. Pods of equal or lower priority cannot use that capacity.
+ */
 import type { KubeObject, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { CallForBids, PodRequest } from '../../../schemas/messages/auction.js';
@@ -15,7 +18,7 @@ export interface NominatedPod {
   readonly request: PodRequest;
 }
 
-/** Index: `node`. */
+/** Indexed by `node`. */
 export const nominatedPodsView: ViewSpec<NominatedPod> = {
   type: 'pods',
   concerns: (_, fields) => Boolean(fields['status.nominatedNodeName']),
@@ -30,7 +33,7 @@ export const nominatedPodsView: ViewSpec<NominatedPod> = {
   indexes: { node: ({ node }) => [node] },
 };
 
-/** Writes down which node is kept for a pod that waits; undefined: none. Repeatable. */
+/** Sets an unbound pod's `status.nominatedNodeName`, or clears it if `node` is undefined. Idempotent. */
 export function setNominatedNode(
   client: ResourceClient,
   { key, uid }: Pick<NominatedPod, 'key' | 'uid'>,
@@ -44,13 +47,13 @@ export function setNominatedNode(
 }
 
 interface NominationLedger {
-  /** Its place is taken already. */
+  /** True if the ledger already counts the pod. */
   has(uid: string): boolean;
   node(name: string): { readonly use: { change(request: PodRequest, sign: 1 | -1): void } } | undefined;
 }
 
 export interface AppliedNominations {
-  /** Nodes that are kept for the pods of the call themselves. */
+  /** Nodes that are nominated for the call's own pods. */
   readonly own: ReadonlySet<string> | undefined;
   undo(): void;
 }
@@ -60,7 +63,10 @@ const NOTHING: AppliedNominations = { own: undefined, undo: () => {} };
 export class Nominations {
   constructor(private readonly nominated: View<NominatedPod>) {}
 
-  /** Counts as taken what is kept from the pods of a call, and the places of the others of their group, until it is undone. */
+  /**
+   * Temporarily adds to the ledger the nominations that the call's pods must respect, and the placements of the other
+   * members of their group. The caller must call `undo`.
+   */
   apply(
     ledger: NominationLedger,
     { priority = Number.POSITIVE_INFINITY, nominees = [], besides = [] }: CallForBids,

@@ -1,4 +1,7 @@
-/** The cheapest places for so many equal pods if pods of lower priority went, each counting on those before it. The ledger is as before afterwards. */
+/**
+ * Computes a bidder's preemption offers: the cheapest nodes for a number of equivalent pods if pods of lower priority
+ * were evicted. Each offer assumes that the previous ones are accepted. The ledger is restored before returning.
+ */
 import type { CallForVictims, PodRequest, VictimOffer, VictimsBid } from '../../../schemas/messages/auction.js';
 import type { NodeUse, FilterFailure } from '../filters/filter-failure.js';
 import type { NodeFacts } from '../facts/node-facts.js';
@@ -14,16 +17,15 @@ import { comparePrices, priceOf } from './price.js';
 export const NOT_HELPFUL = 'Preemption is not helpful for scheduling';
 export const NO_VICTIMS = 'No preemption victims found for incoming pod';
 
-/** A node of the ledger. */
+/** The part of a ledger node that the search uses. */
 export interface DryRunNode {
   readonly facts: NodeFacts;
   readonly use: NodeUse & { change(request: PodRequest, sign: 1 | -1): void };
 }
 
-/** What is looked for, how many times. */
 export interface VictimQuery extends Pick<CallForVictims, 'request' | 'priority' | 'count' | 'rules'> {
   readonly profile: Pick<CompiledProfile, 'checkEligibility' | 'checkCapacity'>;
-  /** Where other pods matter: what the rules say, and which pods they mean. */
+  /** Present if topology rules apply: the rules, and the pods that they select. */
   readonly topology?: { readonly rules: LocalRules; readonly of: PreemptorSelectors } | undefined;
 }
 
@@ -65,7 +67,7 @@ export class VictimSearch {
   readonly #outcomes: Record<string, number> = {};
   readonly #checkBarred: ReturnType<typeof barredNodeFilter>;
   #nodes = 0;
-  /** Pods that earlier offers of the call have sacrificed. */
+  /** UIDs of the victims of earlier offers in this call. */
   readonly #chosenVictims = new Set<string>();
 
   constructor(
@@ -125,7 +127,7 @@ export class VictimSearch {
     for (const occupant of this.occupantsOf(facts.name)) if (!this.#chosenVictims.has(occupant.uid)) yield occupant;
   }
 
-  /** As it will be; answers how to undo that. */
+  /** Applies an offer as if it were accepted. Returns a function that restores the ledger. */
   #take({ node, victimSet }: Candidate): () => void {
     const { request, topology } = this.query;
     for (const victim of victimSet.victims) {
@@ -147,7 +149,7 @@ const unresolvableOnly = (failure: FilterFailure | undefined): FilterFailure | u
 
 const byPrice = (a: Candidate, b: Candidate): number => comparePrices(a.offer.price, b.offer.price);
 
-/** Behind its equals: so that the nodes take turns. */
+/** Inserts after candidates of equal price, so that offers rotate among nodes. */
 function insert(candidates: Candidate[], candidate: Candidate): void {
   let [low, high] = [0, candidates.length];
   while (low < high) {

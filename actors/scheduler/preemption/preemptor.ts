@@ -1,6 +1,7 @@
 /**
- * The auctioneer's side of preemption: for pods that nobody takes, the cheapest places that pods of lower priority would have to leave. The place is written into
- * the pod's status (nominatedNodeName) before anybody is asked to go; it counts as taken for pods of no higher priority.
+ * The auctioneer's side of preemption. For unschedulable pods, it finds the nodes on which evicting pods of lower
+ * priority costs least. The node is written to the pod's `status.nominatedNodeName` before any victim is evicted, which
+ * reserves the capacity against pods of equal or lower priority.
  */
 import type { CallForVictims, Decline, VictimOffer, VictimsBid } from '../../../schemas/messages/auction.js';
 import type { PodDisruptionBudget } from '../../../schemas/meta/object.js';
@@ -20,19 +21,19 @@ export type VictimsRequest = Pick<
   'request' | 'identity' | 'priority' | 'count' | 'nominees' | 'leaving'
 >;
 
-/** What the auctioneer does for it. */
+/** Operations that the auctioneer provides. */
 export interface PreemptorCallbacks {
-  /** Asks the bidders. */
+  /** Requests preemption offers from the bidders. */
   requestVictims(sought: VictimsRequest, pods: readonly UnboundPod[]): Promise<readonly VictimsAnswer[]>;
-  /** Writes down why a pod waits. `helps`: what preemption has to say. */
+  /** Writes why the pod is unschedulable. Clears its nominated node unless `keepsNomination` is set. */
   unschedulable(pod: UnboundPod, decline: Decline, preemptionMessage: string, keepsNomination: boolean): void;
-  /** Writes down that a place is kept; answers the revision. */
+  /** Writes the pod's nominated node. Returns the revision, or undefined if the write failed. */
   nominated(pod: UnboundPod, decline: Decline, node: string): Promise<number | undefined>;
-  /** The node is there, and its labels, taints and cordon allow the pod. */
+  /** True if the node exists and passes the filters that do not depend on other pods, such as labels and taints. */
   isEligible(pod: UnboundPod, node: string): boolean;
-  /** The place counts for what other pods ask. */
+  /** Counts the pod as placed on the node for the rules of other pods. */
   assume(pod: UnboundPod, node: string): void;
-  /** Nobody has to leave the place that is kept for it. */
+  /** Requeues a pod whose nominated node has no victims left to wait for. */
   retry(pod: UnboundPod): void;
 }
 
@@ -46,7 +47,7 @@ const withoutVictims = ({ nodes, hopeless }: Decline): string =>
   formatOutcomes(nodes, { [NOT_HELPFUL]: hopeless, [NO_VICTIMS]: nodes - hopeless });
 
 export class Preemptor {
-  /** The number of bound pods by their priority. */
+  /** Priority → number of bound pods. */
   readonly #priorities = new Map<number, number>();
   readonly #unsubscribe: () => void;
   readonly #evictions: Evictions;
@@ -90,8 +91,9 @@ export class Preemptor {
   }
 
   /**
-   * For equal pods that were declined: finds places for as many as it can, and writes into each why it waits. Done when what it promised is written and seen;
-   * victims are still going then. `isSocial`: where one is placed matters to the next.
+   * Nominates nodes for as many of the declined, equivalent pods as possible, and writes each pod's status. Resolves
+   * when the nominations are visible in the view; victims may still be terminating then. `dependsOnOtherPods` means
+   * that each placement can affect the next.
    */
   async preempt(pods: readonly UnboundPod[], decline: Decline, dependsOnOtherPods: boolean): Promise<void> {
     const [first] = pods;
@@ -106,7 +108,7 @@ export class Preemptor {
       this.callbacks.assume(pod, pod.nominatedNode!);
       this.callbacks.unschedulable(pod, decline, VICTIMS_TERMINATING, true);
     }
-    // What budgets allow is shared by all pools.
+    // Budgets and topology rules span pools, so with either the pods are handled one at a time.
     if (dependsOnOtherPods || this.budgets.size > 0) for (const pod of eligible) await this.#preemptFor([pod], decline);
     else await this.#preemptFor(eligible, decline);
   }
@@ -116,7 +118,10 @@ export class Preemptor {
     return false;
   }
 
-  /** Pods that are leaving a dead node may never be gone, so nothing waits for them. */
+  /**
+   * True if the pod's victims are still terminating on an eligible node. On a dead node they might never finish, so the
+   * pod does not wait for them there.
+   */
   #isWaitingForVictims(pod: UnboundPod): boolean {
     const { nominatedNode: node, priority } = pod;
     return (
@@ -139,14 +144,14 @@ export class Preemptor {
     await Promise.all(offers.map((offer, i) => this.#nominate(pods[i]!, decline, offer)));
   }
 
-  /** A promise that no longer holds is taken back. */
+  /** Also clears the pods' nominations, which no longer hold. */
   #reportUnschedulable(pods: readonly UnboundPod[], decline: Decline, preemptionMessage: string): void {
     for (const pod of pods) this.callbacks.unschedulable(pod, decline, preemptionMessage, false);
   }
 
   async #nominate(pod: UnboundPod, decline: Decline, { node, victims }: VictimOffer): Promise<void> {
     const revision = await this.callbacks.nominated(pod, decline, node);
-    if (revision === undefined) return; // Gone, or not known: whoever is in the way stays.
+    if (revision === undefined) return; // The pod is gone or the write's outcome is unknown: evict nothing.
     await this.nominated.reached(revision);
     this.callbacks.assume(pod, node);
     for (const other of this.nominated.by('node', node))
@@ -155,8 +160,8 @@ export class Preemptor {
     if (!this.#evictions.hasTerminatingVictim(node, pod.priority)) this.callbacks.retry(pod);
   }
 
-  /** Pods of lower priority may not fit there any longer. */
+  /** Clears the nomination of a pod of lower priority, which may no longer fit on the node. */
   #clearNomination(pod: NominatedPod): void {
-    setNominatedNode(this.self.client, pod, undefined).catch(() => {}); // The next decline writes it again.
+    setNominatedNode(this.self.client, pod, undefined).catch(() => {}); // The pod's next decline corrects it.
   }
 }

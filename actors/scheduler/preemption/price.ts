@@ -1,8 +1,8 @@
-/** What a place costs that others must leave, and which of two is cheaper: the criteria of kube-scheduler, in their order. Pure. */
+/** The cost of a preemption offer, by kube-scheduler's criteria. */
 import type { Price } from '../../../schemas/messages/auction.js';
 import type { VictimSet } from './choose-victims.js';
 
-/** More pods cost more, however low their priorities. */
+/** Makes every priority non-negative, so that an additional victim never lowers the sum. */
 const PRIORITY_OFFSET = 2 ** 31;
 
 export function priceOf({ victims, violations }: VictimSet): Price {
@@ -16,7 +16,10 @@ export function priceOf({ victims, violations }: VictimSet): Price {
   return { violations, highest, sum, victims: victims.length, earliestStart };
 }
 
-/** Below zero: `a` is the cheaper. Fewest violated budgets, least important victim, least in sum, fewest, youngest. */
+/**
+ * Negative if `a` is cheaper. Compares, in order: budget violations, highest victim priority, sum of priorities, number
+ * of victims, and start time (later is cheaper).
+ */
 export function comparePrices(a: Price, b: Price): number {
   return (
     a.violations - b.violations ||

@@ -1,4 +1,7 @@
-/** What other pods mean for a node while some of its own are taken off for a moment: a victim's going may make the company right. Pure. */
+/**
+ * Evaluates topology rules for one node while pods are temporarily removed from it. Evicting a pod can resolve an
+ * anti-affinity or spread conflict.
+ */
 import type { PodIdentity, PodRequest } from '../../../schemas/messages/auction.js';
 import { compileSelector } from '../../../schemas/meta/label-selector.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
@@ -12,7 +15,7 @@ import {
 import { jointPredicate, type NamespaceLabels, podPredicate, type PodPredicate } from '../topology/pod-matcher.js';
 import type { Occupant } from './choose-victims.js';
 
-/** The pod that needs a place, with the pods that its rules select, in the order of the rules. */
+/** Predicates for the pods that the preemptor's required rules select, in the same order as the rules. */
 export class PreemptorSelectors {
   readonly affinity: PodPredicate;
   readonly antiAffinity: readonly PodPredicate[];
@@ -34,7 +37,7 @@ export class PreemptorSelectors {
       });
   }
 
-  /** Topology key → how many of a pod's own terms forbid the newcomer there. */
+  /** Topology key → number of the given pod's required anti-affinity terms that match the preemptor. */
   conflicts(request: PodRequest): ReadonlyMap<string, number> {
     let conflicts = this.#conflicts.get(request);
     if (!conflicts) {
@@ -57,7 +60,7 @@ class ReducedCount implements Counted {
     private readonly counts: readonly Counted[],
   ) {}
 
-  /** The number of pods in a domain, which is the one of the node that is tried. */
+  /** The pod count minus the removed pods. Valid only for the domain of the node under test. */
   of(domain: string): number {
     let total = -this.removed;
     for (const count of this.counts) total += count.of(domain);
@@ -109,14 +112,14 @@ export class TopologyDryRun {
       spread: rules.spread.map((skew) => new ReducedSkew(skew, domains)),
       affinity: rules.affinity.map(reduced),
       antiAffinity: rules.antiAffinity.map(reduced),
-      // Which pod's term is which rule isn't known, but how many of them forbid it in all.
+      // These rules cannot be traced back to a pod's terms, so they are summed per topology key.
       existing: [...Map.groupBy(rules.existing, ({ key }) => key)].map(
         ([key, counts]) => new ReducedCount(key, counts),
       ),
     };
   }
 
-  /** By 1: it goes. By −1: it is put back. */
+  /** `by` is 1 to remove the pod and -1 to add it back. */
   change({ identity, request, isTerminating }: Occupant, by: 1 | -1): void {
     const { affinity, antiAffinity, existing, spread, keys } = this.#rules;
     if (affinity.length > 0 && this.selectors.affinity(identity)) for (const rule of affinity) rule.removed += by;

@@ -1,4 +1,6 @@
-/** What a bidder needs to look for victims: the running pods, budgets, and namespaces for terms that select them. */
+/**
+ * Runs a bidder's searches for preemption victims, using views of bound pods, disruption budgets and namespace labels.
+ */
 import type { CallForVictims, VictimsBid } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { PodDisruptionBudget } from '../../../schemas/meta/object.js';
@@ -27,7 +29,7 @@ export class VictimSearches {
     return new VictimSearches(pods, budgets, namespaces);
   }
 
-  /** Places that others would have to leave, among `nodes`. Changes nothing. */
+  /** Computes preemption offers for `nodes`. Has no side effects. */
   search(call: CallForVictims, profile: CompiledProfile, nodes: Iterable<DryRunNode>): VictimsBid {
     const { request, identity, rules, leaving = [] } = call;
     const labelsOf = (namespace: string) => this.namespaces.get(namespace);

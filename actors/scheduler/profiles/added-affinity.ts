@@ -1,4 +1,4 @@
-/** Arguments of NodeAffinity: what every pod of the profile demands of its node, beside its own wishes. */
+/** Parses the NodeAffinity plugin's `addedAffinity`, which applies to every pod of a profile in addition to its own. */
 import type { NodeExpression, NodeTerm } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { FieldError } from '../../../schemas/errors.js';

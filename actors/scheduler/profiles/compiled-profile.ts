@@ -1,4 +1,4 @@
-/** A profile as functions: what its pods are refused for, and what they like. Compiled once in a process. */
+/** Compiles a profile's settings into filter and score functions, cached per process. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { isExtendedResource } from '../../../schemas/kinds/resource-names.js';
@@ -15,11 +15,11 @@ import { defaultProfile } from './default-profile.js';
 
 export interface CompiledProfile extends Scorer {
   readonly settings: SchedulerProfile;
-  /** What a node's labels, taints and cordon say to the pod, whatever runs there. */
+  /** Runs the filters that do not depend on other pods: cordon, taints, node affinity and declared features. */
   checkEligibility(node: NodeFacts, request: PodRequest): FilterFailure | undefined;
-  /** What is left of the node, for one more such pod. */
+  /** Runs the filters that depend on the node's usage: host ports and resources. */
   checkCapacity(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined;
-  /** Undefined where the pod fits. */
+  /** Runs both sets of filters. Returns undefined if the pod fits. */
   checkFit(node: NodeFacts, use: NodeUse, request: PodRequest): FilterFailure | undefined;
 }
 
@@ -28,7 +28,7 @@ type EligibilityFilter = CompiledProfile['checkEligibility'];
 const COMPILED_MAX = 256;
 const compiled = new Map<string, CompiledProfile>();
 
-/** The same for equal settings. */
+/** Returns a cached result for equal settings. */
 export function compiledProfile(settings: SchedulerProfile): CompiledProfile {
   const key = JSON.stringify(settings);
   let profile = compiled.get(key);
@@ -73,7 +73,7 @@ function compileEligibility({ filters, addedAffinity }: SchedulerProfile): Eligi
   };
 }
 
-/** Without the extended resources that the profile overlooks. */
+/** Returns a function that strips the profile's ignored extended resources from a request. */
 function compileIgnoredResources({
   ignoredResources,
   ignoredResourceGroups,

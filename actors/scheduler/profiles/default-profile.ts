@@ -1,22 +1,25 @@
-/** How pods are scheduled where nobody configured anything: as Kubernetes v1.36 does it. */
+/** The scheduler's configuration and its defaults, which follow Kubernetes v1.36. */
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { RebalanceSettings } from '../rebalancing/rebalance-settings.js';
 import { defaultFilters, defaultScores } from './plug-ins.js';
 
 export interface SchedulerConfiguration {
-  /** By schedulerName. Pods of other schedulers are left alone. */
+  /** By `schedulerName`. Pods that name another scheduler are ignored. */
   readonly profiles: ReadonlyMap<string, SchedulerProfile>;
-  /** How long a pod that found no place waits before it is tried again, and at most after more failures. */
+  /** The initial and maximum back-off of an unschedulable pod. */
   readonly podInitialBackoffMs: number;
   readonly podMaxBackoffMs: number;
-  /** Absent: pods stay where they run. */
+  /** If absent, running pods are never moved. */
   readonly rebalancing?: RebalanceSettings | undefined;
 }
 
 const cpuAndMemory = ['cpu', 'memory'];
 
-/** Kubernetes spreads over nodes too. Here LeastAllocated does that: to count the pods of every owner on every node would take memory of nodes × owners. */
+/**
+ * The default spread constraints. Kubernetes also spreads by hostname. Here LeastAllocated has that effect, because
+ * counting each owner's pods per node would need memory proportional to nodes × owners.
+ */
 export const systemSpread: readonly SpreadConstraint[] = [
   {
     topologyKey: 'topology.kubernetes.io/zone',

@@ -1,4 +1,4 @@
-/** Arguments of PodTopologySpread: the constraints of pods that have none. */
+/** Parses the PodTopologySpread plugin's arguments: default constraints for pods that have none. */
 import type { FieldError } from '../../../schemas/errors.js';
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';

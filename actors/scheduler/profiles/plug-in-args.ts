@@ -1,4 +1,4 @@
-/** `pluginConfig` of a profile: the arguments of its plug-ins, checked as Kubernetes checks them. */
+/** Parses a profile's `pluginConfig` and validates the plugin arguments as Kubernetes does. */
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { duplicate, forbidden, invalid } from '../../../schemas/meta/field-errors.js';
 import { readAddedAffinity } from './added-affinity.js';
@@ -28,7 +28,7 @@ const argsOf: Readonly<Record<string, Args>> = {
   NodeResourcesBalancedAllocation: { fields: ['resources'], read: readBalancedResources },
   NodeResourcesFit: { fields: ['ignoredResources', 'ignoredResourceGroups', 'scoringStrategy'], read: readFit },
   PodTopologySpread: { fields: ['defaultConstraints', 'defaultingType'], read: readDefaultSpread },
-  // Volumes are bound by their controller, which knows its own deadline.
+  // Accepted without effect: the volume controller binds volumes and has its own timeout.
   VolumeBinding: { fields: ['bindTimeoutSeconds'], read: () => ({}) },
 };
 

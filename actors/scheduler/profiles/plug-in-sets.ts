@@ -1,4 +1,4 @@
-/** Which plug-ins of a profile are on: `plugins` of a configuration over the default ones, as Kubernetes merges them. */
+/** Determines a profile's enabled plugins by merging its `plugins` field with the defaults, as Kubernetes does. */
 import { invalid } from '../../../schemas/meta/field-errors.js';
 import { child, type FieldReader } from '../../../schemas/yaml/field-reader.js';
 import {
@@ -11,7 +11,7 @@ import {
 } from './plug-ins.js';
 
 interface PlugInSet {
-  /** With its weight; 0: none was given. */
+  /** Plugin name → weight, or 0 if none was given. */
   readonly enabled: ReadonlyMap<string, number>;
   readonly disabled: ReadonlySet<string>;
 }
@@ -43,7 +43,7 @@ function readSet(reader: FieldReader, value: unknown, path: string, setName: Set
   for (const [i, entry] of reader.list(fields['disabled'], child(path, 'disabled')).entries()) {
     const at = `${child(path, 'disabled')}[${i}]`;
     const { name } = readPlugIn(reader, entry, at);
-    // Kubernetes overlooks it; a slip of the pen would leave on what was meant to be off.
+    // Kubernetes ignores unknown names here, but a typo would leave the plugin enabled.
     if (name !== '*' && !plugIns.has(name) && !removedPlugIns.has(name))
       reader.say(`${at}: ${kind} "${name}" does not exist`);
     disabled.add(name);
@@ -77,7 +77,10 @@ function validateEnabled(
   return enabled.has(name) ? `plugin "${name}" already registered as "${kind}"` : undefined;
 }
 
-/** Name → weight, in Kubernetes' order. What is enabled at the point counts more than multiPoint, and that more than the defaults. */
+/**
+ * Returns the plugins enabled at an extension point with their weights, in Kubernetes' order. The point's own settings
+ * override `multiPoint`, which overrides the defaults.
+ */
 export function enabledAt(point: ExtensionPoint, sets: PlugInSets): ReadonlyMap<string, number> {
   const own = sets.get(point) ?? none;
   const enabled = new Map<string, number>();

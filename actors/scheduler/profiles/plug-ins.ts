@@ -1,4 +1,4 @@
-/** Kubernetes' scheduling plug-ins: where each has a say, and its weight where it scores. */
+/** Kubernetes' scheduler plugins, with their extension points and default score weights. */
 
 export const extensionPoints = [
   'preEnqueue',
@@ -19,16 +19,16 @@ export type ExtensionPoint = (typeof extensionPoints)[number];
 
 interface PlugIn {
   readonly points: readonly ExtensionPoint[];
-  /** Only for plug-ins that score and are on by default. */
+  /** Set only for plugins that score by default. */
   readonly weight?: number;
-  /** Kubernetes has it, Troupe hasn't. */
+  /** The plugin exists in Kubernetes but not in Troupe. */
   readonly isUnsupported?: true;
 }
 
 const filters = ['preFilter', 'filter'] as const;
 const scores = ['preScore', 'score'] as const;
 
-/** In the order in which Kubernetes asks them. */
+/** In the order in which Kubernetes runs them. */
 export const plugIns: ReadonlyMap<string, PlugIn> = new Map<string, PlugIn>([
   ['SchedulingGates', { points: ['preEnqueue'] }],
   ['PrioritySort', { points: ['queueSort'] }],
@@ -53,7 +53,7 @@ export const plugIns: ReadonlyMap<string, PlugIn> = new Map<string, PlugIn>([
   ['GangScheduling', { points: ['preEnqueue', 'reserve', 'permit'], isUnsupported: true }],
 ]);
 
-/** Plug-ins that only earlier versions of the configuration have. */
+/** Plugins that exist only in earlier versions of the configuration API. */
 export const removedPlugIns: ReadonlySet<string> = new Set([
   'AzureDiskLimits',
   'CinderLimits',

@@ -1,4 +1,4 @@
-/** Arguments of NodeResourcesFit and NodeResourcesBalancedAllocation. */
+/** Parses the arguments of NodeResourcesFit and NodeResourcesBalancedAllocation. */
 import type { FieldError } from '../../../schemas/errors.js';
 import type {
   SchedulerProfile,
@@ -70,7 +70,7 @@ function readStrategy(reader: FieldReader, value: unknown, path: string): Scorin
   return { type, resources: some, shape: ratio ? readShape(reader, shape, child(ratioPath, 'shape')) : [] };
 }
 
-/** A weight that isn't said, or is 0, is 1. */
+/** A missing or zero weight defaults to 1. */
 function readResources(reader: FieldReader, value: unknown, path: string): WeightedResource[] {
   return reader.list(value, path).map((entry, i) => {
     const at = `${path}[${i}]`;

@@ -1,4 +1,4 @@
-/** KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1): the profiles of a cluster from a document that people wrote. */
+/** Parses and validates a KubeSchedulerConfiguration (kubescheduler.config.k8s.io/v1). */
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { duplicate, forbidden, invalid, required } from '../../../schemas/meta/field-errors.js';
 import { defaultProfile, type SchedulerConfiguration } from './default-profile.js';
@@ -11,7 +11,7 @@ const API_VERSION = 'kubescheduler.config.k8s.io/v1';
 const KIND = 'KubeSchedulerConfiguration';
 const PROFILES_MAX = 64;
 
-/** These fields are about kube-scheduler's process and not about scheduling, so they are ignored. */
+/** These fields configure the kube-scheduler process rather than scheduling, so they are ignored. */
 const IGNORED_PROCESS_FIELDS = [
   'parallelism',
   'leaderElection',
@@ -30,10 +30,10 @@ const FIELDS = [
   'extenders',
   ...IGNORED_PROCESS_FIELDS,
 ];
-/** What a node's agent checks again: without them pods would be bound to nodes that refuse them. */
+/** Node agents repeat these checks, so disabling them would bind pods to nodes that then reject them. */
 const REQUIRED_FILTERS = ['NodeName', 'NodePorts', 'NodeResourcesFit'];
 
-/** One line for each problem. */
+/** The message has one line per problem. */
 export class SchedulerConfigurationError extends Error {
   override readonly name = 'SchedulerConfigurationError';
 
@@ -42,7 +42,7 @@ export class SchedulerConfigurationError extends Error {
   }
 }
 
-/** `document`: parsed YAML or JSON. Throws SchedulerConfigurationError, which names all that is wrong. */
+/** Reads a parsed YAML or JSON document. Throws a SchedulerConfigurationError that lists all problems. */
 export function schedulerConfiguration(document: unknown): SchedulerConfiguration {
   const reader = new FieldReader();
   const why = validateKind(document);
@@ -133,11 +133,11 @@ function readProfile(
   };
 }
 
-/** VolumeBinding scores only with a feature of Kubernetes that is off. */
+/** Omits VolumeBinding, which scores only under a Kubernetes feature gate that is off. */
 const scoresOf = (sets: PlugInSets): Record<string, number> =>
   Object.fromEntries([...enabledAt('score', sets)].filter(([name]) => name in defaultScores));
 
-/** A profile needs an order, a binder, and what the API and the agents hold to anyway. */
+/** A profile needs a queue sort plugin, a bind plugin, and the checks that the API and node agents enforce anyway. */
 function checkRequiredPlugIns(reader: FieldReader, sets: PlugInSets, path: string, name: string): void {
   const at = child(path, 'plugins');
   if (!enabledAt('queueSort', sets).has('PrioritySort'))

@@ -1,9 +1,9 @@
-/** How long a pod that nobody took rests before it may be tried again. */
+/** The exponential back-off of an unschedulable pod. */
 import { defaultConfiguration, type SchedulerConfiguration } from '../profiles/default-profile.js';
 
 export type BackOff = Pick<SchedulerConfiguration, 'podInitialBackoffMs' | 'podMaxBackoffMs'>;
 
-/** After so many failed attempts in a row, at least one. */
+/** Returns the delay after `attempts` consecutive failures. `attempts` must be at least 1. */
 export function backoffMs(attempts: number, limits: BackOff = defaultConfiguration): number {
   return Math.min(limits.podInitialBackoffMs * 2 ** Math.min(attempts - 1, 10), limits.podMaxBackoffMs);
 }

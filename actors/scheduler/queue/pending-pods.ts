@@ -1,6 +1,12 @@
 /**
- * The pods that wait for a node: ready to be auctioned, waiting for a change that may help, resting after failed attempts, or awarded. Ordered by priority, then by
- * age, so that neither smaller nor newer pods starve one. Gated pods are not kept here at all.
+ * The scheduling queue. Each pod is in one of four states:
+ * - `ready`: can be auctioned now.
+ * - `waiting`: unschedulable until an event occurs that may help.
+ * - `backoff`: woken by such an event, but its back-off has not expired.
+ * - `awarded`: has won a node, but is not yet observed as bound.
+ *
+ * Pods are ordered by priority and then by age, so smaller or newer pods do not overtake older ones. Gated pods are not
+ * in the queue.
  */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UnboundPod } from '../facts/scheduling-views.js';
@@ -8,7 +14,10 @@ import { type BackOff, backoffMs } from './back-off.js';
 import type { PodGroup } from './pod-group.js';
 import { cause } from './wake-causes.js';
 
-/** Pods for one call: of one request and one priority, or of one group, whatever they ask. Oldest first. */
+/**
+ * Pods that are auctioned together, oldest first: either pods with the same request and priority, or the members of one
+ * group, whose requests may differ.
+ */
 export interface PodBatch {
   readonly pods: readonly UnboundPod[];
   readonly group: PodGroup | undefined;
@@ -20,22 +29,22 @@ interface Entry {
   pod: UnboundPod;
   queue: Queue;
   state: State;
-  /** Failed attempts in a row. */
+  /** Consecutive failed attempts. */
   attempts: number;
   triedMs: number;
   readonly order: number;
 }
 
-/** Pods that are auctioned together. */
+/** All pending pods that can share a batch. */
 interface Queue {
   readonly id: string;
   readonly group: PodGroup | undefined;
   readonly ready: Map<string, Entry>;
   readonly waiting: Map<string, Entry>;
-  /** The events that may help those that wait. */
+  /** Bit mask of the events that wake the waiting pods. */
   wakeCauses: number;
   awarded: number;
-  /** In whatever state. */
+  /** The number of pods in any state. */
   pods: number;
 }
 
@@ -43,17 +52,20 @@ export class PendingPods {
   readonly #entries = new Map<string, Entry>();
   readonly #queues = new Map<string, Queue>();
   readonly #backingOff = new Set<Entry>();
-  /** None of them has rested before. */
+  /** No back-off expires before this time. */
   #nextBackoffExpiryMs = Number.POSITIVE_INFINITY;
-  /** By the node that is kept for them. */
+  /** By nominated node. */
   readonly #nominated = new Map<string, Set<Entry>>();
-  /** What happened since the present batch was handed out, which its answer may not know: bits of `cause`, and pods to be tried again. */
+  /**
+   * Wake-ups since the current batch was handed out, which its auction may not have seen: a bit mask of `cause` here,
+   * and retries of single pods in `#retried`.
+   */
   #missedCauses = 0;
   readonly #retried = new Set<string>();
   #ready = 0;
   #waiting = 0;
   #orders = 0;
-  /** The highest priority that became ready since the present round began. */
+  /** The highest priority among the pods that became ready since `batches` was called. */
   #newlyReady = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -65,7 +77,7 @@ export class PendingPods {
     return this.#ready;
   }
 
-  /** Also those that rest. */
+  /** Includes pods in back-off. */
   get waiting(): number {
     return this.#waiting;
   }
@@ -78,7 +90,7 @@ export class PendingPods {
     return this.#entries.get(uid)?.state === 'awarded';
   }
 
-  /** New, or changed so that the answer may differ. A pod that has been awarded stays so. */
+  /** Adds a new pod, or requeues one whose scheduling requirements changed. An awarded pod stays awarded. */
   add(pod: UnboundPod): void {
     const old = this.#entries.get(pod.uid);
     if (old?.state === 'awarded') {
@@ -97,10 +109,10 @@ export class PendingPods {
     this.#entries.set(pod.uid, entry);
     this.#indexNomination(entry);
     this.#enter(entry, 'ready');
-    this.#makeReady(entry); // One more may be what the group waited for.
+    this.#makeReady(entry); // Also wakes the pod's group, which may now be complete.
   }
 
-  /** The same pod with other labels or conditions: no reason to ask again. */
+  /** Updates a pod without requeuing it, for changes such as labels or conditions. */
   refresh(pod: UnboundPod): void {
     const entry = this.#entries.get(pod.uid);
     if (!entry) return;
@@ -121,35 +133,35 @@ export class PendingPods {
     if (entry) this.#move(entry, 'awarded');
   }
 
-  /** An award that came to nothing. */
+  /** Returns an awarded pod that was not bound to the ready state. */
   cancelAward(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.state === 'awarded') this.#move(entry, 'ready');
   }
 
-  /** Those of a group that are ready by now, the most urgent first. */
+  /** Returns the group's ready pods, by priority and then by age. */
   readyOf(group: PodGroup): readonly UnboundPod[] {
     const queue = this.#queues.get(queueIdOf(group));
     return queue ? readyIn(queue).map(({ pod }) => pod) : [];
   }
 
-  /** How many of a group have been awarded, and still wait to be seen bound. */
+  /** Returns the number of the group's pods that are awarded but not yet observed as bound. */
   awardedOf(group: PodGroup): number {
     return this.#queues.get(queueIdOf(group))?.awarded ?? 0;
   }
 
-  /** Nobody took it: it waits for one of the events `wakes` (bits of `cause`), and has to rest as well. */
+  /** Marks a ready pod as unschedulable until one of `wakeCauses` occurs and its back-off has expired. */
   wait(pod: UnboundPod, wakeCauses: number): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
     this.#fail(entry);
     this.#await(entry, wakeCauses);
-    // The others of its batch will fail, too.
+    // The other ready pods of its queue will fail too, so they do not count as pending work.
     const isIdle = this.#ready === entry.queue.ready.size;
     if ((this.#missedCauses & wakeCauses) !== 0 || this.#retried.has(pod.uid)) this.#activate(entry, isIdle);
   }
 
-  /** It has a place, and waits for what it needs there: it needs no rest, unless that fails. */
+  /** Parks a pod that waits for its volumes on the nominated node. No back-off applies unless a failure is recorded. */
   waitForVolumes(pod: UnboundPod): void {
     const entry = this.#entries.get(pod.uid);
     if (entry?.state !== 'ready') return;
@@ -157,13 +169,15 @@ export class PendingPods {
     this.#await(entry, cause.time);
   }
 
-  /** What it waited for at its place came to nothing: it rests before it is tried again. */
+  /** Records a failure to bind the pod's volumes, so that the pod backs off before its next attempt. */
   recordFailure(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry) this.#fail(entry);
   }
 
-  /** Something happened (bits of `cause`) that may change answers: pods that have rested are ready now, the others after their rest. */
+  /**
+   * Wakes the pods that wait for any of `causes`, a bit mask of `cause`. Each is ready once its back-off has expired.
+   */
   wake(causes: number): void {
     this.#missedCauses |= causes;
     if (this.#waiting === 0) return;
@@ -176,21 +190,24 @@ export class PendingPods {
     }
   }
 
-  /** It waits for nothing: it is ready when it has rested. */
+  /** Wakes one pod regardless of what it waits for. It is ready once its back-off has expired. */
   retry(uid: string): void {
     const entry = this.#entries.get(uid);
     if (entry?.state === 'waiting') this.#activate(entry, true);
     else if (entry?.state === 'ready') this.#retried.add(uid);
   }
 
-  /** Room came free on a node: the pods for which it is kept are ready. */
+  /** Makes the pods nominated for a node ready, skipping their back-off. Call when capacity on the node is freed. */
   wakeNominated(node: string): void {
     for (const entry of this.#nominated.get(node) ?? []) {
       if (entry.state === 'waiting' || entry.state === 'backoff') this.#makeReady(entry);
     }
   }
 
-  /** Those that have rested are ready. Answers in how many milliseconds the next will have; undefined where none rests. */
+  /**
+   * Makes pods whose back-off has expired ready. Returns the milliseconds until the next expiry, or undefined if no pod
+   * is backing off.
+   */
   flushBackoff(): number | undefined {
     if (this.#backingOff.size === 0) return undefined;
     const nowMs = this.clock.monotonic();
@@ -205,7 +222,10 @@ export class PendingPods {
     return this.#backingOff.size === 0 ? undefined : this.#nextBackoffExpiryMs - nowMs;
   }
 
-  /** Most urgent first, at most `podsMax` to a batch, but groups whole. Ends early where something more urgent became ready meanwhile. */
+  /**
+   * Yields the ready pods in batches of at most `podsMax`, most urgent first. Groups are never split. Stops early if a
+   * pod of higher priority becomes ready meanwhile.
+   */
   *batches(podsMax: number): IterableIterator<PodBatch> {
     this.#newlyReady = Number.NEGATIVE_INFINITY;
     const queues = [...this.#queues.values()].filter(({ ready }) => ready.size > 0);
@@ -231,14 +251,14 @@ export class PendingPods {
     this.#move(entry, 'waiting');
   }
 
-  /** The first failure delays nobody while there is nothing else to do. */
+  /** Moves a woken pod to `ready` or `backoff`. After a first failure, an idle scheduler skips the back-off. */
   #activate(entry: Entry, isIdle: boolean): void {
     const hasExpired = this.#backoffExpiryMs(entry) <= this.clock.monotonic();
     if (hasExpired || (isIdle && entry.attempts === 1)) this.#makeReady(entry);
     else this.#move(entry, 'backoff');
   }
 
-  /** A group comes whole. */
+  /** Makes the pod ready, together with the rest of its group. */
   #makeReady(entry: Entry): void {
     this.#move(entry, 'ready');
     const { queue } = entry;
@@ -334,7 +354,7 @@ interface Urgency {
 
 const byAge = (a: Entry, b: Entry): number => a.pod.createdMs - b.pod.createdMs || a.order - b.order;
 
-/** A group is as urgent as its most urgent pod. */
+/** Sorts a queue's ready pods by age. A group sorts by priority first, so its most urgent pod determines its rank. */
 const readyIn = ({ ready, group }: Queue): Entry[] =>
   [...ready.values()].sort(group ? (a, b) => b.pod.priority - a.pod.priority || byAge(a, b) : byAge);
 
@@ -345,7 +365,7 @@ function urgencyOf(queue: Queue): Urgency {
 
 const sizeOf = ({ request }: UnboundPod) => request.scoredCpuMillis / 1000 + request.scoredMemoryBytes / 4e9;
 
-/** Times of creation are whole seconds: within one, the biggest first. */
+/** Sorts by priority, then by age. Creation timestamps have whole seconds; within one, the largest pod goes first. */
 function byUrgency(a: Urgency, b: Urgency): number {
   const [one, other] = [a.pods[0]!, b.pods[0]!];
   return (

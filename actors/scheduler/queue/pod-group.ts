@@ -1,4 +1,7 @@
-/** Pods that run together or not at all: the label names the group within its namespace, the annotation how many it needs. */
+/**
+ * Pod groups for gang scheduling. The label names the group within its namespace, and the annotation gives its minimum
+ * size.
+ */
 import type { Pod } from '../../../schemas/meta/object.js';
 
 export const GROUP_LABEL = 'scheduling.troupe.dev/pod-group';
@@ -7,14 +10,14 @@ const GROUP_MIN_ANNOTATION = 'scheduling.troupe.dev/pod-group-min';
 export interface PodGroup {
   /** `namespace/name`. */
   readonly key: string;
-  /** Nothing is bound before so many have places; those that have one already count. */
+  /** No pod is bound until this many can be placed, counting those that are already placed. */
   readonly min: number;
 }
 
 const known = new Map<string, PodGroup>();
 const KNOWN_MAX = 10_000;
 
-/** Undefined for pods on their own, as are those whose group needs no number above 1. The same object for equal groups. */
+/** Returns undefined if the pod has no group label, or no integer minimum above 1. Equal groups share one object. */
 export function podGroupOf({ metadata }: Pod): PodGroup | undefined {
   const name = metadata.labels?.[GROUP_LABEL];
   if (!name) return undefined;

@@ -1,23 +1,23 @@
-/** What may change the answer for a pod that nobody takes: each filter's reasons name the events that could make it agree. Pure. */
+/** Maps the reasons why a pod is unschedulable to the cluster events that could make it schedulable. */
 import type { NodeFacts } from '../facts/node-facts.js';
 
-/** Events, as bits. */
+/** Cluster events, as bits of a mask. */
 export const cause = {
   nodeAdded: 1,
-  /** And what its agent can do. */
+  /** A node's labels or declared features changed. */
   nodeLabels: 2,
-  /** Taints and cordons. */
+  /** A node's taints changed, or it was cordoned or uncordoned. */
   nodeTaints: 4,
-  /** More allocatable. */
+  /** A node's allocatable resources increased. */
   nodeAllocatable: 8,
   nodeRemoved: 16,
-  /** A bound pod has gone, and what it took is free. */
+  /** Capacity was freed: a bound pod was removed or resized, or a placement was cancelled. */
   podRemoved: 32,
   podAdded: 64,
   podLabels: 128,
   namespace: 256,
   volume: 512,
-  /** Once in a while, for what nobody foresaw. */
+  /** The periodic retry, for events that no other cause covers. */
   time: 1024,
 } as const;
 
@@ -37,7 +37,7 @@ const {
 } = cause;
 const CAPACITY = nodeAdded | nodeAllocatable | podRemoved;
 
-/** The first that matches speaks. A reason that nobody knows is woken by anything. */
+/** The first matching pattern applies. A reason that matches none is woken by every event. */
 const RULES: readonly (readonly [RegExp, number])[] = [
   [/^(Insufficient |Too many pods)/, CAPACITY],
   [/free ports/, nodeAdded | podRemoved],
@@ -62,7 +62,7 @@ function wakeCausesOfReason(reason: string): number {
   return wakeCauses;
 }
 
-/** The events that may help a pod which was declined for these reasons; without any (no nodes at all), new nodes. */
+/** Returns the events that may help a pod declined for these reasons. Always includes `nodeAdded`. */
 export function wakeCausesOf(reasons: Readonly<Record<string, number>>): number {
   let wakeCauses = nodeAdded;
   for (const reason in reasons) wakeCauses |= wakeCausesOfReason(reason);
@@ -80,7 +80,7 @@ function hasGrown(before: NodeFacts, after: NodeFacts): boolean {
 
 const differ = (a: unknown, b: unknown): boolean => a !== b && JSON.stringify(a) !== JSON.stringify(b);
 
-/** What became of a node, as bits. 0: nothing that could help a pod. */
+/** Returns the events that a node change represents, or 0 if it cannot help any pod. */
 export function causesOfNode(before: NodeFacts | undefined, after: NodeFacts | undefined): number {
   if (!before) return after ? nodeAdded : 0;
   if (!after) return nodeRemoved;

@@ -1,4 +1,4 @@
-/** Pods that may be moved: those that somebody makes anew elsewhere, and that nobody would miss in between. */
+/** Pods that the rebalancer may evict: a controller recreates them, and a brief absence is tolerable. */
 import type { KubeObject, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
@@ -8,17 +8,17 @@ export interface MovablePod {
   readonly uid: string;
   readonly node: string;
   readonly priority: number;
-  /** Uid of its controller: not two of one at a time. */
+  /** The controller's UID. A pass evicts at most one pod per controller. */
   readonly owner: string;
 }
 
-/** system-cluster-critical, and above. */
+/** The priority of system-cluster-critical. Pods at or above it are never moved. */
 const CRITICAL = 2_000_000_000;
 const MIRROR = 'kubernetes.io/config.mirror';
-/** A DaemonSet's pod belongs to its node, a static pod's owner is the node. */
+/** DaemonSet pods and static pods (which the Node owns) can run only on their own node. */
 const BOUND_TO_NODES: readonly string[] = ['DaemonSet', 'Node'];
 
-/** Running pods that are not bare, not a DaemonSet's, not static and not critical to the system. */
+/** Bound, active pods, except for bare, DaemonSet, static and system-critical pods. */
 export const movablePodsView: ViewSpec<MovablePod> = {
   type: 'pods',
   project: (object: KubeObject, key: ObjectKey) => {

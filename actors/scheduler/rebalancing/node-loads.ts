@@ -1,4 +1,4 @@
-/** How full nodes are by the requests of their pods. Pure. */
+/** Node utilization, measured by pod requests. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { BoundPod } from '../facts/scheduling-views.js';
 import type { NodeFacts } from '../facts/node-facts.js';
@@ -22,7 +22,10 @@ export class NodeLoads {
     this.#loads.set(node, load);
   }
 
-  /** How full a node is, by cpu or memory, whichever is scarcer. Above 100 if the node has shrunk. `more`: with one such pod more. */
+  /**
+   * Returns the higher of a node's CPU and memory utilization, optionally with one `more` pod. Can exceed 100 if the
+   * node's allocatable resources have shrunk.
+   */
   percent({ name, cpuMillis, memoryBytes }: NodeFacts, more?: PodRequest): number {
     const load = this.#loads.get(name);
     const cpu = (load?.cpuMillis ?? 0) + (more?.cpuMillis ?? 0);

@@ -1,12 +1,12 @@
-/** How pods are moved, where that is on. */
+/** Settings of the rebalancer. */
 export interface RebalanceSettings {
-  /** Between looks. */
+  /** The interval between passes. */
   readonly everyMs: number;
-  /** The limit for each look at the nodes. */
+  /** The maximum number of evictions per pass. */
   readonly evictionsMax: number;
-  /** Requests of cpu or memory above so many hundredths of a node make it overfull. */
+  /** A node is overfull if its CPU or memory requests exceed this percentage. */
   readonly overfullPercent: number;
-  /** An overfull node's pod goes where there is no more than this with it. */
+  /** A pod leaves an overfull node only for a node that stays at or below this percentage with the pod. */
   readonly targetPercent: number;
 }
 

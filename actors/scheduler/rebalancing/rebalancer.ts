@@ -1,6 +1,7 @@
 /**
- * Moves running pods to better places, where it is switched on: away from nodes that they may not be on (any more), and from overfull ones. It evicts, their controllers make
- * them anew, and the auction places those. A pod that would get no better place stays.
+ * The optional rebalancer, comparable to Kubernetes' descheduler. It evicts pods whose node no longer satisfies their
+ * constraints or is overfull. Their controllers recreate them, and the auction places the replacements. A pod is
+ * evicted only if a dry-run auction finds a better node.
  */
 import type { AuctionNow } from '../../../schemas/messages/placement.js';
 import { type Pod, splitKey } from '../../../schemas/meta/object.js';
@@ -20,9 +21,9 @@ import { NodeLoads } from './node-loads.js';
 import { tryEvict } from './try-evict.js';
 import type { RebalanceSettings } from './rebalance-settings.js';
 
-/** Dry auctions of one look, so that auctions have the bidders for themselves. */
+/** Limits the dry-run auctions per pass, so that the bidders stay available for real ones. */
 const DRY_RUNS_MAX = 64;
-/** Pods of one look; the next goes on after them. */
+/** Limits the pods examined per pass. The next pass continues after them. */
 const PODS_PER_PASS_MAX = 4_096;
 
 export interface RebalancerDependencies {
@@ -32,13 +33,13 @@ export interface RebalancerDependencies {
   readonly cluster: ClusterState;
   readonly explainer: Explainer;
   readonly configuration: SchedulerConfiguration;
-  /** No pods are being placed now. */
+  /** True if no pods are ready to be auctioned and no recovery hold is active. */
   isIdle(): boolean;
 }
 
 interface Misplaced {
   readonly pod: MovablePod;
-  /** In words: `node-1 has …`. */
+  /** The reason, for the Rebalanced event. */
   readonly why: string;
   readonly isOverfull: boolean;
 }
@@ -69,7 +70,7 @@ export class Rebalancer {
 
   #schedulePass(): void {
     this.#timer = this.dependencies.self.clock.after(this.settings.everyMs, () => {
-      // What fails is tried at the next look.
+      // A failed pass is retried at the next interval.
       void this.#runPass()
         .catch(() => {})
         .finally(() => this.#isStopped || this.#schedulePass());
@@ -94,7 +95,7 @@ export class Rebalancer {
     }
   }
 
-  /** Those that may not be where they are before those that are only cramped; the least important first. */
+  /** Returns pods that violate a constraint first, then pods on overfull nodes, each by ascending priority. */
   #misplaced(loads: NodeLoads): Misplaced[] {
     const found: Misplaced[] = [];
     for (const pod of this.#nextPods()) {
@@ -120,7 +121,10 @@ export class Rebalancer {
     return [...all.slice(from), ...all.slice(0, from)].slice(0, PODS_PER_PASS_MAX);
   }
 
-  /** What a filter of its profile says, had the pod to be placed there now. A cordon doesn't send pods away. */
+  /**
+   * Returns why the profile's taint, node affinity or topology filters would now reject the pod's node. A cordon alone
+   * is no reason to move a pod.
+   */
   #findViolation(bound: BoundPod, node: NodeFacts): string | undefined {
     const { cluster, configuration } = this.dependencies;
     const profile = configuration.profiles.get(bound.request.profile);
@@ -137,7 +141,7 @@ export class Rebalancer {
     return failure?.reasons.join(', ');
   }
 
-  /** A profile that packs wants full nodes. */
+  /** Applies only to LeastAllocated profiles, since the others may pack nodes on purpose. */
   #isOverfull({ request }: BoundPod, node: NodeFacts, loads: NodeLoads): boolean {
     const profile = this.dependencies.configuration.profiles.get(request.profile);
     if (!profile || profile.scoring.type !== 'LeastAllocated' || request.cpuMillis + request.memoryBytes === 0)
@@ -145,7 +149,7 @@ export class Rebalancer {
     return loads.percent(node) > this.settings.overfullPercent;
   }
 
-  /** The node that an auction would give it now, if that is a better one. */
+  /** Returns the node that an auction would choose now, if moving there would be an improvement. */
   async #findBetterNode(
     { key, uid, node }: MovablePod,
     isOverfull: boolean,

@@ -1,9 +1,9 @@
-/** How much of a node's resources is taken once the pod is there: what least, most and ratio share. Pure. */
+/** The resource scoring that LeastAllocated, MostAllocated and RequestedToCapacityRatio share. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { WeightedResource } from '../../../schemas/messages/scheduler-profile.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
-/** What is taken of a node, as scores see it. `scored…` counts containers that ask for nothing with a small amount. */
+/** A node's usage for scoring. The `scored…` fields assume a small default for containers without requests. */
 export interface ScoredUse {
   readonly cpuMillis: number;
   readonly memoryBytes: number;
@@ -12,7 +12,7 @@ export interface ScoredUse {
   readonly others: ReadonlyMap<string, number>;
 }
 
-/** 0…100 for so much taken of so much; `total` is above 0. */
+/** Scores one resource from 0 to 100. `taken` includes the incoming pod, and `total` is positive. */
 export type ResourceScore = (taken: number, total: number) => number;
 export type AllocationScore = (node: NodeFacts, use: ScoredUse, request: PodRequest) => number;
 
@@ -20,8 +20,9 @@ const weightOf = (resources: readonly WeightedResource[], name: string): number 
   resources.find((resource) => resource.name === name)?.weight ?? 0;
 
 /**
- * The weighted mean over the resources that the node has, leaving out extended ones that the pod doesn't ask for.
- * `skipsZero`: a resource that scores nothing doesn't count in the mean either. Scores aren't rounded: small differences still decide.
+ * Builds a score that is the weighted mean over the node's resources, excluding extended resources that the pod does
+ * not request. With `skipsZero`, resources that score 0 are excluded too. Scores are not rounded, so small differences
+ * still decide.
  */
 export function allocationScore(
   score: ResourceScore,
@@ -57,6 +58,6 @@ export function allocationScore(
   };
 }
 
-/** Such a resource counts in a score only for pods that ask for it. */
+/** An extended resource is scored only for pods that request it. */
 export const isExtended = (name: string): boolean =>
   name !== 'cpu' && name !== 'memory' && name !== 'ephemeral-storage';

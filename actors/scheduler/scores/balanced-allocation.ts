@@ -1,6 +1,7 @@
 /**
- * NodeResourcesBalancedAllocation: better where the pod brings the resources nearer to each other. 75 where nothing changes; 100 and 50 are the ends (v1.36 counts the change,
- * earlier versions counted the result).
+ * The NodeResourcesBalancedAllocation score: favours nodes on which the pod evens out the utilization of the resources.
+ * It ranges from 50 to 100, and is 75 if the balance does not change. Kubernetes v1.36 scores this change; earlier
+ * versions scored the resulting balance.
  */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
@@ -8,7 +9,7 @@ import { type AllocationScore, isExtended, type ScoredUse } from './allocation.j
 
 const fraction = (taken: number, total: number): number => (taken >= total ? 1 : taken / total);
 
-/** A pod that requests none of the resources scores 0 on every node. Otherwise all such pods would go to the same node. */
+/** A pod that requests none of the resources scores 0 everywhere, or all such pods would go to the same node. */
 export function balancedAllocation(resources: readonly string[]): AllocationScore {
   const isPair = resources.length === 2 && resources.includes('cpu') && resources.includes('memory');
   if (isPair) return pairScore;
@@ -20,7 +21,7 @@ export function balancedAllocation(resources: readonly string[]): AllocationScor
 
 const changed = (before: number, after: number): number => 75 + 50 * (before - after);
 
-/** The usual two, without a loop. */
+/** Fast path for the default resources, CPU and memory. */
 function pairScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number {
   const { cpuMillis, memoryBytes } = request;
   if (cpuMillis === 0 && memoryBytes === 0) return 0;
@@ -31,7 +32,7 @@ function pairScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number
   return changed(Math.abs(before) / 2, Math.abs(after) / 2);
 }
 
-/** The standard deviation of the fractions that are taken, without the pod and with it, of the resources that the node has. */
+/** Returns the standard deviation of the utilization of the node's resources, with (`pods` = 1) or without the pod. */
 function deviation(
   resources: readonly string[],
   node: NodeFacts,

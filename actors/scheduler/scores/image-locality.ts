@@ -1,22 +1,25 @@
-/** ImageLocality: better where the pod's images are already, by their size; an image that few nodes have counts little, so that these don't run hot. Pure. */
+/**
+ * The ImageLocality score: favours nodes that already have the pod's images, weighted by size. An image on few nodes
+ * counts less, so that pods do not pile up on those nodes.
+ */
 import { bytesOf, imageIds, type NodeImages } from '../facts/images.js';
 
 const MIB = 1024 * 1024;
 const BYTES_MIN = 23 * MIB;
 const BYTES_MAX_PER_IMAGE = 1000 * MIB;
 
-/** A pod's images, and which part of the cluster's nodes has each. */
+/** A pod's image IDs, and for each the fraction of the cluster's nodes that have it. */
 export interface PodImages {
   readonly ids: readonly number[];
   readonly spread: readonly number[];
 }
 
-/** How many nodes have each image. */
+/** Counts the nodes that have each image. */
 export class ImageSpread {
   readonly #nodes = new Map<number, number>();
   #total = 0;
 
-  /** A node's images before and after; absent: there was, or is, no such node. */
+  /** Applies a node change. `before` is undefined for a new node, and `after` for a removed one. */
   change(before: NodeImages | undefined, after: NodeImages | undefined): void {
     if (before) this.remove(before);
     if (after) this.add(after);
@@ -36,7 +39,7 @@ export class ImageSpread {
     }
   }
 
-  /** The part of the nodes that has each of the images; undefined where none has any. */
+  /** Returns the fraction of nodes that have each image, or undefined if no node has any of them. */
   of(names: readonly string[]): readonly number[] | undefined {
     if (this.#nodes.size === 0 || this.#total === 0) return undefined;
     const spread = imageIds(names).map((id) => (this.#nodes.get(id) ?? 0) / this.#total);
@@ -44,11 +47,11 @@ export class ImageSpread {
   }
 }
 
-/** Made once for each call. `spread` comes from ImageSpread. */
+/** Computed once per call for bids. `spread` comes from `ImageSpread.of`. */
 export const podImages = (names: readonly string[], spread: readonly number[] | undefined): PodImages | undefined =>
   spread && { ids: imageIds(names), spread };
 
-/** 0…100. */
+/** Returns a score from 0 to 100. */
 export function imageLocality(images: NodeImages, { ids, spread }: PodImages): number {
   let sum = 0;
   for (let i = 0; i < ids.length; i++) if (spread[i]! > 0) sum += bytesOf(images, ids[i]!) * spread[i]!;

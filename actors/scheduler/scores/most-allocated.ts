@@ -1,2 +1,2 @@
-/** NodeResourcesFit with MostAllocated: the fuller, the better; packs pods on few nodes. */
+/** The MostAllocated strategy of NodeResourcesFit: favours fuller nodes, which packs pods onto few of them. */
 export const mostAllocated = (taken: number, total: number): number => (taken >= total ? 100 : (100 * taken) / total);

@@ -1,4 +1,4 @@
-/** NodeAffinity: the weights of the preferred terms that the node matches. Pure. */
+/** The NodeAffinity score, from the weights of the preferred terms that a node matches. */
 import type { NodeTerm } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import { matchesTerm } from '../../../schemas/meta/node-terms.js';
@@ -8,8 +8,8 @@ export type PreferredTerms = readonly { readonly weight: number; readonly term: 
 const NONE: PreferredTerms = [];
 
 /**
- * 0…100. Kubernetes gives 100 to the best of the nodes that fit; a bidder knows only its own, so the bound is what all terms together weigh, the same for all bidders:
- * where no node matches all terms, the best has less than 100.
+ * Returns a score from 0 to 100. Kubernetes gives 100 to the best feasible node, but a bidder knows only its own nodes.
+ * So all bidders normalize by the total weight of the terms, and only a node that matches every term scores 100.
  */
 export function nodeAffinity(node: NodeFacts, own: PreferredTerms = NONE, added: PreferredTerms = NONE): number {
   let [matched, all] = [0, 0];

@@ -1,10 +1,10 @@
-/** NodeResourcesFit with RequestedToCapacityRatio: a broken line over the utilization. */
+/** The RequestedToCapacityRatio strategy of NodeResourcesFit: a piecewise linear function of utilization. */
 import type { ShapePoint } from '../../../schemas/messages/scheduler-profile.js';
 import type { ResourceScore } from './allocation.js';
 
 const SCALE = 10;
 
-/** `shape` has at least one point, by rising utilization; level before the first and after the last. */
+/** `shape` must have at least one point, sorted by utilization. The function is constant outside the points. */
 export function requestedToCapacityRatio(shape: readonly ShapePoint[]): ResourceScore {
   const at = shape.map(({ utilization }) => utilization);
   const scores = shape.map(({ score }) => score * SCALE);

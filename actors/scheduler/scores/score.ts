@@ -1,4 +1,4 @@
-/** How much a pod would like a node: the sum of what the profile's plug-ins give, each 0…100, times its weight. Pure. */
+/** Scores a node for a pod: the weighted sum of the profile's plugin scores, each from 0 to 100. */
 import type { PodRequest } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile, ScoringStrategy } from '../../../schemas/messages/scheduler-profile.js';
 import type { NodeFacts } from '../facts/node-facts.js';
@@ -11,13 +11,16 @@ import { nodeAffinity } from './node-affinity.js';
 import { requestedToCapacityRatio } from './requested-to-capacity-ratio.js';
 import { taintToleration } from './taint-toleration.js';
 
-/** A profile's scores, compiled: nothing is allocated per node. Those of topology (PodTopologySpread, InterPodAffinity) come on top. */
+/**
+ * A profile's compiled score functions. Ranking a node allocates nothing. PodTopologySpread and InterPodAffinity are
+ * scored separately, per domain.
+ */
 export interface Scorer {
-  /** What doesn't depend on what runs there. */
+  /** The part of the score that does not depend on the node's pods. */
   staticScore(node: NodeFacts, request: PodRequest, images?: PodImages): number;
-  /** What each pod that comes changes. */
+  /** The part of the score that changes with each pod placed on the node. */
   resourceScore(node: NodeFacts, use: ScoredUse, request: PodRequest): number;
-  /** Both by plug-in, weighted: to be shown. */
+  /** The weighted scores by plugin name, for explanations. */
   parts(node: NodeFacts, use: ScoredUse, request: PodRequest, images?: PodImages): Record<string, number>;
 }
 

@@ -1,9 +1,12 @@
-/** TaintToleration: the fewer PreferNoSchedule taints that the pod doesn't tolerate, the better. Pure. */
+/** The TaintToleration score: favours nodes with fewer untolerated PreferNoSchedule taints. */
 import type { Toleration } from '../../../schemas/meta/object.js';
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 
-/** 100, 25, 11, 6 …: Kubernetes measures by the node with the most such taints, which a bidder doesn't know; this is the same for all bidders. */
+/**
+ * Returns 100, 25, 11, 6, … for 0, 1, 2, 3, … such taints. Kubernetes normalizes by the node with the most, which a
+ * bidder cannot know, so all bidders use this fixed scale.
+ */
 export function taintToleration({ taints }: NodeFacts, tolerations: readonly Toleration[]): number {
   if (taints.length === 0) return 100;
   let unwanted = 0;

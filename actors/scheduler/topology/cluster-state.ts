@@ -1,4 +1,7 @@
-/** Keeps the locations of an auctioneer: what its views show, and its own awards until they show them. Answers what other pods, and its volumes, mean for a pod. */
+/**
+ * The auctioneer's picture of pod locations and volumes: what its views show, plus awards that they do not show yet.
+ * Derives the topology and volume rules for a pod.
+ */
 import type { DomainRules, SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
@@ -52,7 +55,7 @@ export class ClusterState {
     return opened;
   }
 
-  /** Calls back when labels of a namespace have changed. */
+  /** Calls `changed` whenever a namespace's labels change. Returns a function that unsubscribes. */
   onNamespaces(changed: () => void): () => void {
     return this.namespaces.onChange(({ before, after }) => {
       if (JSON.stringify(before) === JSON.stringify(after)) return;
@@ -82,7 +85,7 @@ export class ClusterState {
     this.volumes.users.award({ uid, request }, node);
   }
 
-  /** The award came to nothing. */
+  /** Stops counting an award that did not lead to a bind. */
   release({ uid }: Awarded): void {
     this.#release(uid);
   }
@@ -92,12 +95,15 @@ export class ClusterState {
     this.volumes.users.release(uid);
   }
 
-  /** The pod waits no more: if no view shows it bound, it has gone. To be called when all views have the change. */
+  /**
+   * Releases the award of a pod that is no longer pending, unless it is bound. Call only after all views have applied
+   * the change.
+   */
   releaseUnlessBound({ key, uid }: UnboundPod): void {
     if (this.bound.get(key)?.uid !== uid) this.#release(uid);
   }
 
-  /** What is asked meanwhile is answered as if the pod weren't there. */
+  /** Runs `ask` synchronously with the pod removed from the topology counts. */
   without<T>({ uid }: Awarded, ask: () => T): T {
     const entry = this.locations.takeOut(uid);
     try {
@@ -107,7 +113,10 @@ export class ClusterState {
     }
   }
 
-  /** Pods of one request as groups that are alike to all other pods, too. Each for itself, where the first one's place decides where its volumes are. */
+  /**
+   * Splits pods that share a request into groups which the same affinity terms and default spread selectors match. Each
+   * pod forms its own group if placing one affects the volumes of the next.
+   */
   groupEquivalent(pods: readonly UnboundPod[]): readonly (readonly UnboundPod[])[] {
     if (pods.length > 1 && !this.volumes.isShareable(pods[0]!)) return pods.map((pod) => [pod]);
     const isSpread = pods.length > 0 && this.#effectiveDefaults(pods[0]!).length > 0;
@@ -119,7 +128,10 @@ export class ClusterState {
     return [...groups.values()];
   }
 
-  /** The profile's constraints for pods that have none. A soft one over fewer than two domains changes nothing. */
+  /**
+   * Returns the profile's default spread constraints if the pod has none of its own. Soft constraints with fewer than
+   * two domains have no effect and are omitted.
+   */
   #effectiveDefaults({ request }: UnboundPod): readonly SpreadConstraint[] {
     if (request.spread) return [];
     const { defaultSpread = [] } = this.profiles.get(request.profile) ?? {};
@@ -132,7 +144,9 @@ export class ClusterState {
     return labelSelector && constraints.map((constraint) => ({ ...constraint, labelSelector }));
   }
 
-  /** Undefined where neither other pods nor volumes matter. Looks at what is when it is asked. */
+  /**
+   * Returns the pod's rules, which read the live state, or undefined if neither other pods nor volumes constrain it.
+   */
   rulesFor(pod: UnboundPod, profile: SchedulerProfile): LiveRules | undefined {
     const { request, identity } = pod;
     const rules = liveRules(this.locations, { request, identity, defaultSpread: this.#defaultSpread(pod) }, profile);
@@ -140,7 +154,7 @@ export class ClusterState {
     return checkVolumes ? { ...(rules ?? NO_RULES), checkVolumes } : rules;
   }
 
-  /** Likewise for one that runs: of its own words, not of its profile's defaults. */
+  /** Returns the topology rules of a bound pod. Default spread constraints and volumes are not considered. */
   rulesOfBound({ request, identity }: Awarded, profile: SchedulerProfile): LiveRules | undefined {
     return liveRules(this.locations, { request, identity }, profile);
   }

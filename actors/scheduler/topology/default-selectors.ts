@@ -1,4 +1,6 @@
-/** Which pods a pod without topology spread constraints is spread among: those of its services and of its ReplicaSet, as Kubernetes' default constraints take it. */
+/**
+ * Derives the selector for default topology spread constraints from a pod's Services and ReplicaSet, as in Kubernetes.
+ */
 import type { LabelSelector, Labels } from '../../../schemas/meta/label-selector.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, ReplicaSet, Service } from '../../../schemas/meta/object.js';
@@ -29,7 +31,7 @@ const replicaSetsView: ViewSpec<LabelSelector> = {
 export type Owned = Pick<UnboundPod, 'identity' | 'replicaSet'>;
 
 export class DefaultSelectors {
-  /** Labels that the selectors of a pod's services ask for; until a service changes. */
+  /** Cache of the merged selectors of each pod's Services. Cleared when any Service changes. */
   #ofServices = new WeakMap<PodIdentity, Labels>();
 
   private constructor(
@@ -45,7 +47,7 @@ export class DefaultSelectors {
     return new DefaultSelectors(...(await Promise.all([views.of(servicesView), views.of(replicaSetsView)])));
   }
 
-  /** Undefined: nobody's pod, it is spread among none. */
+  /** Returns undefined if the pod has neither a Service nor a ReplicaSet. Default constraints do not apply then. */
   of({ identity, replicaSet }: Owned): LabelSelector | undefined {
     const labels = this.#servicesOf(identity);
     const owner = replicaSet === undefined ? undefined : this.replicaSets.get(replicaSet);

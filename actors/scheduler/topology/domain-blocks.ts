@@ -1,19 +1,22 @@
-/** Candidates for the pods of a call, in blocks of those whose nodes lie in the same domains: the rules are asked once for a block. */
+/**
+ * Ranks candidate nodes under topology rules. Candidates in the same domains form a block, so that the rules are
+ * evaluated once per block rather than once per node.
+ */
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 import { type Domains, domainsOf, type TopologyRules, pointsOf, checkTopology } from './topology-rules.js';
 
 export interface Ranked {
-  /** The score of the node alone, without the points of its domains. */
+  /** The node's own score, excluding topology scores. */
   readonly score: number;
-  /** Decides among equals. */
+  /** A random number that breaks ties. */
   readonly tieBreak: number;
 }
 
 const isBetter = (a: Ranked, b: Ranked): boolean =>
   a.score > b.score || (a.score === b.score && a.tieBreak > b.tieBreak);
 
-/** Restores the heap below `at`: the best is first. */
+/** Restores the max-heap property from index `at` downwards. */
 function siftDown<T extends Ranked>(heap: T[], at: number): void {
   for (let i = at; ; ) {
     const [left, right] = [2 * i + 1, 2 * i + 2];
@@ -40,7 +43,7 @@ export class Block<T extends Ranked> {
     return this.heap[0]!;
   }
 
-  /** The first has another rank now. */
+  /** Restores the order after the first candidate's score has changed. */
   reranked(): void {
     siftDown(this.heap, 0);
   }
@@ -58,9 +61,9 @@ const CLOSED = Number.NEGATIVE_INFINITY;
 export class DomainBlocks<T extends Ranked> {
   readonly #blocks: Block<T>[] = [];
   readonly #byId = new Map<string | undefined, Block<T>>();
-  /** By block: what its first candidate is worth. */
+  /** By block index: the total score of the block's best candidate, or `CLOSED`. */
   readonly #totals: number[] = [];
-  /** By key of the rules, then by domain. */
+  /** Topology key index → domain → the blocks in that domain. */
   readonly #sharing: readonly Map<string, Block<T>[]>[];
   #minimums: number[] = [];
   #isFirst = false;
@@ -73,7 +76,7 @@ export class DomainBlocks<T extends Ranked> {
     return this.#blocks;
   }
 
-  /** In any order; then `begin`. */
+  /** Adds a candidate. Call `build` after adding all of them, in any order. */
   add(labels: Labels, candidate: T): void {
     this.#blockOf(labels).heap.push(candidate);
   }
@@ -117,7 +120,7 @@ export class DomainBlocks<T extends Ranked> {
     this.#evaluateAll();
   }
 
-  /** The block whose first candidate is the best that the rules allow. */
+  /** Returns the block with the best candidate that the rules allow, or undefined if there is none. */
   best(): Block<T> | undefined {
     const totals = this.#totals;
     let best = -1;
@@ -132,7 +135,10 @@ export class DomainBlocks<T extends Ranked> {
     return this.#blocks[best];
   }
 
-  /** The block's first candidate was taken: it has another rank, or is dropped, and a pod went to its domains, which the rules count. */
+  /**
+   * Updates the ranking after a pod was placed on the block's first candidate. The caller must already have rescored or
+   * dropped that candidate, and counted the pod in the rules.
+   */
   placed(block: Block<T>): void {
     const { rules } = this;
     if (!rules) return this.#updateTotal(block);

@@ -1,15 +1,15 @@
-/** Pods per domain: a domain is one value of a topology key. */
+/** Counts pods per domain. A domain is one value of a topology key, such as one zone. */
 import type { NodeFacts } from '../facts/node-facts.js';
 
 export interface Tally {
-  /** Its pods come (+) or go (−) on a node. */
+  /** Adds `by` pods on a node; a negative number removes them. */
   change(node: NodeFacts, by: number): void;
-  /** A node joins or leaves, with so many of the pods. */
+  /** Adds a node together with its number of matching pods. `removeNode` is the inverse. */
   addNode(node: NodeFacts, pods: number): void;
   removeNode(node: NodeFacts, pods: number): void;
 }
 
-/** Only of domains with such pods. */
+/** Stores only the domains that contain matching pods. */
 export class DomainTally implements Tally {
   readonly domains = new Map<string, number>();
 
@@ -41,12 +41,15 @@ interface Domain {
   pods: number;
 }
 
-/** Counts pods in all domains that have a node which counts, also in domains without pods, because spreading needs the lowest count. */
+/**
+ * Counts pods in every domain that has an eligible node. Empty domains are included, because skew is measured against
+ * the lowest count.
+ */
 export class SpreadTally implements Tally {
   readonly domains = new Map<string, Domain>();
-  /** Number of pods → domains that have so many. */
+  /** Histogram: pod count → number of domains with that count. */
   readonly #domainsWith: number[] = [];
-  /** No domain has fewer, none more; looked up again where these have gone. */
+  /** Bounds on the lowest and highest count. They are tightened lazily, when read. */
   #least = 0;
   #most = 0;
   readonly #counting = new Set<string>();
@@ -60,12 +63,12 @@ export class SpreadTally implements Tally {
     return this.domains.get(domain)?.pods ?? 0;
   }
 
-  /** Infinity without domains. */
+  /** Returns the lowest pod count, or Infinity if there are no domains. */
   least(): number {
     return this.leastExcept(NONE);
   }
 
-  /** The lowest count in domains other than the given ones, of which `others[n]` have n pods. */
+  /** Returns the lowest pod count without certain domains, given as a histogram: `others[n]` of them have n pods. */
   leastExcept(others: readonly number[]): number {
     const counts = this.#domainsWith;
     while (this.#least < this.#most && counts[this.#least] === 0) this.#least++;

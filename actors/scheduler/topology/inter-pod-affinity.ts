@@ -1,4 +1,6 @@
-/** Kubernetes' InterPodAffinity: the pods that must be near, those that must not, and those whose own terms keep this pod away. Pure. */
+/**
+ * The InterPodAffinity filter: the pod's required affinity and anti-affinity, and the anti-affinity of existing pods.
+ */
 import { resolvable, unresolvable, type FilterFailure } from '../filters/filter-failure.js';
 import type { Counted, Domains, TopologyRules } from './topology-rules.js';
 

@@ -1,4 +1,7 @@
-/** InterPodAffinity over the locations: required terms of the pod and of those that are there, and the points of all terms. */
+/**
+ * Builds the InterPodAffinity rules from `PodLocations`: filters for the required terms of the incoming and the
+ * existing pods, and scores.
+ */
 import type { PodIdentity, PodTerm } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import type { DomainTally } from './domain-tally.js';
@@ -12,7 +15,7 @@ export interface LiveCount extends Counted {
 
 export interface LivePoints extends Points {
   readonly otherwise: number;
-  /** What one more pod of the call adds. */
+  /** How much each placed pod of the call changes its domain's score. */
   readonly step: number;
 }
 
@@ -34,7 +37,7 @@ const count = (tally: DomainTally, countsItself: boolean, keys: Keys): LiveCount
   of: (domain) => tally.of(domain),
 });
 
-/** A pod counts that all the terms mean. */
+/** Builds the counts for required affinity. A pod counts only if it matches all terms. */
 function required(locations: PodLocations, terms: readonly PodTerm[], self: PodIdentity, keys: Keys): LiveCount[] {
   if (terms.length === 0) return [];
   const pods = locations.selected(terms, false);
@@ -42,7 +45,7 @@ function required(locations: PodLocations, terms: readonly PodTerm[], self: PodI
   return terms.map(({ topologyKey }) => count(pods.perDomain(topologyKey), matchesSelf, keys));
 }
 
-/** What a pod in a domain is worth there. */
+/** Matching pods per domain, and the score that each of them contributes to its domain. */
 interface WeightedTally {
   readonly tally: DomainTally;
   readonly weight: number;
@@ -74,7 +77,8 @@ function pointsPerKey(
     group.reduce((sum, { tally, weight: each }) => sum + each * tally.of(domain), 0);
   const step = (group: readonly WeightedTally[]) =>
     group.reduce((sum, { countsItself, weight: each }) => sum + (countsItself ? each : 0), 0);
-  // Kubernetes normalises between the least and the most of the nodes that remain; here of all nodes, each key on its own.
+  // Kubernetes normalizes between the lowest and highest score of the feasible nodes. Here the range covers all nodes
+  // and is computed per topology key.
   let range = 0;
   for (const [key, group] of perKey) {
     const domains = new Set(group.flatMap(({ tally }) => [...tally.domains.keys()]));
@@ -129,7 +133,7 @@ export function liveAffinity(
 ): LiveAffinity {
   const { request } = pod;
   const { podAffinity, podAntiAffinity } = request;
-  locations.termsOf(request); // So that the pod's own terms are among those that it meets.
+  locations.termsOf(request); // Registers the pod's own terms, so that the next line includes them.
   const matching = locations.termsThatMatch(pod.identity);
   if (!podAffinity && !podAntiAffinity && matching.length === 0) return NONE;
   const self = request.self ?? pod.identity;

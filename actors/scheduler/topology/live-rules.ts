@@ -1,4 +1,7 @@
-/** The rules for the pods of a call, looking at the locations as it stands: what the auctioneer awards counts for what it awards next. */
+/**
+ * The auctioneer's topology rules for a call. They read the live counts of `PodLocations`, so each award affects the
+ * next.
+ */
 import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { type LiveCount, liveAffinity, type LivePoints } from './live-affinity.js';
@@ -7,17 +10,17 @@ import type { VolumeFilter } from '../volumes/volume-users.js';
 import type { PodLocations } from './pod-locations.js';
 import { type IncomingPod, Keys, type TopologyRules } from './topology-rules.js';
 
-/** The values of a topology key that a pool's nodes have. */
+/** Returns the values that a pool's nodes have for a topology key. */
 export type PoolDomains = (key: string) => ReadonlySet<string>;
 
 export interface LiveRules extends TopologyRules {
-  /** Where the pod's volumes can't be; absent: they can be everywhere. */
+  /** Rejects nodes on which the pod's volumes are unavailable. Absent if volumes do not restrict the pod. */
   readonly checkVolumes?: VolumeFilter;
-  /** As plain data, with what concerns a pool. */
+  /** Serializes the rules for one bidder, restricted to its pool's domains. */
   forPool(domains: PoolDomains): DomainRules;
 }
 
-/** For pods to which no other matters. */
+/** Rules for a pod whose placement does not depend on other pods. */
 export const NO_RULES: LiveRules = {
   keys: [],
   spread: [],
@@ -29,7 +32,7 @@ export const NO_RULES: LiveRules = {
   forPool: () => ({ spread: [], affinity: [], isFirst: false, antiAffinity: [], existing: [], scores: [] }),
 };
 
-/** Undefined where other pods don't matter. */
+/** Returns undefined if the placement does not depend on other pods. */
 export function liveRules(locations: PodLocations, pod: IncomingPod, profile: SchedulerProfile): LiveRules | undefined {
   const keys = new Keys();
   const { skews, points: spreadPoints } = liveSpread(locations, pod, profile, keys);

@@ -1,4 +1,4 @@
-/** PodTopologySpread over the locations: hard constraints, and the points of soft ones. */
+/** Builds the PodTopologySpread rules from `PodLocations`: filters for hard constraints and scores for soft ones. */
 import type { SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
@@ -23,7 +23,9 @@ interface Counting {
   readonly self: 0 | 1;
 }
 
-/** Nodes that lack one of the keys don't count, nor those that a policy leaves out. */
+/**
+ * Builds a tally per constraint. Excludes nodes that lack a topology key or fail the node affinity or taints policy.
+ */
 function counting(locations: PodLocations, pod: IncomingPod, constraints: readonly SpreadConstraint[]): Counting[] {
   const { request } = pod;
   const identity = (request.spread && request.self) ?? pod.identity;
@@ -59,8 +61,8 @@ function liveSkew({ constraint, tally, self }: Counting, keys: Keys): LiveSkew {
 }
 
 /**
- * Kubernetes' score (100 × (most + least − pods) ÷ most, pods weighed by the logarithm of the number of domains) as it is at the call: later awards of the call follow
- * the same line, beyond 0 too.
+ * Kubernetes' score, 100 × (max + min − pods) / max, where pods are weighted by the logarithm of the number of domains.
+ * The scale is fixed at the start of the call. Later awards extrapolate along it, even below 0.
  */
 function spreadPoints(all: readonly Counting[], weight: number, keys: Keys): LivePoints[] {
   const logs = all.map(({ tally }) => Math.log(tally.domains.size + 2));

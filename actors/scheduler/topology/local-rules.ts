@@ -1,9 +1,9 @@
-/** The rules as they came with a call for bids: own offers of the call count as they are made. */
+/** The bidder's copy of the topology rules in a call for bids. Its counts are updated with each offer that it makes. */
 import type { DomainRule, DomainRules, DomainScore, SpreadRule } from '../../../schemas/messages/auction.js';
 import { type Counted, type Domains, Keys, type TopologyRules, type Points, type Skew } from './topology-rules.js';
 
 interface Changing {
-  /** A pod of the call comes there. */
+  /** Counts one pod of the call as placed in these domains. */
   add(domains: Domains): void;
 }
 
@@ -29,7 +29,7 @@ class LocalCount implements Counted, Changing {
 
 class LocalSkew implements Skew, Changing {
   readonly #pods: Map<string, number>;
-  /** Number of pods → listed domains that have so many. */
+  /** Histogram: pod count → number of listed domains with that count. */
   readonly #domainsWith: number[] = [];
   #leastHere = Number.POSITIVE_INFINITY;
 

@@ -1,4 +1,4 @@
-/** Certain pods, counted per node, and per domain of the topology keys that somebody asks about. */
+/** Counts a set of pods per node and, on demand, per domain of a topology key. */
 import type { NodeFacts } from '../facts/node-facts.js';
 import { DomainTally, SpreadTally, type Tally } from './domain-tally.js';
 
@@ -11,7 +11,7 @@ export class PodCount {
 
   constructor(private readonly nodes: ReadonlyMap<string, NodeFacts>) {}
 
-  /** The node may be unknown: its pods count when it is known. */
+  /** Adds or removes one pod. Pods on an unknown node enter the domain tallies once the node is known. */
   change(node: string, by: 1 | -1): void {
     this.total += by;
     const pods = (this.#perNode.get(node) ?? 0) + by;
@@ -33,7 +33,10 @@ export class PodCount {
     return this.#tally(key, () => new DomainTally(key));
   }
 
-  /** `which` names what `counts` says of nodes: equal for equal answers. All nodes that count have the key. */
+  /**
+   * Returns the tally over the nodes that `counts` accepts, all of which must have the label `key`. `which` is a cache
+   * key that identifies `counts`.
+   */
   spread(key: string, which: string, counts: (node: NodeFacts) => boolean): SpreadTally {
     return this.#tally(`${key} ${which}`, () => new SpreadTally(key, counts));
   }
@@ -41,7 +44,7 @@ export class PodCount {
   #tally<T extends Tally>(name: string, make: () => T): T {
     const known = this.#tallies.get(name) as T | undefined;
     if (known) {
-      // The last used stay.
+      // Reinsert the entry to keep the map in LRU order.
       this.#tallies.delete(name);
       this.#tallies.set(name, known);
       return known;

@@ -1,6 +1,6 @@
 /**
- * Where the cluster's pods are, as far as constraints of pods on each other ask: bound ones, and the auctioneer's own awards that no view shows yet.
- * Counted as things change, for the selectors that pods in use have; a new selector is counted once over all.
+ * Tracks where pods are, for affinity and topology spread: bound pods, plus awards that no view shows yet. Counts are
+ * maintained incrementally for the selectors in use. A new selector costs one scan of all pods.
  */
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { PodIdentity, PodRequest, PodTerm } from '../../../schemas/messages/auction.js';
@@ -21,23 +21,28 @@ export interface LocatedPod {
 
 export interface Entry {
   readonly pod: LocatedPod;
-  /** Not: an award that no view shows yet. */
+  /** False for an award that no view shows yet. */
   readonly isObserved: boolean;
 }
 
-/** Pods that a selector matches. */
+/** The pods that match a selector. */
 interface Selected {
   readonly matches: PodPredicate;
-  /** Spreading leaves pods out that are being deleted. */
+  /** Topology spread does not count terminating pods. */
   readonly skipsTerminating: boolean;
   readonly usesNamespaces: boolean;
   readonly count: PodCount;
 }
 
-/** `repels`: no matching pod may come near. `hard`: the term is one of required affinity. A number: how much more (or less) matching pods are wanted near. */
+/**
+ * How a term affects the pods that it matches:
+ * - `repels`: required anti-affinity.
+ * - `hard`: required affinity.
+ * - a number: the weight of a preferred term, negative for anti-affinity.
+ */
 export type TermEffect = 'repels' | 'hard' | number;
 
-/** Pods whose own term this is. */
+/** An affinity or anti-affinity term. `count` counts the pods that declare it, not the pods that it matches. */
 export interface TrackedTerm {
   readonly id: number;
   readonly term: PodTerm;
@@ -52,7 +57,7 @@ export class PodLocations {
   readonly #selected = new Map<string, Selected>();
   readonly #trackedTerms = new Map<string, TrackedTerm>();
   #termsByRequest = new WeakMap<PodRequest, readonly TrackedTerm[]>();
-  /** Until a selector, or a term, is new. */
+  /** Caches that are reset whenever the set of selectors or terms changes. */
   #matchingSelectors = new WeakMap<PodIdentity, readonly Selected[]>();
   #matchingTerms = new WeakMap<PodIdentity, readonly TrackedTerm[]>();
   readonly #domains = new Map<
@@ -60,12 +65,12 @@ export class PodLocations {
     { readonly version: number; readonly number: number; readonly isWhole: boolean }
   >();
   #lastId = 0;
-  /** Grows when a node joins, leaves or changes. */
+  /** Incremented when a node is added, removed or changed. */
   nodesVersion = 0;
 
   constructor(private readonly labelsOf: (namespace: string) => Labels | undefined = () => undefined) {}
 
-  // What changes.
+  // Updates.
 
   setNode(facts: NodeFacts): void {
     const before = this.nodes.get(facts.name);
@@ -87,27 +92,27 @@ export class PodLocations {
     for (const { count } of this.#trackedTerms.values()) count.nodeChanged(before, after);
   }
 
-  /** A view shows the pod bound, or changed. */
+  /** Records a bound pod that a view shows as new or changed. */
   observe(pod: LocatedPod): void {
     this.#upsert({ pod, isObserved: true });
   }
 
-  /** Counts at once. What a view shows stays. */
+  /** Counts an awarded pod immediately. Does nothing if the pod is already observed as bound. */
   award(pod: LocatedPod): void {
     if (!this.#pods.get(pod.uid)?.isObserved) this.#upsert({ pod, isObserved: false });
   }
 
-  /** A view that showed the pod no longer does. */
+  /** Removes a pod that the view no longer shows. Leaves an award in place. */
   removeObserved(uid: string): void {
     if (this.#pods.get(uid)?.isObserved) this.#remove(uid);
   }
 
-  /** The award came to nothing, or a view shows that the pod has gone. */
+  /** Removes an award that failed or whose pod is gone. Leaves an observed pod in place. */
   release(uid: string): void {
     if (this.#pods.get(uid)?.isObserved === false) this.#remove(uid);
   }
 
-  /** For a moment: `putBack` follows in the same turn. */
+  /** Removes a pod temporarily. The caller must call `putBack` in the same turn. */
   takeOut(uid: string): Entry | undefined {
     const entry = this.#pods.get(uid);
     if (entry) this.#remove(uid);
@@ -140,21 +145,21 @@ export class PodLocations {
     for (const { count } of this.termsOf(pod.request)) count.change(pod.node, by);
   }
 
-  /** Labels of namespaces changed: what was counted by them is counted anew when it is asked for. */
+  /** Drops the counts that depend on namespace labels. They are rebuilt on demand. */
   namespacesChanged(): void {
     for (const [key, { usesNamespaces }] of this.#selected) if (usesNamespaces) this.#selected.delete(key);
     this.#matchingSelectors = new WeakMap();
     this.#matchingTerms = new WeakMap();
   }
 
-  // What is asked.
+  // Queries.
 
-  /** The pods that all the selections match. */
+  /** Returns the count of the pods that match all selections. */
   selected(selections: readonly Selection[], skipsTerminating: boolean): PodCount {
     const key = `${skipsTerminating ? 'live' : 'all'} ${selectionKey(selections)}`;
     const known = this.#selected.get(key);
     if (known) {
-      // The last used stay.
+      // Reinsert the entry to keep the map in LRU order.
       this.#selected.delete(key);
       this.#selected.set(key, known);
       return known.count;
@@ -189,18 +194,17 @@ export class PodLocations {
     }
   }
 
-  /** Whether all the selections match the pod. */
   matchesAll(selections: readonly Selection[], identity: PodIdentity): boolean {
     return jointPredicate(selections, this.labelsOf)(identity);
   }
 
-  /** Every node lies in one of so many domains, which are all there are. */
+  /** True if every node has the label `key`, and it has at most `domains` distinct values. */
   coversAllNodes(key: string, domains: number): boolean {
     const { number, isWhole } = this.#domainsOf(key);
     return isWhole && number <= domains;
   }
 
-  /** How many values of the key nodes have. */
+  /** Returns the number of distinct values of the label `key` among all nodes. */
   numberOfDomains(key: string): number {
     return this.#domainsOf(key).number;
   }
@@ -221,13 +225,13 @@ export class PodLocations {
     return this.#trackedTerms.size > 0;
   }
 
-  /** Equal for identities that the same terms mean. */
+  /** Returns a key that is equal for pods which the same tracked terms match. */
   matchingTermsKey(identity: PodIdentity): string {
     const terms = this.termsThatMatch(identity);
     return terms.length === 0 ? '' : terms.map(({ id }) => id).join(' ');
   }
 
-  /** The terms of pods that are there, or may be, which mean a pod of this identity. */
+  /** Returns the tracked terms that match a pod. They include terms that no placed pod currently declares. */
   termsThatMatch(identity: PodIdentity): readonly TrackedTerm[] {
     if (this.#trackedTerms.size === 0) return NO_TERMS;
     let terms = this.#matchingTerms.get(identity);
@@ -248,7 +252,7 @@ export class PodLocations {
     return selectors;
   }
 
-  /** The terms of such a pod, as others meet them. */
+  /** Returns the affinity and anti-affinity terms that a request declares, and starts tracking them. */
   termsOf(request: PodRequest): readonly TrackedTerm[] {
     const { podAffinity, podAntiAffinity } = request;
     if (!podAffinity && !podAntiAffinity) return NO_TERMS;
@@ -283,7 +287,7 @@ export class PodLocations {
     return tracked;
   }
 
-  /** Requests remember their terms, so those that come back must look again. */
+  /** Drops the terms that no placed pod declares, and the caches that may refer to them. */
   #evictUnusedTerms(): void {
     for (const [key, { count }] of this.#trackedTerms) if (count.total === 0) this.#trackedTerms.delete(key);
     this.#termsByRequest = new WeakMap();

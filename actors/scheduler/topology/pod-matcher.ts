@@ -1,8 +1,8 @@
-/** Which pods the terms of a constraint mean. Pure. */
+/** Compiles the selectors of affinity terms and spread constraints into pod predicates. */
 import { compileSelector, type LabelPredicate, type Labels } from '../../../schemas/meta/label-selector.js';
 import type { PodIdentity, PodTerm } from '../../../schemas/messages/auction.js';
 
-/** The labels of a namespace; undefined where it isn't known. */
+/** Returns a namespace's labels, or undefined if the namespace is unknown. */
 export type NamespaceLabels = (namespace: string) => Labels | undefined;
 export type PodPredicate = (pod: PodIdentity) => boolean;
 export type Selection = Pick<PodTerm, 'namespaces' | 'namespaceSelector' | 'labelSelector'>;
@@ -23,7 +23,7 @@ export function podPredicate(selection: Selection, labelsOf: NamespaceLabels): P
   return ({ namespace, labels }) => isThere(namespace) && isSelected(labels);
 }
 
-/** All of them. */
+/** Returns a predicate for the pods that match all selections. */
 export function jointPredicate(selections: readonly Selection[], labelsOf: NamespaceLabels): PodPredicate {
   const predicates = selections.map((selection) => podPredicate(selection, labelsOf));
   const [first] = predicates;
@@ -31,7 +31,7 @@ export function jointPredicate(selections: readonly Selection[], labelsOf: Names
   return (pod) => predicates.every((predicate) => predicate(pod));
 }
 
-/** Equal for selections that mean the same pods in the same words. */
+/** Returns a cache key that is equal for identically written selections. */
 export const selectionKey = (selections: readonly Selection[]): string =>
   JSON.stringify(
     selections.map(({ namespaces, namespaceSelector = null, labelSelector = null }) => [

@@ -1,4 +1,4 @@
-/** Kubernetes' PodTopologySpread: the constraints that must hold. Pure. */
+/** The PodTopologySpread filter, for DoNotSchedule constraints. */
 import { resolvable, unresolvable, type FilterFailure } from '../filters/filter-failure.js';
 import type { Domains, TopologyRules } from './topology-rules.js';
 

@@ -1,4 +1,4 @@
-/** The values of topology keys that the nodes of a pool have, remembered until nodes or pools change. */
+/** Caches the values that a pool's nodes have for each topology key, until the pool or any node changes. */
 import type { PoolDomains } from './live-rules.js';
 import type { PodLocations } from './pod-locations.js';
 

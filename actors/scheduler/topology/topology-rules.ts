@@ -1,19 +1,22 @@
-/** What other pods mean for a place: rules over the values of topology keys. The bidder keeps them as they came with the call, the auctioneer looks at the locations. Pure. */
+/**
+ * Topology rules: the constraints and scores that other pods impose on a placement, per domain. The auctioneer
+ * implements them in live-rules.ts, and the bidder in local-rules.ts.
+ */
 import type { PodIdentity, PodRequest, SpreadConstraint } from '../../../schemas/messages/auction.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 import { checkInterPodAffinity } from './inter-pod-affinity.js';
 import { checkSpread } from './pod-topology-spread.js';
 
-/** The pod that needs a place. */
+/** The pod that is being scheduled. */
 export interface IncomingPod {
   readonly request: PodRequest;
   readonly identity: PodIdentity;
-  /** Constraints for a pod that has none of its own. */
+  /** Spread constraints that apply if the pod has none of its own. */
   readonly defaultSpread?: readonly SpreadConstraint[] | undefined;
 }
 
-/** Gives the topology keys of a call their indexes. */
+/** Assigns an index to each topology key of a call. */
 export class Keys {
   readonly names: string[] = [];
 
@@ -23,21 +26,21 @@ export class Keys {
   }
 }
 
-/** A node's value of each key of the rules; undefined: it lacks the label. */
+/** A node's value for each topology key of the rules, or undefined where it lacks the label. */
 export type Domains = readonly (string | undefined)[];
 
 export interface Counted {
-  /** Index of its topology key. */
+  /** The index of the topology key. */
   readonly key: number;
-  /** Pods in the domain. */
+  /** Returns the number of matching pods in the domain. */
   of(domain: string): number;
 }
 
 export interface Skew extends Counted {
   readonly maxSkew: number;
-  /** 1: the pod would count too. */
+  /** 1 if the incoming pod matches the constraint's selector. */
   readonly self: 0 | 1;
-  /** The fewest pods in any domain. */
+  /** Returns the lowest pod count of any domain. */
   least(): number;
 }
 
@@ -54,15 +57,15 @@ export interface TopologyRules {
   readonly antiAffinity: readonly Counted[];
   readonly existing: readonly Counted[];
   readonly points: readonly Points[];
-  /** No pod anywhere is what `affinity` asks for, and the pod itself is: it may go anywhere. */
+  /** True if no pod matches the affinity terms yet but the incoming pod does. It may then start in any domain. */
   isFirst(): boolean;
 }
 
-/** In the order of kube-scheduler's filters. */
+/** Runs the spread and inter-pod affinity filters, in kube-scheduler's order. */
 export const checkTopology = (rules: TopologyRules, domains: Domains): FilterFailure | undefined =>
   checkSpread(rules, domains) ?? checkInterPodAffinity(rules, domains);
 
-/** The points of a node's domains, by the weights of the profile. */
+/** Returns the weighted topology score of a node's domains. A node that lacks a spread key gets no spread score. */
 export function pointsOf({ points }: TopologyRules, domains: Domains): number {
   let total = 0;
   let ofSpread = 0;

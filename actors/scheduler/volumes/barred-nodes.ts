@@ -1,10 +1,16 @@
-/** Which nodes of a pool can't have a pod's volumes: the auctioneer, which knows the volumes, sends this to the bidder, which knows the rest. Pure. */
+/**
+ * Encodes which nodes of a pool cannot use a pod's volumes. Only the auctioneer knows the volumes, so it sends this to
+ * the bidder with the call.
+ */
 import type { BarredNodes } from '../../../schemas/messages/auction.js';
 import type { NodeFacts } from '../facts/node-facts.js';
 import type { FilterFailure } from '../filters/filter-failure.js';
 import type { VolumeFilter } from './volume-users.js';
 
-/** Short for the usual pools: all nodes but one, or a zone's, say the same. Undefined where no node is barred. */
+/**
+ * Groups the nodes by result and omits the largest group, which keeps the message short: usually all nodes but one, or
+ * but one zone, have the same result. Returns undefined if no node is barred.
+ */
 export function barredNodes(
   nodes: Iterable<string>,
   facts: ReadonlyMap<string, NodeFacts>,
@@ -27,7 +33,7 @@ export function barredNodes(
   return { verdicts: sorted.map(({ reasons }) => reasons), others };
 }
 
-/** What the bidder asks for each of its nodes. */
+/** Decodes the message into a per-node filter for the bidder. */
 export function barredNodeFilter(barred: BarredNodes | undefined): (node: string) => FilterFailure | undefined {
   if (!barred) return () => undefined;
   const failures = barred.verdicts.map((reasons): FilterFailure | undefined =>

@@ -1,4 +1,4 @@
-/** What of claims, volumes and their classes decides where pods can run: the views that the auctioneer has of them. */
+/** The auctioneer's views of claims, volumes, storage classes and CSI objects, reduced to what affects scheduling. */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { BIND_COMPLETED, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
@@ -10,10 +10,10 @@ import type { View, ViewSpec, Views } from '../../../runtime/views/view.js';
 
 const NO_PROVISIONER = 'kubernetes.io/no-provisioner';
 
-/** What a claim asks of a volume, and what a volume is. */
+/** Properties that a claim requests and a volume provides. */
 interface Storage {
   readonly className: string;
-  /** The name of the VolumeAttributesClass; empty for none. */
+  /** The name of the VolumeAttributesClass, or empty. */
   readonly attributesClass: string;
   readonly bytes: number;
   readonly accessModes: readonly string[];
@@ -24,17 +24,17 @@ export interface ClaimFacts extends Storage {
   readonly key: ObjectKey;
   readonly name: string;
   readonly uid: string;
-  /** spec.volumeName; empty while it has none. */
+  /** `spec.volumeName`, or empty. */
   readonly volume: string;
-  /** Claim and volume know each other: nothing is left to be done. */
+  /** True once the volume controller has completed the binding. */
   readonly isBound: boolean;
   readonly isLost: boolean;
   readonly isTerminating: boolean;
-  /** Labels that a volume must have; undefined: any will do. */
+  /** The claim's selector for volume labels. Undefined matches every volume. */
   readonly selects: LabelPredicate | undefined;
-  /** Where a provisioner has been asked to make its volume. */
+  /** The node for which a provisioner was asked to create the volume. */
   readonly selectedNode: string | undefined;
-  /** The pod whose ephemeral volume it is. */
+  /** The UID of the claim's controller. For an ephemeral volume, that is the pod. */
   readonly owner: string | undefined;
 }
 
@@ -42,9 +42,9 @@ export interface VolumeFacts extends Storage {
   readonly name: string;
   readonly uid: string;
   readonly labels: Labels;
-  /** At least one must match the node; undefined: it can be reached from everywhere. */
+  /** Node affinity terms, of which one must match. Undefined if every node can access the volume. */
   readonly terms: readonly NodeTerm[] | undefined;
-  /** The claim that has the volume or will get it. */
+  /** The claim that the volume is bound to or reserved for. */
   readonly claim: { readonly key: ObjectKey; readonly uid: string | undefined } | undefined;
   readonly isAvailable: boolean;
   readonly isTerminating: boolean;
@@ -53,17 +53,17 @@ export interface VolumeFacts extends Storage {
 
 export interface ClassFacts {
   readonly name: string;
-  /** Undefined: its volumes are made by hand. */
+  /** Undefined if the class has only statically provisioned volumes. */
   readonly provisioner: string | undefined;
-  /** Its volumes are on the disks of nodes: none can be larger than that. */
+  /** True if volumes are directories on a node's disk, and so cannot be larger than that disk. */
   readonly isOnNodes?: boolean;
-  /** Claims are bound when a pod needs them. */
+  /** True for `volumeBindingMode: WaitForFirstConsumer`. */
   readonly waitsForConsumer: boolean;
-  /** Where volumes can be made; none: everywhere. */
+  /** Where volumes can be provisioned. Empty means anywhere. */
   readonly topologies: readonly NodeTerm[];
 }
 
-/** How much a driver can still make of a class in some part of the cluster. */
+/** The capacity that a CSI driver reports for one storage class in one topology segment. */
 export interface CapacityFacts {
   readonly className: string;
   readonly isWithin: LabelPredicate;
@@ -128,7 +128,7 @@ function classFacts({ metadata, provisioner, volumeBindingMode, allowedTopologie
 
 const claimsView: ViewSpec<ClaimFacts> = { type: 'persistentvolumeclaims', project: claimFacts };
 
-/** Index: `class`. */
+/** Indexed by `class`. */
 const volumesView: ViewSpec<VolumeFacts> = {
   type: 'persistentvolumes',
   project: volumeFacts,
@@ -137,7 +137,7 @@ const volumesView: ViewSpec<VolumeFacts> = {
 
 const storageClassesView: ViewSpec<ClassFacts> = { type: 'storageclasses.storage.k8s.io', project: classFacts };
 
-/** Driver → how many of its volumes fit on the node of that name. */
+/** By node name: CSI driver → maximum number of its volumes on the node. */
 const volumeLimitsView: ViewSpec<ReadonlyMap<string, number>> = {
   type: 'csinodes.storage.k8s.io',
   project: ({ spec }: KubeObject) => {
@@ -148,18 +148,18 @@ const volumeLimitsView: ViewSpec<ReadonlyMap<string, number>> = {
   },
 };
 
-/** Drivers that report how much room they have. */
+/** CSI drivers that publish CSIStorageCapacity objects. */
 const capacityDriversView: ViewSpec<true> = {
   type: 'csidrivers.storage.k8s.io',
   project: ({ spec }: KubeObject) => ((spec as any)?.storageCapacity ? true : undefined),
 };
 
-/** Index: `class`. */
+/** Indexed by `class`. */
 const capacitiesView: ViewSpec<CapacityFacts> = {
   type: 'csistoragecapacities.storage.k8s.io',
   project: ({ storageClassName, nodeTopology, maximumVolumeSize, capacity }: any) => {
     const bytes = maximumVolumeSize ?? capacity;
-    if (!nodeTopology || bytes === undefined) return undefined; // Nobody can reach it, or nothing is there.
+    if (!nodeTopology || bytes === undefined) return undefined; // Inaccessible from all nodes, or no capacity.
     return { className: storageClassName, isWithin: compileSelector(nodeTopology), bytes: valueOf(bytes) };
   },
   indexes: { class: ({ className }) => [className] },
@@ -174,7 +174,7 @@ export interface StorageViews {
   readonly capacities: View<CapacityFacts>;
 }
 
-/** Resolves when they hold what was there at the call. */
+/** Opens the views and waits until they are up to date. */
 export async function openStorageViews(views: Views): Promise<StorageViews> {
   const [claims, volumes, classes, limits, capacityDrivers, capacities] = await Promise.all([
     views.of(claimsView),

@@ -1,4 +1,7 @@
-/** Says in volumes and claims where they are to be bound, for a pod that has won a node. Whoever binds or makes volumes does the rest. */
+/**
+ * Writes the scheduler's volume choices for a pod that has won a node: `claimRef` on an existing volume, or the
+ * selected node on a claim that needs provisioning. The volume controller or a provisioner completes the binding.
+ */
 import { ConflictError } from '../../../schemas/errors.js';
 import { BOUND_BY_CONTROLLER, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -14,7 +17,7 @@ const annotated = (object: KubeObject, name: string, value: string): KubeObject 
   metadata: { ...object.metadata, annotations: { ...object.metadata.annotations, [name]: value } },
 });
 
-/** Resolves when it is written and seen. Rejects where it could not be. Repeatable. */
+/** Writes one choice and waits until the view shows it. Rejects if the write fails. Idempotent. */
 export async function bindVolume(
   client: ResourceClient,
   { claims, volumes }: StorageViews,
@@ -31,7 +34,10 @@ export async function bindVolume(
   }
 }
 
-/** Undefined where it is the claim's already. Throws ConflictError where it is another's by now. */
+/**
+ * Returns the volume with its `claimRef` set, or undefined if it is already set to this claim. Throws ConflictError if
+ * another claim has taken the volume.
+ */
 function claimedBy(volume: KubeObject, { key, name, uid }: VolumeChoice['claim']): KubeObject | undefined {
   const { claimRef, ...spec } = volume['spec'] as { claimRef?: { namespace: string; name: string; uid?: string } };
   if (claimRef?.uid === uid) return undefined;

@@ -1,4 +1,7 @@
-/** Kubernetes' VolumeBinding and VolumeZone: where the volumes of a pod can be reached, and which ones its open claims get there. Pure. */
+/**
+ * The VolumeBinding and VolumeZone filters: whether a node can access a pod's volumes, and which volumes its unbound
+ * claims would get there.
+ */
 import { isReachable, type Located, matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { CapacityFacts, ClaimFacts, ClassFacts, VolumeFacts } from './storage-facts.js';
 
@@ -9,7 +12,7 @@ const VOLUME_GONE = 'node(s) unavailable due to one or more pvc(s) bound to non-
 const OTHER_ZONE = 'node(s) had no available volume zone';
 
 const HOSTNAME = 'kubernetes.io/hostname';
-/** In the order in which they are looked for on nodes, with what the older ones are called now. */
+/** Zone and region label of a volume → the current label to look up on a node that lacks the same one. */
 const ZONE_LABELS: Readonly<Record<string, string>> = {
   'failure-domain.beta.kubernetes.io/zone': 'topology.kubernetes.io/zone',
   'failure-domain.beta.kubernetes.io/region': 'topology.kubernetes.io/region',
@@ -17,39 +20,41 @@ const ZONE_LABELS: Readonly<Record<string, string>> = {
   'topology.kubernetes.io/region': 'topology.kubernetes.io/region',
 };
 
-/** A node, with what it has besides processors and memory. */
+/** A node with its resources other than CPU and memory. */
 interface StorageNode extends Located {
   readonly others?: Readonly<Record<string, number>>;
 }
 
-/** A claim that is bound when it is known where its pod runs. */
+/** A claim that is bound only after its pod's node is chosen (WaitForFirstConsumer). */
 export interface UnboundClaim {
   readonly claim: ClaimFacts;
   readonly class: ClassFacts;
   readonly fitting: FittingVolumes;
-  /** What drivers can still make of the class; undefined if they don't report it. */
+  /** The remaining capacity for the class, or undefined if the driver does not report it. */
   readonly capacities: readonly CapacityFacts[] | undefined;
 }
 
 export interface PodStorage {
-  /** The volumes of bound claims; undefined for a volume that is gone. */
+  /** The volumes of bound claims. An entry is undefined if its volume no longer exists. */
   readonly bound: readonly (VolumeFacts | undefined)[];
-  /** The smallest first: they choose in turn. */
+  /** Sorted by ascending size, the order in which they are matched to volumes. */
   readonly unbound: readonly UnboundClaim[];
 }
 
-/** A volume for a claim; without one, it is to be made for the node. */
+/** The volume chosen for a claim. Without `volume`, one must be provisioned for the node. */
 export interface VolumeChoice {
   readonly claim: ClaimFacts;
   readonly volume?: VolumeFacts;
 }
 
-/** Free volumes that would do for a claim. Most local ones name their node, and are found by it: a cluster may have thousands. */
+/**
+ * The available volumes that satisfy a claim. Local volumes are indexed by hostname, as a cluster may have thousands.
+ */
 export class FittingVolumes {
   readonly #byHost = new Map<string, VolumeFacts[]>();
   readonly #others: VolumeFacts[] = [];
 
-  /** `volumes`: in the order of preference. */
+  /** `volumes` must be in order of preference. */
   constructor(volumes: readonly VolumeFacts[]) {
     for (const volume of volumes) {
       const hosts = hostsOf(volume);
@@ -62,7 +67,7 @@ export class FittingVolumes {
     }
   }
 
-  /** The smallest that can be reached from the node and isn't taken (by name). */
+  /** Returns the smallest volume that the node can access and whose name is not in `taken`. */
   best(node: Located, taken: ReadonlySet<string>): VolumeFacts | undefined {
     const isGood = (volume: VolumeFacts) => !taken.has(volume.name) && isReachable(volume.terms, node);
     const own = this.#byHost.get(node.labels[HOSTNAME] ?? '')?.find(isGood);
@@ -81,7 +86,7 @@ function hostsOf({ terms }: VolumeFacts): ReadonlySet<string> | undefined {
   return hosts;
 }
 
-/** A volume for each open claim, or why the node can't have one for all. */
+/** Returns a choice for each unbound claim, or the reason why the node cannot satisfy all of them. */
 export function chooseVolumes(unbound: readonly UnboundClaim[], node: StorageNode): readonly VolumeChoice[] | string {
   if (unbound.some(({ claim }) => claim.selectedNode !== undefined && claim.selectedNode !== node.name))
     return NONE_FREE;
@@ -110,7 +115,7 @@ function checkProvisioning(
   return hasRoom ? undefined : INSUFFICIENT_STORAGE;
 }
 
-/** Kubernetes' reasons; none: the node can have all volumes. */
+/** Returns Kubernetes' reasons for rejecting the node, or an empty list if it can use all volumes. */
 export function checkVolumeBinding({ bound, unbound }: PodStorage, node: StorageNode): readonly string[] {
   const unreachable = bound.find((volume) => !volume || !isReachable(volume.terms, node));
   const isGone = bound.includes(undefined) && !unreachable;
@@ -122,7 +127,10 @@ export function checkVolumeBinding({ bound, unbound }: PodStorage, node: Storage
   ];
 }
 
-/** By the labels that volumes have from before they had a node affinity. Nodes without any such label are of one zone. */
+/**
+ * Checks the zone and region labels that volumes used before node affinity existed. A node without any such label
+ * passes, since it is assumed to be in a single-zone cluster.
+ */
 export function checkVolumeZone(
   volumes: readonly (VolumeFacts | undefined)[],
   { labels }: Located,
@@ -132,7 +140,7 @@ export function checkVolumeZone(
     for (const key in ZONE_LABELS) {
       const zones = volume?.labels[key]?.split('__') ?? [''];
       const own = labels[key] ?? labels[ZONE_LABELS[key]!];
-      // A list with a gap says nothing.
+      // A missing label, or a list with an empty entry, imposes no restriction.
       if (!zones.includes('') && (own === undefined || !zones.includes(own))) return OTHER_ZONE;
     }
   }

@@ -1,4 +1,4 @@
-/** Kubernetes' VolumeRestrictions and NodeVolumeLimits: what pods' volumes mean for others on their node. Pure. */
+/** The checks behind the VolumeRestrictions and NodeVolumeLimits filters: conflicts between the volumes of pods. */
 import type { MountedDisk } from '../../../schemas/messages/auction.js';
 
 export const TAKEN_DISK = 'node(s) had no available disk';
@@ -8,7 +8,7 @@ export const TOO_MANY_VOLUMES = 'node(s) exceed max volume count';
 
 export const ONE_POD = 'ReadWriteOncePod';
 
-/** A volume that a driver attaches to the node; pods that share it count once. */
+/** A volume that a CSI driver attaches to a node. It counts once, however many pods share it. */
 export interface Attachment {
   readonly driver: string;
   readonly volume: string;
@@ -19,7 +19,7 @@ const collide = (a: MountedDisk, b: MountedDisk): boolean => a.id === b.id && !(
 export const isDiskTaken = (wanted: readonly MountedDisk[], there: Iterable<MountedDisk>): boolean =>
   [...there].some((disk) => wanted.some((each) => collide(each, disk)));
 
-/** Whether some driver would have to attach more volumes than it can. */
+/** True if adding the wanted volumes would exceed a driver's attachment limit. */
 export function exceedsLimits(
   wanted: readonly Attachment[],
   there: Iterable<Attachment>,

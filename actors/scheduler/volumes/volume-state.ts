@@ -1,6 +1,6 @@
 /**
- * What the auctioneer knows of the volumes that pods ask for: what its views show, and what it has decided that they don't show yet. Answers for each node whether a
- * pod's volumes can be there. Only pods with claims or disks cost anything.
+ * The auctioneer's volume state: what its views show, plus its own choices that they do not show yet. Decides on which
+ * nodes a pod's volumes are available. Pods without claims or disks incur no cost.
  */
 import type { MountedClaim } from '../../../schemas/messages/auction.js';
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
@@ -24,9 +24,9 @@ const NOT_FOUND = ' not found';
 const UNBOUND = 'pod has unbound immediate PersistentVolumeClaims';
 
 export class VolumeState {
-  /** By claim: what was chosen for it, until the views show it. */
+  /** By claim key: the choice made for it, until the views show it. */
   readonly #chosen = new Map<ObjectKey, VolumeChoice & { readonly node: string }>();
-  /** The same by pod, for all its claims that were open. */
+  /** By pod UID: the choices for all its unbound claims. */
   readonly #choices = new Map<string, readonly VolumeChoice[]>();
 
   private constructor(
@@ -40,46 +40,48 @@ export class VolumeState {
     return new VolumeState(storage, new VolumeUsers(storage, bound, nodes), nodes);
   }
 
-  /** Volumes for the open claims of a pod that has won a node: nobody else gets them until they are forgotten. */
+  /**
+   * Chooses volumes for the unbound claims of a pod that has won a node, and reserves them until `forget` is called.
+   */
   choose(pod: VolumePod, name: string): void {
     const node = this.hasBoundClaims(pod) ? undefined : this.nodes.get(name);
     const chosen = node && chooseVolumes(this.#storageOf(pod).unbound, node);
-    if (!chosen || typeof chosen === 'string') return; // They have gone since the pod was auctioned.
+    if (!chosen || typeof chosen === 'string') return; // The volumes may have become unavailable since the auction.
     this.#choices.set(pod.uid, chosen);
     for (const choice of chosen) this.#chosen.set(choice.claim.key, { ...choice, node: name });
   }
 
-  /** Undefined where there were none for all of its claims. */
+  /** Returns undefined unless volumes were chosen for all of the pod's unbound claims. */
   choicesOf({ uid }: Pick<VolumePod, 'uid'>): readonly VolumeChoice[] | undefined {
     return this.#choices.get(uid);
   }
 
-  /** The views show it, or it came to nothing. */
+  /** Drops the pod's choices, once the views show them or the placement is cancelled. */
   forget({ uid }: Pick<VolumePod, 'uid'>): void {
     for (const { claim } of this.#choices.get(uid) ?? []) this.#chosen.delete(claim.key);
     this.#choices.delete(uid);
   }
 
-  /** Whoever binds or makes the volume can see what was chosen. */
+  /** True if the views show the choice, so that the volume controller or provisioner can act on it. */
   isPublished({ claim: { key, uid }, volume }: VolumeChoice, node: string): boolean {
     const claim = this.views.claims.get(key);
-    if (claim?.uid !== uid) return false; // Another one has its name by now.
+    if (claim?.uid !== uid) return false; // The claim was deleted or replaced.
     if (claim.isBound) return true;
     return volume ? this.views.volumes.get(volume.name)?.claim?.uid === uid : claim.selectedNode === node;
   }
 
-  /** Nothing is left to be bound, so the pod can be. */
+  /** True if all of the pod's claims are bound, so that the pod itself can be bound. */
   hasBoundClaims({ request: { claims = [] } }: Pick<VolumePod, 'request'>): boolean {
     return claims.every(({ key }) => this.views.claims.get(key)?.isBound);
   }
 
-  /** Equal pods can be placed together: where one is changes nothing for the volumes of the next. */
+  /** True if equivalent pods can share an auction, because placing one does not affect the volumes of the next. */
   isShareable(pod: Pick<VolumePod, 'request'>): boolean {
     const { claims = [], disks } = pod.request;
     return !disks && this.hasBoundClaims(pod) && !claimsIn(this.views, claims).some(isExclusive);
   }
 
-  /** Why no node is worth a look, in Kubernetes' words. */
+  /** Returns Kubernetes' reason if the pod's claims rule out every node, like VolumeBinding's PreFilter. */
   preFilter({ key, uid, request: { claims = [] } }: VolumePod, { filters }: SchedulerProfile): string | undefined {
     if (!filters.includes('VolumeBinding')) return undefined;
     const { classes, volumes } = this.views;
@@ -98,7 +100,7 @@ export class VolumeState {
     return orphan && `persistentvolume ${JSON.stringify(orphan.volume)}${NOT_FOUND}`;
   }
 
-  /** Undefined where the pod has no volumes that matter. */
+  /** Returns a node filter for the pod's volumes, or undefined if it has no claims or disks. */
   checkVolumes(pod: VolumePod, profile: SchedulerProfile): VolumeFilter | undefined {
     if (!hasVolumes(pod.request)) return undefined;
     const refusal = this.preFilter(pod, profile);
@@ -146,7 +148,7 @@ export class VolumeState {
     };
   }
 
-  /** Large enough and of the right kind; the smallest first. */
+  /** Returns the volumes that match the claim's size, classes and volume mode, smallest first. */
   #volumesFor({ className, attributesClass, bytes, mode }: ClaimFacts): VolumeFacts[] {
     return [...this.views.volumes.by('class', className)]
       .filter((volume) => volume.bytes >= bytes && volume.mode === mode && !volume.isTerminating)

@@ -1,4 +1,4 @@
-/** Which pods have volumes already, and what that means for others: the auctioneer's side of VolumeRestrictions and NodeVolumeLimits. */
+/** Tracks which pods use which volumes, for the VolumeRestrictions and NodeVolumeLimits filters. */
 import type { MountedClaim, PodRequest } from '../../../schemas/messages/auction.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { View } from '../../../runtime/views/view.js';
@@ -15,29 +15,29 @@ import {
   TOO_MANY_VOLUMES,
 } from './volume-sharing.js';
 
-/** The pod whose volumes are asked about. */
+/** The pod whose volumes are being checked. */
 export interface VolumePod {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly request: PodRequest;
 }
 
-/** Kubernetes' reasons why the pod's volumes can't be on the node; none: they can. */
+/** Returns Kubernetes' reasons why the node cannot use the pod's volumes, or an empty list if it can. */
 export type VolumeFilter = (node: NodeFacts) => readonly string[];
 
 type Use = Pick<VolumePod, 'uid' | 'request'>;
 
 export const hasVolumes = ({ claims, disks }: PodRequest): boolean => claims !== undefined || disks !== undefined;
 
-/** Those that there are. */
+/** Looks up the mounted claims, skipping those that do not exist. */
 export const claimsIn = ({ claims }: StorageViews, mounted: readonly MountedClaim[]): ClaimFacts[] =>
   mounted.flatMap(({ key }) => claims.get(key) ?? []);
 
-/** For one pod at a time. */
+/** True if only one pod at a time may use the claim. */
 export const isExclusive = ({ accessModes }: ClaimFacts): boolean => accessModes.includes(ONE_POD);
 
 export class VolumeUsers {
-  /** Pods with volumes that were awarded to a node, until a view shows them there. */
+  /** By UID: awarded pods with volumes, until a view shows them bound. */
   readonly #awarded = new Map<string, Use & { readonly node: string }>();
 
   constructor(
@@ -50,7 +50,7 @@ export class VolumeUsers {
     if (hasVolumes(pod.request)) this.#awarded.set(pod.uid, { ...pod, node });
   }
 
-  /** The award came to nothing, or a view shows the pod. */
+  /** Forgets an award, because it failed or a view now shows the pod. */
   release(uid: string): void {
     this.#awarded.delete(uid);
   }
@@ -62,7 +62,7 @@ export class VolumeUsers {
   }
 
   #isUsed(claim: ObjectKey, except: string): boolean {
-    // As in Kubernetes, what a node ran that is gone uses nothing.
+    // As in Kubernetes, pods on a deleted node do not count as users.
     for (const { uid, node } of this.bound.by('claim', claim)) if (uid !== except && this.nodes.get(node)) return true;
     for (const { uid, request } of this.#awarded.values())
       if (uid !== except && request.claims?.some(({ key }) => key === claim)) return true;
@@ -89,7 +89,7 @@ export class VolumeUsers {
     };
   }
 
-  /** A claim without a volume counts for whoever will make one. */
+  /** A claim without a volume counts against the limit of its class's provisioner. */
   #attachmentsOf({ claims = [] }: PodRequest): Attachment[] {
     return claimsIn(this.views, claims).flatMap((claim) => {
       const volume = this.views.volumes.get(claim.volume);

@@ -1,4 +1,6 @@
-/** Keeps pods that have won a node and wait until their volumes are bound, and wakes pods that wait for a change of claims or volumes. */
+/**
+ * Holds pods that have won a node until their volumes are bound, and wakes pending pods when storage objects change.
+ */
 import type { ActorContext } from '../../../runtime/actor/actor.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { Placement } from '../auction/awards.js';
@@ -11,14 +13,14 @@ import { bindVolume, waitUntilObserved } from './volume-binder.js';
 import type { VolumeChoice } from './volume-binding.js';
 import type { VolumeState } from './volume-state.js';
 
-/** What the auctioneer does for it. */
+/** Operations that the auctioneer provides. */
 export interface VolumeWaitsCallbacks {
   award(won: readonly Placement[]): void;
-  /** The place is kept, though no bidder has got the award. */
+  /** The pod is nominated for its node. No bidder has received an award. */
   onNominated(won: Placement): void;
-  /** The place counts no more. */
+  /** The placement must no longer be counted. */
   onCancelled(won: Placement): void;
-  /** Bits of `cause`. */
+  /** `causes` is a bit mask of `cause`. */
   wake(causes: number): void;
 }
 
@@ -33,16 +35,22 @@ export class VolumeWaits {
     private readonly callbacks: VolumeWaitsCallbacks,
   ) {}
 
-  /** Awards to pods with nothing left to be bound. The others' places are kept, mostly before this resolves; they are auctioned again when their volumes are bound. */
+  /**
+   * Awards the pods whose claims are all bound. The others are nominated for their node, normally before this resolves,
+   * and are auctioned again once their volumes are bound.
+   */
   async awardOrWait(won: readonly Placement[]): Promise<void> {
     const open = won.filter(({ pod }) => !this.state.hasBoundClaims(pod));
     const ready = open.length === 0 ? won : won.filter(({ pod }) => this.state.hasBoundClaims(pod));
-    for (const { pod } of ready) if (pod.request.claims) this.state.forget(pod); // Its claims may have been bound just now.
+    for (const { pod } of ready) if (pod.request.claims) this.state.forget(pod); // Its claims may just have been bound.
     this.callbacks.award(ready);
     if (open.length > 0) await this.#waitBriefly(Promise.all(open.map((each) => this.#nominate(each))));
   }
 
-  /** What bidders don't know yet they may give to others; but nobody shall wait for a write that takes long. */
+  /**
+   * Waits for the nominations, since bidders may offer the capacity to other pods until they see them. The wait is
+   * bounded so that a slow write cannot stall scheduling.
+   */
   #waitBriefly(work: Promise<unknown>): Promise<void> {
     return new Promise((resolve) => {
       const timer = this.self.clock.after(NOMINATION_WAIT_MS, resolve);
@@ -67,16 +75,16 @@ export class VolumeWaits {
 
   async #bind(won: Placement, choices: readonly VolumeChoice[]): Promise<void> {
     const { views } = this.state;
-    // What was written holds, whatever became of the rest.
+    // Successful writes stay in effect even if others fail.
     await Promise.allSettled(choices.map((choice) => bindVolume(this.self.client, views, choice, won.node)));
-    // A provisioner may have given up by now.
+    // A provisioner may already have given up and cleared the selected node.
     if (!choices.every((choice) => this.state.isPublished(choice, won.node))) return this.#cancel(won);
     this.#requeue(won);
     this.callbacks.onNominated(won);
     if (this.state.hasBoundClaims(won.pod)) this.#retry(won.pod);
   }
 
-  /** The pod stays awarded until the node is kept for it no more: it would go there again. */
+  /** Cancels the placement. The pod stays awarded until its nomination is cleared, or it would win that node again. */
   async #cancel(won: Placement): Promise<void> {
     await this.#clearNomination(won.pod);
     this.#requeue(won);
@@ -95,11 +103,11 @@ export class VolumeWaits {
     try {
       await waitUntilObserved(this.unbound, await setNominatedNode(this.self.client, pod, undefined));
     } catch {
-      // The pod has gone, or the next auction finds the node kept still.
+      // The pod is gone, or its next auction still finds the nomination.
     }
   }
 
-  /** No volume could be made there: another node may do. */
+  /** Requeues a pod whose volume could not be provisioned on the nominated node, so that it can try another. */
   async #reschedule(pod: UnboundPod): Promise<void> {
     this.pending.recordFailure(pod.uid);
     await this.#clearNomination(pod);
@@ -111,7 +119,7 @@ export class VolumeWaits {
     this.callbacks.wake(0);
   }
 
-  /** Until the returned function is called. */
+  /** Subscribes to the storage views. Returns a function that unsubscribes. */
   subscribe(): () => void {
     const { claims, volumes, classes, limits, capacityDrivers, capacities } = this.state.views;
     const wake = () => this.callbacks.wake(cause.volume);
@@ -127,7 +135,7 @@ export class VolumeWaits {
     };
   }
 
-  /** Only its own pods: a thousand may each wait for a claim of theirs. */
+  /** Wakes only the pods that use the claim, since thousands of pods may each be waiting for their own. */
   #claimChanged(key: string, before: ClaimFacts | undefined, after: ClaimFacts | undefined): void {
     const isGivenUp = before?.selectedNode !== undefined && after?.selectedNode === undefined && !after?.isBound;
     if (!isGivenUp && stateOf(before) === stateOf(after)) return;
@@ -141,7 +149,7 @@ export class VolumeWaits {
 const stateOf = (claim: ClaimFacts | undefined): string =>
   claim ? [claim.uid, claim.className, claim.volume, claim.isBound, claim.isLost, claim.isTerminating].join(' ') : '';
 
-/** False if a volume has only found its claim: the pods of that claim are woken anyway. */
+/** True if the change may help a waiting pod. Binding a volume does not count: the claim's change wakes its pods. */
 function mayHelp(before: VolumeFacts | undefined, after: VolumeFacts): boolean {
   const isFree = ({ claim, isAvailable }: VolumeFacts) => claim === undefined && isAvailable;
   return (
