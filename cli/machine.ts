@@ -65,6 +65,8 @@ export interface MachineParts {
   readonly serviceRange: string;
   /** This process is the control plane, too: its machine's Node says so. */
   readonly isControlPlane?: boolean;
+  /** The labels and taints that its nodes register with. */
+  readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints'>;
   /** Absent where its pods have Docker's network alone. */
   readonly network?: NetworkSwitch | 'undecided';
   /** The range of Services' addresses of IPv6; absent where the cluster has IPv4 alone. */
@@ -97,7 +99,8 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
   const refusal = Promise.withResolvers<Error>();
   // Who connects the bus says itself that it is away.
   const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
-  const agents: NodeAgentOptions = { apiService, onRefusal, labels: labelsOf(options, nodeNames, parts) };
+  const labels = { ...parts.registration?.labels, ...labelsOf(options, nodeNames, parts) };
+  const agents: NodeAgentOptions = { apiService, onRefusal, ...parts.registration, labels };
   const machine =
     options.runtime === 'docker'
       ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, parts, {
