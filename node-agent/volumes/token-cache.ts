@@ -8,6 +8,7 @@ const TOKENS_MAX = 4_096;
 
 interface Token {
   readonly text: string;
+  readonly issuedAtMs: number;
   readonly expiresAtMs: number;
   readonly renewAtMs: number;
 }
@@ -21,12 +22,13 @@ export class TokenCache {
   async token(key: string, audience: string, expirationSeconds: number, sources: VolumeSources): Promise<string> {
     const known = this.tokens.get(key);
     const now = this.clock.now();
-    if (known && now < known.renewAtMs) return known.text;
+    // After the clock was set back, the token is not valid yet.
+    if (known && now >= known.issuedAtMs && now < known.renewAtMs) return known.text;
     try {
       const { token, expiresAtMs } = await sources.token(audience, expirationSeconds);
       const renewAtMs = now + Math.min(RENEW_AFTER_MAX_MS, (expiresAtMs - now) * RENEW_SHARE);
       if (this.tokens.size >= TOKENS_MAX) this.tokens.clear();
-      this.tokens.set(key, { text: token, expiresAtMs, renewAtMs });
+      this.tokens.set(key, { text: token, issuedAtMs: now, expiresAtMs, renewAtMs });
       return token;
     } catch (error) {
       if (known && now < known.expiresAtMs) return known.text;
