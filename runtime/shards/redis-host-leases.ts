@@ -63,9 +63,14 @@ return 0
 );
 
 export class RedisHostLeases implements HostLeases {
+  /** Twice the longest TTL that this process has asked for; no lease can rightly last longer. */
+  #leaseMaxMs = 0;
+  #nextCapMs = 0;
+
   private constructor(
     private readonly link: RedisLink,
     private readonly cluster: string,
+    private readonly clock: LinkOptions['clock'],
   ) {}
 
   /** Connects, or throws StoreUnusableError within a bounded time. Reconnects automatically afterwards. */
@@ -77,12 +82,13 @@ export class RedisHostLeases implements HostLeases {
       scripts: [BEGIN, THOSE_WITH, NOTE_DEAF],
       name,
     });
-    return new RedisHostLeases(link, options.cluster);
+    return new RedisHostLeases(link, options.cluster, options.clock);
   }
 
   async begin(incarnation: string, ttlMs: number): Promise<void> {
     const [begun] = await this.link.run(BEGIN, clusterTag(this.cluster), [incarnation, ttlMs, REMEMBERED_MS]);
     if (begun !== 1) throw new Error(`the incarnation ${incarnation} has been used`);
+    this.#leaseMaxMs = Math.max(this.#leaseMaxMs, 2 * ttlMs);
   }
 
   async renew(incarnation: string, ttlMs: number): Promise<boolean> {
@@ -94,7 +100,22 @@ export class RedisHostLeases implements HostLeases {
   }
 
   async living(): Promise<readonly string[]> {
-    return this.#thoseWith(':lease:');
+    const living = await this.#thoseWith(':lease:');
+    this.#capLeases(living);
+    return living;
+  }
+
+  /**
+   * Redis stores and replicates an expiry as an absolute time. A lease renewed while the clock was ahead would keep its
+   * dead host's shards for that much longer, so leases that last too long are shortened from time to time.
+   */
+  #capLeases(incarnations: readonly string[]): void {
+    const nowMs = this.clock.monotonic();
+    if (this.#leaseMaxMs === 0 || nowMs < this.#nextCapMs) return;
+    this.#nextCapMs = nowMs + this.#leaseMaxMs;
+    // A failure is ignored, because a later call repeats the command.
+    for (const incarnation of incarnations)
+      this.link.call('PEXPIRE', leaseKey(this.cluster, incarnation), this.#leaseMaxMs, 'LT').catch(() => {});
   }
 
   async noteDeaf(incarnation: string, forMs: number): Promise<void> {

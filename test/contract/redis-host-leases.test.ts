@@ -43,6 +43,18 @@ if (why === undefined) {
     t.deepEqual(await leases.living(), ['a~1']);
   });
 
+  test('a lease renewed while the clock was ahead is shortened, and a normal one is not extended', async (t) => {
+    const { leases, server, end } = await open();
+    t.teardown(end);
+    await leases.begin('dead~1', 60_000);
+    await leases.begin('b~1', 60_000);
+    await server.control.pexpire('{test/}:lease:dead~1', 300 * 86_400_000);
+    await leases.living();
+    await leases.deaf(); // The same connection answers in order.
+    t.true((await server.control.pttl('{test/}:lease:dead~1')) <= 120_000);
+    t.true((await server.control.pttl('{test/}:lease:b~1')) <= 60_000);
+  });
+
   test('a lease outlives a restart of its server, by the time that it had left', async (t) => {
     const { leases, server, end } = await open({ appendFsync: 'always' });
     t.teardown(end);
