@@ -8,6 +8,12 @@ const soonDays = 30;
 
 export function endOf(name: string, certificate: X509Certificate, nowMs: number, mend: string): Finding {
   const about = `certificate: ${name}`;
+  if (certificate.validFromDate.getTime() > nowMs)
+    return bad(
+      about,
+      `is not valid before ${certificate.validFromDate.toISOString()}`,
+      `check the clock, then ${mend}`,
+    );
   const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
   if (days < 0) return bad(about, `ended ${-days} days ago`, mend);
   const says = `ends in ${days} days`;

@@ -23,6 +23,13 @@ interface Heard {
   readonly shown: X509Certificate | undefined;
 }
 
+/** The server may hold the request for `waitMs` while its facts have the tag. */
+interface LongPoll {
+  readonly tag: string | undefined;
+  readonly waitMs: number;
+  readonly signal: AbortSignal;
+}
+
 export interface Door {
   readonly place: string;
   readonly facts: FleetFacts;
@@ -71,8 +78,8 @@ export async function askToJoin({ place, facts }: Door, wanted: JoinRequest): Pr
 }
 
 /** Asks a control machine that this one knows already, by the key of its authority: the certificate in `ca` may have ended while this machine was off. */
-export async function askForFacts(place: string, ca: string): Promise<FleetFacts> {
-  const { body, shown } = await ask(place, '/fleet', { rejectUnauthorized: false });
+export async function askForFacts(place: string, ca: string, poll?: LongPoll): Promise<FleetFacts> {
+  const { body, shown } = await ask(place, '/fleet', { rejectUnauthorized: false }, undefined, poll);
   const facts: FleetFacts = JSON.parse(body);
   const isTheirs = shown?.verify(new X509Certificate(ca).publicKey) === true;
   if (isTheirs && authorityHash(facts.authorityPem) === authorityHash(ca)) return facts;
@@ -84,11 +91,18 @@ function ask(
   path: string,
   trust: { readonly ca?: string; readonly rejectUnauthorized?: boolean },
   body?: string,
+  poll?: LongPoll,
 ): Promise<Heard> {
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
-    const signal = AbortSignal.timeout(body === undefined ? deadlineMs : joinDeadlineMs);
-    const asked = request(`https://${place}${path}`, { ...trust, method, signal, agent: false }, (response) => {
+    const waitMs = poll?.tag === undefined ? 0 : poll.waitMs;
+    const signal = AbortSignal.timeout(waitMs + (body === undefined ? deadlineMs : joinDeadlineMs));
+    const polling = poll && {
+      signal: AbortSignal.any([signal, poll.signal]),
+      headers: poll.tag === undefined ? {} : { 'if-none-match': poll.tag },
+    };
+    const options = { ...trust, method, signal, agent: false, ...polling };
+    const asked = request(`https://${place}${path}`, options, (response) => {
       const { statusCode: code = 0, headers, socket } = response;
       const localAddress = socket.localAddress?.replace(/^::ffff:/, '') ?? '';
       const timeMs = Date.parse(headers.date ?? '');

@@ -11,8 +11,9 @@ import {
   tokenSecretName,
 } from '../../schemas/fleet/machine-record.js';
 import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers } from '../../schemas/fleet/machines.js';
+import { FACTS_WAITERS_MAX, FactsFeed } from './facts-feed.js';
 import type { FleetFolder } from './fleet-folder.js';
-import type { FleetRecords } from './fleet-records.js';
+import { type FleetRecords, nextJoinTime } from './fleet-records.js';
 import type { FleetFacts, JoinAnswer, JoinRequest, TokenRecord } from './join-messages.js';
 import { afterUse, whyRefused } from './token-rules.js';
 import { letVoterIn } from './voters.js';
@@ -43,12 +44,14 @@ class RefusedError extends Error {}
 
 export class JoinDesk {
   readonly #server: Server;
+  readonly feed: FactsFeed;
 
   constructor(private readonly parts: DeskParts) {
+    this.feed = new FactsFeed(() => this.#facts(), parts.clock);
     this.#server = createServer(this.#tls(), (request, response) => void this.#answer(request, response));
     this.#server.headersTimeout = patienceMs;
     this.#server.requestTimeout = patienceMs;
-    this.#server.maxConnections = connectionsMax;
+    this.#server.maxConnections = connectionsMax + FACTS_WAITERS_MAX;
     this.#server.on('tlsClientError', () => {}); // Whoever tries the port.
   }
 
@@ -78,7 +81,10 @@ export class JoinDesk {
       response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
     try {
       const { method, url } = request;
-      if (method === 'GET' && url === '/fleet') return void say(200, this.#facts());
+      if (method === 'GET' && url === '/fleet') {
+        await this.feed.waitForChange(request, response);
+        return void say(200, this.#facts());
+      }
       if (method !== 'POST' || url !== '/join')
         return void say(404, { message: 'machines join here, by `troupe join`' });
       say(200, await this.#join(await bodyOf(request)));
@@ -118,7 +124,8 @@ export class JoinDesk {
     const why = whyRefused(token?.value, request, this.parts.clock.now());
     if (why !== undefined || token === undefined) throw new RefusedError(why);
     const { isControl, replaces } = token.value;
-    const machine = recordOf(request, isControl, new Date(this.parts.clock.now()).toISOString());
+    const { value: all } = await records.machines();
+    const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.parts.clock.now()));
     const there = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (there) {
       if (JSON.stringify(there.value.keys) === JSON.stringify(machine.keys)) return { isControl, replaces, machine };
@@ -127,7 +134,7 @@ export class JoinDesk {
           `the cluster has a machine ${machine.name} already: \`troupe machines replace ${machine.name}\` on a control machine lets this one take its place, --name gives it another name`,
         );
     }
-    const others = (await records.machines()).value.filter(({ name }) => name !== replaces);
+    const others = all.filter(({ name }) => name !== replaces);
     if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_MACHINES_MAX)
       throw new RefusedError(
         `the cluster has ${CONTROL_MACHINES_MAX} control machines, and more would not help it: \`troupe machines replace NAME\` lets this one take the place of a dead one`,

@@ -11,6 +11,7 @@ import { authorityHash } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
 import { newToken, type WantedToken } from './join-tokens.js';
+import { describeLostAddress } from './own-address.js';
 import { type Control, whyNotRemoved, whyNotReplaced } from './sparing-rules.js';
 
 export interface MachinesOptions {
@@ -113,7 +114,10 @@ export async function withCluster<T>(
   { fleet, kubeconfig }: MachinesOptions,
   work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const own = new FleetFolder(fleet).kubeconfig;
+  const folder = new FleetFolder(fleet);
+  const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
+  if (lostAddress !== undefined) throw new Error(lostAddress);
+  const own = folder.kubeconfig;
   const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
   const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
   try {

@@ -2,6 +2,9 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { JoinRequest, TokenRecord } from './join-messages.js';
 
+/** The longest life that `--hours` allows, and an hour for clock skew. */
+const lifeMaxMs = (24 * 7 + 1) * 3_600_000;
+
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
 export function whyRefused(
@@ -12,6 +15,7 @@ export function whyRefused(
   const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
   if (!isKnown) return "this cluster doesn't know the token: it was revoked, or belongs to another cluster";
   if (token.untilMs <= nowMs) return endedSentence(token.untilMs, nowMs);
+  if (token.untilMs > nowMs + lifeMaxMs) return "the token was created while the cluster's clock was ahead";
   if (token.usesLeft <= 0 && !hasUsed(token, machine))
     return `the token was used already, by ${token.usedBy.join(', ')}`;
   return undefined;

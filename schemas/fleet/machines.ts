@@ -58,6 +58,8 @@ export interface Fleet {
   readonly authorizationMode?: string | undefined;
   /** How often somebody has gone on without the other control machines (`troupe store recover`, `troupe restore`): those of an earlier era may not come back. */
   readonly era?: number | undefined;
+  /** The resourceVersion of the machine records from which `controlMachines` was taken. It orders lists of one era. */
+  readonly revision?: number | undefined;
   /** The voters of the other machines were there before this one's, and have let it in. */
   readonly joinsVoters?: boolean | undefined;
 }

@@ -33,3 +33,9 @@ test('another machine of the same name is another use, so that it can not take t
   t.is(whyRefused(once, namesake, nowMs), 'the token was used already, by m4');
   t.is(afterUse({ ...once, usesLeft: 5 }, namesake.machine)?.usesLeft, 4);
 });
+
+test('a token that was created while the clock was ahead does not stay usable for months', (t) => {
+  const lasting = (days: number) => whyRefused({ ...record, untilMs: nowMs + days * 86_400_000 }, request, nowMs);
+  t.is(lasting(7), undefined);
+  t.regex(lasting(300)!, /clock was ahead/);
+});
