@@ -1,9 +1,9 @@
 /** All hosts of a cluster as lines of text: hosts, actor types, controllers, and what lives without being asked. */
 import type { HostReport, LivingReport, ShardReport, TypeReport } from '../../schemas/messages/admin.js';
 import { columnsOf } from '../k/table.js';
-import type { HostsSeen } from './operator.js';
+import type { HostsSnapshot } from './operator.js';
 
-const livingShownMax = 20;
+const activeShownMax = 20;
 
 interface OwnedShard extends ShardReport {
   readonly type: string;
@@ -13,19 +13,19 @@ interface OwnedShard extends ShardReport {
   readonly slots: number;
 }
 
-export function hostLines(seen: HostsSeen): string[] {
-  const { reports } = seen;
+export function hostLines(snapshot: HostsSnapshot): string[] {
+  const { reports } = snapshot;
   const shards = shardsOf(reports);
   return [
-    ...columnsOf([hostHead, ...reports.map(hostRow), ...seen.silent.map(silentRow)]),
+    ...columnsOf([hostHead, ...reports.map(hostRow), ...snapshot.silent.map(silentRow)]),
     '',
-    ...columnsOf([typeHead, ...typeRows(seen, shards)]),
-    ...livingLines(shards),
+    ...columnsOf([typeHead, ...typeRows(snapshot, shards)]),
+    ...activeActorLines(shards),
   ];
 }
 
 /** Each shard with its owner and epoch. */
-export function shardLines({ reports }: HostsSeen): string[] {
+export function shardLines({ reports }: HostsSnapshot): string[] {
   const rows = shardsOf(reports).map(({ type, slot, host, storeGeneration, epoch, actors, waiting, restarts }) =>
     [`${type}#${slot}`, host, storeGeneration, epoch, actors, waiting, restarts].map(String),
   );
@@ -63,7 +63,7 @@ const silentRow = (host: string): string[] => [host, 'held, no answer', ...Array
 
 const typeHead = ['TYPE', 'SHARDS', 'OWNERS', 'EPOCHS', 'ACTORS', 'WAITING', 'RESTARTS'];
 
-function typeRows({ reports, silent }: HostsSeen, all: readonly OwnedShard[]): string[][] {
+function typeRows({ reports, silent }: HostsSnapshot, all: readonly OwnedShard[]): string[][] {
   const owned = Map.groupBy(all, ({ type }) => type);
   const types = new Map(reports.flatMap((report) => report.types.map(({ type, slots }) => [type, slots] as const)));
   return [...types].map(([type, slots]) => typeRow(type, slots, owned.get(type) ?? [], silent.length > 0));
@@ -88,12 +88,12 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
 }
 
 /** Bidders, auctioneers, node-links and controllers: those that fail first, then the busiest. */
-function livingLines(shards: readonly OwnedShard[]): string[] {
+function activeActorLines(shards: readonly OwnedShard[]): string[] {
   const living = shards
     .flatMap(({ host, epoch, living: here }) => here.map((one) => ({ ...one, host, epoch })))
     .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
   if (living.length === 0) return [];
-  const rows = living.slice(0, livingShownMax).map(livingRow);
+  const rows = living.slice(0, activeShownMax).map(activeActorRow);
   const more = living.length - rows.length;
   return [
     '',
@@ -102,7 +102,7 @@ function livingLines(shards: readonly OwnedShard[]): string[] {
   ];
 }
 
-function livingRow({
+function activeActorRow({
   address,
   host,
   epoch,

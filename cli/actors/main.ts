@@ -10,9 +10,9 @@ export interface ActorsOptions extends OperatorOptions {
 
 export function actors(options: ActorsOptions): Promise<void> {
   return asOperator(options, async (operator) => {
-    const seen = await operator.hosts();
-    if (options.output === 'json') return [JSON.stringify(seen, null, 2)];
-    return options.shards ? shardLines(seen) : hostLines(seen);
+    const snapshot = await operator.hosts();
+    if (options.output === 'json') return [JSON.stringify(snapshot, null, 2)];
+    return options.shards ? shardLines(snapshot) : hostLines(snapshot);
   });
 }
 

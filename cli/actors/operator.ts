@@ -15,19 +15,19 @@ export interface OperatorOptions extends Omit<ClusterOptions, 'bus' | 'store'> {
 }
 
 /** All hosts of a moment. */
-export interface HostsSeen {
+export interface HostsSnapshot {
   readonly reports: readonly HostReport[];
   /** Their leases live, and they don't answer: frozen, or cut off from NATS. */
   readonly silent: readonly string[];
 }
 
-const answerMs = 2_000;
+const defaultTimeoutMs = 2_000;
 const defaultName = 'admin';
 
 export class Operator {
   readonly clock = new SystemClock();
   readonly #random = new SystemRandom();
-  #asks = 0;
+  #requests = 0;
 
   private constructor(
     readonly bus: NatsBus,
@@ -50,7 +50,7 @@ export class Operator {
   }
 
   /** Throws where no host answers. */
-  async hosts(budgetMs = answerMs): Promise<HostsSeen> {
+  async hosts(budgetMs = defaultTimeoutMs): Promise<HostsSnapshot> {
     const [first] = await this.gather<HostReport>(adminSubject, 'report', {}, 1, budgetMs);
     if (!first) throw new Error(`no host of cluster ${this.cluster} answers on this NATS: check --bus and --cluster`);
     const expect = new Set([...first.living, first.host]).size;
@@ -77,18 +77,18 @@ export class Operator {
     method: string,
     message: unknown,
     expect: number,
-    budgetMs = answerMs,
+    budgetMs = defaultTimeoutMs,
   ): Promise<T[]> {
-    const said = await this.bus.gather(subject, this.#newAsk(method, message, budgetMs), expect);
-    const answers = said.flatMap((one) => (one.kind === 'answer' ? [one.answer as T] : []));
-    const refused = said.find((one) => one.kind === 'refusal');
+    const replies = await this.bus.gather(subject, this.#newAsk(method, message, budgetMs), expect);
+    const answers = replies.flatMap((one) => (one.kind === 'answer' ? [one.answer as T] : []));
+    const refused = replies.find((one) => one.kind === 'refusal');
     if (answers.length === 0 && refused?.kind === 'refusal' && refused.error instanceof StatusError)
       throw refused.error;
     return answers;
   }
 
   /** One process. Throws NoResponderError where it isn't there, AskTimeoutError where it doesn't answer. */
-  async ask<T>(subject: string, method: string, message: unknown, budgetMs = answerMs): Promise<T> {
+  async ask<T>(subject: string, method: string, message: unknown, budgetMs = defaultTimeoutMs): Promise<T> {
     return (await this.bus.ask(subject, this.#newAsk(method, message, budgetMs))) as T;
   }
 
@@ -97,10 +97,10 @@ export class Operator {
   }
 
   #newAsk(method: string, message: unknown, budgetMs: number): Ask {
-    const id = `operator.${this.#random.uuid()}.${++this.#asks}`;
+    const id = `operator.${this.#random.uuid()}.${++this.#requests}`;
     return { id, address: 'hosts', method, message, budgetMs, from: 'system' };
   }
 }
 
 /** Nobody is there, or it went away meanwhile. */
-export const isNobody = (error: unknown): boolean => error instanceof NoResponderError;
+export const isNoResponder = (error: unknown): boolean => error instanceof NoResponderError;

@@ -3,16 +3,16 @@ import type { BusEffect, BusFault } from '../../schemas/messages/chaos.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs, durationText } from './durations.js';
 
-export type Killed = 'actor' | 'shard' | 'host' | 'gateway' | 'agent';
-export type Paused = 'host' | 'gateway' | 'agent';
+export type KillTarget = 'actor' | 'shard' | 'host' | 'gateway' | 'agent';
+export type PauseTarget = 'host' | 'gateway' | 'agent';
 
 export type Action =
-  | { readonly kind: 'kill'; readonly what: Killed; readonly select: string }
-  | { readonly kind: 'pause'; readonly what: Paused; readonly select: string; readonly forMs: number }
+  | { readonly kind: 'kill'; readonly what: KillTarget; readonly select: string }
+  | { readonly kind: 'pause'; readonly what: PauseTarget; readonly select: string; readonly forMs: number }
   | { readonly kind: 'bus'; readonly fault: BusFault };
 
-const killed: readonly string[] = ['actor', 'shard', 'host', 'gateway', 'agent'] satisfies Killed[];
-const paused: readonly string[] = ['host', 'gateway', 'agent'] satisfies Paused[];
+const killTargets: readonly string[] = ['actor', 'shard', 'host', 'gateway', 'agent'] satisfies KillTarget[];
+const pauseTargets: readonly string[] = ['host', 'gateway', 'agent'] satisfies PauseTarget[];
 const effects: readonly string[] = ['drop', 'delay', 'duplicate'] satisfies BusEffect[];
 const flagsOf: Readonly<Record<string, readonly string[]>> = {
   kill: [],
@@ -25,7 +25,7 @@ const flagsOf: Readonly<Record<string, readonly string[]>> = {
 const defaultDelay = '200ms';
 
 /** Throws ChaosError: one line that says what is wrong, and what is meant. */
-export function actionOf(line: string): Action {
+export function parseAction(line: string): Action {
   const { words, flags } = split(line);
   const [verb = '', ...rest] = words;
   const allowed = flagsOf[verb];
@@ -47,14 +47,16 @@ export function actionOf(line: string): Action {
 
 /** Throws ChaosError. */
 export function killOf(what: string, select: string): Action {
-  if (!killed.includes(what)) throw new ChaosError(`${quoted(what)} can't be killed: it is ${orList(killed)}`);
-  return { kind: 'kill', what: what as Killed, select };
+  if (!killTargets.includes(what))
+    throw new ChaosError(`${quoted(what)} can't be killed: it is ${orList(killTargets)}`);
+  return { kind: 'kill', what: what as KillTarget, select };
 }
 
 /** Throws ChaosError. */
 export function pauseOf(what: string, select: string, time: string): Action {
-  if (!paused.includes(what)) throw new ChaosError(`${quoted(what)} can't be paused: it is ${orList(paused)}`);
-  return { kind: 'pause', what: what as Paused, select, forMs: durationMs(time) };
+  if (!pauseTargets.includes(what))
+    throw new ChaosError(`${quoted(what)} can't be paused: it is ${orList(pauseTargets)}`);
+  return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
 }
 
 /** Throws ChaosError. */
@@ -80,7 +82,7 @@ export function actionText(action: Action): string {
 }
 
 /** How long it goes on by itself. */
-export function lastsMs(action: Action): number {
+export function actionDurationMs(action: Action): number {
   if (action.kind === 'kill') return 0;
   return action.kind === 'pause' ? action.forMs : action.fault.forMs;
 }

@@ -16,7 +16,7 @@ import {
 import type { ProcessPorts } from '../process-ports.js';
 
 /** Long enough for the answer to leave. */
-const farewellMs = 100;
+const replyGraceMs = 100;
 
 type Identity = Pick<ProcessReport, 'role' | 'name'>;
 type Methods = Readonly<Record<string, (message: unknown) => unknown>>;
@@ -103,17 +103,17 @@ export class ChaosDoor {
   }
 
   #kill(): Done {
-    setTimeout(() => process.kill(process.pid, 'SIGKILL'), farewellMs);
+    setTimeout(() => process.kill(process.pid, 'SIGKILL'), replyGraceMs);
     return this.#done('killed');
   }
 
   /** Somebody else must wake it: a process of its own, which sees to it whatever becomes of the operator. */
   #pause(forMs: number): Done {
-    const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + farewellMs})`;
+    const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
     const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });
     waker.unref();
     waker.once('error', (error) => this.ports.logger.error({ error: error.message }, 'no pause: nobody could end it'));
-    waker.once('spawn', () => setTimeout(() => process.kill(process.pid, 'SIGSTOP'), farewellMs));
+    waker.once('spawn', () => setTimeout(() => process.kill(process.pid, 'SIGSTOP'), replyGraceMs));
     return this.#done(`paused for ${forMs / 1_000} s`);
   }
 

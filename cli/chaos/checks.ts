@@ -1,9 +1,9 @@
 /** The invariants that can be seen from outside, at the end of a run. */
 import { type ClusterClient } from '../k/cluster-client.js';
-import type { ChaosLoad, Known } from './load.js';
+import type { ChaosLoad, ExpectedState } from './load.js';
 import type { Check } from './report.js';
-import type { Ownership, ShardRecord } from './shard-record.js';
-import type { WatchRecord } from './watch-record.js';
+import type { Ownership, ShardChecker } from './shard-checker.js';
+import type { WatchChecker } from './watch-checker.js';
 
 const shownMax = 3;
 /** Machines are slow at times; more than this is no accident. */
@@ -22,13 +22,13 @@ export function ownerCheck({ shards, withoutOwner }: Ownership): Check {
   return check('owners', withoutOwner, `${shards} shards`);
 }
 
-export function claimCheck(record: ShardRecord): Check {
-  return check('claims', record.broken, 'told by the hosts themselves');
+export function claimCheck(record: ShardChecker): Check {
+  return check('claims', record.violations, 'told by the hosts themselves');
 }
 
 /** One in ten minutes is let pass. */
-export function leaseCheck(record: ShardRecord, struck: ReadonlySet<string>, lastedMs: number): Check {
-  const lost = record.leasesLost(struck);
+export function leaseCheck(record: ShardChecker, faultedHosts: ReadonlySet<string>, lastedMs: number): Check {
+  const lost = record.leasesLost(faultedHosts);
   const total = lost.reduce((sum, { count }) => sum + count, 0);
   const isBroken = total > Math.max(1, lastedMs * leaseLostPerMs);
   const detail = total === 0 ? 'none' : lost.map(({ host, count }) => `${host}: ${count}`).join(', ');
@@ -39,21 +39,25 @@ export function leaseCheck(record: ShardRecord, struck: ReadonlySet<string>, las
 export async function writeCheck(load: ChaosLoad, client: Pick<ClusterClient, 'get'>, where: string): Promise<Check> {
   const list = await client.get<{ items: { metadata: { name: string }; data?: { value?: string } }[] }>(where);
   const found = new Map(list.items.map(({ metadata, data }) => [metadata.name, data?.value]));
-  const wrong = [...load.known].flatMap(([name, known]) => whyWrong(name, known, found.get(name)));
+  const wrong = [...load.known].flatMap(([name, known]) => checkObject(name, known, found.get(name)));
   return check('writes', wrong, `${load.known.size} objects read back`);
 }
 
-export function whyWrong(name: string, { certain, perhaps }: Known, found: string | undefined): string[] {
-  if (found === certain || (perhaps && found === perhaps.value)) return [];
-  return [`${name} should be ${certain ?? 'gone'} and is ${found ?? 'gone'}`];
+export function checkObject(
+  name: string,
+  { confirmed, indeterminate }: ExpectedState,
+  found: string | undefined,
+): string[] {
+  if (found === confirmed || (indeterminate && found === indeterminate.value)) return [];
+  return [`${name} should be ${confirmed ?? 'gone'} and is ${found ?? 'gone'}`];
 }
 
-export function answerCheck({ odd }: ChaosLoad): Check {
-  return check('answers', odd, 'none but 429, 5xx and lost connections');
+export function answerCheck({ unexpected }: ChaosLoad): Check {
+  return check('answers', unexpected, 'none but 429, 5xx and lost connections');
 }
 
-export function watchCheck(watch: WatchRecord, load: ChaosLoad): Check {
-  const broken = [...watch.broken, ...watch.missing(load.acknowledged).map((what) => `${what} was not seen`)];
+export function watchCheck(watch: WatchChecker, load: ChaosLoad): Check {
+  const broken = [...watch.violations, ...watch.missing(load.acknowledged).map((what) => `${what} was not seen`)];
   return check('watch', broken, `${load.acknowledged.length} writes, ${watch.resumes} resumes`);
 }
 

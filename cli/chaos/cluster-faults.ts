@@ -3,14 +3,14 @@ import { AskTimeoutError } from '../../bus/bus.js';
 import { chaosAgentsSubject, chaosProcessSubject, chaosSubject } from '../../bus/subjects.js';
 import type { HostReport } from '../../schemas/messages/admin.js';
 import type { AgentRelay, BusFault, Done, ProcessReport } from '../../schemas/messages/chaos.js';
-import { isNobody, type Operator } from '../actors/operator.js';
-import type { Action, Killed, Paused } from './actions.js';
+import { isNoResponder, type Operator } from '../actors/operator.js';
+import type { Action, KillTarget, PauseTarget } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { isGlob, pick } from './selector.js';
 
 /** What an action did to whom. */
 export interface Outcome {
-  readonly what: Killed | Paused | 'bus';
+  readonly what: KillTarget | PauseTarget | 'bus';
   /** `h1`, `pods#3`, `bidder/default`; of the bus: the subject. */
   readonly name: string;
   readonly lines: readonly string[];
@@ -18,11 +18,11 @@ export interface Outcome {
 
 /** How long to listen for processes whose number nobody knows. */
 const listenMs = 1_000;
-const answerMs = 3_000;
-const manyProcesses = 10_000;
-const agentsAskedAtOnce = 64;
+const timeoutMs = 3_000;
+const processesMax = 10_000;
+const agentConcurrency = 64;
 /** The last of these is left alone: without it there would be nothing to look at. */
-const keptRoles: readonly string[] = ['host', 'gateway'];
+const essentialRoles: readonly string[] = ['host', 'gateway'];
 
 export class ClusterFaults {
   constructor(
@@ -32,7 +32,7 @@ export class ClusterFaults {
 
   /** Hosts and gateways that take faults. Throws ChaosError where none does. */
   async processes(): Promise<readonly ProcessReport[]> {
-    const found = await this.operator.gather<ProcessReport>(chaosSubject, 'describe', {}, manyProcesses, listenMs);
+    const found = await this.operator.gather<ProcessReport>(chaosSubject, 'describe', {}, processesMax, listenMs);
     if (found.length > 0) return found;
     throw new ChaosError(
       `no process of cluster ${this.operator.cluster} takes faults on purpose: it must be founded, and its processes started, with --allow-chaos`,
@@ -44,15 +44,15 @@ export class ClusterFaults {
     const nodes = await this.#nodes();
     const agents = new Map<string, ProcessReport>();
     const known = new Set<string>();
-    for (let i = 0; i < nodes.length; i += agentsAskedAtOnce) {
-      const some = nodes.slice(i, i + agentsAskedAtOnce);
+    for (let i = 0; i < nodes.length; i += agentConcurrency) {
+      const some = nodes.slice(i, i + agentConcurrency);
       const reports = await Promise.all(
         some.map((node) => this.#relay<ProcessReport>(node, 'describe', {}).catch(() => undefined)),
       );
       reports.forEach((report, k) => {
-        const life = report && `${report.name} ${report.pid}`;
-        if (!report || known.has(life!)) return;
-        known.add(life!);
+        const instance = report && `${report.name} ${report.pid}`;
+        if (!report || known.has(instance!)) return;
+        known.add(instance!);
         agents.set(some[k]!, report);
       });
     }
@@ -67,15 +67,15 @@ export class ClusterFaults {
     if (what === 'shard') return this.#killShard(select);
     const [method, message] =
       action.kind === 'kill' ? ['kill' as const, {}] : ['pause' as const, { forMs: action.forMs }];
-    if (what === 'agent') return this.#atAgent(select, method, message);
-    return this.#atProcess(what, select, method, message);
+    if (what === 'agent') return this.#sendToAgent(select, method, message);
+    return this.#sendToProcess(what, select, method, message);
   }
 
   /** Ends the faults of the bus everywhere. */
   async calm(): Promise<string[]> {
     const [done, agents] = await Promise.all([
-      this.operator.gather<Done>(chaosSubject, 'calm', {}, manyProcesses, listenMs),
-      this.#atAllAgents('calm', {}),
+      this.operator.gather<Done>(chaosSubject, 'calm', {}, processesMax, listenMs),
+      this.#sendToAllAgents('calm', {}),
     ]);
     return [...done, ...agents].map(({ what }) => what).sort();
   }
@@ -83,13 +83,13 @@ export class ClusterFaults {
   async #busFault(fault: BusFault): Promise<Outcome> {
     await this.processes();
     const [done, agents] = await Promise.all([
-      this.operator.gather<Done>(chaosSubject, 'fault', fault, manyProcesses, listenMs),
-      this.#atAllAgents('fault', fault),
+      this.operator.gather<Done>(chaosSubject, 'fault', fault, processesMax, listenMs),
+      this.#sendToAllAgents('fault', fault),
     ]);
     return { what: 'bus', name: fault.subject, lines: [...done, ...agents].map(({ what }) => what).sort() };
   }
 
-  async #atAllAgents(method: AgentRelay['method'], message: unknown): Promise<Done[]> {
+  async #sendToAllAgents(method: AgentRelay['method'], message: unknown): Promise<Done[]> {
     const agents = [...(await this.agents()).keys()];
     const done = await Promise.all(
       agents.map((node) => this.#relay<Done>(node, method, message).catch(() => undefined)),
@@ -97,16 +97,16 @@ export class ClusterFaults {
     return done.filter((one) => one !== undefined);
   }
 
-  async #atProcess(role: 'host' | 'gateway', select: string, method: string, message: unknown): Promise<Outcome> {
-    const there = (await this.processes()).filter((one) => one.role === role).map(({ name }) => name);
-    const name = pick(there, select, role, this.random);
-    if (keptRoles.includes(role) && there.length < 2)
+  async #sendToProcess(role: 'host' | 'gateway', select: string, method: string, message: unknown): Promise<Outcome> {
+    const available = (await this.processes()).filter((one) => one.role === role).map(({ name }) => name);
+    const name = pick(available, select, role, this.random);
+    if (essentialRoles.includes(role) && available.length < 2)
       throw new ChaosError(`${role} ${name} is left alone: no other ${role} that takes faults is there`);
-    const done = await this.#tell<Done>(chaosProcessSubject(`${role}_${name}`), method, message);
+    const done = await this.#request<Done>(chaosProcessSubject(`${role}_${name}`), method, message);
     return { what: role, name, lines: [done.what] };
   }
 
-  async #atAgent(select: string, method: 'kill' | 'pause', message: unknown): Promise<Outcome> {
+  async #sendToAgent(select: string, method: 'kill' | 'pause', message: unknown): Promise<Outcome> {
     const agents = await this.agents();
     const names = [...agents].flatMap(([node, { name }]) => (name === node ? [node] : [name, node]));
     const chosen = pick(
@@ -133,23 +133,23 @@ export class ClusterFaults {
           this.random,
         )
       : select;
-    return { what: 'actor', name: address, lines: await this.#atOwner('killActor', { address }, address) };
+    return { what: 'actor', name: address, lines: await this.#sendToOwner('killActor', { address }, address) };
   }
 
   async #killShard(select: string): Promise<Outcome> {
     const { reports } = await this.operator.hosts();
     const name = pick(shardNames(reports), select, 'shard', this.random);
     const [type = '', slot] = name.split('#');
-    const lines = await this.#atOwner('killShard', { type, slot: Number(slot) }, name);
+    const lines = await this.#sendToOwner('killShard', { type, slot: Number(slot) }, name);
     return { what: 'shard', name, lines };
   }
 
   /** Every host is told; the one that has it does it. */
-  async #atOwner(method: string, message: unknown, what: string): Promise<string[]> {
+  async #sendToOwner(method: string, message: unknown, what: string): Promise<string[]> {
     const hosts = (await this.processes()).filter(({ role }) => role === 'host');
     const done = await Promise.all(
       hosts.map(({ name }) =>
-        this.#tell<Done>(chaosProcessSubject(`host_${name}`), method, message).catch(() => undefined),
+        this.#request<Done>(chaosProcessSubject(`host_${name}`), method, message).catch(() => undefined),
       ),
     );
     const lines = done.flatMap((one) => (one?.isDone ? [one.what] : []));
@@ -166,14 +166,14 @@ export class ClusterFaults {
 
   #relay<T>(node: string, method: AgentRelay['method'], message: unknown): Promise<T> {
     const relay: AgentRelay = { node, method, message };
-    return this.#tell<T>(chaosAgentsSubject, 'relay', relay);
+    return this.#request<T>(chaosAgentsSubject, 'relay', relay);
   }
 
-  async #tell<T>(subject: string, method: string, message: unknown): Promise<T> {
+  async #request<T>(subject: string, method: string, message: unknown): Promise<T> {
     try {
-      return await this.operator.ask<T>(subject, method, message, answerMs);
+      return await this.operator.ask<T>(subject, method, message, timeoutMs);
     } catch (error) {
-      if (isNobody(error))
+      if (isNoResponder(error))
         throw new ChaosError(
           `${nameOf(subject, message)} takes no faults: it was started without --allow-chaos, or is gone`,
         );

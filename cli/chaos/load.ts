@@ -4,11 +4,11 @@ import { type ClusterClient, ServerError } from '../k/cluster-client.js';
 import { text } from 'node:stream/consumers';
 
 /** What may be there under a name: after an answer that didn't come, more than one thing. */
-export interface Known {
+export interface ExpectedState {
   /** Undefined: nothing. */
-  certain: string | undefined;
+  confirmed: string | undefined;
   /** What a write whose outcome nobody knows would leave. The object is left alone from then on. */
-  perhaps?: { readonly value: string | undefined };
+  indeterminate?: { readonly value: string | undefined };
 }
 
 export interface Acknowledged {
@@ -18,7 +18,7 @@ export interface Acknowledged {
   readonly resourceVersion?: string | undefined;
 }
 
-export interface LoadFigures {
+export interface LoadStats {
   readonly acknowledged: number;
   readonly unknown: number;
   readonly refused: number;
@@ -33,22 +33,22 @@ const updatesMax = 4;
 const deadlineMs = 15_000;
 const retryPauseMs = 100;
 
-interface Answered {
+interface WriteResponse {
   readonly metadata?: { readonly resourceVersion?: string };
 }
 
 export class ChaosLoad {
-  readonly known = new Map<string, Known>();
+  readonly known = new Map<string, ExpectedState>();
   readonly acknowledged: Acknowledged[] = [];
   /** Answers that are no sign of a cluster being broken: none of them should be. */
-  readonly odd: string[] = [];
+  readonly unexpected: string[] = [];
   #unknown = 0;
   #refused = 0;
   #longestPauseMs = 0;
   #slowestWriteMs = 0;
   #lastAckMs = Number.NaN;
   /** When the newest write began that was acknowledged. */
-  #newestBegunMs = Number.NEGATIVE_INFINITY;
+  #newestAckedStartMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   #running: Promise<void>[] = [];
 
@@ -78,49 +78,51 @@ export class ChaosLoad {
 
   /** A write that began at or after this moment was acknowledged. */
   wasAckedSince(ms: number): boolean {
-    return this.#newestBegunMs >= ms;
+    return this.#newestAckedStartMs >= ms;
   }
 
-  figures(): LoadFigures {
+  stats(): LoadStats {
     const { length: acknowledged } = this.acknowledged;
     const [longestPauseMs, slowestWriteMs] = [this.#longestPauseMs, this.#slowestWriteMs];
     return { acknowledged, unknown: this.#unknown, refused: this.#refused, longestPauseMs, slowestWriteMs };
   }
 
   async #write(client: number): Promise<void> {
-    for (let i = 0; !this.#isStopped; i++) await this.#life(`w${client}-${i}`);
+    for (let i = 0; !this.#isStopped; i++) await this.#runLifecycle(`w${client}-${i}`);
   }
 
-  async #life(name: string): Promise<void> {
-    let isGoing = await this.#put(name, 'POST', '1');
-    for (let i = 2; isGoing && i < 2 + updatesMax; i++) isGoing = await this.#put(name, 'PUT', String(i));
-    if (isGoing && this.known.size % 2 === 0)
-      await this.#do(name, undefined, () => this.#call('DELETE', this.#at(name)));
+  async #runLifecycle(name: string): Promise<void> {
+    let shouldContinue = await this.#put(name, 'POST', '1');
+    for (let i = 2; shouldContinue && i < 2 + updatesMax; i++) shouldContinue = await this.#put(name, 'PUT', String(i));
+    if (shouldContinue && this.known.size % 2 === 0)
+      await this.#writeOnce(name, undefined, () => this.#call('DELETE', this.#at(name)));
   }
 
   #put(name: string, method: 'POST' | 'PUT', value: string): Promise<boolean> {
     const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { value } };
-    return this.#do(name, value, () => this.#call(method, method === 'POST' ? this.#at() : this.#at(name), body));
+    return this.#writeOnce(name, value, () =>
+      this.#call(method, method === 'POST' ? this.#at() : this.#at(name), body),
+    );
   }
 
   /** One write, until it is acknowledged or its outcome is unknown; false: the object is to be left alone. */
-  async #do(name: string, value: string | undefined, call: () => Promise<Answered>): Promise<boolean> {
-    const known = this.known.get(name) ?? { certain: undefined };
+  async #writeOnce(name: string, value: string | undefined, call: () => Promise<WriteResponse>): Promise<boolean> {
+    const known = this.known.get(name) ?? { confirmed: undefined };
     this.known.set(name, known);
     const firstMs = performance.now();
     for (;;) {
-      const begunMs = performance.now();
+      const startedMs = performance.now();
       try {
         const { metadata } = await call();
-        known.certain = value;
+        known.confirmed = value;
         this.#slowestWriteMs = Math.max(this.#slowestWriteMs, performance.now() - firstMs);
-        this.#acknowledge(name, value, metadata?.resourceVersion, begunMs);
-        await pause(Math.max(0, (clients * 1_000) / this.writesPerSecond - (performance.now() - begunMs)));
+        this.#acknowledge(name, value, metadata?.resourceVersion, startedMs);
+        await pause(Math.max(0, (clients * 1_000) / this.writesPerSecond - (performance.now() - startedMs)));
         return !this.#isStopped;
       } catch (error) {
-        if (isRefusal(error)) this.#refused++;
+        if (isThrottled(error)) this.#refused++;
         else {
-          this.#leaveAlone(known, value, error as Error);
+          this.#markIndeterminate(known, value, error as Error);
           return false;
         }
       }
@@ -129,33 +131,33 @@ export class ChaosLoad {
     }
   }
 
-  #acknowledge(name: string, value: string | undefined, resourceVersion: string | undefined, begunMs: number): void {
+  #acknowledge(name: string, value: string | undefined, resourceVersion: string | undefined, startedMs: number): void {
     const kind = value === undefined ? 'delete' : 'put';
     this.acknowledged.push({ name, kind, ...(kind === 'put' ? { resourceVersion } : {}) });
     const nowMs = performance.now();
     if (!Number.isNaN(this.#lastAckMs)) this.#longestPauseMs = Math.max(this.#longestPauseMs, nowMs - this.#lastAckMs);
     this.#lastAckMs = nowMs;
-    this.#newestBegunMs = Math.max(this.#newestBegunMs, begunMs);
+    this.#newestAckedStartMs = Math.max(this.#newestAckedStartMs, startedMs);
   }
 
-  #leaveAlone(known: Known, value: string | undefined, error: Error): void {
-    known.perhaps = { value };
+  #markIndeterminate(known: ExpectedState, value: string | undefined, error: Error): void {
+    known.indeterminate = { value };
     this.#unknown++;
     const isExpected = !(error instanceof ServerError) || [500, 502, 503, 504].includes(error.status.code ?? 0);
-    if (!isExpected && this.odd.length < 10) this.odd.push(error.message);
+    if (!isExpected && this.unexpected.length < 10) this.unexpected.push(error.message);
   }
 
   #at(name?: string): string {
     return `/api/v1/namespaces/${this.namespace}/configmaps${name ? `/${name}` : ''}`;
   }
 
-  async #call(method: string, where: string, body?: unknown): Promise<Answered> {
+  async #call(method: string, where: string, body?: unknown): Promise<WriteResponse> {
     const response = await this.client.open(method, where, { body }, deadlineMs);
-    return JSON.parse(await text(response)) as Answered;
+    return JSON.parse(await text(response)) as WriteResponse;
   }
 }
 
 /** Nothing was done: the same write may be tried again. */
-function isRefusal(error: unknown): boolean {
+function isThrottled(error: unknown): boolean {
   return error instanceof ServerError && error.status.code === 429;
 }

@@ -3,7 +3,7 @@ import { durationText } from './durations.js';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { columnsOf } from '../k/table.js';
-import { type Action, actionText, lastsMs } from './actions.js';
+import { type Action, actionText, actionDurationMs } from './actions.js';
 import { ClusterFaults } from './cluster-faults.js';
 
 export function act(action: Action, options: OperatorOptions): Promise<void> {
@@ -11,7 +11,10 @@ export function act(action: Action, options: OperatorOptions): Promise<void> {
     const { lines } = await faults.act(action);
     const isEnding = action.kind === 'bus';
     return isEnding
-      ? [...lines, `It ends by itself after ${durationText(lastsMs(action))}; \`troupe chaos calm\` ends it now.`]
+      ? [
+          ...lines,
+          `It ends by itself after ${durationText(actionDurationMs(action))}; \`troupe chaos calm\` ends it now.`,
+        ]
       : [...lines];
   });
 }

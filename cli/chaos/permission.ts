@@ -5,23 +5,23 @@ import { SettingsError } from '../cluster/settings.js';
 const record = 'chaos';
 const [allowed, refused] = ['allowed', 'refused'];
 
-export interface ChaosWish {
+export interface ChaosSettings {
   readonly cluster: string;
   readonly allowChaos?: boolean;
 }
 
 /** Of a host. Throws SettingsError where the flag is given and the cluster was founded without it. */
-export async function recordChaos(store: Pick<SnapshotStore, 'keepRecord'>, wish: ChaosWish): Promise<void> {
-  const bytes = Buffer.from(wish.allowChaos ? allowed : refused);
-  assertAllowed(await store.keepRecord(record, bytes), wish);
+export async function recordChaos(store: Pick<SnapshotStore, 'keepRecord'>, settings: ChaosSettings): Promise<void> {
+  const bytes = Buffer.from(settings.allowChaos ? allowed : refused);
+  assertAllowed(await store.keepRecord(record, bytes), settings);
 }
 
 /** Of a gateway, after a host has been there. Throws SettingsError likewise. */
-export async function checkChaos(store: Pick<SnapshotStore, 'getRecord'>, wish: ChaosWish): Promise<void> {
-  assertAllowed(await store.getRecord(record), wish);
+export async function checkChaos(store: Pick<SnapshotStore, 'getRecord'>, settings: ChaosSettings): Promise<void> {
+  assertAllowed(await store.getRecord(record), settings);
 }
 
-function assertAllowed(recorded: Uint8Array | undefined, { cluster, allowChaos }: ChaosWish): void {
+function assertAllowed(recorded: Uint8Array | undefined, { cluster, allowChaos }: ChaosSettings): void {
   if (!allowChaos || (recorded && Buffer.from(recorded).toString() === allowed)) return;
   throw new SettingsError(
     `cluster ${cluster} was founded without --allow-chaos, and never takes faults on purpose: leave the flag out, or found another cluster with --cluster NAME --allow-chaos`,

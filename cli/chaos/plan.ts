@@ -3,7 +3,7 @@
  * that a selector names is struck is drawn from the same seed.
  */
 import { readSettings } from '../../schemas/yaml/read-settings.js';
-import { type Action, actionOf } from './actions.js';
+import { type Action, parseAction } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs } from './durations.js';
 import type { SeededRandom } from './seeded-random.js';
@@ -31,7 +31,7 @@ interface Rate {
   readonly action: Action;
 }
 
-export interface Planned {
+export interface ScheduledFault {
   readonly atMs: number;
   readonly action: Action;
 }
@@ -43,8 +43,8 @@ const defaults = { calm: '30s', writesPerSecond: 20 } as const;
 export function planOf(text: Uint8Array | string): Plan {
   const plan = mapping(parsed(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
   const load = mapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
-  const steps = list(plan['steps'], 'steps').map((step, i) => stepOf(step, `steps[${i}]`));
-  const rates = list(plan['rates'], 'rates').map((rate, i) => rateOf(rate, `rates[${i}]`));
+  const steps = list(plan['steps'], 'steps').map((step, i) => parseStep(step, `steps[${i}]`));
+  const rates = list(plan['rates'], 'rates').map((rate, i) => parseRate(rate, `rates[${i}]`));
   if (steps.length + rates.length === 0) throw new ChaosError('the plan does nothing: write steps, rates or both');
   const stepsMs = steps.reduce((sum, { afterMs }) => sum + afterMs, 0);
   if (plan['for'] === undefined && rates.length > 0)
@@ -66,8 +66,8 @@ export function planOf(text: Uint8Array | string): Plan {
 }
 
 /** What happens when, from the seed alone. */
-export function scheduleOf({ forMs, steps, rates }: Plan, random: SeededRandom): Planned[] {
-  const planned: Planned[] = [];
+export function buildSchedule({ forMs, steps, rates }: Plan, random: SeededRandom): ScheduledFault[] {
+  const planned: ScheduledFault[] = [];
   let atMs = 0;
   for (const { afterMs, action } of steps) planned.push({ atMs: (atMs += afterMs), action });
   for (const { everyMs, action } of rates) {
@@ -78,7 +78,7 @@ export function scheduleOf({ forMs, steps, rates }: Plan, random: SeededRandom):
   return planned.sort((a, b) => a.atMs - b.atMs);
 }
 
-function stepOf(value: unknown, where: string): Step {
+function parseStep(value: unknown, where: string): Step {
   const step = mapping(value, where, ['after', 'do']);
   return {
     afterMs: duration(step['after'] ?? '0s', `${where}.after`, limits.forMsMax),
@@ -86,7 +86,7 @@ function stepOf(value: unknown, where: string): Step {
   };
 }
 
-function rateOf(value: unknown, where: string): Rate {
+function parseRate(value: unknown, where: string): Rate {
   const rate = mapping(value, where, ['every', 'do']);
   const everyMs = duration(rate['every'], `${where}.every`, limits.forMsMax);
   if (everyMs < 100) throw new ChaosError(`${where}.every is at least 100ms`);
@@ -95,7 +95,7 @@ function rateOf(value: unknown, where: string): Rate {
 
 function action(value: unknown, where: string): Action {
   if (typeof value !== 'string') throw new ChaosError(`${where}.do is missing, e.g. do: kill host h1`);
-  return within(`${where}.do`, () => actionOf(value));
+  return within(`${where}.do`, () => parseAction(value));
 }
 
 function duration(value: unknown, where: string, mostMs: number): number {

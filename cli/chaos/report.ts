@@ -1,8 +1,8 @@
 /** What a run of chaos did and found, as lines of text. */
 import { columnsOf } from '../k/table.js';
-import type { LoadFigures } from './load.js';
+import type { LoadStats } from './load.js';
 
-export interface FaultDone {
+export interface FaultRecord {
   readonly atMs: number;
   readonly action: string;
   /** Whom it struck: `host h1`; undefined where it was left out, with `why`. */
@@ -23,9 +23,9 @@ export interface RunReport {
   readonly seed: number;
   readonly lastedMs: number;
   readonly endedEarly: boolean;
-  readonly faults: readonly FaultDone[];
+  readonly faults: readonly FaultRecord[];
   readonly checks: readonly Check[];
-  readonly traffic?: LoadFigures | undefined;
+  readonly traffic?: LoadStats | undefined;
 }
 
 /** A broken invariant, or a fault that the cluster did not get over. */
@@ -33,7 +33,7 @@ export function hasFailed({ checks, faults }: RunReport): boolean {
   return checks.some(({ verdict }) => verdict === 'broken') || faults.some((fault) => isUnrecovered(fault));
 }
 
-export function slowestOf(faults: readonly FaultDone[]): FaultDone | undefined {
+export function slowestOf(faults: readonly FaultRecord[]): FaultRecord | undefined {
   return faults.filter(({ recoveryMs }) => recoveryMs !== undefined).sort((a, b) => b.recoveryMs! - a.recoveryMs!)[0];
 }
 
@@ -56,23 +56,24 @@ export function reportLines(report: RunReport): string[] {
   ];
 }
 
-function faultRow(fault: FaultDone): string[] {
+function faultRow(fault: FaultRecord): string[] {
   const { atMs, action, struck, why, recoveryMs } = fault;
   const recovered = recoveryMs === undefined ? (isUnrecovered(fault) ? 'NOT' : '-') : seconds(recoveryMs);
   return [seconds(atMs), action, struck ?? `left out: ${why}`, recovered];
 }
 
-function trafficLine({ acknowledged, unknown, refused, longestPauseMs, slowestWriteMs }: LoadFigures): string {
+function trafficLine({ acknowledged, unknown, refused, longestPauseMs, slowestWriteMs }: LoadStats): string {
   return `Writes: ${acknowledged} acknowledged, ${unknown} with unknown outcome, ${refused} refused for a while; the slowest took ${seconds(slowestWriteMs)}, the longest pause of all ${seconds(longestPauseMs)}`;
 }
 
-function slowestLine(faults: readonly FaultDone[]): string {
+function slowestLine(faults: readonly FaultRecord[]): string {
   const slowest = slowestOf(faults);
   return slowest
     ? `Slowest recovery: ${seconds(slowest.recoveryMs!)}, of ${slowest.action} (${slowest.struck}) at ${seconds(slowest.atMs)}`
     : 'Slowest recovery: none was seen';
 }
 
-const isUnrecovered = ({ struck, recoveryMs }: FaultDone): boolean => struck !== undefined && recoveryMs === undefined;
+const isUnrecovered = ({ struck, recoveryMs }: FaultRecord): boolean =>
+  struck !== undefined && recoveryMs === undefined;
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 const count = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`;

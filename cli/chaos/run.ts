@@ -4,17 +4,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import { Progress } from '../progress.js';
-import { actionText, lastsMs } from './actions.js';
+import { actionText, actionDurationMs } from './actions.js';
 import * as checks from './checks.js';
 import { ChaosError } from './chaos-error.js';
 import { ClusterFaults, type Outcome } from './cluster-faults.js';
 import { durationText } from './durations.js';
 import { ChaosLoad } from './load.js';
-import { type Plan, type Planned, planOf, scheduleOf } from './plan.js';
-import { type Check, type FaultDone, hasFailed, reportLines, type RunReport } from './report.js';
+import { type Plan, type ScheduledFault, planOf, buildSchedule } from './plan.js';
+import { type Check, type FaultRecord, hasFailed, reportLines, type RunReport } from './report.js';
 import { SeededRandom } from './seeded-random.js';
-import { type Ownership, ShardRecord } from './shard-record.js';
-import { WatchRecord } from './watch-record.js';
+import { type Ownership, ShardChecker } from './shard-checker.js';
+import { WatchChecker } from './watch-checker.js';
 
 export interface RunOptions extends OperatorOptions {
   readonly plan: string;
@@ -34,23 +34,23 @@ export async function run(options: RunOptions): Promise<void> {
   const plan = planOf(contents(options.plan));
   const operator = await Operator.connect(options);
   const progress = new Progress();
-  const early = endsEarly(progress);
+  const interrupt = handleInterrupt(progress);
   try {
     const client = await clientFor(options, plan, progress);
     const seed = options.seed ?? plan.seed ?? Math.floor(Math.random() * 2 ** 31);
-    const report = await new ChaosRun(plan, seed, operator, client, progress, early).run();
+    const report = await new ChaosRun(plan, seed, operator, client, progress, interrupt).run();
     client?.close();
     process.stdout.write(
       options.output === 'json' ? `${JSON.stringify(report, null, 2)}\n` : `${reportLines(report).join('\n')}\n`,
     );
     if (hasFailed(report)) process.exitCode = 1;
   } finally {
-    early.stop();
+    interrupt.stop();
     await operator.close();
   }
 }
 
-interface Early {
+interface Interrupt {
   readonly signal: AbortSignal;
   stop(): void;
 }
@@ -63,16 +63,16 @@ interface Recovering {
 class ChaosRun {
   readonly #random: SeededRandom;
   readonly #faults: ClusterFaults;
-  readonly #shards = new ShardRecord();
-  readonly #done: FaultDone[] = [];
-  readonly #struckHosts = new Set<string>();
+  readonly #shards = new ShardChecker();
+  readonly #done: FaultRecord[] = [];
+  readonly #faultedHosts = new Set<string>();
   readonly #load: ChaosLoad | undefined;
-  readonly #watch: WatchRecord | undefined;
+  readonly #watch: WatchChecker | undefined;
   readonly #namespace: string;
   #recovering: Recovering[] = [];
   #owned: Ownership = { shards: 0, withoutOwner: [] };
   /** At the end of the calm. Later looks may find shards on their way back to a host that has come again. */
-  #ownedInCalm = this.#owned;
+  #ownedAfterRecovery = this.#owned;
   #pausedUntilMs = 0;
   #startedMs = 0;
   #isOver = false;
@@ -83,19 +83,19 @@ class ChaosRun {
     private readonly operator: Operator,
     private readonly client: ClusterClient | undefined,
     private readonly progress: Progress,
-    private readonly early: Early,
+    private readonly interrupt: Interrupt,
   ) {
     this.#random = new SeededRandom(seed);
     this.#faults = new ClusterFaults(operator, this.#random);
     this.#namespace = `chaos-${process.pid.toString(36)}-${seed.toString(36)}`;
     if (!client) return;
     this.#load = new ChaosLoad(client, this.#namespace, plan.writesPerSecond);
-    this.#watch = new WatchRecord(client, this.#namespace);
+    this.#watch = new WatchChecker(client, this.#namespace);
   }
 
   async run(): Promise<RunReport> {
     const processes = await this.#faults.processes();
-    const schedule = scheduleOf(this.plan, this.#random);
+    const schedule = buildSchedule(this.plan, this.#random);
     const whole = durationText(Math.round(this.plan.forMs / 1_000) * 1_000);
     this.progress.say(
       `Chaos in cluster ${this.operator.cluster}, seed ${this.seed}: ${schedule.length} faults in ${whole}, ${processes.length} hosts and gateways take them. Ctrl-C ends all.`,
@@ -107,22 +107,22 @@ class ChaosRun {
     const sampling = this.#sampleUntilOver();
     await this.#followPlan(schedule);
     const lastedMs = this.#sinceStart();
-    await this.#calmDown();
+    await this.#recover();
     this.#isOver = true;
     await sampling;
     return this.#report(lastedMs);
   }
 
-  async #followPlan(schedule: readonly Planned[]): Promise<void> {
+  async #followPlan(schedule: readonly ScheduledFault[]): Promise<void> {
     for (const planned of schedule) {
       await this.#until(planned.atMs);
-      if (this.early.signal.aborted) return;
-      await this.#strike(planned);
+      if (this.interrupt.signal.aborted) return;
+      await this.#inject(planned);
     }
     await this.#until(this.plan.forMs);
   }
 
-  async #strike({ action }: Planned): Promise<void> {
+  async #inject({ action }: ScheduledFault): Promise<void> {
     const atMs = this.#sinceStart();
     const text = actionText(action);
     try {
@@ -136,17 +136,17 @@ class ChaosRun {
         action: text,
         struck: isBus ? `${outcome.lines.length} processes` : `${outcome.what} ${outcome.name}`,
       });
-      const fromMs = performance.now() + (isBus ? lastsMs(action) : effectMs);
+      const fromMs = performance.now() + (isBus ? actionDurationMs(action) : effectMs);
       this.#recovering.push({ index: this.#done.length - 1, fromMs });
-      this.#say(isBus ? `${text}, in ${outcome.lines.length} processes` : `${text}: ${outcome.lines.join('; ')}`);
+      this.#log(isBus ? `${text}, in ${outcome.lines.length} processes` : `${text}: ${outcome.lines.join('; ')}`);
     } catch (error) {
       this.#done.push({ atMs, action: text, why: (error as Error).message });
-      this.#say(`left out: ${text}: ${(error as Error).message}`);
+      this.#log(`left out: ${text}: ${(error as Error).message}`);
     }
   }
 
   #note({ what, name }: Outcome): void {
-    if (what === 'host') this.#struckHosts.add(name);
+    if (what === 'host') this.#faultedHosts.add(name);
   }
 
   async #sampleUntilOver(): Promise<void> {
@@ -154,27 +154,27 @@ class ChaosRun {
       const beganMs = performance.now();
       const seen = await this.operator.hosts(sampleMs).catch(() => undefined);
       // Nobody answers: every shard that we know of is without an owner now.
-      if (seen) this.#owned = this.#shards.take(seen.reports);
-      if (seen && this.#owned.withoutOwner.length === 0) this.#recovered(beganMs);
+      if (seen) this.#owned = this.#shards.observe(seen.reports);
+      if (seen && this.#owned.withoutOwner.length === 0) this.#markRecovered(beganMs);
       await pause(sampleEveryMs);
     }
   }
 
-  #recovered(lookedMs: number): void {
+  #markRecovered(sampledMs: number): void {
     const nowMs = performance.now();
     const [over, left] = [[] as Recovering[], [] as Recovering[]];
     for (const one of this.#recovering)
-      (one.fromMs <= lookedMs && (this.#load?.wasAckedSince(one.fromMs) ?? true) ? over : left).push(one);
+      (one.fromMs <= sampledMs && (this.#load?.wasAckedSince(one.fromMs) ?? true) ? over : left).push(one);
     this.#recovering = left;
     for (const { index, fromMs } of over) {
       const fault = this.#done[index]!;
       this.#done[index] = { ...fault, recoveryMs: nowMs - fromMs };
-      this.#say(`recovered after ${((nowMs - fromMs) / 1_000).toFixed(1)} s from ${fault.action}`);
+      this.#log(`recovered after ${((nowMs - fromMs) / 1_000).toFixed(1)} s from ${fault.action}`);
     }
   }
 
   /** Ends what is on, wakes nobody early, and gives the cluster its time. */
-  async #calmDown(): Promise<void> {
+  async #recover(): Promise<void> {
     this.progress.say('All faults end.');
     await this.#faults
       .calm()
@@ -189,13 +189,13 @@ class ChaosRun {
     const endMs = performance.now() + this.plan.calmMs;
     while (performance.now() < endMs && (this.#recovering.length > 0 || this.#owned.withoutOwner.length > 0))
       await pause(sampleEveryMs);
-    this.#ownedInCalm = this.#owned;
+    this.#ownedAfterRecovery = this.#owned;
     await this.#load?.stop();
-    await this.#watchCatchesUp();
+    await this.#waitForWatch();
     await this.#watch?.stop();
   }
 
-  async #watchCatchesUp(): Promise<void> {
+  async #waitForWatch(): Promise<void> {
     const [watch, load] = [this.#watch, this.#load];
     const endMs = performance.now() + watchLagMs;
     while (watch && load && watch.missing(load.acknowledged).length > 0 && performance.now() < endMs)
@@ -209,15 +209,15 @@ class ChaosRun {
       cluster: this.operator.cluster,
       seed: this.seed,
       lastedMs,
-      endedEarly: this.early.signal.aborted,
+      endedEarly: this.interrupt.signal.aborted,
       faults: this.#done,
       checks: [
         ...ofApi,
-        checks.ownerCheck(this.#ownedInCalm),
+        checks.ownerCheck(this.#ownedAfterRecovery),
         checks.claimCheck(this.#shards),
-        checks.leaseCheck(this.#shards, this.#struckHosts, lastedMs),
+        checks.leaseCheck(this.#shards, this.#faultedHosts, lastedMs),
       ],
-      traffic: this.#load?.figures(),
+      traffic: this.#load?.stats(),
     };
   }
 
@@ -234,20 +234,20 @@ class ChaosRun {
 
   async #until(atMs: number): Promise<void> {
     const leftMs = atMs - this.#sinceStart();
-    if (leftMs > 0) await pause(leftMs, undefined, { signal: this.early.signal }).catch(() => {});
+    if (leftMs > 0) await pause(leftMs, undefined, { signal: this.interrupt.signal }).catch(() => {});
   }
 
   #sinceStart(): number {
     return performance.now() - this.#startedMs;
   }
 
-  #say(line: string): void {
+  #log(line: string): void {
     this.progress.say(`${(this.#sinceStart() / 1_000).toFixed(1).padStart(7)} s  ${line}`);
   }
 }
 
 /** Ctrl-C ends the faults and still tells what was found; once more ends at once. */
-function endsEarly(progress: Progress): Early {
+function handleInterrupt(progress: Progress): Interrupt {
   const controller = new AbortController();
   const onSignal = () => {
     if (controller.signal.aborted) process.exit(130);

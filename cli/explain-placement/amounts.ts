@@ -27,7 +27,7 @@ function bytesText(bytes: number): string {
 }
 
 /** `cpu 500m, memory 1Gi`, or `nothing`. */
-export function asksText(asks: Readonly<Record<string, number>>): string {
-  const said = Object.entries(asks).filter(([, amount]) => amount > 0);
-  return said.map(([resource, amount]) => `${resource} ${amountText(resource, amount)}`).join(', ') || 'nothing';
+export function requestsText(asks: Readonly<Record<string, number>>): string {
+  const requested = Object.entries(asks).filter(([, amount]) => amount > 0);
+  return requested.map(([resource, amount]) => `${resource} ${amountText(resource, amount)}`).join(', ') || 'nothing';
 }

@@ -39,17 +39,17 @@ function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly 
   throw new Error(`${JSON.stringify(text)} is no pod: write its name, or daemonset/NAME, and the namespace after -n`);
 }
 
-interface Told {
+interface ExplainResult {
   readonly explained: object;
   readonly lines: readonly string[];
 }
 
-async function explainPod(client: ClusterClient, pod: string, namespace: string): Promise<Told> {
+async function explainPod(client: ClusterClient, pod: string, namespace: string): Promise<ExplainResult> {
   const explained = await read(client, pod, namespace);
   return { explained, lines: placementLines(explained) };
 }
 
-async function explainDaemonSet(client: ClusterClient, name: string, namespace: string): Promise<Told> {
+async function explainDaemonSet(client: ClusterClient, name: string, namespace: string): Promise<ExplainResult> {
   const where = `namespaces/${encodeURIComponent(namespace)}`;
   const listOf = async <T extends KubeObject>(path: string) =>
     (await client.get<{ readonly items: readonly T[] }>(`/api/v1/${path}`)).items;

@@ -8,7 +8,7 @@ import type {
 } from '../../schemas/messages/placement.js';
 import { isForOther } from '../../schemas/meta/node-hurdles.js';
 import { columnsOf } from '../k/table.js';
-import { asksText } from './amounts.js';
+import { requestsText } from './amounts.js';
 import { namesText, remedyRows } from './remedies.js';
 
 type Shown = Omit<PlacementExplained, 'kind'>;
@@ -19,8 +19,8 @@ export function placementLines(shown: Shown): string[] {
   const { held, now } = shown;
   return [
     ...headLines(shown),
-    ...(held ? ['', ...heldLines(held)] : []),
-    ...(now ? ['', ...nowLines(shown, now)] : []),
+    ...(held ? ['', ...lastAuctionLines(held)] : []),
+    ...(now ? ['', ...dryRunLines(shown, now)] : []),
   ];
 }
 
@@ -28,16 +28,16 @@ function headLines(shown: Shown): string[] {
   const { pod, asks, schedulerName, priority, nominatedNode } = shown;
   const facts: [string, string][] = [
     ['Pod', pod],
-    ['Asks for', asksText(asks)],
+    ['Asks for', requestsText(asks)],
     ['Profile', schedulerName],
     ['Priority', String(priority)],
     ...(nominatedNode ? [['Kept for it', nominatedNode] as [string, string]] : []),
-    ['Stands', standingText(shown)],
+    ['Stands', statusText(shown)],
   ];
   return facts.map(([name, text]) => `${`${name}:`.padEnd(14)}${text}`);
 }
 
-function standingText({ standing, node, message, schedulerName, profiles, held }: Shown): string {
+function statusText({ standing, node, message, schedulerName, profiles, held }: Shown): string {
   switch (standing) {
     case 'bound':
       return `runs on ${node}`;
@@ -54,7 +54,7 @@ function standingText({ standing, node, message, schedulerName, profiles, held }
   }
 }
 
-function heldLines({ at, pods, pools, asked, awarded, node }: AuctionHeld): string[] {
+function lastAuctionLines({ at, pods, pools, asked, awarded, node }: AuctionHeld): string[] {
   const alike = pods === 1 ? 'of this pod alone' : `of ${pods} equal pods, ${awarded} of which got places`;
   const outcome = node ? `this one was awarded ${node}` : 'nobody took this one';
   return [
@@ -63,7 +63,7 @@ function heldLines({ at, pods, pools, asked, awarded, node }: AuctionHeld): stri
   ];
 }
 
-function nowLines(shown: Shown, now: AuctionNow): string[] {
+function dryRunLines(shown: Shown, now: AuctionNow): string[] {
   const { nodes, silentNodes, fitting, pools } = now;
   const silent = silentNodes > 0 ? `, and nobody speaks for ${counted(silentNodes, 'other')} now` : '';
   const without = shown.standing === 'bound' ? ', had it no place yet' : '';

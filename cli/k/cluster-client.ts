@@ -109,7 +109,7 @@ export class ClusterClient {
         ...(secure ? { agent: this.#agent } : {}),
       };
       const request = (secure ? https : http).request(url, options, (response) => {
-        void answered(response).then(resolve, reject);
+        void rejectErrorStatus(response).then(resolve, reject);
       });
       request.on('timeout', () => request.destroy(new Error(`no answer in ${timeoutMs / 1000} s`)));
       request.on('error', (error: NodeJS.ErrnoException) => reject(new Error(connectionProblem(error, this.server))));
@@ -140,13 +140,13 @@ function loadInto(config: KubeConfig, { kubeconfig, data }: ConnectOptions): Kub
   return config;
 }
 
-async function answered(response: IncomingMessage): Promise<IncomingMessage> {
+async function rejectErrorStatus(response: IncomingMessage): Promise<IncomingMessage> {
   if ((response.statusCode ?? 0) < 400) return response;
-  throw await refusalOf(response);
+  throw await readServerError(response);
 }
 
 /** Reads what the server says about a refusal. */
-export async function refusalOf(response: IncomingMessage): Promise<ServerError> {
+export async function readServerError(response: IncomingMessage): Promise<ServerError> {
   const code = response.statusCode ?? 0;
   const body = await text(response);
   let status: Status;

@@ -4,12 +4,12 @@
 const common = ['-n', '--namespace', '--kubeconfig', '--data'];
 
 /** `-n shop get pods` becomes `get -n shop pods`, and `exec pod ls -l` gets the `--` that the shell's or npm's own parsing may have eaten. */
-export function inOrder(args: readonly string[]): readonly string[] {
+export function normalizeArgs(args: readonly string[]): readonly string[] {
   const [flag = ''] = args;
   const [name = ''] = flag.split('=');
   if (!common.includes(name)) return withSeparator(args);
   const length = name === flag ? 2 : 1;
-  const [command, ...rest] = inOrder(args.slice(length));
+  const [command, ...rest] = normalizeArgs(args.slice(length));
   return command === undefined ? args : [command, ...args.slice(0, length), ...rest];
 }
 
@@ -20,7 +20,7 @@ function withSeparator(args: readonly string[]): readonly string[] {
 }
 
 /** Undefined for a command that is there. */
-export function whyUnknown([command = '-']: readonly string[], known: readonly string[]): string | undefined {
+export function checkCommand([command = '-']: readonly string[], known: readonly string[]): string | undefined {
   if (command.startsWith('-') || known.includes(command)) return undefined;
   return `error: the small client has no command ${JSON.stringify(command)}, only ${known.join(', ')}. kubectl has them all: https://kubernetes.io/docs/tasks/tools/`;
 }

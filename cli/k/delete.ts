@@ -19,7 +19,7 @@ export interface DeleteOptions {
 }
 
 /** An object that a command line names. */
-export interface Doomed {
+export interface ObjectRef {
   readonly type: ResourceType;
   readonly name: string;
   readonly where: string;
@@ -28,11 +28,11 @@ export interface Doomed {
 const pollMs = 250;
 
 export async function remove(session: Session, args: readonly string[], options: DeleteOptions): Promise<number> {
-  const doomed = options.filename ? fromFiles(session, options) : await fromArguments(session, args, options);
-  if (doomed.length === 0) process.stderr.write('No resources found\n');
-  const uids = new Map<Doomed, string | undefined>();
+  const refs = options.filename ? resolveFiles(session, options) : await resolveArguments(session, args, options);
+  if (refs.length === 0) process.stderr.write('No resources found\n');
+  const uids = new Map<ObjectRef, string | undefined>();
   let failed = 0;
-  for (const one of doomed) {
+  for (const one of refs) {
     try {
       uids.set(one, await removeOne(session, one, options));
     } catch (error) {
@@ -42,20 +42,20 @@ export async function remove(session: Session, args: readonly string[], options:
       failed++;
     }
   }
-  if (options.wait) for (const [{ where }, uid] of uids) await untilGone(session, where, uid);
+  if (options.wait) for (const [{ where }, uid] of uids) await waitForDeletion(session, where, uid);
   return failed > 0 ? 1 : 0;
 }
 
-function fromFiles(session: Session, { filename = [], namespace }: DeleteOptions): Doomed[] {
+function resolveFiles(session: Session, { filename = [], namespace }: DeleteOptions): ObjectRef[] {
   return readManifests(filename).map((object) => targetOf(session, object, namespace));
 }
 
-export async function fromArguments(
+export async function resolveArguments(
   session: Session,
   args: readonly string[],
   { all, selector }: Pick<DeleteOptions, 'all' | 'selector'>,
-): Promise<Doomed[]> {
-  const doomed: Doomed[] = [];
+): Promise<ObjectRef[]> {
+  const refs: ObjectRef[] = [];
   for (const { type, names } of session.types.targets(args)) {
     if (names.length === 0 && !all && !selector)
       throw new Error('error: resource(s) were provided, but no name was specified (or use --all or -l)');
@@ -65,15 +65,15 @@ export async function fromArguments(
         : (await session.client.get<{ items: ApiObject[] }>(session.at(type), { labelSelector: selector })).items.map(
             ({ metadata }) => metadata.name,
           );
-    doomed.push(...found.map((name) => ({ type, name, where: session.at(type, name) })));
+    refs.push(...found.map((name) => ({ type, name, where: session.at(type, name) })));
   }
-  return doomed;
+  return refs;
 }
 
 /** Answers with the uid of what is going. */
 async function removeOne(
   session: Session,
-  { type, name, where }: Doomed,
+  { type, name, where }: ObjectRef,
   options: DeleteOptions,
 ): Promise<string | undefined> {
   const { force, cascade } = options;
@@ -93,7 +93,7 @@ async function removeOne(
 }
 
 /** Another object of the same name is not ours to wait for. */
-async function untilGone(session: Session, where: string, uid: string | undefined): Promise<void> {
+async function waitForDeletion(session: Session, where: string, uid: string | undefined): Promise<void> {
   for (;;) {
     try {
       const object = await session.client.get<ApiObject>(where);

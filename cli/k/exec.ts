@@ -1,7 +1,7 @@
 /** `exec`: a command in a container, over the WebSocket protocol `v5.channel.k8s.io`; its exit code becomes ours. */
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import WebSocket from 'ws';
-import { refusalOf, type Status } from './cluster-client.js';
+import { readServerError, type Status } from './cluster-client.js';
 import { chooseContainer, choosePod } from './pod-choice.js';
 import type { Session } from './session.js';
 
@@ -34,10 +34,10 @@ export async function exec(
   });
   for (const word of command) query.append('command', word);
   const where = `${session.at(session.types.named('pods'), pod.metadata.name)}/exec?${query.toString()}`;
-  return converse(session, where, { stdin: options.stdin === true, tty });
+  return streamExec(session, where, { stdin: options.stdin === true, tty });
 }
 
-async function converse(
+async function streamExec(
   session: Session,
   where: string,
   { stdin, tty }: { stdin: boolean; tty: boolean },
@@ -48,7 +48,7 @@ async function converse(
     const made = new WebSocket(uri, protocols, options);
     made.on(
       'unexpected-response',
-      (_request, response) => void refusalOf(response).then(refused.reject, refused.reject),
+      (_request, response) => void readServerError(response).then(refused.reject, refused.reject),
     );
     return made as Socket;
   });

@@ -33,7 +33,7 @@ async function printTables(session: Session, targets: readonly Target[], options
   for (const target of targets) {
     const printer = new TablePrinter(viewOf(target.type, options, hasMany));
     const lines: string[] = [];
-    for (const where of placesOf(session, target, options)) {
+    for (const where of pathsOf(session, target, options)) {
       try {
         const table = await session.client.json<Table>('GET', where, { query: queryOf(options), accept: tableType });
         if (table.rows.length > 0) lines.push(...printer.lines(table));
@@ -57,7 +57,7 @@ function nothingFound(session: Session, targets: readonly Target[], options: Get
 async function printObjects(session: Session, targets: readonly Target[], options: GetOptions): Promise<number> {
   const found: ApiObject[] = [];
   for (const target of targets) {
-    for (const where of placesOf(session, target, options)) {
+    for (const where of pathsOf(session, target, options)) {
       const answer = await session.client.get<ApiObject & Partial<ObjectList>>(where, queryOf(options));
       const { kind } = target.type;
       const apiVersion = apiVersionOf(target.type);
@@ -112,7 +112,7 @@ function onlyOne(targets: readonly Target[]): Target {
   return target;
 }
 
-function placesOf(session: Session, { type, names }: Target, { allNamespaces }: GetOptions): string[] {
+function pathsOf(session: Session, { type, names }: Target, { allNamespaces }: GetOptions): string[] {
   if (names.length === 0) return [pathOf(type, allNamespaces ? undefined : session.namespace)];
   if (allNamespaces) throw new Error('a resource cannot be retrieved by name across all namespaces');
   return names.map((name) => session.at(type, name));

@@ -18,8 +18,8 @@ export interface LogsOptions {
 
 export async function logs(session: Session, arg: string | undefined, options: LogsOptions): Promise<number> {
   if (!arg === !options.selector) throw new Error('error: name one pod, or select pods with -l');
-  const tell = (choice: string) => void process.stderr.write(choice);
-  const pods = arg ? [await choosePod(session, arg, tell)] : await podsOf(session, options.selector!);
+  const onChoice = (choice: string) => void process.stderr.write(choice);
+  const pods = arg ? [await choosePod(session, arg, onChoice)] : await podsOf(session, options.selector!);
   if (options.follow) await Promise.all(pods.map((pod) => print(session, pod, options)));
   else for (const pod of pods) await print(session, pod, options);
   return 0;

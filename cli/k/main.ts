@@ -4,13 +4,13 @@ import { commandStart, commandText } from '../command-line.js';
 import { helpAsFlag } from '../help-word.js';
 import { shownExample } from '../installation.js';
 import type { ApplyOptions } from './apply.js';
-import { inOrder, whyUnknown } from './command-words.js';
+import { normalizeArgs, checkCommand } from './command-words.js';
 import type { CreateOptions } from './create.js';
 import type { DeleteOptions } from './delete.js';
 import type { ExecOptions } from './exec.js';
 import type { GetOptions } from './get.js';
 import type { LogsOptions } from './logs.js';
-import { whyFlagsAreLost } from './lost-flags.js';
+import { checkNpmFlags } from './npm-flags.js';
 import type { RolloutOptions } from './rollout.js';
 import type { CommonOptions, Session } from './session.js';
 import type { WaitOptions } from './wait.js';
@@ -25,12 +25,12 @@ export async function k(args: readonly string[]): Promise<number> {
     code = result;
   });
   try {
-    const words = inOrder(helpAsFlag(args));
+    const words = normalizeArgs(helpAsFlag(args));
     const names = program.commands.map((command) => command.name());
-    const unknown = whyUnknown(words, names);
+    const unknown = checkCommand(words, names);
     if (unknown) throw new Error(unknown);
     const chosen = program.commands.find((command) => command.name() === words[0]);
-    const lost = whyFlagsAreLost(chosen, process.env);
+    const lost = checkNpmFlags(chosen, process.env);
     if (lost) throw new Error(lost);
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {

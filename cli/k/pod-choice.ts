@@ -7,7 +7,7 @@ const defaultContainer = 'kubectl.kubernetes.io/default-container';
 export async function choosePod(
   session: Session,
   arg: string,
-  tell: (choice: string) => void = () => {},
+  onChoice: (choice: string) => void = () => {},
 ): Promise<ApiObject> {
   const [target] = session.types.targets(arg.includes('/') ? [arg] : ['pods', arg]);
   const { type, names } = target!;
@@ -23,7 +23,7 @@ export async function choosePod(
   );
   const [first] = pods.toSorted((a, b) => Number(isRunning(b)) - Number(isRunning(a)));
   if (!first) throw new Error(`error: ${arg} has no pods`);
-  if (pods.length > 1) tell(`Found ${pods.length} pods, using pod/${first.metadata.name}\n`);
+  if (pods.length > 1) onChoice(`Found ${pods.length} pods, using pod/${first.metadata.name}\n`);
   return first;
 }
 

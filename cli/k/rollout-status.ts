@@ -16,7 +16,7 @@ export async function rolloutStatus(
   const { client } = session;
   const query = { fieldSelector: `metadata.name=${names[0]}` };
   const object = await client.get<ApiObject>(session.at(type, names[0]));
-  let shown = tell(session, rolloutStatusOf(object), '');
+  let shown = printIfChanged(session, rolloutStatusOf(object), '');
   if (!watch || shown.done) return 0;
   const call = { query: { ...query, watch: '1', resourceVersion: object.metadata.resourceVersion } };
   for await (const { type: change, object: next } of jsonLines<WatchEvent<ApiObject & Status>>(
@@ -25,13 +25,13 @@ export async function rolloutStatus(
     if (change === 'BOOKMARK') continue;
     if (change === 'ERROR') throw new ServerError(next as Status);
     if (change === 'DELETED') throw new Error('error: object has been deleted');
-    shown = tell(session, rolloutStatusOf(next), shown.message);
+    shown = printIfChanged(session, rolloutStatusOf(next), shown.message);
     if (shown.done) return 0;
   }
   throw new Error('error: the watch ended before the rollout did');
 }
 
-function tell(session: Session, now: RolloutStatus, before: string): RolloutStatus {
+function printIfChanged(session: Session, now: RolloutStatus, before: string): RolloutStatus {
   if (now.message !== before) session.say(now.message);
   return now;
 }

@@ -9,10 +9,10 @@ import { kindByGvk } from '../../schemas/kinds/registry.js';
 import { ask } from '../../schemas/limits.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { ServerError } from './cluster-client.js';
-import { leavingFields } from './leaving-fields.js';
+import { fieldsToPrune } from './pruned-fields.js';
 import type { ManifestTarget } from './manifest-target.js';
 import type { ApiObject, Session } from './session.js';
-import { takenOver } from './take-over.js';
+import { transferOwnership } from './transfer-ownership.js';
 
 export type Outcome = 'created' | 'configured' | 'unchanged';
 
@@ -27,7 +27,7 @@ export async function serverSideApply(
   isDryRun: boolean,
 ): Promise<Outcome> {
   const query = { fieldManager: MANAGER, fieldValidation: 'Strict', ...(isDryRun ? { dryRun: 'All' } : {}) };
-  const { live, wanted } = await prepared(session, target, next, isDryRun);
+  const { live, wanted } = await prepare(session, target, next, isDryRun);
   const after = wanted
     ? await session.client.json<ApiObject>('PUT', target.where, { query, body: wanted })
     : await session.client.json<ApiObject>('PATCH', target.where, {
@@ -53,7 +53,7 @@ interface Prepared {
 }
 
 /** Sees to it that the apply takes away what must leave the object. */
-async function prepared(
+async function prepare(
   session: Session,
   target: ManifestTarget,
   next: ApiObject,
@@ -64,19 +64,19 @@ async function prepared(
   if (!live) return { live };
   const { group, version, kind } = target.type;
   const definition = kindByGvk(group, version, kind);
-  const leaving = leavingFields(live, next, definition);
-  const managers = takenOver(live, leaving, { ...APPLIER, apiVersion: next.apiVersion });
+  const pruned = fieldsToPrune(live, next, definition);
+  const managers = transferOwnership(live, pruned, { ...APPLIER, apiVersion: next.apiVersion });
   if (!managers) return { live };
   if (isDryRun) {
     const values = definition ? valuesOf(definition) : UNKNOWN_VALUE;
-    const left = withoutFields(live, union(leaving.dropped, leaving.excluded), values);
+    const left = withoutFields(live, union(pruned.dropped, pruned.excluded), values);
     return { live, wanted: merged(left, next, values) };
   }
   try {
     return { live: await withManagers(session, target, live, managers) };
   } catch (error) {
     if (!(error instanceof ServerError) || error.status.code !== 409 || tries === 1) throw error;
-    return prepared(session, target, next, isDryRun, tries - 1);
+    return prepare(session, target, next, isDryRun, tries - 1);
   }
 }
 

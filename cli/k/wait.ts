@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import { ServerError } from './cluster-client.js';
-import { type DeleteOptions, type Doomed, fromArguments } from './delete.js';
+import { type DeleteOptions, type ObjectRef, resolveArguments } from './delete.js';
 import { shownName } from './resource-types.js';
 import type { ApiObject, Session } from './session.js';
 
@@ -25,7 +25,7 @@ const pollMs = 250;
 export async function wait(session: Session, args: readonly string[], options: WaitOptions): Promise<number> {
   const isReached = goalOf(options.for);
   const deadline = Date.now() + timeoutMs(options.timeout);
-  const objects = await fromArguments(session, args, options);
+  const objects = await resolveArguments(session, args, options);
   if (objects.length === 0 && options.for !== 'delete') throw new Error('error: no matching resources found');
   let code = 0;
   for (const one of objects) if (!(await waitForOne(session, one, isReached, deadline))) code = 1;
@@ -33,7 +33,7 @@ export async function wait(session: Session, args: readonly string[], options: W
 }
 
 /** Looks at least once. */
-async function waitForOne(session: Session, one: Doomed, isReached: Goal, deadline: number): Promise<boolean> {
+async function waitForOne(session: Session, one: ObjectRef, isReached: Goal, deadline: number): Promise<boolean> {
   const { type, name, where } = one;
   while (!isReached(await found(session, where, isReached))) {
     if (Date.now() >= deadline) {

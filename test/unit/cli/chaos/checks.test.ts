@@ -1,8 +1,8 @@
 import test from 'ava';
-import { leaseCheck, ownerCheck, whyWrong } from '../../../../cli/chaos/checks.js';
+import { leaseCheck, ownerCheck, checkObject } from '../../../../cli/chaos/checks.js';
 import { pick } from '../../../../cli/chaos/selector.js';
-import { ShardRecord } from '../../../../cli/chaos/shard-record.js';
-import { WatchRecord } from '../../../../cli/chaos/watch-record.js';
+import { ShardChecker } from '../../../../cli/chaos/shard-checker.js';
+import { WatchChecker } from '../../../../cli/chaos/watch-checker.js';
 import type { HostReport } from '../../../../schemas/messages/admin.js';
 
 const shard = (slot: number, epoch: number) => ({
@@ -40,26 +40,26 @@ const aHost = (host: string, slots: Readonly<Record<number, number>>, facts: Par
 });
 
 test('a shard that nobody has, or only a host that may not act, has no owner', (t) => {
-  const record = new ShardRecord();
-  t.deepEqual(record.take([aHost('h1', { 0: 1, 1: 1 }), aHost('h2', { 2: 1 })]), { shards: 3, withoutOwner: [] });
-  t.deepEqual(record.take([aHost('h1', { 0: 1, 1: 1 })]).withoutOwner, ['pods#2']);
-  const frozen = record.take([aHost('h1', { 0: 1, 1: 1 }), aHost('h2', { 2: 1 }, { mayAct: false })]);
+  const record = new ShardChecker();
+  t.deepEqual(record.observe([aHost('h1', { 0: 1, 1: 1 }), aHost('h2', { 2: 1 })]), { shards: 3, withoutOwner: [] });
+  t.deepEqual(record.observe([aHost('h1', { 0: 1, 1: 1 })]).withoutOwner, ['pods#2']);
+  const frozen = record.observe([aHost('h1', { 0: 1, 1: 1 }), aHost('h2', { 2: 1 }, { mayAct: false })]);
   t.is(ownerCheck(frozen).verdict, 'broken');
 });
 
 test('a shard may move at a newer epoch, and never at the same one', (t) => {
-  const record = new ShardRecord();
-  record.take([aHost('h1', { 0: 1 })]);
-  record.take([aHost('h1', { 0: 1 }), aHost('h2', { 0: 2 })]);
-  t.deepEqual(record.broken, []);
-  record.take([aHost('h1', { 0: 2 })]);
-  t.is(record.broken.length, 1);
-  t.regex(record.broken[0]!, /^pods#0@0\.2 was h2's and h1's/);
+  const record = new ShardChecker();
+  record.observe([aHost('h1', { 0: 1 })]);
+  record.observe([aHost('h1', { 0: 1 }), aHost('h2', { 0: 2 })]);
+  t.deepEqual(record.violations, []);
+  record.observe([aHost('h1', { 0: 2 })]);
+  t.is(record.violations.length, 1);
+  t.regex(record.violations[0]!, /^pods#0@0\.2 was h2's and h1's/);
 });
 
 test('leases count from where the run began, across restarts, and not where a fault struck', (t) => {
-  const record = new ShardRecord();
-  const sees = (host: string, leasesLost: number, pid = 1) => record.take([aHost(host, {}, { leasesLost, pid })]);
+  const record = new ShardChecker();
+  const sees = (host: string, leasesLost: number, pid = 1) => record.observe([aHost(host, {}, { leasesLost, pid })]);
   sees('h1', 3);
   sees('h1', 4);
   sees('h1', 1, 2);
@@ -72,30 +72,35 @@ test('leases count from where the run began, across restarts, and not where a fa
 });
 
 test('an object must be what was acknowledged, or what an unknown outcome may have left', (t) => {
-  t.deepEqual(whyWrong('a', { certain: '2' }, '2'), []);
-  t.deepEqual(whyWrong('a', { certain: '2', perhaps: { value: '3' } }, '3'), []);
-  t.deepEqual(whyWrong('a', { certain: '2', perhaps: { value: undefined } }, undefined), []);
-  t.deepEqual(whyWrong('a', { certain: '2' }, '1'), ['a should be 2 and is 1']);
-  t.deepEqual(whyWrong('a', { certain: undefined }, '1'), ['a should be gone and is 1']);
-  t.deepEqual(whyWrong('a', { certain: '2', perhaps: { value: '3' } }, undefined), ['a should be 2 and is gone']);
+  t.deepEqual(checkObject('a', { confirmed: '2' }, '2'), []);
+  t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: '3' } }, '3'), []);
+  t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: undefined } }, undefined), []);
+  t.deepEqual(checkObject('a', { confirmed: '2' }, '1'), ['a should be 2 and is 1']);
+  t.deepEqual(checkObject('a', { confirmed: undefined }, '1'), ['a should be gone and is 1']);
+  t.deepEqual(checkObject('a', { confirmed: '2', indeterminate: { value: '3' } }, undefined), [
+    'a should be 2 and is gone',
+  ]);
 });
 
 test('a watch must see each write once, in order, and is told nothing else', (t) => {
   const nobody = { open: () => Promise.reject(new Error('none')), get: () => Promise.reject(new Error('none')) };
-  const watch = new WatchRecord(nobody, 'here');
+  const watch = new WatchChecker(nobody, 'here');
   const event = (type: 'ADDED' | 'DELETED' | 'BOOKMARK', name: string, resourceVersion: string) =>
-    watch.take({ type, object: { metadata: { name, resourceVersion } } });
+    watch.observe({ type, object: { metadata: { name, resourceVersion } } });
   event('ADDED', 'a', '9');
   event('DELETED', 'a', '10');
   event('BOOKMARK', '', '12');
-  t.deepEqual(watch.broken, []);
+  t.deepEqual(watch.violations, []);
   const put = { name: 'a', kind: 'put', resourceVersion: '9' } as const;
   t.deepEqual(watch.missing([put, { name: 'a', kind: 'delete' }, { ...put, name: 'b', resourceVersion: '11' }]), [
     'put of b',
   ]);
   event('ADDED', 'c', '12');
-  watch.take({ type: 'ERROR', object: { metadata: { name: '', resourceVersion: '' }, code: 410, message: 'too old' } });
-  t.deepEqual(watch.broken, ['c at 12 came after 12', 'the watch was told 410: too old']);
+  watch.observe({
+    type: 'ERROR',
+    object: { metadata: { name: '', resourceVersion: '' }, code: 410, message: 'too old' },
+  });
+  t.deepEqual(watch.violations, ['c at 12 came after 12', 'the watch was told 410: too old']);
 });
 
 test('a selector with a star is one of those that match, by chance, and its other signs are themselves', (t) => {

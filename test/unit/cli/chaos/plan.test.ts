@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { actionText } from '../../../../cli/chaos/actions.js';
-import { planOf, scheduleOf } from '../../../../cli/chaos/plan.js';
+import { planOf, buildSchedule } from '../../../../cli/chaos/plan.js';
 import { SeededRandom } from '../../../../cli/chaos/seeded-random.js';
 import { root } from '../../../harness/source-rules.js';
 
@@ -43,13 +43,13 @@ test('the example is a plan', (t) => {
 });
 
 test('what happens when depends on the seed alone', (t) => {
-  const scheduled = (seed: number) => scheduleOf(planOf(whole), new SeededRandom(seed));
+  const scheduled = (seed: number) => buildSchedule(planOf(whole), new SeededRandom(seed));
   t.deepEqual(scheduled(1), scheduled(1));
   t.notDeepEqual(scheduled(1), scheduled(2));
 });
 
 test('steps keep their times beside faults by chance, and nothing happens after the end', (t) => {
-  const schedule = scheduleOf(planOf(whole), new SeededRandom(3));
+  const schedule = buildSchedule(planOf(whole), new SeededRandom(3));
   const times = schedule.map(({ atMs }) => atMs);
   t.deepEqual(
     times,
@@ -65,7 +65,10 @@ test('steps keep their times beside faults by chance, and nothing happens after 
 });
 
 test('a rate can not fill a plan without bound', (t) => {
-  const schedule = scheduleOf(planOf('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'), new SeededRandom(1));
+  const schedule = buildSchedule(
+    planOf('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'),
+    new SeededRandom(1),
+  );
   t.is(schedule.length, 1_000);
 });
 

@@ -1,9 +1,9 @@
 import test from 'ava';
-import { type FaultDone, hasFailed, reportLines, type RunReport, slowestOf } from '../../../../cli/chaos/report.js';
+import { type FaultRecord, hasFailed, reportLines, type RunReport, slowestOf } from '../../../../cli/chaos/report.js';
 
-const kill: FaultDone = { atMs: 5_000, action: 'kill host *', struck: 'host h2', recoveryMs: 2_345 };
-const quick: FaultDone = { atMs: 9_000, action: 'kill shard pods#*', struck: 'shard pods#4', recoveryMs: 200 };
-const leftOut: FaultDone = { atMs: 9_500, action: 'kill host *', why: 'host h1 is left alone' };
+const kill: FaultRecord = { atMs: 5_000, action: 'kill host *', struck: 'host h2', recoveryMs: 2_345 };
+const quick: FaultRecord = { atMs: 9_000, action: 'kill shard pods#*', struck: 'shard pods#4', recoveryMs: 200 };
+const leftOut: FaultRecord = { atMs: 9_500, action: 'kill host *', why: 'host h1 is left alone' };
 const held = { name: 'every shard has an owner', verdict: 'held', detail: '313 shards' } as const;
 
 const aReport = (facts: Partial<RunReport> = {}): RunReport => ({
@@ -33,7 +33,7 @@ test('a broken invariant fails a run, and one that could not be checked does not
 });
 
 test('a fault that the cluster did not get over fails a run, one that was left out does not', (t) => {
-  const stuck: FaultDone = { ...kill, recoveryMs: undefined };
+  const stuck: FaultRecord = { ...kill, recoveryMs: undefined };
   t.false(hasFailed(aReport()));
   t.true(hasFailed(aReport({ faults: [quick, stuck] })));
   t.regex(reportLines(aReport({ faults: [stuck] })).join('\n'), /host h2 +NOT[^]*FAILED$/);

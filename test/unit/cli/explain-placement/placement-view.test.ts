@@ -1,5 +1,5 @@
 import test from 'ava';
-import { amountText, asksText } from '../../../../cli/explain-placement/amounts.js';
+import { amountText, requestsText } from '../../../../cli/explain-placement/amounts.js';
 import { placementLines } from '../../../../cli/explain-placement/placement-view.js';
 import { remedyRows } from '../../../../cli/explain-placement/remedies.js';
 
@@ -24,8 +24,8 @@ test('amounts are written as people write them', (t) => {
   t.is(amountText('memory', 1.5 * 2 ** 30), '1.5Gi');
   t.is(amountText('example.com/gpu', 2), '2');
   t.is(amountText('pods', 1), '1');
-  t.is(asksText({ cpu: 0, memory: 2 ** 20 }), 'memory 1Mi');
-  t.is(asksText({ cpu: 0 }), 'nothing');
+  t.is(requestsText({ cpu: 0, memory: 2 ** 20 }), 'memory 1Mi');
+  t.is(requestsText({ cpu: 0 }), 'nothing');
 });
 
 test('a remedy names all that a node would need, with what is lacking on the nearest', (t) => {

@@ -1,7 +1,7 @@
 import test from 'ava';
-import { inOrder, whyUnknown } from '../../../../cli/k/command-words.js';
+import { normalizeArgs, checkCommand } from '../../../../cli/k/command-words.js';
 
-const ordered = (line: string): string => inOrder(line.split(' ')).join(' ');
+const ordered = (line: string): string => normalizeArgs(line.split(' ')).join(' ');
 
 test("the separator of an exec'd command is put back where something ate it", (t) => {
   t.is(ordered('exec web ls -l'), 'exec web -- ls -l');
@@ -18,11 +18,11 @@ test('the namespace may stand before the command, as with kubectl', (t) => {
 
 test('a command that only kubectl has is refused with those that there are', (t) => {
   const known = ['get', 'apply'];
-  t.is(whyUnknown(['get', 'pods'], known), undefined);
-  t.is(whyUnknown(['--help'], known), undefined);
-  t.is(whyUnknown([], known), undefined);
+  t.is(checkCommand(['get', 'pods'], known), undefined);
+  t.is(checkCommand(['--help'], known), undefined);
+  t.is(checkCommand([], known), undefined);
   t.regex(
-    whyUnknown(['top', 'pods'], known)!,
+    checkCommand(['top', 'pods'], known)!,
     /^error: .* no command "top", only get, apply\. kubectl has them all: \S+$/,
   );
 });

@@ -11,7 +11,7 @@ import type { ValueSchema } from '../../schemas/meta/value-schema.js';
 import { type PatchSchema, patchSchemaOf } from '../../schemas/openapi/patch-schema.js';
 import type { ApiObject } from './session.js';
 
-export interface LeavingFields {
+export interface PrunedFields {
   /** What an earlier manifest had and this one doesn't. */
   readonly dropped: FieldSet;
   /** What can't stand beside the manifest's fields, whoever set it: `rollingUpdate` beside the type Recreate. */
@@ -19,7 +19,7 @@ export interface LeavingFields {
 }
 
 /** `definition` is undefined for types that aren't built in. */
-export function leavingFields(live: ApiObject, next: ApiObject, definition: KindDefinition | undefined): LeavingFields {
+export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: KindDefinition | undefined): PrunedFields {
   const last = lastApplied(live);
   if (!definition) {
     // As with client-side apply, lists of custom types are whole values: what else is in a list that changed leaves.

@@ -4,13 +4,13 @@
  */
 import { difference, EMPTY, type FieldSet, fieldSet, isEmpty, union } from '../../schemas/apply/field-set.js';
 import { idOf, type ManagedEntry, managedOfSent } from '../../schemas/apply/managed-fields.js';
-import type { LeavingFields } from './leaving-fields.js';
+import type { PrunedFields } from './pruned-fields.js';
 import type { ApiObject } from './session.js';
 
 /** The managers of an object after that; undefined if they are right already. `applier` is a manager without fields. */
-export function takenOver(
+export function transferOwnership(
   { metadata }: ApiObject,
-  { dropped, excluded }: LeavingFields,
+  { dropped, excluded }: PrunedFields,
   applier: ManagedEntry,
 ): readonly ManagedEntry[] | undefined {
   const entries = managedOfSent(metadata.managedFields ?? []);
@@ -19,7 +19,7 @@ export function takenOver(
   const before = entries.filter((entry) => entry !== own);
   // Whoever applies too, or sets the scale, still wants what it owns.
   const taken = before.map(({ operation, subresource, fields }) =>
-    operation === 'Apply' || subresource !== '' ? EMPTY : partsIn(fields, union(dropped, excluded)),
+    operation === 'Apply' || subresource !== '' ? EMPTY : intersect(fields, union(dropped, excluded)),
   );
   const fields = taken.reduce(union, union(own.fields, excluded));
   if (fields === own.fields && taken.every(isEmpty)) return undefined;
@@ -28,12 +28,12 @@ export function takenOver(
 }
 
 /** What of some fields is among others. One without parts there stands for all that is inside it. */
-function partsIn(fields: FieldSet, wanted: FieldSet): FieldSet {
+function intersect(fields: FieldSet, wanted: FieldSet): FieldSet {
   if (wanted.fields.size === 0) return wanted.isOwn ? fields : EMPTY;
   const parts = new Map<string, FieldSet>();
   for (const [element, inner] of wanted.fields) {
     const found = fields.fields.get(element);
-    const part = found && partsIn(found, inner);
+    const part = found && intersect(found, inner);
     if (part && !isEmpty(part)) parts.set(element, part);
   }
   return fieldSet(fields.isOwn && wanted.isOwn, parts) ?? EMPTY;

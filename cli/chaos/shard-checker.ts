@@ -1,22 +1,22 @@
 /** What hosts say of their shards and leases over a run: whether every shard has an owner, whether two had the same claim, and which leases were lost. */
 import type { HostReport } from '../../schemas/messages/admin.js';
 
-const brokenMax = 10;
+const violationsMax = 10;
 
 export interface Ownership {
   readonly shards: number;
   readonly withoutOwner: readonly string[];
 }
 
-export class ShardRecord {
-  readonly broken: string[] = [];
+export class ShardChecker {
+  readonly violations: string[] = [];
   /** `pods#3@0.2` → the incarnation that had it. */
   readonly #claims = new Map<string, string>();
   /** Host → leases lost when it was first seen, and last, in one life of its process. */
   readonly #leases = new Map<string, { pid: number; first: number; last: number; total: number }>();
 
   /** Takes in a look at all hosts that answer. */
-  take(reports: readonly HostReport[]): Ownership {
+  observe(reports: readonly HostReport[]): Ownership {
     const owned = new Set<string>();
     for (const report of reports) {
       this.#lease(report);
@@ -40,8 +40,8 @@ export class ShardRecord {
   #claim(claim: string, { host, incarnation }: HostReport): void {
     const before = this.#claims.get(claim);
     this.#claims.set(claim, host);
-    if (before !== undefined && before !== host && this.broken.length < brokenMax)
-      this.broken.push(`${claim} was ${before}'s and ${host}'s (${incarnation})`);
+    if (before !== undefined && before !== host && this.violations.length < violationsMax)
+      this.violations.push(`${claim} was ${before}'s and ${host}'s (${incarnation})`);
   }
 
   #lease({ host, pid, leasesLost }: HostReport): void {

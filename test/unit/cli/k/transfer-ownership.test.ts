@@ -1,7 +1,7 @@
 import test from 'ava';
-import { leavingFields } from '../../../../cli/k/leaving-fields.js';
+import { fieldsToPrune } from '../../../../cli/k/pruned-fields.js';
 import type { ApiObject } from '../../../../cli/k/session.js';
-import { takenOver } from '../../../../cli/k/take-over.js';
+import { transferOwnership } from '../../../../cli/k/transfer-ownership.js';
 import { EMPTY } from '../../../../schemas/apply/field-set.js';
 import { textOfSet } from '../../../../schemas/apply/field-set-text.js';
 import type { ManagedEntry } from '../../../../schemas/apply/managed-fields.js';
@@ -45,9 +45,9 @@ const applier: ManagedEntry = {
 
 function after(given: Given, next: object): Record<string, string> | undefined {
   const live = liveObject(given);
-  const entries = takenOver(
+  const entries = transferOwnership(
     live,
-    leavingFields(live, deployment(next), kindByGvk('apps', 'v1', 'Deployment')),
+    fieldsToPrune(live, deployment(next), kindByGvk('apps', 'v1', 'Deployment')),
     applier,
   );
   return entries && Object.fromEntries(entries.map(({ manager, fields }) => [manager, textOfSet(fields)]));

@@ -11,10 +11,10 @@ interface Watched {
 }
 
 const resumeMs = 200;
-const brokenMax = 10;
+const violationsMax = 10;
 
-export class WatchRecord {
-  readonly broken: string[] = [];
+export class WatchChecker {
+  readonly violations: string[] = [];
   readonly #puts = new Set<string>();
   readonly #deletes = new Set<string>();
   #last = '';
@@ -34,7 +34,7 @@ export class WatchRecord {
 
   /** Begins at what is there now. */
   async start(): Promise<void> {
-    const list = await this.client.get<{ metadata: { resourceVersion: string } }>(this.#where);
+    const list = await this.client.get<{ metadata: { resourceVersion: string } }>(this.#path);
     this.#last = list.metadata.resourceVersion;
     this.#running = this.#follow();
   }
@@ -53,20 +53,20 @@ export class WatchRecord {
   }
 
   /** One event, as the server sends it. */
-  take({ type, object }: WatchEvent<Watched>): void {
-    if (type === 'ERROR') return this.#fault(`the watch was told ${object.code}: ${object.message}`);
+  observe({ type, object }: WatchEvent<Watched>): void {
+    if (type === 'ERROR') return this.#addViolation(`the watch was told ${object.code}: ${object.message}`);
     const { name, resourceVersion } = object.metadata;
     if (type === 'BOOKMARK') {
       if (isNewer(this.#last, resourceVersion))
-        this.#fault(`a bookmark stepped back from ${this.#last} to ${resourceVersion}`);
+        this.#addViolation(`a bookmark stepped back from ${this.#last} to ${resourceVersion}`);
     } else if (!isNewer(resourceVersion, this.#last))
-      this.#fault(`${name} at ${resourceVersion} came after ${this.#last}`);
+      this.#addViolation(`${name} at ${resourceVersion} came after ${this.#last}`);
     else if (type === 'DELETED') this.#deletes.add(name);
     else this.#puts.add(resourceVersion);
     if (isNewer(resourceVersion, this.#last)) this.#last = resourceVersion;
   }
 
-  get #where(): string {
+  get #path(): string {
     return `/api/v1/namespaces/${this.namespace}/configmaps`;
   }
 
@@ -81,16 +81,16 @@ export class WatchRecord {
 
   async #once(): Promise<void> {
     const query = { watch: 'true', resourceVersion: this.#last, allowWatchBookmarks: 'true' };
-    const response = await this.client.open('GET', this.#where, { query });
+    const response = await this.client.open('GET', this.#path, { query });
     this.#stream = response;
     for await (const event of jsonLines<WatchEvent<Watched>>(response)) {
-      this.take(event);
+      this.observe(event);
       if (event.type === 'ERROR') return;
     }
   }
 
-  #fault(what: string): void {
-    if (this.broken.length < brokenMax) this.broken.push(what);
+  #addViolation(what: string): void {
+    if (this.violations.length < violationsMax) this.violations.push(what);
   }
 }
 
