@@ -1,4 +1,4 @@
-/** One actor as lines of text. */
+/** Formats the report on one actor for `troupe actors`. */
 import type { OwnedActorReport } from '../../schemas/messages/admin.js';
 
 export function actorLines(report: OwnedActorReport): string[] {

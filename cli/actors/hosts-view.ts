@@ -1,4 +1,4 @@
-/** All hosts of a cluster as lines of text: hosts, actor types, controllers, and what lives without being asked. */
+/** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
 import type { HostReport, LivingReport, ShardReport, TypeReport } from '../../schemas/messages/admin.js';
 import { columnsOf } from '../k/table.js';
 import type { HostsSnapshot } from './operator.js';
@@ -9,7 +9,7 @@ interface OwnedShard extends ShardReport {
   readonly type: string;
   readonly kind: TypeReport['kind'];
   readonly host: string;
-  /** Of the type, in all hosts together. */
+  /** The type's number of shards in the whole cluster. */
   readonly slots: number;
 }
 
@@ -24,7 +24,7 @@ export function hostLines(snapshot: HostsSnapshot): string[] {
   ];
 }
 
-/** Each shard with its owner and epoch. */
+/** Formats one row per shard, with its owner and epoch. */
 export function shardLines({ reports }: HostsSnapshot): string[] {
   const rows = shardsOf(reports).map(({ type, slot, host, storeGeneration, epoch, actors, waiting, restarts }) =>
     [`${type}#${slot}`, host, storeGeneration, epoch, actors, waiting, restarts].map(String),
@@ -87,7 +87,7 @@ function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isP
   ];
 }
 
-/** Bidders, auctioneers, node-links and controllers: those that fail first, then the busiest. */
+/** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
 function activeActorLines(shards: readonly OwnedShard[]): string[] {
   const living = shards
     .flatMap(({ host, epoch, living: here }) => here.map((one) => ({ ...one, host, epoch })))
@@ -114,7 +114,9 @@ function activeActorRow({
   return [address, host, String(epoch), String(waiting), String(restarts), error.slice(0, 100)];
 }
 
-/** By kind and type, then slot. Where two hosts claim the same shard, both are told: the newer epoch is right. */
+/**
+ * Returns all shards, sorted by type and slot. A shard that two hosts claim appears twice; the higher epoch is current.
+ */
 function shardsOf(reports: readonly HostReport[]): OwnedShard[] {
   const orderOf = new Map(reports.flatMap(({ types }) => types.map(({ type }, i) => [type, i] as const)));
   return reports

@@ -1,4 +1,4 @@
-/** `troupe actors`: what the hosts of a cluster run, from each host's own words. */
+/** `troupe actors`: shows the shards and actors of a cluster, as reported by each host. */
 import { Operator, type OperatorOptions } from './operator.js';
 import { actorLines } from './actor-view.js';
 import { hostLines, shardLines } from './hosts-view.js';

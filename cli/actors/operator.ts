@@ -1,4 +1,4 @@
-/** An operator's connection to a cluster: asks its processes over NATS, and takes part in nothing. */
+/** An operator's connection to a cluster. It queries the processes over NATS without becoming a member. */
 import { type Ask, NoResponderError } from '../../bus/bus.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { adminSubject } from '../../bus/subjects.js';
@@ -14,10 +14,10 @@ export interface OperatorOptions extends Omit<ClusterOptions, 'bus' | 'store'> {
   readonly bus?: string;
 }
 
-/** All hosts of a moment. */
+/** The state of all hosts at one point in time. */
 export interface HostsSnapshot {
   readonly reports: readonly HostReport[];
-  /** Their leases live, and they don't answer: frozen, or cut off from NATS. */
+  /** Hosts that hold a lease but did not answer: they may be frozen or disconnected from NATS. */
   readonly silent: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export class Operator {
     readonly cluster: string,
   ) {}
 
-  /** Throws SettingsError, BusUnusableError: one line each. */
+  /** Throws a one-line error if `--bus` is missing, the settings are invalid or NATS is unusable. */
   static async connect(options: OperatorOptions): Promise<Operator> {
     const { bus: url, cluster, name = defaultName } = options;
     if (!url)
@@ -49,7 +49,7 @@ export class Operator {
     );
   }
 
-  /** Throws where no host answers. */
+  /** Collects a report from every host. Throws if none answers. */
   async hosts(budgetMs = defaultTimeoutMs): Promise<HostsSnapshot> {
     const [first] = await this.gather<HostReport>(adminSubject, 'report', {}, 1, budgetMs);
     if (!first) throw new Error(`no host of cluster ${this.cluster} answers on this NATS: check --bus and --cluster`);
@@ -62,16 +62,16 @@ export class Operator {
     return { reports: all.sort((a, b) => (a.host < b.host ? -1 : 1)), silent };
   }
 
-  /** Undefined where no host owns its shard now. */
+  /** Returns the owner's report on an actor, or undefined if no host currently owns its shard. */
   async actor(address: string): Promise<OwnedActorReport | undefined> {
     const { reports } = await this.hosts();
     const answers = await this.gather<ActorReport>(adminSubject, 'actor', { address }, reports.length);
     const owned = answers.filter((answer): answer is OwnedActorReport => answer.kind !== 'elsewhere');
-    // Two may believe it for a moment: the newer claim is right.
+    // Two hosts may briefly both claim the shard. The newer claim is the valid one.
     return owned.sort((a, b) => b.storeGeneration - a.storeGeneration || b.epoch - a.epoch)[0];
   }
 
-  /** What was answered within the budget; throws what was refused if nothing else was said. */
+  /** Broadcasts a request and returns the answers received within `budgetMs`. Throws if there were only refusals. */
   async gather<T>(
     subject: string,
     method: string,
@@ -87,7 +87,7 @@ export class Operator {
     return answers;
   }
 
-  /** One process. Throws NoResponderError where it isn't there, AskTimeoutError where it doesn't answer. */
+  /** Sends a request to one process. Throws NoResponderError if it is absent, and AskTimeoutError on timeout. */
   async ask<T>(subject: string, method: string, message: unknown, budgetMs = defaultTimeoutMs): Promise<T> {
     return (await this.bus.ask(subject, this.#newAsk(method, message, budgetMs))) as T;
   }
@@ -102,5 +102,5 @@ export class Operator {
   }
 }
 
-/** Nobody is there, or it went away meanwhile. */
+/** True if no process is subscribed to the request's subject. */
 export const isNoResponder = (error: unknown): boolean => error instanceof NoResponderError;

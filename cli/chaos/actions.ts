@@ -1,4 +1,7 @@
-/** What chaos can do, in the words of the command line, which are those of plans too: `kill host h1`, `drop changes.> --rate 0.1 --for 30s`. */
+/**
+ * Parses and formats chaos actions. The command line and plans share one syntax, for example `kill host h1` or
+ * `drop changes.> --rate 0.1 --for 30s`.
+ */
 import type { BusEffect, BusFault } from '../../schemas/messages/chaos.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs, durationText } from './durations.js';
@@ -24,7 +27,7 @@ const flagsOf: Readonly<Record<string, readonly string[]>> = {
 
 const defaultDelay = '200ms';
 
-/** Throws ChaosError: one line that says what is wrong, and what is meant. */
+/** Throws a one-line ChaosError if the action is invalid. */
 export function parseAction(line: string): Action {
   const { words, flags } = split(line);
   const [verb = '', ...rest] = words;
@@ -45,21 +48,21 @@ export function parseAction(line: string): Action {
   });
 }
 
-/** Throws ChaosError. */
+/** Throws ChaosError if `what` cannot be killed. */
 export function killOf(what: string, select: string): Action {
   if (!killTargets.includes(what))
     throw new ChaosError(`${quoted(what)} can't be killed: it is ${orList(killTargets)}`);
   return { kind: 'kill', what: what as KillTarget, select };
 }
 
-/** Throws ChaosError. */
+/** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
 export function pauseOf(what: string, select: string, time: string): Action {
   if (!pauseTargets.includes(what))
     throw new ChaosError(`${quoted(what)} can't be paused: it is ${orList(pauseTargets)}`);
   return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
 }
 
-/** Throws ChaosError. */
+/** Throws ChaosError if the rate or a duration is invalid. */
 export function busFaultOf(
   effect: BusEffect,
   subject: string,
@@ -72,7 +75,7 @@ export function busFaultOf(
   return { kind: 'bus', fault: { effect, subject, rate, delayMs, forMs: durationMs(options.for) } };
 }
 
-/** As it would be written. */
+/** Formats an action in the syntax that `parseAction` reads. */
 export function actionText(action: Action): string {
   if (action.kind === 'kill') return `kill ${action.what} ${action.select}`;
   if (action.kind === 'pause') return `pause ${action.what} ${action.select} --for ${durationText(action.forMs)}`;
@@ -81,7 +84,7 @@ export function actionText(action: Action): string {
   return `${effect} ${subject} --rate ${rate}${by} --for ${durationText(forMs)}`;
 }
 
-/** How long it goes on by itself. */
+/** Returns how long the fault lasts before it expires, or 0 for a kill. */
 export function actionDurationMs(action: Action): number {
   if (action.kind === 'kill') return 0;
   return action.kind === 'pause' ? action.forMs : action.fault.forMs;

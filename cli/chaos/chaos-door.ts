@@ -1,4 +1,7 @@
-/** Where a process takes faults on purpose. There is none unless the process was started with --allow-chaos; hosts and gateways look at the cluster's record as well. */
+/**
+ * The endpoint through which a process accepts injected faults. It exists only in a process started with
+ * `--allow-chaos`. Hosts and gateways also check that the cluster allows it (see permission.ts).
+ */
 import { spawn } from 'node:child_process';
 import type { Ask, Bus, Subscription } from '../../bus/bus.js';
 import { chaosAgentsSubject, chaosProcessSubject, chaosSubject, nodeChaosSubject } from '../../bus/subjects.js';
@@ -15,14 +18,14 @@ import {
 } from '../../schemas/messages/chaos.js';
 import type { ProcessPorts } from '../process-ports.js';
 
-/** Long enough for the answer to leave. */
+/** Delays a kill or pause so that the reply can be sent first. */
 const replyGraceMs = 100;
 
 type Identity = Pick<ProcessReport, 'role' | 'name'>;
 type Methods = Readonly<Record<string, (message: unknown) => unknown>>;
 
 export class ChaosDoor {
-  /** What everything in this process is to use from here on. */
+  /** A bus that applies the injected faults. The rest of the process must use it instead of the real one. */
   readonly bus: Bus;
   readonly #faults: ChaosFaults;
   readonly #subscriptions: Subscription[] = [];
@@ -51,7 +54,7 @@ export class ChaosDoor {
     this.#open(this.#methods());
   }
 
-  /** An agent hears hosts alone, on its nodes' subjects. */
+  /** Agents accept faults only from hosts, which relay them on each node's subject. */
   openAgent(nodes: readonly string[]): void {
     const methods = this.#methods();
     for (const node of nodes)
@@ -107,7 +110,9 @@ export class ChaosDoor {
     return this.#done('killed');
   }
 
-  /** Somebody else must wake it: a process of its own, which sees to it whatever becomes of the operator. */
+  /**
+   * Stops this process with SIGSTOP. A detached child sends SIGCONT, so it resumes even if the operator disconnects.
+   */
   #pause(forMs: number): Done {
     const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
     const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });

@@ -1,4 +1,4 @@
-/** One line that says what is wrong and what to write instead. */
+/** A user error. The one-line message states the problem and how to fix it. */
 export class ChaosError extends Error {
   override readonly name = 'ChaosError';
 }

@@ -1,4 +1,4 @@
-/** The invariants that can be seen from outside, at the end of a run. */
+/** The externally observable invariants that are checked at the end of a chaos run. */
 import { type ClusterClient } from '../k/cluster-client.js';
 import type { ChaosLoad, ExpectedState } from './load.js';
 import type { Check } from './report.js';
@@ -6,7 +6,7 @@ import type { Ownership, ShardChecker } from './shard-checker.js';
 import type { WatchChecker } from './watch-checker.js';
 
 const shownMax = 3;
-/** Machines are slow at times; more than this is no accident. */
+/** A slow machine may occasionally lose a lease. More than one loss in ten minutes counts as a failure. */
 const leaseLostPerMs = 1 / (10 * 60_000);
 
 export const checkNames = {
@@ -26,7 +26,7 @@ export function claimCheck(record: ShardChecker): Check {
   return check('claims', record.violations, 'told by the hosts themselves');
 }
 
-/** One in ten minutes is let pass. */
+/** Checks the leases of hosts that no fault targeted. Tolerates one loss per ten minutes, and always at least one. */
 export function leaseCheck(record: ShardChecker, faultedHosts: ReadonlySet<string>, lastedMs: number): Check {
   const lost = record.leasesLost(faultedHosts);
   const total = lost.reduce((sum, { count }) => sum + count, 0);
@@ -35,7 +35,7 @@ export function leaseCheck(record: ShardChecker, faultedHosts: ReadonlySet<strin
   return { name: checkNames.leases, verdict: isBroken ? 'broken' : 'held', detail };
 }
 
-/** Reads everything back. Throws where the API doesn't answer. */
+/** Lists the written objects and compares them with the acknowledged writes. Throws if the request fails. */
 export async function writeCheck(load: ChaosLoad, client: Pick<ClusterClient, 'get'>, where: string): Promise<Check> {
   const list = await client.get<{ items: { metadata: { name: string }; data?: { value?: string } }[] }>(where);
   const found = new Map(list.items.map(({ metadata, data }) => [metadata.name, data?.value]));

@@ -1,4 +1,6 @@
-/** Faults in the processes of a cluster, from outside: finds who is meant, and tells them. */
+/**
+ * The operator's side of fault injection: resolves an action's selector and sends the fault to the target processes.
+ */
 import { AskTimeoutError } from '../../bus/bus.js';
 import { chaosAgentsSubject, chaosProcessSubject, chaosSubject } from '../../bus/subjects.js';
 import type { HostReport } from '../../schemas/messages/admin.js';
@@ -8,20 +10,20 @@ import type { Action, KillTarget, PauseTarget } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { isGlob, pick } from './selector.js';
 
-/** What an action did to whom. */
+/** The target and result of an action. */
 export interface Outcome {
   readonly what: KillTarget | PauseTarget | 'bus';
-  /** `h1`, `pods#3`, `bidder/default`; of the bus: the subject. */
+  /** For example `h1`, `pods#3` or `bidder/pool-1`. For a bus fault, the subject. */
   readonly name: string;
   readonly lines: readonly string[];
 }
 
-/** How long to listen for processes whose number nobody knows. */
+/** How long to collect replies to a broadcast, since the number of processes is unknown. */
 const listenMs = 1_000;
 const timeoutMs = 3_000;
 const processesMax = 10_000;
 const agentConcurrency = 64;
-/** The last of these is left alone: without it there would be nothing to look at. */
+/** The last process of these roles is never killed or paused, because the cluster could not be observed without it. */
 const essentialRoles: readonly string[] = ['host', 'gateway'];
 
 export class ClusterFaults {
@@ -30,7 +32,7 @@ export class ClusterFaults {
     private readonly random: { next(): number },
   ) {}
 
-  /** Hosts and gateways that take faults. Throws ChaosError where none does. */
+  /** Returns the hosts and gateways that accept faults. Throws ChaosError if there are none. */
   async processes(): Promise<readonly ProcessReport[]> {
     const found = await this.operator.gather<ProcessReport>(chaosSubject, 'describe', {}, processesMax, listenMs);
     if (found.length > 0) return found;
@@ -39,7 +41,7 @@ export class ClusterFaults {
     );
   }
 
-  /** Agents by one of their nodes: those that hosts are linked with, and that take faults. */
+  /** Returns the connected agents that accept faults, each keyed by one of its nodes. */
   async agents(): Promise<Map<string, ProcessReport>> {
     const nodes = await this.#nodes();
     const agents = new Map<string, ProcessReport>();
@@ -59,7 +61,9 @@ export class ClusterFaults {
     return agents;
   }
 
-  /** Throws ChaosError where nobody is meant, or where the last one is. */
+  /**
+   * Injects one fault. Throws ChaosError if nothing matches the selector, or the target is the last host or gateway.
+   */
   async act(action: Action): Promise<Outcome> {
     if (action.kind === 'bus') return this.#busFault(action.fault);
     const { what, select } = action;
@@ -71,7 +75,7 @@ export class ClusterFaults {
     return this.#sendToProcess(what, select, method, message);
   }
 
-  /** Ends the faults of the bus everywhere. */
+  /** Clears the bus faults in all processes. */
   async calm(): Promise<string[]> {
     const [done, agents] = await Promise.all([
       this.operator.gather<Done>(chaosSubject, 'calm', {}, processesMax, listenMs),
@@ -144,7 +148,7 @@ export class ClusterFaults {
     return { what: 'shard', name, lines };
   }
 
-  /** Every host is told; the one that has it does it. */
+  /** Sends the fault to every host. Only the target's owner applies it. */
   async #sendToOwner(method: string, message: unknown, what: string): Promise<string[]> {
     const hosts = (await this.processes()).filter(({ role }) => role === 'host');
     const done = await Promise.all(

@@ -1,9 +1,9 @@
-/** Durations as people write them: 500ms, 10s, 2m. */
+/** Parses and formats durations such as 500ms, 10s and 2m. */
 import { ChaosError } from './chaos-error.js';
 
 const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
 
-/** Throws ChaosError. */
+/** Throws ChaosError if `text` is not a duration. */
 export function durationMs(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text.trim());
   if (!match) throw new ChaosError(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);

@@ -1,20 +1,23 @@
-/** Writes to a cluster while it is broken, and remembers exactly what was acknowledged: ConfigMaps in a namespace of their own, each written by one client at a time. */
+/**
+ * The write load of a chaos run, which records exactly what was acknowledged. It writes ConfigMaps in a dedicated
+ * namespace, and each ConfigMap has a single writer.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterClient, ServerError } from '../k/cluster-client.js';
 import { text } from 'node:stream/consumers';
 
-/** What may be there under a name: after an answer that didn't come, more than one thing. */
+/** The values that an object may have. There are two after a write with an unknown outcome. */
 export interface ExpectedState {
-  /** Undefined: nothing. */
+  /** The last acknowledged value, or undefined if the object should not exist. */
   confirmed: string | undefined;
-  /** What a write whose outcome nobody knows would leave. The object is left alone from then on. */
+  /** The value of a write with an unknown outcome. The object is not written again after that. */
   indeterminate?: { readonly value: string | undefined };
 }
 
 export interface Acknowledged {
   readonly name: string;
   readonly kind: 'put' | 'delete';
-  /** Absent for a delete, whose answer doesn't tell it. */
+  /** Absent for a delete, whose response does not include it. */
   readonly resourceVersion?: string | undefined;
 }
 
@@ -22,9 +25,9 @@ export interface LoadStats {
   readonly acknowledged: number;
   readonly unknown: number;
   readonly refused: number;
-  /** Between two acknowledgements of whatever writes. */
+  /** The longest gap between two acknowledgements, across all writers. */
   readonly longestPauseMs: number;
-  /** That was acknowledged, from its first try. */
+  /** The longest time from a write's first attempt to its acknowledgement. */
   readonly slowestWriteMs: number;
 }
 
@@ -40,14 +43,14 @@ interface WriteResponse {
 export class ChaosLoad {
   readonly known = new Map<string, ExpectedState>();
   readonly acknowledged: Acknowledged[] = [];
-  /** Answers that are no sign of a cluster being broken: none of them should be. */
+  /** Error responses that faults do not explain. Any entry fails the run. */
   readonly unexpected: string[] = [];
   #unknown = 0;
   #refused = 0;
   #longestPauseMs = 0;
   #slowestWriteMs = 0;
   #lastAckMs = Number.NaN;
-  /** When the newest write began that was acknowledged. */
+  /** The latest start time of any acknowledged write. */
   #newestAckedStartMs = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   #running: Promise<void>[] = [];
@@ -58,7 +61,7 @@ export class ChaosLoad {
     private readonly writesPerSecond: number,
   ) {}
 
-  /** Makes the namespace. Throws where the API doesn't serve. */
+  /** Creates the namespace. Throws if the request fails. */
   async prepare(): Promise<void> {
     await this.#call('POST', '/api/v1/namespaces', { metadata: { name: this.namespace } });
   }
@@ -76,7 +79,7 @@ export class ChaosLoad {
     await this.#call('DELETE', `/api/v1/namespaces/${this.namespace}`);
   }
 
-  /** A write that began at or after this moment was acknowledged. */
+  /** True if a write that started at or after `ms` was acknowledged. */
   wasAckedSince(ms: number): boolean {
     return this.#newestAckedStartMs >= ms;
   }
@@ -105,7 +108,10 @@ export class ChaosLoad {
     );
   }
 
-  /** One write, until it is acknowledged or its outcome is unknown; false: the object is to be left alone. */
+  /**
+   * Performs one write, retrying while it is throttled. Returns false if the object must not be written again, because
+   * the outcome is unknown or the load has stopped.
+   */
   async #writeOnce(name: string, value: string | undefined, call: () => Promise<WriteResponse>): Promise<boolean> {
     const known = this.known.get(name) ?? { confirmed: undefined };
     this.known.set(name, known);
@@ -157,7 +163,7 @@ export class ChaosLoad {
   }
 }
 
-/** Nothing was done: the same write may be tried again. */
+/** A 429 response means that the write had no effect, so it can be retried. */
 function isThrottled(error: unknown): boolean {
   return error instanceof ServerError && error.status.code === 429;
 }

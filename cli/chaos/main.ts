@@ -1,4 +1,4 @@
-/** `troupe chaos`: faults on purpose in a live cluster that allows them. */
+/** `troupe chaos`: injects faults into a running cluster that allows it. */
 import { durationText } from './durations.js';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -26,7 +26,7 @@ export function calm(options: OperatorOptions): Promise<void> {
   });
 }
 
-/** Which processes take faults, and which are on. */
+/** Lists the processes that accept faults, with their active faults. */
 export function status(options: OperatorOptions): Promise<void> {
   return withFaults(options, async (faults) => {
     const processes = [...(await faults.processes()), ...(await faults.agents()).values()];

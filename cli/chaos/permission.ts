@@ -1,4 +1,7 @@
-/** Whether a cluster takes faults on purpose: its record in the store says so, and is written once, by the host that founds it. */
+/**
+ * Records and checks whether a cluster allows fault injection. The host that creates the cluster writes this setting to
+ * the store, and it never changes.
+ */
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { SettingsError } from '../cluster/settings.js';
 
@@ -10,13 +13,16 @@ export interface ChaosSettings {
   readonly allowChaos?: boolean;
 }
 
-/** Of a host. Throws SettingsError where the flag is given and the cluster was founded without it. */
+/**
+ * For hosts: stores the setting unless one exists. Throws SettingsError if `--allow-chaos` is given but the cluster was
+ * created without it.
+ */
 export async function recordChaos(store: Pick<SnapshotStore, 'keepRecord'>, settings: ChaosSettings): Promise<void> {
   const bytes = Buffer.from(settings.allowChaos ? allowed : refused);
   assertAllowed(await store.keepRecord(record, bytes), settings);
 }
 
-/** Of a gateway, after a host has been there. Throws SettingsError likewise. */
+/** For gateways, once a host has stored the setting. Throws SettingsError like `recordChaos`. */
 export async function checkChaos(store: Pick<SnapshotStore, 'getRecord'>, settings: ChaosSettings): Promise<void> {
   assertAllowed(await store.getRecord(record), settings);
 }

@@ -1,6 +1,6 @@
 /**
- * A plan of chaos: faults one after the other, and faults by chance at a rate, for a bounded time. With its seed it is a fixed list of what happens when; which of those
- * that a selector names is struck is drawn from the same seed.
+ * A chaos plan, bounded in time: `steps` run in sequence, and `rates` inject faults at random times. The seed
+ * determines the schedule, and also which target is picked when a selector matches several.
  */
 import { readSettings } from '../../schemas/yaml/read-settings.js';
 import { type Action, parseAction } from './actions.js';
@@ -10,9 +10,9 @@ import type { SeededRandom } from './seeded-random.js';
 
 export interface Plan {
   readonly seed: number | undefined;
-  /** Of the faults. */
+  /** The duration of the fault phase. */
   readonly forMs: number;
-  /** How long after the last fault everything must be well again. */
+  /** The time that the cluster has to recover after the last fault. */
   readonly calmMs: number;
   readonly writesPerSecond: number;
   readonly steps: readonly Step[];
@@ -20,13 +20,13 @@ export interface Plan {
 }
 
 interface Step {
-  /** After the step before. */
+  /** The delay after the previous step. */
   readonly afterMs: number;
   readonly action: Action;
 }
 
 interface Rate {
-  /** On average. */
+  /** The mean interval between faults. */
   readonly everyMs: number;
   readonly action: Action;
 }
@@ -39,7 +39,7 @@ export interface ScheduledFault {
 const limits = { forMsMax: 60 * 60_000, calmMsMax: 10 * 60_000, faultsMax: 1_000, writesPerSecondMax: 500 } as const;
 const defaults = { calm: '30s', writesPerSecond: 20 } as const;
 
-/** Throws ChaosError: the first thing that is wrong, in one line. */
+/** Parses a YAML plan. Throws a one-line ChaosError for the first problem. */
 export function planOf(text: Uint8Array | string): Plan {
   const plan = mapping(parsed(text), 'the plan', ['seed', 'for', 'calm', 'load', 'steps', 'rates']);
   const load = mapping(plan['load'] ?? {}, 'load', ['writesPerSecond']);
@@ -65,7 +65,7 @@ export function planOf(text: Uint8Array | string): Plan {
   };
 }
 
-/** What happens when, from the seed alone. */
+/** Expands a plan into faults sorted by time. The result depends only on the plan and the seed. */
 export function buildSchedule({ forMs, steps, rates }: Plan, random: SeededRandom): ScheduledFault[] {
   const planned: ScheduledFault[] = [];
   let atMs = 0;

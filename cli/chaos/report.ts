@@ -1,14 +1,17 @@
-/** What a run of chaos did and found, as lines of text. */
+/** Formats the report of a chaos run: the injected faults and the results of the checks. */
 import { columnsOf } from '../k/table.js';
 import type { LoadStats } from './load.js';
 
 export interface FaultRecord {
   readonly atMs: number;
   readonly action: string;
-  /** Whom it struck: `host h1`; undefined where it was left out, with `why`. */
+  /** The target, such as `host h1`. Undefined if the fault was skipped; `why` then gives the reason. */
   readonly struck?: string;
   readonly why?: string;
-  /** From when it took effect (of the bus: from its end) until every shard had an owner and a new write was acknowledged. Undefined where that didn't come. */
+  /**
+   * The time until every shard had an owner and a new write was acknowledged, measured from when the fault took effect
+   * or, for a bus fault, from when it ended. Undefined if the cluster did not recover.
+   */
   readonly recoveryMs?: number | undefined;
 }
 
@@ -28,7 +31,7 @@ export interface RunReport {
   readonly traffic?: LoadStats | undefined;
 }
 
-/** A broken invariant, or a fault that the cluster did not get over. */
+/** True if an invariant was violated or the cluster did not recover from a fault. */
 export function hasFailed({ checks, faults }: RunReport): boolean {
   return checks.some(({ verdict }) => verdict === 'broken') || faults.some((fault) => isUnrecovered(fault));
 }

@@ -1,4 +1,7 @@
-/** `troupe chaos run`: a bounded, seeded plan in a live cluster, with load and a watch beside it, and a report at its end. */
+/**
+ * `troupe chaos run`: executes a seeded plan against a running cluster, with a write load and a watch, and prints a
+ * report.
+ */
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
@@ -25,11 +28,11 @@ export interface RunOptions extends OperatorOptions {
 
 const sampleMs = 400;
 const sampleEveryMs = 200;
-/** A process that is killed or paused answers before: by then it has happened. */
+/** A process replies before it is killed or paused. The fault has taken effect after this delay. */
 const effectMs = 250;
 const watchLagMs = 10_000;
 
-/** The process's exit code says whether something was broken. */
+/** Sets the process's exit code to 1 if the run fails. */
 export async function run(options: RunOptions): Promise<void> {
   const plan = planOf(contents(options.plan));
   const operator = await Operator.connect(options);
@@ -71,7 +74,7 @@ class ChaosRun {
   readonly #namespace: string;
   #recovering: Recovering[] = [];
   #owned: Ownership = { shards: 0, withoutOwner: [] };
-  /** At the end of the calm. Later looks may find shards on their way back to a host that has come again. */
+  /** Ownership when the recovery phase ended. Later samples may catch shards moving back to a restarted host. */
   #ownedAfterRecovery = this.#owned;
   #pausedUntilMs = 0;
   #startedMs = 0;
@@ -101,7 +104,7 @@ class ChaosRun {
       `Chaos in cluster ${this.operator.cluster}, seed ${this.seed}: ${schedule.length} faults in ${whole}, ${processes.length} hosts and gateways take them. Ctrl-C ends all.`,
     );
     await this.#load?.prepare();
-    await this.#watch?.start(); // Before the first write, so that it must see all of them.
+    await this.#watch?.start(); // Before the first write, so that the watch must see every write.
     this.#load?.start();
     this.#startedMs = performance.now();
     const sampling = this.#sampleUntilOver();
@@ -153,7 +156,7 @@ class ChaosRun {
     while (!this.#isOver) {
       const beganMs = performance.now();
       const seen = await this.operator.hosts(sampleMs).catch(() => undefined);
-      // Nobody answers: every shard that we know of is without an owner now.
+      // If no host answers, the previous sample stays in effect and no fault counts as recovered.
       if (seen) this.#owned = this.#shards.observe(seen.reports);
       if (seen && this.#owned.withoutOwner.length === 0) this.#markRecovered(beganMs);
       await pause(sampleEveryMs);
@@ -173,7 +176,7 @@ class ChaosRun {
     }
   }
 
-  /** Ends what is on, wakes nobody early, and gives the cluster its time. */
+  /** Clears the bus faults, waits for pauses to expire, and gives the cluster up to `calmMs` to recover. */
   async #recover(): Promise<void> {
     this.progress.say('All faults end.');
     await this.#faults
@@ -204,7 +207,7 @@ class ChaosRun {
 
   async #report(lastedMs: number): Promise<RunReport> {
     const ofApi = await this.#apiChecks();
-    await this.#load?.remove().catch(() => {}); // What is left of it is a namespace, and its name says whose.
+    await this.#load?.remove().catch(() => {}); // A failure only leaves a `chaos-…` namespace behind.
     return {
       cluster: this.operator.cluster,
       seed: this.seed,
@@ -246,7 +249,7 @@ class ChaosRun {
   }
 }
 
-/** Ctrl-C ends the faults and still tells what was found; once more ends at once. */
+/** The first SIGINT or SIGTERM stops the faults and still prints the report. A second one exits immediately. */
 function handleInterrupt(progress: Progress): Interrupt {
   const controller = new AbortController();
   const onSignal = () => {
@@ -263,7 +266,7 @@ function handleInterrupt(progress: Progress): Interrupt {
   };
 }
 
-/** Undefined where no kubeconfig is named, or the plan wants no load: the invariants of the API are not checked then. */
+/** Returns undefined if there is no kubeconfig or the plan has no load. The API invariants are not checked then. */
 async function clientFor(
   { kubeconfig }: RunOptions,
   { writesPerSecond }: Plan,

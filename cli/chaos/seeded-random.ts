@@ -1,4 +1,4 @@
-/** Chance from a seed: the same numbers on every machine. */
+/** A seeded random number generator that yields the same sequence on every machine. */
 export class SeededRandom {
   #state: number;
 
@@ -6,7 +6,7 @@ export class SeededRandom {
     this.#state = (seed ^ Math.floor(seed / 2 ** 32)) >>> 0;
   }
 
-  /** In [0, 1). splitmix32: good enough to choose what to break. */
+  /** Returns a number in [0, 1). Uses SplitMix32, which is good enough for choosing faults. */
   next(): number {
     this.#state = (this.#state + 0x9e3779b9) >>> 0;
     let z = this.#state;

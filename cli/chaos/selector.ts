@@ -1,9 +1,9 @@
-/** Who is meant: a name, or with `*` in it one of those that match, by chance. */
+/** A selector is a name, or a pattern with `*` from whose matches one is picked at random. */
 import { ChaosError } from './chaos-error.js';
 
 export const isGlob = (select: string): boolean => select.includes('*');
 
-/** Throws ChaosError where nothing matches. */
+/** Picks a random match. Throws ChaosError if there is none. */
 export function pick(candidates: readonly string[], select: string, what: string, random: { next(): number }): string {
   const matching = candidates.filter((name) => matches(select, name)).sort();
   const chosen = matching[Math.floor(random.next() * matching.length)];

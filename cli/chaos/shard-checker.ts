@@ -1,4 +1,7 @@
-/** What hosts say of their shards and leases over a run: whether every shard has an owner, whether two had the same claim, and which leases were lost. */
+/**
+ * Checks host reports during a chaos run: whether every shard has an owner, whether two hosts ever held the same claim,
+ * and which hosts lost their lease.
+ */
 import type { HostReport } from '../../schemas/messages/admin.js';
 
 const violationsMax = 10;
@@ -10,12 +13,14 @@ export interface Ownership {
 
 export class ShardChecker {
   readonly violations: string[] = [];
-  /** `pods#3@0.2` → the incarnation that had it. */
+  /** Claim (`type#slot@generation.epoch`) → the host that held it. */
   readonly #claims = new Map<string, string>();
-  /** Host → leases lost when it was first seen, and last, in one life of its process. */
+  /**
+   * Host → its lost-lease counter when its current process was first and last seen. `total` covers earlier processes.
+   */
   readonly #leases = new Map<string, { pid: number; first: number; last: number; total: number }>();
 
-  /** Takes in a look at all hosts that answer. */
+  /** Records one sample of all hosts that answered, and returns the current ownership. */
   observe(reports: readonly HostReport[]): Ownership {
     const owned = new Set<string>();
     for (const report of reports) {
@@ -30,7 +35,7 @@ export class ShardChecker {
     return { shards: all.length, withoutOwner: all.filter((shard) => !owned.has(shard)) };
   }
 
-  /** Leases lost by hosts that no fault struck. */
+  /** Returns the number of leases lost by each host that no fault targeted. */
   leasesLost(struck: ReadonlySet<string>): { host: string; count: number }[] {
     return [...this.#leases]
       .map(([host, { total, last, first }]) => ({ host, count: total + last - first }))
@@ -49,7 +54,7 @@ export class ShardChecker {
     if (known?.pid === pid) known.last = leasesLost;
     else {
       const total = known ? known.total + known.last - known.first : 0;
-      // A new process starts at none; one that we find running has a past of its own.
+      // A restarted process counts from zero. For a host seen for the first time, earlier losses are ignored.
       this.#leases.set(host, { pid, first: known ? 0 : leasesLost, last: leasesLost, total });
     }
   }

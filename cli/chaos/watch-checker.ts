@@ -1,4 +1,7 @@
-/** A watch over everything that the load writes, resumed wherever it ends: it must see each acknowledged write, once, in order. */
+/**
+ * Watches everything that the load writes, resuming after each disconnect. It must see every acknowledged write exactly
+ * once and in order.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterClient } from '../k/cluster-client.js';
 import { jsonLines, type WatchEvent } from '../k/json-lines.js';
@@ -32,7 +35,7 @@ export class WatchChecker {
     return this.#resumes;
   }
 
-  /** Begins at what is there now. */
+  /** Starts watching at the current resource version. */
   async start(): Promise<void> {
     const list = await this.client.get<{ metadata: { resourceVersion: string } }>(this.#path);
     this.#last = list.metadata.resourceVersion;
@@ -45,14 +48,14 @@ export class WatchChecker {
     await this.#running;
   }
 
-  /** What it has not seen of these. */
+  /** Returns the acknowledged writes that the watch has not seen. */
   missing(acknowledged: readonly Acknowledged[]): string[] {
     const isSeen = ({ kind, name, resourceVersion }: Acknowledged) =>
       kind === 'delete' ? this.#deletes.has(name) : this.#puts.has(resourceVersion!);
     return acknowledged.filter((one) => !isSeen(one)).map(({ kind, name }) => `${kind} of ${name}`);
   }
 
-  /** One event, as the server sends it. */
+  /** Records one watch event and checks its order. */
   observe({ type, object }: WatchEvent<Watched>): void {
     if (type === 'ERROR') return this.#addViolation(`the watch was told ${object.code}: ${object.message}`);
     const { name, resourceVersion } = object.metadata;
@@ -72,7 +75,7 @@ export class WatchChecker {
 
   async #follow(): Promise<void> {
     while (!this.#isStopped) {
-      await this.#once().catch(() => {}); // The connection ended: where it goes on from is what is checked.
+      await this.#once().catch(() => {}); // Disconnects are expected; what is checked is the resume.
       if (this.#isStopped) return;
       this.#resumes++;
       await pause(resumeMs);

@@ -1,9 +1,9 @@
-/** Amounts of resources as people write them. */
+/** Formats resource quantities for display. */
 import { quantityOfBytes, quantityOfMilli } from '../../schemas/meta/quantity.js';
 
 const counted = new Set(['pods']);
 
-/** Of cpu in thousandths, of others in whole units. */
+/** `amount` is in millicores for CPU, and in base units for other resources. */
 export function amountText(resource: string, amount: number): string {
   if (resource === 'cpu') return quantityOfMilli(amount);
   const isBytes = resource === 'memory' || resource === 'ephemeral-storage' || resource.startsWith('hugepages-');
@@ -16,7 +16,7 @@ const steps = [
   ['Ki', 2 ** 10],
 ] as const;
 
-/** Exact where that is short, else to a tenth. */
+/** Uses the largest binary unit that fits, rounded to one decimal if necessary. */
 function bytesText(bytes: number): string {
   for (const [unit, size] of steps) {
     if (bytes < size) continue;
@@ -26,7 +26,7 @@ function bytesText(bytes: number): string {
   return quantityOfBytes(bytes);
 }
 
-/** `cpu 500m, memory 1Gi`, or `nothing`. */
+/** Returns, for example, `cpu 500m, memory 1Gi`, or `nothing`. */
 export function requestsText(asks: Readonly<Record<string, number>>): string {
   const requested = Object.entries(asks).filter(([, amount]) => amount > 0);
   return requested.map(([resource, amount]) => `${resource} ${amountText(resource, amount)}`).join(', ') || 'nothing';

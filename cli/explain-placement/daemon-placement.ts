@@ -1,4 +1,4 @@
-/** Node by node, whether a DaemonSet has a pod there, and if not, why. Pure. */
+/** Determines for each node whether a DaemonSet has a pod there, and if not, why. */
 import { daemonTemplate } from '../../actors/controllers/workloads/daemon-set/daemon-pod.js';
 import { type Place, placesOf } from '../../actors/controllers/workloads/daemon-set/daemon-places.js';
 import { type PodItem, podsView } from '../../actors/controllers/workloads/pod-view.js';
@@ -10,17 +10,17 @@ import { controllerOf, type DaemonSet, keyOfObject, type Node, type Pod } from '
 export interface DaemonPlacement {
   readonly daemonSet: string;
   readonly nodes: number;
-  /** Nodes that are to have a pod. */
+  /** The number of nodes that should run a pod. */
   readonly wanted: number;
-  /** Those of them on which one is. */
+  /** How many of them have a bound pod. */
   readonly served: number;
-  /** Names of those that have none yet. */
+  /** The names of those that have no pod yet. */
   readonly lacking: readonly string[];
-  /** Pods that no node has taken yet. */
+  /** Pods that are not bound yet. */
   readonly waiting: readonly { readonly pod: string; readonly node: string; readonly message: string }[];
-  /** Nodes whose pod may stay, although no new one would begin there. */
+  /** Nodes on which the existing pod may keep running, although no new pod would be created. */
   readonly staying: readonly string[];
-  /** Nodes that get none, by all that stands in the way. */
+  /** Nodes that get no new pod, grouped by their obstacles. */
   readonly skipped: readonly Obstacle[];
 }
 
@@ -60,7 +60,7 @@ function hurdlesOf({ spec }: ReturnType<typeof daemonTemplate>, node: NodeItem):
   ];
 }
 
-/** The fewest things to change first, and among these what helps with the most nodes. */
+/** Groups nodes by their hurdles. Sorts by the fewest required changes, then by the most nodes affected. */
 function obstaclesOf(places: readonly Place[], hurdlesAt: (node: NodeItem) => Hurdle[]): Obstacle[] {
   const groups = Map.groupBy(places, ({ node }) => JSON.stringify(hurdlesAt(node)));
   const obstacles = [...groups.values()].map((alike) => ({

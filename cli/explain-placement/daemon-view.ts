@@ -1,4 +1,4 @@
-/** The nodes of a DaemonSet as lines of text. */
+/** Formats the placement of a DaemonSet as text. */
 import { columnsOf } from '../k/table.js';
 import type { DaemonPlacement } from './daemon-placement.js';
 import { indented } from './placement-view.js';

@@ -1,4 +1,7 @@
-/** `troupe explain-placement POD`: why a pod runs where it does, or waits, from the auctioneer by way of the API; or which nodes a DaemonSet leaves out. */
+/**
+ * `troupe explain-placement`: shows why a pod is on its node or pending, by querying the auctioneer through the API.
+ * For a DaemonSet, it shows which nodes have no pod and why.
+ */
 import type { PlacementExplained } from '../../schemas/messages/placement.js';
 import type { DaemonSet, KubeObject, Node, Pod } from '../../schemas/meta/object.js';
 import { ClusterClient, ServerError } from '../k/cluster-client.js';
@@ -13,7 +16,7 @@ export interface ExplainOptions {
   readonly output?: 'json';
 }
 
-/** Throws an Error of one line, which says what to do. */
+/** Throws a one-line Error on failure. */
 export async function explainPlacement(what: string, options: ExplainOptions): Promise<void> {
   const { type, name } = targetOf(what);
   const client = await ClusterClient.connect(options);
@@ -29,7 +32,7 @@ export async function explainPlacement(what: string, options: ExplainOptions): P
 const PODS = ['pod', 'pods', 'po'];
 const DAEMON_SETS = ['daemonset', 'daemonsets', 'ds', 'daemonsets.apps', 'daemonset.apps'];
 
-/** `web`, `pod/web` or `daemonset/logs`. */
+/** Parses `web`, `pod/web` or `daemonset/logs`. */
 function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly name: string } {
   const [type = '', name, ...more] = text.split('/');
   if (name === undefined) return { type: 'pod', name: text };

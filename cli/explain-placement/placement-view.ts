@@ -1,4 +1,4 @@
-/** An explanation as lines of text. */
+/** Formats the explanation of a pod's placement as text. */
 import type {
   AuctionHeld,
   AuctionNow,
@@ -77,7 +77,7 @@ function dryRunLines(shown: Shown, now: AuctionNow): string[] {
 
 const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
 
-/** Silent ones first, then those that offer the best. */
+/** Lists the pools that did not answer first, then the others by their best score. */
 function poolLines(pools: readonly PoolSaid[], offers: string, best = 'BEST'): string[] {
   const worth = (pool: PoolSaid) => (pool.said === 'silent' ? Number.POSITIVE_INFINITY : (pool.best ?? -1));
   const sorted = pools.toSorted((a, b) => worth(b) - worth(a) || (a.pool < b.pool ? -1 : 1));
@@ -97,7 +97,7 @@ function poolRow({ pool, nodes, said, offers, best, reasons = {} }: PoolSaid): s
 
 const points = (value: number | undefined): string => (value === undefined ? '-' : value.toFixed(1));
 
-/** Plug-ins that tell nodes apart as columns; the others in a line. */
+/** Plugins whose scores differ between nodes get a column. The others are summarized in one line. */
 function scoreLines({ node, weights = {} }: Shown, { best, runsOn }: AuctionNow): string[] {
   if (best.length === 0) return [];
   const isListed = !runsOn || best.some((each) => each.node === runsOn.node);

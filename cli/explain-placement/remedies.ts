@@ -1,8 +1,8 @@
-/** What would have to change for nodes to take a pod, in words. Pure. */
+/** Describes what would have to change for nodes to accept a pod. */
 import type { Hurdle, Obstacle } from '../../schemas/messages/placement.js';
 import { amountText } from './amounts.js';
 
-/** One line each: nodes, some of their names, and all that these nodes would need. */
+/** Returns one row per obstacle: the number of nodes, example names, and every change that they need. */
 export function remedyRows(obstacles: readonly Obstacle[]): string[][] {
   return obstacles.map((obstacle) => [String(obstacle.nodes), namesText(obstacle), remedyText(obstacle)]);
 }
@@ -36,7 +36,7 @@ function wordsOf({ kind, what }: Hurdle): string {
   }
 }
 
-/** By Kubernetes' reason. */
+/** Remedies by Kubernetes' failure reason. The first match applies. */
 const rules: readonly (readonly [RegExp, string])[] = [
   [/missing required label/, "the label that the pod's topologySpreadConstraints name as topologyKey"],
   [/topology spread/, 'more such pods in other domains first (topologySpreadConstraints), or a larger maxSkew'],

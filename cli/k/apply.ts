@@ -1,4 +1,7 @@
-/** `apply`: makes objects as manifests say. It keeps the annotation of kubectl's client-side apply in step, so that both can be used in turns. */
+/**
+ * `apply`: creates or updates objects from manifests. It also maintains kubectl's last-applied-configuration
+ * annotation, so that it can be used interchangeably with client-side `kubectl apply`.
+ */
 import { remembering } from '../../schemas/apply/last-applied.js';
 import { ServerError } from './cluster-client.js';
 import { ManifestError, type ManifestTarget, targetOf } from './manifest-target.js';
@@ -30,7 +33,9 @@ export async function apply(session: Session, { filename, dryRun, namespace }: A
   return failed > 0 ? 1 : 0;
 }
 
-/** What `get -o yaml` shows of an object can be applied, too, but for its managers. */
+/**
+ * Builds the object to send, with the annotation. Drops `managedFields` so that `get -o yaml` output can be applied.
+ */
 function appliedAs(object: ApiObject, { namespace }: ManifestTarget): ApiObject {
   const { managedFields: _, annotations = {}, ...metadata } = object.metadata;
   const applied = { ...object, metadata: { ...metadata, annotations, ...(namespace ? { namespace } : {}) } };

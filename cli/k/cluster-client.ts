@@ -1,4 +1,7 @@
-/** Requests to the cluster that a kubeconfig names. @kubernetes/client-node reads the kubeconfig; the requests are plain HTTPS, so that tables and watches come as the server sends them. */
+/**
+ * A minimal API client. @kubernetes/client-node parses the kubeconfig, but requests use plain HTTPS so that tables and
+ * watch events arrive exactly as the server sends them.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import http, { type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
 import https, { type RequestOptions } from 'node:https';
@@ -18,7 +21,7 @@ export interface Status {
   readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
 }
 
-/** The server's refusal, in kubectl's words. */
+/** An error response from the server, worded as kubectl prints it. */
 export class ServerError extends Error {
   constructor(readonly status: Status) {
     super(`Error from server${status.reason ? ` (${status.reason})` : ''}: ${status.message ?? `code ${status.code}`}`);
@@ -39,7 +42,10 @@ export interface ConnectOptions {
 
 const requestDeadlineMs = 60_000;
 
-/** One cluster and one user. Every method throws ServerError for a refusal and an Error of one line for a lost connection. */
+/**
+ * A client for one cluster and user. Requests throw ServerError for an error response, and a one-line Error if the
+ * connection fails.
+ */
 export class ClusterClient {
   readonly #agent = new https.Agent({ keepAlive: true });
 
@@ -49,7 +55,7 @@ export class ClusterClient {
     private readonly options: RequestOptions,
   ) {}
 
-  /** Reads `--kubeconfig`, else the one of `--data`, else KUBECONFIG, else that of ./.troupe. */
+  /** Uses the first of: `--kubeconfig`, the kubeconfig in `--data`, KUBECONFIG, and ./.troupe/admin.kubeconfig. */
   static async connect(options: ConnectOptions): Promise<ClusterClient> {
     const config = new KubeConfig();
     const server = loadInto(config, options).getCurrentCluster()?.server;
@@ -74,14 +80,14 @@ export class ClusterClient {
 
   async json<T>(method: string, where: string, call: Call = {}): Promise<T> {
     const response = await this.open(method, where, call, requestDeadlineMs);
-    return parseJson(await buffer(response)).value as T; // JSON.parse would round long numbers.
+    return parseJson(await buffer(response)).value as T; // JSON.parse would round large integers.
   }
 
   get<T>(where: string, query?: Call['query']): Promise<T> {
     return this.json<T>('GET', where, { query });
   }
 
-  /** The answer as it comes; without a deadline, for logs and watches. */
+  /** Returns the response as a stream. There is no timeout by default, as logs and watches require. */
   open(method: string, where: string, call: Call = {}, timeoutMs = 0): Promise<IncomingMessage> {
     const url = new URL(this.server + where);
     for (const [name, value] of Object.entries(call.query ?? {})) {
@@ -133,7 +139,7 @@ function loadInto(config: KubeConfig, { kubeconfig, data }: ConnectOptions): Kub
   }
   if (files.length > 1) config.loadFromDefault();
   else {
-    // PowerShell writes UTF-16 when output goes to a file.
+    // The file may be UTF-16, which PowerShell writes when output is redirected.
     config.loadFromString(decodeText(readFileSync(files[0]!)));
     config.makePathsAbsolute(path.dirname(files[0]!));
   }
@@ -145,7 +151,7 @@ async function rejectErrorStatus(response: IncomingMessage): Promise<IncomingMes
   throw await readServerError(response);
 }
 
-/** Reads what the server says about a refusal. */
+/** Reads an error response, whose body may be a Status or plain text. */
 export async function readServerError(response: IncomingMessage): Promise<ServerError> {
   const code = response.statusCode ?? 0;
   const body = await text(response);

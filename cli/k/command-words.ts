@@ -1,9 +1,12 @@
-/** Brings a command line of kubectl's habits into the order that the small client reads. Pure. */
+/** Normalizes kubectl-style arguments into the order that the command parser expects. */
 
-/** kubectl takes these before its command, too. */
+/** kubectl also accepts these flags before the command. */
 const common = ['-n', '--namespace', '--kubeconfig', '--data'];
 
-/** `-n shop get pods` becomes `get -n shop pods`, and `exec pod ls -l` gets the `--` that the shell's or npm's own parsing may have eaten. */
+/**
+ * Turns `-n shop get pods` into `get -n shop pods`. Also restores the `--` in `exec pod ls -l`, which a shell or npm
+ * may have removed.
+ */
 export function normalizeArgs(args: readonly string[]): readonly string[] {
   const [flag = ''] = args;
   const [name = ''] = flag.split('=');
@@ -19,7 +22,7 @@ function withSeparator(args: readonly string[]): readonly string[] {
   return [command, pod, '--', ...rest];
 }
 
-/** Undefined for a command that is there. */
+/** Returns an error message if the command is unknown, and undefined otherwise. */
 export function checkCommand([command = '-']: readonly string[], known: readonly string[]): string | undefined {
   if (command.startsWith('-') || known.includes(command)) return undefined;
   return `error: the small client has no command ${JSON.stringify(command)}, only ${known.join(', ')}. kubectl has them all: https://kubernetes.io/docs/tasks/tools/`;

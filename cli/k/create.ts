@@ -1,4 +1,6 @@
-/** `create`: new objects from files, whose names may be made by the cluster, and a Job to try something out: an image, or what a CronJob does. */
+/**
+ * `create`: creates objects from files, with support for `generateName`, or a one-off Job from an image or a CronJob.
+ */
 import { ServerError } from './cluster-client.js';
 import { ManifestError, targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
@@ -51,7 +53,7 @@ async function jobOf(session: Session, args: readonly string[], { image, from }:
   return { apiVersion: BATCH, kind: 'Job', metadata: { name }, spec: { template } };
 }
 
-/** The CronJob controls it like its own ones, so it goes with its history. */
+/** The CronJob owns the new Job, so the Job is cleaned up with the CronJob's history. */
 async function jobFrom(session: Session, name: string, from: string): Promise<ApiObject> {
   const [target] = session.types.targets([from]);
   const [source = ''] = target?.names ?? [];

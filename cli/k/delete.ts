@@ -1,4 +1,7 @@
-/** `delete`: by name, selector, file or all of a type; waits until they are gone unless told otherwise. */
+/**
+ * `delete`: deletes objects by name, selector, file or `--all`, and waits until they are gone unless `--no-wait` is
+ * set.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ServerError } from './cluster-client.js';
 import { targetOf } from './manifest-target.js';
@@ -18,7 +21,7 @@ export interface DeleteOptions {
   readonly namespace?: string;
 }
 
-/** An object that a command line names. */
+/** An object selected on the command line. `where` is its API path. */
 export interface ObjectRef {
   readonly type: ResourceType;
   readonly name: string;
@@ -70,7 +73,7 @@ export async function resolveArguments(
   return refs;
 }
 
-/** Answers with the uid of what is going. */
+/** Deletes one object and returns its UID. */
 async function removeOne(
   session: Session,
   { type, name, where }: ObjectRef,
@@ -92,7 +95,7 @@ async function removeOne(
   return answer.kind === 'Status' ? answer.details?.uid : answer.metadata.uid;
 }
 
-/** Another object of the same name is not ours to wait for. */
+/** Polls until the object is gone. A new object with the same name but another UID counts as gone. */
 async function waitForDeletion(session: Session, where: string, uid: string | undefined): Promise<void> {
   for (;;) {
     try {

@@ -1,4 +1,4 @@
-/** The containers of a pod, or of the pods that a workload makes, with their state. */
+/** The container section of `describe`, for a pod or a workload's pod template. */
 import { fieldLines, indented, titled } from './describe-fields.js';
 import type { ApiObject } from './session.js';
 

@@ -1,4 +1,4 @@
-/** Fields as `Name:  value`, nested ones indented. */
+/** Formats fields as `Name:  value`, with nested fields indented. */
 const width = 22;
 
 export function fieldLines(name: string, value: unknown): string[] {
@@ -8,7 +8,7 @@ export function fieldLines(name: string, value: unknown): string[] {
   if (isEmpty) return valueLines(name, '<none>');
   if (Array.isArray(value)) return listLines(name, value);
   const names = Object.entries(value);
-  // Labels, annotations and the like are text, and their names are shown as they are.
+  // String maps such as labels and annotations keep their keys verbatim.
   if (names.every(([, inner]) => typeof inner === 'string') && !/^(Spec|Status)$/.test(name)) {
     return names.map(
       ([key, inner], i) =>

@@ -1,11 +1,11 @@
-/** What `kubectl describe` says first of a workload or an autoscaler, in its words. Pure. */
+/** The summary at the top of `describe` for workloads and autoscalers, in kubectl's wording. */
 import { metricsText } from '../../schemas/kinds/autoscaling/hpa-columns.js';
 import { formatLabelSelector, type LabelSelector } from '../../schemas/meta/label-selector.js';
 import { fieldLines } from './describe-fields.js';
 import type { ApiObject } from './session.js';
 
 type Facts = Readonly<Record<string, string | number | undefined>>;
-/** `pods`: those that it controls; undefined where they are not known. */
+/** `pods` are the pods that the object owns, or undefined if they are unknown. */
 type Summary = (object: ApiObject, pods: readonly ApiObject[] | undefined) => Facts;
 
 const UNSET = '<unset>';
@@ -76,13 +76,13 @@ const summaries: Readonly<Record<string, Summary>> = {
 
 const kindOf = ({ apiVersion, kind }: ApiObject): string => `${apiVersion} ${kind}`;
 
-/** The selector of the pods that its summary counts; undefined where it counts none. */
+/** Returns the selector of the pods that the object's summary counts, or undefined if it counts none. */
 export function countedSelector(object: ApiObject): LabelSelector | undefined {
   if (!ofPodOwners[kindOf(object)]) return undefined;
   return object.kind === 'ReplicationController' ? { matchLabels: object.spec.selector } : object.spec.selector;
 }
 
-/** None for other kinds. `selected`: the pods of `countedSelector`, whoever controls them. */
+/** Returns no lines for other kinds. `selected` are all pods that match `countedSelector`, regardless of owner. */
 export function workloadLines(object: ApiObject, selected: readonly ApiObject[] | undefined): string[] {
   const summary = summaries[kindOf(object)];
   if (!summary) return [];

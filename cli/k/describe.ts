@@ -1,4 +1,4 @@
-/** `describe`: an object as text, with what explains its state: conditions, containers, and the events about it. */
+/** `describe`: prints an object as text, with its conditions, containers and events. */
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { ageOf } from '../../schemas/meta/human-duration.js';
 import { selectorText } from '../../schemas/meta/label-selector.js';
@@ -24,7 +24,7 @@ interface Event {
   readonly series?: { readonly count?: number; readonly lastObservedTime?: string };
 }
 
-/** What the other sections say already. */
+/** Fields left out of the generic section, because they have their own section or are too verbose. */
 const shownElsewhere = new Set([
   'conditions',
   'containers',
@@ -77,7 +77,7 @@ async function linesOf(session: Session, object: ApiObject): Promise<string[]> {
   ];
 }
 
-/** A user who may read a workload but not its pods gets the description without their counts. */
+/** A user who may read a workload but not its pods gets the description without pod counts. */
 async function countedPods(session: Session, object: ApiObject): Promise<readonly ApiObject[] | undefined> {
   const selector = countedSelector(object);
   if (!selector) return undefined;
@@ -120,12 +120,12 @@ function withoutShown(value: unknown): unknown {
   return Object.fromEntries(shown.map(([name, inner]) => [name, name === 'jobTemplate' ? jobFields(inner) : inner]));
 }
 
-/** A CronJob's pods are described in the template of its Jobs. */
+/** A CronJob's pod template is nested in `jobTemplate`, so it must be left out there. */
 function jobFields({ spec, ...others }: { readonly spec?: object }): object {
   return { ...others, spec: withoutShown(spec) };
 }
 
-/** Sizes only: a terminal is no place for secrets. */
+/** Prints only the sizes of a Secret's values, never their contents. */
 function secretLines({ type, data }: ApiObject): string[] {
   const sizes = Object.entries((data ?? {}) as Record<string, string>).map(([name, value]) => [
     name,

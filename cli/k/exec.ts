@@ -1,4 +1,4 @@
-/** `exec`: a command in a container, over the WebSocket protocol `v5.channel.k8s.io`; its exit code becomes ours. */
+/** `exec`: runs a command in a container over the `v5.channel.k8s.io` WebSocket protocol, and returns its exit code. */
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import WebSocket from 'ws';
 import { readServerError, type Status } from './cluster-client.js';

@@ -1,4 +1,4 @@
-/** `get`: the server's tables, or objects as YAML, JSON or names. */
+/** `get`: prints server-side tables, or objects as YAML, JSON or names. */
 import { yamlText } from '../../schemas/openapi/yaml-text.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { ServerError, type Status } from './cluster-client.js';
@@ -73,7 +73,7 @@ async function printObjects(session: Session, targets: readonly Target[], option
   return 0;
 }
 
-/** Prints what there is, then each change, until the server or Ctrl-C ends it. */
+/** Prints each change until the server closes the watch or the user interrupts. Tables start with the current state. */
 async function watch(session: Session, target: Target, options: GetOptions): Promise<number> {
   const { client } = session;
   const list = pathOf(target.type, options.allNamespaces ? undefined : session.namespace);

@@ -1,4 +1,4 @@
-/** A watch's answer: one JSON document a line. */
+/** Parses a watch response, which has one JSON document per line. */
 import type { Readable } from 'node:stream';
 
 export interface WatchEvent<T> {

@@ -1,4 +1,4 @@
-/** `logs` of one pod, of a workload's pod, or of all pods of a selector. */
+/** `logs`: prints the logs of one pod, of one pod of a workload, or of all pods that match a selector. */
 import { pipeline } from 'node:stream/promises';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import { chooseContainer, choosePod, podsOf } from './pod-choice.js';
@@ -39,7 +39,7 @@ async function print(session: Session, pod: ApiObject, options: LogsOptions): Pr
   await pipeline(answer, process.stdout, { end: false });
 }
 
-/** `90`, or `10m` as with kubectl. */
+/** Parses seconds (`90`) or a kubectl duration (`10m`), rounded up to whole seconds. */
 function wholeSeconds(text: string): string {
   const nanos = /^\d+$/.test(text) ? BigInt(text) * second : parseDuration(text)?.nanos;
   if (nanos === undefined || nanos < 0n)

@@ -1,4 +1,4 @@
-/** `troupe k`: a small client for a cluster, where kubectl isn't installed. Output and messages are kubectl's. */
+/** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { commandStart, commandText } from '../command-line.js';
 import { helpAsFlag } from '../help-word.js';
@@ -17,7 +17,7 @@ import type { WaitOptions } from './wait.js';
 
 type Work<O> = (session: Session, args: readonly string[], options: O) => Promise<number>;
 
-/** Runs one command line and answers with the exit code; prints one line for what went wrong. */
+/** Runs one command line and returns the exit code. Errors are printed as one line. */
 export async function k(args: readonly string[]): Promise<number> {
   process.stdout.on('error', ignoreClosedPipe);
   let code = 0;
@@ -41,7 +41,7 @@ export async function k(args: readonly string[]): Promise<number> {
   return code;
 }
 
-/** `finish` gets the exit code of the command that ran. */
+/** Builds the command parser. `finish` receives the exit code of the command that ran. */
 export function programOf(finish: (code: number) => void): Command {
   const program = new Command(commandStart('k'))
     .description('A small client for a Kubernetes cluster. Reads ./.troupe/admin.kubeconfig, or KUBECONFIG.')
@@ -199,13 +199,13 @@ function wholeNumber(text: string): number {
   return number;
 }
 
-/** kubectl's prefix, unless the message has it. */
+/** Adds kubectl's `error:` prefix if it is missing. With TROUPE_DEBUG, returns the stack trace instead. */
 function messageOf({ message, stack }: Error): string {
   if (process.env['TROUPE_DEBUG']) return stack ?? message;
   return /^error/i.test(message) ? message : `error: ${message}`;
 }
 
-/** `troupe k get pods | head` is no error. */
+/** Exits quietly on a broken pipe, as in `troupe k get pods | head`. */
 function ignoreClosedPipe(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit(0);
   throw error;

@@ -1,20 +1,20 @@
-/** Which object of the cluster a manifest means. */
+/** Resolves a manifest to the API object that it describes. */
 import { pathOf, type ResourceType, shownName } from './resource-types.js';
 import type { ApiObject, Session } from './session.js';
 
 export interface ManifestTarget {
   readonly type: ResourceType;
   readonly name: string;
-  /** Undefined for types without namespaces. */
+  /** Undefined for cluster-scoped types. */
   readonly namespace: string | undefined;
   readonly where: string;
   readonly shown: string;
 }
 
-/** What is wrong with one manifest, so that others can still be used. */
+/** An error in a single manifest. The remaining manifests can still be processed. */
 export class ManifestError extends Error {}
 
-/** `given` is the namespace of the command line. Throws ManifestError. */
+/** `given` is the value of `--namespace`. Throws ManifestError for an unknown kind, no name or a namespace mismatch. */
 export function targetOf(session: Session, object: ApiObject, given: string | undefined): ManifestTarget {
   const { apiVersion, kind, metadata } = object;
   const type = session.types.find(apiVersion, kind);

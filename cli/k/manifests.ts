@@ -1,4 +1,4 @@
-/** Objects from YAML or JSON files, folders of them, or stdin, as kubectl reads them. */
+/** Reads objects from YAML or JSON files, directories or stdin, as kubectl does. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
@@ -6,7 +6,7 @@ import { readDocuments } from '../../schemas/yaml/read-documents.js';
 import { commandText, shellWord } from '../command-line.js';
 import type { ApiObject } from './session.js';
 
-/** In the order of the files and documents; lists are unpacked. Throws an Error that names the file. */
+/** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
 export function readManifests(files: readonly string[]): ApiObject[] {
   return files.flatMap((file) =>
     file === '-'
@@ -15,7 +15,7 @@ export function readManifests(files: readonly string[]): ApiObject[] {
   );
 }
 
-/** npm runs scripts in the package's folder; a name is meant from where the user stood. */
+/** npm runs scripts in the package directory, so a relative path is first resolved against the user's (INIT_CWD). */
 function pathsOf(file: string): string[] {
   if (/^https?:\/\//.test(file))
     throw new Error(
@@ -32,7 +32,7 @@ function pathsOf(file: string): string[] {
 
 function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
   return parsed(bytes, file).flatMap(({ value, duplicates }) => {
-    // The last value of a key holds, as for kubectl, which doesn't say so.
+    // For a duplicate key the last value wins, as in kubectl, which prints no warning.
     for (const duplicate of duplicates) process.stderr.write(`Warning: ${file}: ${duplicate}\n`);
     return unpacked(value, file);
   });
@@ -46,7 +46,7 @@ function parsed(bytes: Uint8Array, file: string) {
   }
 }
 
-/** An object, or those in a List or in a list of one type, such as ConfigMapList, whose items need no kind. */
+/** Returns an object, or the items of a list. Items of a typed list such as ConfigMapList may omit their kind. */
 function unpacked(value: unknown, file: string): ApiObject[] {
   if (!isJsonObject(value) || !isName(value['kind']) || !isName(value['apiVersion']))
     throw new Error(`error: ${file}: each object needs apiVersion and kind`);

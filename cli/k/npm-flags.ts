@@ -1,12 +1,15 @@
-/** `npm run k delete pod x -n shop` gives `-n` to npm. The client would delete in another namespace, or in earnest where `--dry-run` was meant. */
+/**
+ * Detects flags that npm consumed. In `npm run k delete pod x -n shop`, npm takes `-n` for itself, so the client would
+ * delete in the wrong namespace. A lost `--dry-run` would likewise make real changes.
+ */
 import { spawnSync } from 'node:child_process';
 import type { Command } from 'commander';
 import { commandStart } from '../command-line.js';
 
-/** People have these in npm's configuration, too, and a command does less without them. */
+/** Not checked: users may have these in their npm configuration, and losing them only makes a command do less. */
 const ignoredFlags = ['--force', '--all'];
 
-/** Why the command must not run, or nothing. npm hands what it took on as `npm_config_NAME`. */
+/** Returns an error message if npm consumed one of the command's flags. npm exports those as `npm_config_NAME`. */
 export function checkNpmFlags(command: Command | undefined, environment: NodeJS.ProcessEnv): string | undefined {
   if (!command || !['k', 'troupe'].includes(environment['npm_lifecycle_event'] ?? '')) return undefined;
   const isConsumed = (flag: string) =>
@@ -18,7 +21,9 @@ export function checkNpmFlags(command: Command | undefined, environment: NodeJS.
   return `npm took ${lost.join(' ')} for itself, so nothing was done: put -- first, as in ${commandStart('k')} ${command.name()} …`;
 }
 
-/** To npm, `-n` means `--yes=false`, which may also stand in its configuration. */
+/**
+ * npm reads `-n` as `--yes=false`. That value may also come from npm's configuration, which is checked to rule it out.
+ */
 function consumedNamespaceFlag({ npm_config_yes: yes, ...environment }: NodeJS.ProcessEnv): boolean {
   if (yes !== '') return false;
   const { stdout } = spawnSync('npm', ['config', 'get', 'yes'], { env: environment, encoding: 'utf8' });

@@ -1,9 +1,12 @@
-/** Which pod and which of its containers `logs` and `exec` mean. */
+/** Selects the pod and container for `logs` and `exec`. */
 import type { ApiObject, Session } from './session.js';
 
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
 
-/** `web-0`, `pod/web-0`, or a workload whose pods are taken by its selector: one that runs, if there is one. `tell` hears which of several it is. */
+/**
+ * Resolves `web-0`, `pod/web-0` or a workload to a pod. For a workload, it picks a pod that matches the selector,
+ * preferring a running one. If there are several, `onChoice` receives a message that names the chosen pod.
+ */
 export async function choosePod(
   session: Session,
   arg: string,

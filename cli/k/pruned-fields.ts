@@ -1,4 +1,4 @@
-/** What must leave an object when a manifest is applied to it. */
+/** The fields to remove from a live object when a manifest is applied. */
 import { changesBetween } from '../../schemas/apply/changes.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF, union } from '../../schemas/apply/field-set.js';
 import { valuesOf } from '../../schemas/apply/kind-fields.js';
@@ -12,17 +12,17 @@ import { type PatchSchema, patchSchemaOf } from '../../schemas/openapi/patch-sch
 import type { ApiObject } from './session.js';
 
 export interface PrunedFields {
-  /** What an earlier manifest had and this one doesn't. */
+  /** Fields that the last applied manifest had and the new one does not. */
   readonly dropped: FieldSet;
-  /** What can't stand beside the manifest's fields, whoever set it: `rollingUpdate` beside the type Recreate. */
+  /** Fields that conflict with the manifest, regardless of their owner, such as `rollingUpdate` with type Recreate. */
   readonly excluded: FieldSet;
 }
 
-/** `definition` is undefined for types that aren't built in. */
+/** `definition` is undefined for custom resources. */
 export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: KindDefinition | undefined): PrunedFields {
   const last = lastApplied(live);
   if (!definition) {
-    // As with client-side apply, lists of custom types are whole values: what else is in a list that changed leaves.
+    // As in client-side apply, lists in custom resources are atomic: a changed list is replaced entirely.
     const { changed, removed } = last ? changesBetween(last, next, UNKNOWN_VALUE) : nothing;
     return { dropped: union(changed, removed), excluded: EMPTY };
   }
@@ -34,7 +34,10 @@ export function fieldsToPrune(live: ApiObject, next: ApiObject, definition: Kind
 
 const nothing = { changed: EMPTY, removed: EMPTY };
 
-/** `isExclusive`: of these objects, or of those in this list, only fields that are applied may remain once one of them changes. */
+/**
+ * Finds the fields that the `retainKeys` patch strategy removes. `isExclusive` means that it applies to this object, or
+ * to the items of this list: once one of them changes, only its applied fields may remain.
+ */
 function excludedFrom(
   live: unknown,
   next: unknown,

@@ -1,4 +1,4 @@
-/** What the cluster serves, and what the user means by `po`, `deploy/web` or `pods,nodes`. */
+/** API discovery, and resolution of resource arguments such as `po`, `deploy/web` and `pods,nodes`. */
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { ClusterClient } from './cluster-client.js';
 
@@ -14,7 +14,7 @@ export interface ResourceType {
   readonly verbs: readonly string[];
 }
 
-/** Objects of one type: those of the names, or all. */
+/** The named objects of one type, or all of them if `names` is empty. */
 export interface Target {
   readonly type: ResourceType;
   readonly names: readonly string[];
@@ -49,7 +49,10 @@ export class ResourceTypes {
     return new ResourceTypes(answers.flatMap(({ items }) => items.flatMap(typesOf)));
   }
 
-  /** By plural, singular, kind or short name, with `.group` behind it if it is ambiguous. Throws an Error in kubectl's words. */
+  /**
+   * Looks up a type by plural, singular, kind or short name, optionally followed by `.group` or `.version.group`.
+   * Throws kubectl's error if there is none.
+   */
   named(name: string): ResourceType {
     const wanted = name.toLowerCase();
     const found = this.all.find((type) =>
@@ -68,14 +71,14 @@ export class ResourceTypes {
     return this.all.find((type) => type.kind === kind && apiVersionOf(type) === apiVersion);
   }
 
-  /** Throws an Error in kubectl's words. */
+  /** Like `find`, but throws kubectl's error if there is no such type. */
   ofObject(apiVersion: string, kind: string): ResourceType {
     const found = this.find(apiVersion, kind);
     if (!found) throw new Error(`no matches for kind "${kind}" in version "${apiVersion}"`);
     return found;
   }
 
-  /** `pods a b`, `pods,nodes`, `pod/a deploy/b`, `all`. */
+  /** Parses arguments such as `pods a b`, `pods,nodes`, `pod/a deploy/b` and `all`. */
   targets(args: readonly string[]): Target[] {
     if (args.length === 0) throw new Error('name a resource type, for example pods');
     if (args.some((arg) => arg.includes('/'))) return args.map((arg) => this.#slashed(arg));
@@ -119,12 +122,12 @@ function namesOf({ plural, singular, kind, shortNames }: ResourceType): string[]
   return [plural, singular, kind.toLowerCase(), ...shortNames];
 }
 
-/** `deployment.apps/web`, as kubectl names an object. */
+/** Returns an object's name as kubectl prints it, such as `deployment.apps/web`. */
 export function shownName({ kind, group }: ResourceType, name: string): string {
   return `${kind.toLowerCase()}${group ? `.${group}` : ''}/${name}`;
 }
 
-/** The path of a type's collection, or of one object of it; without a namespace, of all namespaces. */
+/** Returns the API path of a collection, or of one object in it. Without a namespace, it covers all namespaces. */
 export function pathOf(type: ResourceType, namespace: string | undefined, name?: string): string {
   const root = type.group ? `/apis/${type.group}/${type.version}` : `/api/${type.version}`;
   const where = type.namespaced && namespace ? `/namespaces/${encodeURIComponent(namespace)}` : '';

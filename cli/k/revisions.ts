@@ -1,9 +1,9 @@
-/** The pod templates that a workload had: those of a Deployment are in its ReplicaSets, others in ControllerRevisions. */
+/** A workload's revision history: from ReplicaSets for a Deployment, and from ControllerRevisions for other kinds. */
 import type { ApiObject, Session } from './session.js';
 
 export interface Revision {
   readonly number: number;
-  /** Why it came, if somebody said so. */
+  /** The `kubernetes.io/change-cause` annotation, if set. */
   readonly cause: string | undefined;
   readonly template: any;
 }
@@ -12,7 +12,7 @@ const CAUSE = 'kubernetes.io/change-cause';
 const NUMBER = 'deployment.kubernetes.io/revision';
 const HASH = 'pod-template-hash';
 
-/** The oldest first. */
+/** Returns the revisions, oldest first. */
 export async function revisionsOf(session: Session, owner: ApiObject): Promise<readonly Revision[]> {
   const { client, types, at } = session;
   const isDeployment = owner.kind === 'Deployment';
@@ -33,7 +33,7 @@ function ofControllerRevision({ metadata, revision, data }: ApiObject): Revision
   return { number: Number(revision), cause: metadata.annotations?.[CAUSE], template };
 }
 
-/** The one of that number; without a number, the one before the newest. Throws an Error in kubectl's words. */
+/** Returns the revision with that number, or the previous revision for 0. Throws kubectl's error if there is none. */
 export function chosenRevision(revisions: readonly Revision[], number: number): Revision {
   const chosen = number === 0 ? revisions.at(-2) : revisions.find((revision) => revision.number === number);
   if (chosen) return chosen;

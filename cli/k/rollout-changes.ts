@@ -1,4 +1,4 @@
-/** `rollout history`, `undo` and `restart`: what they change is the pod template, as kubectl does it. */
+/** `rollout history`, `undo` and `restart`. As in kubectl, the last two patch the pod template. */
 import { formatTime } from '../../schemas/meta/time.js';
 import { shownName } from './resource-types.js';
 import { chosenRevision, revisionsOf } from './revisions.js';
@@ -7,7 +7,7 @@ import type { ApiObject, Session } from './session.js';
 import { columnsOf } from './table.js';
 
 interface Named {
-  /** `deployment.apps/web`. */
+  /** For example `deployment.apps/web`. */
   readonly shown: string;
   readonly path: string;
   readonly object: ApiObject;
@@ -24,7 +24,7 @@ async function* namedBy({ client, types, at }: Session, args: readonly string[])
   }
 }
 
-/** Answers whether that made a difference. */
+/** Applies a strategic merge patch, and returns whether the object's generation changed. */
 async function patch({ client }: Session, { path, object }: Named, body: object): Promise<boolean> {
   const contentType = 'application/strategic-merge-patch+json';
   const { metadata } = await client.json<ApiObject>('PATCH', path, { body, contentType });
@@ -39,11 +39,11 @@ export async function history(session: Session, args: readonly string[]): Promis
   return 0;
 }
 
-/** `toRevision`: 0 for the one before the newest. */
+/** A `toRevision` of 0 means the previous revision. */
 export async function undo(session: Session, args: readonly string[], toRevision: number): Promise<number> {
   for await (const named of namedBy(session, args)) {
     const { number, cause = null, template } = chosenRevision(await revisionsOf(session, named.object), toRevision);
-    // Revisions of Deployments say what the Deployment says; others keep what they said first.
+    // A Deployment copies its change cause to the revision, so restore it. ControllerRevisions keep their own.
     const annotations = named.object.kind === 'Deployment' ? { 'kubernetes.io/change-cause': cause } : {};
     const spec = { template: { ...template, $patch: 'replace' } };
     const isChanged = await patch(session, named, { metadata: { annotations }, spec });

@@ -1,4 +1,4 @@
-/** How far the rollout of an object is, in kubectl's words. Pure. */
+/** Computes the progress of a rollout, in kubectl's wording. */
 import type { ApiObject } from './session.js';
 
 export interface RolloutStatus {
@@ -17,7 +17,7 @@ const byKind: Readonly<Record<string, (object: ApiObject) => RolloutStatus>> = {
 
 export const hasRollouts = (kind: string): boolean => Object.hasOwn(byKind, kind);
 
-/** Throws an Error when the rollout has failed, or is left to people. */
+/** Throws an Error if the progress deadline was exceeded or the update strategy is not RollingUpdate. */
 export function rolloutStatusOf(object: ApiObject): RolloutStatus {
   const strategy = object.spec?.updateStrategy?.type ?? 'RollingUpdate';
   if (strategy !== 'RollingUpdate')

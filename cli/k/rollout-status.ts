@@ -1,4 +1,4 @@
-/** `rollout status`: follows an object until its rollout is done. */
+/** `rollout status`: watches a workload until its rollout is complete. */
 import { ServerError, type Status } from './cluster-client.js';
 import { jsonLines, type WatchEvent } from './json-lines.js';
 import { hasRollouts, type RolloutStatus, rolloutStatusOf } from './rollout-progress.js';

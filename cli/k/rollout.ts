@@ -1,4 +1,4 @@
-/** `rollout`: which of its commands is meant. */
+/** `rollout`: dispatches to its subcommands. */
 import type { Session } from './session.js';
 
 export interface RolloutOptions {

@@ -1,4 +1,4 @@
-/** `scale`: by the scale subresource. */
+/** `scale`: sets the number of replicas through the scale subresource. */
 import { shownName } from './resource-types.js';
 import type { Session } from './session.js';
 

@@ -1,4 +1,4 @@
-/** Server-side apply of one object that may have been made by client-side apply. */
+/** Server-side apply of one object, which may have been created by client-side apply. */
 import { EMPTY, union } from '../../schemas/apply/field-set.js';
 import { valuesOf } from '../../schemas/apply/kind-fields.js';
 import { type ManagedEntry, textOfManaged } from '../../schemas/apply/managed-fields.js';
@@ -16,10 +16,10 @@ import { transferOwnership } from './transfer-ownership.js';
 
 export type Outcome = 'created' | 'configured' | 'unchanged';
 
-/** The manager for which servers keep kubectl's annotation in step. */
+/** The server updates the last-applied-configuration annotation only for this field manager. */
 const MANAGER = 'kubectl';
 
-/** Throws ServerError. */
+/** Throws ServerError if the server rejects the object. */
 export async function serverSideApply(
   session: Session,
   target: ManifestTarget,
@@ -39,7 +39,7 @@ export async function serverSideApply(
   return deepEqual(contentOf(after), contentOf(live)) ? 'unchanged' : 'configured';
 }
 
-/** All but its status, and but the records that are kept of an object. */
+/** Returns the object without its status and bookkeeping metadata, for detecting changes. */
 function contentOf(object: ApiObject): object {
   const { metadata: all, status: _, ...content } = object;
   const { managedFields: _managers, resourceVersion: _version, generation: _generation, ...metadata } = all;
@@ -48,11 +48,11 @@ function contentOf(object: ApiObject): object {
 
 interface Prepared {
   readonly live: ApiObject | undefined;
-  /** In a dry run, which can't prepare anything: the object as it would be in the end. */
+  /** Set only in a dry run, which cannot transfer field ownership: the object as it would be after the apply. */
   readonly wanted?: ApiObject;
 }
 
-/** Sees to it that the apply takes away what must leave the object. */
+/** Transfers ownership of the fields to prune, so that the apply removes them. Retries on conflicts. */
 async function prepare(
   session: Session,
   target: ManifestTarget,
@@ -82,7 +82,7 @@ async function prepare(
 
 const APPLIER = { manager: MANAGER, operation: 'Apply', time: undefined, subresource: '', fields: EMPTY } as const;
 
-/** Throws ServerError (409) if the object has changed. */
+/** Replaces the object's `managedFields`. Throws ServerError (409) if the object has changed since it was read. */
 function withManagers(
   { client }: Session,
   { where }: ManifestTarget,

@@ -1,4 +1,4 @@
-/** What every command of the small client has: the cluster, its types and the namespace that is meant. */
+/** The context that all `troupe k` commands share: the client, the discovered types and the namespace. */
 import { ClusterClient } from './cluster-client.js';
 import { pathOf, type ResourceType, ResourceTypes } from './resource-types.js';
 
@@ -39,9 +39,9 @@ export interface Session {
   readonly client: ClusterClient;
   readonly types: ResourceTypes;
   readonly namespace: string;
-  /** `pathOf` in the session's namespace. */
+  /** Returns an API path in the session's namespace. */
   readonly at: (type: ResourceType, name?: string) => string;
-  /** A line to stdout. */
+  /** Writes a line to stdout. */
   readonly say: (line: string) => void;
 }
 

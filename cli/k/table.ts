@@ -1,4 +1,4 @@
-/** The server's Tables as columns of text. */
+/** Formats server-side Tables as aligned text. */
 export interface Table {
   readonly metadata?: { readonly resourceVersion?: string };
   readonly columnDefinitions?: readonly { readonly name: string; readonly priority: number }[] | null;
@@ -10,16 +10,16 @@ export interface Table {
 
 export interface TableView {
   readonly wide: boolean;
-  /** With the namespace as first column. */
+  /** Adds the namespace as the first column. */
   readonly namespaces: boolean;
-  /** In front of each name, e.g. `pod/`. */
+  /** A prefix for each name, such as `pod/`. */
   readonly prefix?: string;
 }
 
 const gap = '   ';
 export const tableType = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
-/** Prints tables of the same columns one after the other, as a watch needs it: the widths only grow. */
+/** Prints successive tables with the same columns, as for a watch. The header is printed once, and widths only grow. */
 export class TablePrinter {
   #columns: readonly { readonly name: string; readonly index: number }[] | undefined;
   #widths: number[] = [];
@@ -48,7 +48,7 @@ export class TablePrinter {
   }
 }
 
-/** Columns of text under a head. */
+/** Aligns rows of cells into columns. */
 export function columnsOf(rows: readonly (readonly string[])[]): string[] {
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, i) => (widths[i] = Math.max(widths[i] ?? 0, cell.length)));

@@ -1,13 +1,17 @@
 /**
- * Server-side apply takes a field away only if nobody else owns it. Objects that were made by client-side apply belong to that, and defaults belong to nobody. So the
- * fields that must leave are given to the applier first, as kubectl does when it changes from one to the other.
+ * Server-side apply removes a field only if the applier is its sole owner. But client-side apply has its own field
+ * manager, and defaulted fields have none. So the fields to prune are first transferred to the applier, as kubectl does
+ * when it migrates from client-side to server-side apply.
  */
 import { difference, EMPTY, type FieldSet, fieldSet, isEmpty, union } from '../../schemas/apply/field-set.js';
 import { idOf, type ManagedEntry, managedOfSent } from '../../schemas/apply/managed-fields.js';
 import type { PrunedFields } from './pruned-fields.js';
 import type { ApiObject } from './session.js';
 
-/** The managers of an object after that; undefined if they are right already. `applier` is a manager without fields. */
+/**
+ * Returns the object's `managedFields` after the transfer, or undefined if nothing needs to change. `applier` is the
+ * entry to start from if the applier has none yet.
+ */
 export function transferOwnership(
   { metadata }: ApiObject,
   { dropped, excluded }: PrunedFields,
@@ -17,7 +21,7 @@ export function transferOwnership(
   if (!entries) return undefined;
   const own = entries.find((entry) => idOf(entry) === idOf(applier)) ?? applier;
   const before = entries.filter((entry) => entry !== own);
-  // Whoever applies too, or sets the scale, still wants what it owns.
+  // Other appliers, and managers of subresources such as scale, keep their fields.
   const taken = before.map(({ operation, subresource, fields }) =>
     operation === 'Apply' || subresource !== '' ? EMPTY : intersect(fields, union(dropped, excluded)),
   );
@@ -27,7 +31,7 @@ export function transferOwnership(
   return [...others.filter((entry) => !isEmpty(entry.fields)), { ...own, fields }];
 }
 
-/** What of some fields is among others. One without parts there stands for all that is inside it. */
+/** Returns the members of `fields` that are also in `wanted`. A leaf of `wanted` includes everything below it. */
 function intersect(fields: FieldSet, wanted: FieldSet): FieldSet {
   if (wanted.fields.size === 0) return wanted.isOwn ? fields : EMPTY;
   const parts = new Map<string, FieldSet>();

@@ -1,4 +1,4 @@
-/** `wait`: until objects have a condition or are gone, in kubectl's words. */
+/** `wait`: waits until objects have a condition or are deleted. Messages follow kubectl's. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import { ServerError } from './cluster-client.js';
@@ -17,7 +17,7 @@ interface Condition {
   readonly observedGeneration?: number;
 }
 
-/** Absent for an object that isn't there. */
+/** `object` is undefined if it does not exist. */
 type Goal = (object: ApiObject | undefined) => boolean;
 
 const pollMs = 250;
@@ -32,7 +32,7 @@ export async function wait(session: Session, args: readonly string[], options: W
   return code;
 }
 
-/** Looks at least once. */
+/** Polls until the goal or the deadline is reached. Checks at least once. */
 async function waitForOne(session: Session, one: ObjectRef, isReached: Goal, deadline: number): Promise<boolean> {
   const { type, name, where } = one;
   while (!isReached(await found(session, where, isReached))) {
@@ -46,7 +46,7 @@ async function waitForOne(session: Session, one: ObjectRef, isReached: Goal, dea
   return true;
 }
 
-/** Throws the server's refusal where that an object is missing isn't what was waited for. */
+/** Fetches the object. A 404 yields undefined when waiting for deletion, and is thrown otherwise. */
 async function found(session: Session, where: string, isReached: Goal): Promise<ApiObject | undefined> {
   try {
     return await session.client.get<ApiObject>(where);
@@ -56,7 +56,7 @@ async function found(session: Session, where: string, isReached: Goal): Promise<
   }
 }
 
-/** `delete`, `condition=Ready` or `condition=Ready=False`. */
+/** Parses `delete`, `condition=Ready` or `condition=Ready=False`. */
 function goalOf(text: string): Goal {
   if (text === 'delete') return (object) => object === undefined;
   const [, type, status = 'true'] = /^condition=([^=]+)(?:=([^=]+))?$/.exec(text) ?? [];
@@ -64,7 +64,7 @@ function goalOf(text: string): Goal {
   return (object) => object !== undefined && hasCondition(object, type.toLowerCase(), status.toLowerCase());
 }
 
-/** One that was found before the object's last change doesn't count. */
+/** A condition observed for an earlier generation of the object does not count. */
 function hasCondition({ metadata, status }: ApiObject, type: string, wanted: string): boolean {
   const conditions: readonly Condition[] = status?.conditions ?? [];
   const condition = conditions.find((one) => one.type.toLowerCase() === type);
