@@ -18,6 +18,7 @@ export interface CertificateLine {
   readonly ends?: string;
   /** The whole days that are left; negative once it has ended. */
   readonly daysLeft?: number;
+  /** Why it could not be seen, or that it is not yet valid. */
   readonly problem?: string;
 }
 
@@ -29,10 +30,17 @@ export function lineFor({ seen, ...facts }: SeenCertificate, nowMs: number): Cer
   if (typeof seen === 'string') return { ...facts, problem: seen };
   const endMs = Date.parse(seen.validTo);
   const daysLeft = Math.floor((endMs - nowMs) / DAY_MS);
-  return { ...facts, ends: new Date(endMs).toISOString(), daysLeft };
+  const line = { ...facts, ends: new Date(endMs).toISOString(), daysLeft };
+  if (seen.validFromDate.getTime() <= nowMs) return line;
+  const start = seen.validFromDate.toISOString().replace('.000', '');
+  return { ...line, problem: `not yet valid (starts ${start})` };
 }
 
-export const needsSomebody = ({ daysLeft }: CertificateLine): boolean => daysLeft === undefined || daysLeft < LATE_DAYS;
+export const needsSomebody = ({ daysLeft = 0, problem }: CertificateLine): boolean =>
+  problem !== undefined || daysLeft < LATE_DAYS;
+
+export const isNotYetValid = ({ ends, problem }: CertificateLine): boolean =>
+  ends !== undefined && problem !== undefined;
 
 export function cellsOf({ what, where, renewedBy, ends, daysLeft = 0, problem }: CertificateLine): readonly string[] {
   const left = daysLeft < 0 ? `ended ${-daysLeft}d ago` : `${daysLeft}d`;

@@ -1,5 +1,6 @@
 /** What the servers of a fleet show, on all of its control machines. */
 import { X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetFolder } from '../fleet/fleet-folder.js';
 import type { SeenCertificate } from './end-of-certificate.js';
@@ -22,7 +23,15 @@ export async function fleetCertificates(folder: FleetFolder): Promise<readonly S
     renewedBy: 'each control machine after half of its time, with the same key',
     seen: new X509Certificate(folder.secret('ca')),
   };
-  return [...(await Promise.all(seen)), authority];
+  return [...(await Promise.all(seen)), ...notYetValidOnDisk(folder), authority];
+}
+
+/** Servers that do not run show nothing, so the file is the only evidence of the cause. */
+function notYetValidOnDisk(folder: FleetFolder): readonly SeenCertificate[] {
+  const where = folder.path('certificate');
+  const seen = existsSync(where) ? new X509Certificate(folder.secret('certificate')) : undefined;
+  if (!seen || seen.validFromDate.getTime() <= Date.now()) return [];
+  return [{ what: 'this machine', where, renewedBy: 'its machine, at the next start', seen }];
 }
 
 function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet) {

@@ -3,9 +3,10 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { ownControl } from '../../schemas/fleet/machines.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
+import { describeLostAddress } from '../fleet/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
 import { columnsOf } from '../k/table.js';
-import { cellsOf, lineFor, needsSomebody, type SeenCertificate } from './end-of-certificate.js';
+import { cellsOf, isNotYetValid, lineFor, needsSomebody, type SeenCertificate } from './end-of-certificate.js';
 import { fleetCertificates } from './fleet-certificates.js';
 import { shownBy } from './shown-certificate.js';
 
@@ -15,13 +16,18 @@ export interface CertsOptions extends ConnectOptions {
   readonly output?: string;
 }
 
-/** The exit code is 1 where a certificate ends within 30 days, or can't be seen. */
+const clockHint =
+  "A certificate is not yet valid: this machine's clock is behind, or the issuer's was ahead. Correct the clock. " +
+  'The cluster then renews its own certificates; copy its kubeconfig again, and run `troupe user add NAME --renew` for users.';
+
+/** The exit code is 1 if a certificate is not yet valid, expires within 30 days or cannot be retrieved. */
 export async function certs(options: CertsOptions): Promise<void> {
   const lines = (await allSeen(options)).map((seen) => lineFor(seen, Date.now()));
   const head = ['CERTIFICATE', 'WHERE', 'ENDS', 'LEFT', 'RENEWED BY'];
   const text =
     options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(cellsOf)]);
   process.stdout.write(`${text.join('\n')}\n`);
+  if (lines.some(isNotYetValid)) process.stderr.write(`${clockHint}\n`);
   if (lines.some(needsSomebody)) process.exitCode = 1;
 }
 
@@ -29,7 +35,10 @@ export async function certs(options: CertsOptions): Promise<void> {
 async function allSeen(options: CertsOptions): Promise<readonly SeenCertificate[]> {
   const folder = new FleetFolder(options.fleet);
   if (!folder.exists || options.kubeconfig || options.data) return ofApi(options);
-  const isControl = ownControl(folder.read()) !== undefined;
+  const fleet = folder.read();
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
+  const isControl = ownControl(fleet) !== undefined;
   return [...(isControl ? await ofApi({ kubeconfig: folder.kubeconfig }) : []), ...(await fleetCertificates(folder))];
 }
 

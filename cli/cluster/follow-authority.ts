@@ -7,6 +7,7 @@ import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { controllerType } from '../../runtime/shards/slots.js';
 import type { Ends } from '../process-ports.js';
+import type { AlsoWhen } from '../served-certificates.js';
 
 export const AUTHORITY_RECORD = 'certificates/ca';
 export const AUTHORITY_LOOK_MS = 2_000;
@@ -17,17 +18,20 @@ interface Process {
   readonly ends: Ends;
 }
 
-/** Calls `look` whenever the record is another one, and again while that fails: a gateway waits for a host that signs for the administrator. */
+/**
+ * Renews when the CA's record changes or a clock change invalidates the certificates in use. Retries on failure,
+ * because a gateway must wait for a host to issue the administrator's certificate.
+ */
 export function whenAuthorityChanges(
   records: Pick<RecordStore, 'getRecord'>,
   { clock, logger, ends }: Process,
-): (look: () => Promise<void>) => void {
-  return (look) => {
+): AlsoWhen {
+  return (look, areValid) => {
     let followed = '';
     let timer: Timer | undefined;
     const compare = async () => {
       const kept = Buffer.from((await records.getRecord(AUTHORITY_RECORD)) ?? []).toString();
-      if (kept !== followed) await look();
+      if (kept !== followed || !areValid()) await look();
       followed = kept;
     };
     const turn = async () => {

@@ -2,15 +2,20 @@
  * The authority of NATS, Redis and keepers, and this machine's certificate. Both are made and renewed from files of the machine, before anything connects: a cluster that was off for
  * years would otherwise need its store to reach its store.
  */
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { datedCertificate, type Lifetimes, lifetimesOf } from '../../gateway/access/dated-certificate.js';
+import {
+  datedCertificate,
+  isValidAt,
+  type Lifetimes,
+  lifetimesOf,
+  needsRenewal,
+  validityOf,
+} from '../../gateway/access/dated-certificate.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
 import type { FleetFolder } from './fleet-folder.js';
-
-const DAY_MS = 24 * 3_600_000;
 
 interface Ports {
   readonly clock: Pick<Clock, 'now'>;
@@ -23,37 +28,49 @@ export function authorityHash(certificatePem: string): string {
   return createHash('sha256').update(key).digest('hex');
 }
 
-/** Makes what is missing, and renews what has lived for two thirds of its time, the authority for half of it. True where something is new. */
+/** Issues the certificates that are missing, due for renewal or lack an address. Returns whether any was issued. */
 export function keepCertificates(folder: FleetFolder, fleet: Fleet, ports: Ports): boolean {
   const days = lifetimesOf(fleet.certificateYears);
   const isNewAuthority = keepAuthority(folder, days, ports);
   const names = namesOf(fleet);
-  const own = existsSync(folder.path('certificate')) ? new X509Certificate(folder.secret('certificate')) : undefined;
-  const isGood =
-    own !== undefined &&
-    leftDays(own, ports) > days.renewLeaf &&
-    own.verify(new X509Certificate(folder.secret('ca')).publicKey) &&
-    names.addresses.every((address) => own.checkIP(address) !== undefined);
-  if (isGood) return isNewAuthority;
+  const previousPem = storedPem(folder, 'certificate');
   const issuer = { certificatePem: folder.secret('ca'), keyPem: folder.secret('caKey') };
-  const made = datedCertificate({ commonName: fleet.machine, ...names, use: 'peer' }, days.leaf, ports, issuer);
+  if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'leaf', days, ports.clock.now())) {
+    const own = new X509Certificate(previousPem);
+    const isFitting =
+      own.verify(new X509Certificate(issuer.certificatePem).publicKey) &&
+      // A power cut between the two writes below leaves a key that belongs to no certificate.
+      own.checkPrivateKey(createPrivateKey(folder.secret('key'))) &&
+      names.addresses.every((address) => own.checkIP(address) !== undefined);
+    if (isFitting) return isNewAuthority;
+  }
+  const request = { commonName: fleet.machine, ...names, use: 'peer', previousPem } as const;
+  const made = datedCertificate(request, days.leaf, ports, issuer);
   folder.writeSecret('key', made.keyPem);
   folder.writeSecret('certificate', made.certificatePem);
   return true;
 }
 
-function keepAuthority(folder: FleetFolder, { authority, renewAuthority }: Lifetimes, ports: Ports): boolean {
-  const isThere = existsSync(folder.path('ca'));
-  if (isThere && leftDays(new X509Certificate(folder.secret('ca')), ports) > renewAuthority) return false;
-  const keyPem = isThere ? folder.secret('caKey') : undefined;
-  const made = datedCertificate({ commonName: 'troupe-fleet-ca', use: 'ca', keyPem }, authority, ports);
+/** Whether the CA certificate or this node's certificate has expired or is not yet valid. */
+export const hasInvalidCertificate = (folder: FleetFolder, nowMs: number): boolean =>
+  (['ca', 'certificate'] as const).some((name) => {
+    const pem = storedPem(folder, name);
+    return pem !== undefined && !isValidAt(validityOf(pem), nowMs);
+  });
+
+function keepAuthority(folder: FleetFolder, days: Lifetimes, ports: Ports): boolean {
+  const previousPem = storedPem(folder, 'ca');
+  if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'ca', days, ports.clock.now())) return false;
+  const keyPem = previousPem === undefined ? undefined : folder.secret('caKey');
+  const request = { commonName: 'troupe-fleet-ca', use: 'ca', keyPem, previousPem } as const;
+  const made = datedCertificate(request, days.authority, ports);
   folder.writeSecret('caKey', made.keyPem);
   folder.writeSecret('ca', made.certificatePem);
   return true;
 }
 
-const leftDays = ({ validTo }: X509Certificate, { clock }: Ports): number =>
-  (Date.parse(validTo) - clock.now()) / DAY_MS;
+const storedPem = (folder: FleetFolder, name: 'ca' | 'certificate'): string | undefined =>
+  existsSync(folder.path(name)) ? folder.secret(name) : undefined;
 
 /** Shared addresses are in everybody's, since they may come at any time. */
 function namesOf(fleet: Fleet) {

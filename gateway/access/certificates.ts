@@ -1,13 +1,21 @@
 /** The cluster's CA and the certificates that it signs: kept in the store's records, made at the first start, renewed when they no longer fit. */
 import { X509Certificate } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
+import { isWildcardHost } from '../../schemas/network/listen-address.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { FrontProxyCertificates } from '../../runtime/aggregation/remote-servers.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { FRONT_PROXY_USER } from '../../schemas/kinds/core/extension-authentication.js';
 import type { CertificateAndKey, CertificateRequest } from './certificate.js';
-import { datedCertificate, type Lifetimes, lifetimesOf } from './dated-certificate.js';
+import {
+  datedCertificate,
+  isValidAt,
+  type Lifetimes,
+  lifetimesOf,
+  needsRenewal,
+  validityOf,
+} from './dated-certificate.js';
 import { firstPemOf, type KeptAuthority, signerOfClients } from './kept-authority.js';
 
 /** The records of a SnapshotStore. */
@@ -17,7 +25,7 @@ export interface ClusterCertificates {
   readonly ca: KeptAuthority;
   readonly server: CertificateAndKey;
   readonly admin: CertificateAndKey;
-  /** The same, but for those that end soon by now. */
+  /** The same certificates, with those replaced that are due for renewal. */
   renewed(): Promise<ClusterCertificates>;
 }
 
@@ -26,10 +34,11 @@ export interface ServerNames {
   readonly addresses: readonly string[];
 }
 
-const DAY_MS = 24 * 3_600_000;
+const ADMIN = { commonName: 'kubernetes-admin', organizations: ['system:masters'], use: 'client' } as const;
 
 interface Keeping {
-  readonly renewDays: number;
+  /** Which lifetime applies. */
+  readonly kind: 'ca' | 'leaf';
   /** Gets the one that is kept, if there is any. */
   readonly make: (kept: CertificateAndKey | undefined) => CertificateAndKey;
   readonly fits?: (certificate: X509Certificate) => boolean;
@@ -45,20 +54,18 @@ export function serverNames(listen: string, serviceAddress: string | undefined):
   ];
   const interfaces = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   const own = interfaces.filter(({ address }) => !address.startsWith('fe80:')).map(({ address }) => address);
-  const isAddress = /^[\d.]+$/.test(listen) || listen.includes(':');
+  const isAddress = /^[\d.]*$/.test(listen) || listen.includes(':');
   const addresses = [
     '127.0.0.1',
     '::1',
     ...own,
     ...(serviceAddress ? [serviceAddress] : []),
-    ...(isAddress && !isWildcard(listen) ? [listen] : []),
+    ...(isAddress && !isWildcardHost(listen) ? [listen] : []),
   ];
   const name = hostname();
   const dnsNames = ['localhost', ...(/^[\w.-]+$/.test(name) ? [name] : []), ...cluster, ...(isAddress ? [] : [listen])];
   return { dnsNames: [...new Set(dnsNames)], addresses: [...new Set(addresses)] };
 }
-
-const isWildcard = (address: string) => address === '0.0.0.0' || address === '::';
 
 /** One per process: `ensure` first, then `issue` as often as you like. */
 export class Certificates {
@@ -74,18 +81,19 @@ export class Certificates {
     this.#days = lifetimesOf(years);
   }
 
-  /** The kept certificates, or new ones where there are none, they expire soon, or names are missing from the server's. */
+  /** Returns the stored certificates, after replacing those that are missing, due for renewal or lack a name. */
   async ensure(names: ServerNames): Promise<ClusterCertificates> {
     const ca = await this.#authority('ca', 'troupe-ca');
     this.#ca = ca;
+    const { leaf } = this.#days;
     const server = await this.#kept('server', {
-      renewDays: this.#days.renewLeaf,
-      make: () => this.issue({ commonName: 'troupe-apiserver', use: 'server', ...names }),
+      kind: 'leaf',
+      make: (kept) => this.#make({ commonName: 'troupe-apiserver', use: 'server', ...names }, leaf, ca, kept),
       fits: (certificate) => isBy(certificate, ca) && covers(certificate, names),
     });
     const admin = await this.#kept('admin', {
-      renewDays: this.#days.renewLeaf,
-      make: () => this.issueClient('kubernetes-admin', ['system:masters']),
+      kind: 'leaf',
+      make: (kept) => this.#make(ADMIN, leaf, signerOfClients(ca), kept),
       fits: (certificate) => isBy(certificate, signerOfClients(ca)),
     });
     return { ca, server, admin, renewed: () => this.ensure(names) };
@@ -95,8 +103,8 @@ export class Certificates {
   async frontProxy(): Promise<FrontProxyCertificates> {
     const ca = await this.#authority('front-proxy-ca', 'front-proxy-ca');
     const client = await this.#kept('front-proxy-client', {
-      renewDays: this.#days.renewLeaf,
-      make: () => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca),
+      kind: 'ca', // It lasts as long as its CA.
+      make: (kept) => this.#make({ commonName: FRONT_PROXY_USER, use: 'client' }, this.#days.authority, ca, kept),
       fits: (certificate) => isBy(certificate, ca),
     });
     return { caPem: ca.certificatePem, ...client };
@@ -119,36 +127,37 @@ export class Certificates {
     request: Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'serial'>,
     days: number,
     issuer?: CertificateAndKey,
+    previous?: CertificateAndKey,
   ): CertificateAndKey {
     const { clock, random } = this;
-    return datedCertificate(request, days, { clock, random }, issuer);
+    return datedCertificate({ ...request, previousPem: previous?.certificatePem }, days, { clock, random }, issuer);
   }
 
   /** Keeps its key when it is renewed, so that nobody who trusts it notices. */
   #authority(name: string, commonName: string): Promise<KeptAuthority> {
     return this.#kept(name, {
-      renewDays: this.#days.renewAuthority,
+      kind: 'ca',
       make: (kept) => ({
         ...(kept && { ...kept, firstPem: firstPemOf(kept) }),
-        ...this.#make({ commonName, use: 'ca', keyPem: kept?.keyPem }, this.#days.authority),
+        ...this.#make({ commonName, use: 'ca', keyPem: kept?.keyPem }, this.#days.authority, undefined, kept),
       }),
     });
   }
 
-  async #kept(name: string, { renewDays, make, fits = () => true }: Keeping): Promise<CertificateAndKey> {
+  async #kept(name: string, { kind, make, fits = () => true }: Keeping): Promise<CertificateAndKey> {
     const record = `certificates/${name}`;
     const bytes = await this.records.getRecord(record);
     if (!bytes) return readBack(await this.records.keepRecord(record, written(make(undefined))));
     const kept = readBack(bytes);
-    const certificate = new X509Certificate(kept.certificatePem);
-    const leftMs = fits(certificate) ? Date.parse(certificate.validTo) - this.clock.now() : 0;
-    if (leftMs >= renewDays * DAY_MS) return kept;
+    const isFitting = fits(new X509Certificate(kept.certificatePem));
+    const validity = validityOf(kept.certificatePem);
+    if (isFitting && !needsRenewal(validity, kind, this.#days, this.clock.now())) return kept;
     const made = make(kept);
     try {
       await this.records.putRecord(record, written(made));
     } catch (error) {
       // The store is away, or this process only reads it and another one renews. The next look is early enough.
-      if (leftMs > 0) return kept;
+      if (isFitting && isValidAt(validity, this.clock.now())) return kept;
       throw error;
     }
     return made;

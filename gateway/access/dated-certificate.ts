@@ -1,4 +1,5 @@
-/** Makes certificates that are good from now on for so many days. */
+/** Chooses the validity periods of certificates and decides when to renew them, also after the clock was wrong. */
+import { X509Certificate } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { type CertificateAndKey, type CertificateRequest, makeCertificate } from './certificate.js';
@@ -20,14 +21,51 @@ export function lifetimesOf(years = 1): Lifetimes {
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 
+export interface Validity {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+}
+
+export function validityOf(certificatePem: string): Validity {
+  const { validFromDate, validToDate } = new X509Certificate(certificatePem);
+  return { notBeforeMs: validFromDate.getTime(), notAfterMs: validToDate.getTime() };
+}
+
+export const isValidAt = ({ notBeforeMs, notAfterMs }: Validity, nowMs: number): boolean =>
+  notBeforeMs <= nowMs && nowMs < notAfterMs;
+
+/**
+ * Whether a certificate is not valid now or expires soon. A leaf is also renewed if it outlasts its configured
+ * lifetime, as one does that was issued while the clock was ahead.
+ */
+export function needsRenewal(validity: Validity, kind: 'ca' | 'leaf', days: Lifetimes, nowMs: number): boolean {
+  if (!isValidAt(validity, nowMs)) return true;
+  const leftDays = (validity.notAfterMs - nowMs) / DAY_MS;
+  return kind === 'ca' ? leftDays < days.renewAuthority : leftDays < days.renewLeaf || leftDays > days.leaf + 1;
+}
+
+interface DatedRequest extends Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'serial'> {
+  /** The certificate that the new one replaces. */
+  readonly previousPem?: string | undefined;
+}
+
+/**
+ * Issues a certificate that expires in `days` days. The clock may be wrong, so a renewal never moves the start of a
+ * leaf forward or the end of a CA back. A CA is valid from 1970: its copies in kubeconfigs cannot be replaced.
+ */
 export function datedCertificate(
-  request: Omit<CertificateRequest, 'notBeforeMs' | 'notAfterMs' | 'serial'>,
+  { previousPem, ...request }: DatedRequest,
   days: number,
   { clock, random }: { readonly clock: Pick<Clock, 'now'>; readonly random: Random },
   issuer?: CertificateAndKey,
 ): CertificateAndKey {
-  const now = clock.now();
+  const nowMs = clock.now();
   // An hour ago: clocks of clients may be behind ours.
-  const dates = { notBeforeMs: now - HOUR_MS, notAfterMs: now + days * DAY_MS };
+  const fresh = { notBeforeMs: nowMs - HOUR_MS, notAfterMs: nowMs + days * DAY_MS };
+  const previous = previousPem === undefined ? fresh : validityOf(previousPem);
+  const dates =
+    request.use === 'ca'
+      ? { notBeforeMs: 0, notAfterMs: Math.max(fresh.notAfterMs, previous.notAfterMs) }
+      : { notBeforeMs: Math.min(fresh.notBeforeMs, previous.notBeforeMs), notAfterMs: fresh.notAfterMs };
   return makeCertificate({ ...request, ...dates, serial: random.bytes(16) }, issuer);
 }

@@ -19,8 +19,9 @@ export class KeptFrontProxy implements FrontProxy {
 
   /** Made when somebody first asks. */
   certificates(): Promise<FrontProxyCertificates> {
-    const now = this.clock.monotonic();
-    if (this.#looked && now - this.#sinceMs < KEPT_MS) return this.#looked;
+    // By the wall clock, because setting it can invalidate them.
+    const now = this.clock.now();
+    if (this.#looked && now >= this.#sinceMs && now - this.#sinceMs < KEPT_MS) return this.#looked;
     this.#sinceMs = now;
     this.#looked = new Certificates(this.records, this.clock, this.random).frontProxy();
     this.#looked.catch(() => (this.#looked = undefined)); // The store was away: the next one looks again.

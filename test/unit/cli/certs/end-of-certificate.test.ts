@@ -25,3 +25,10 @@ test('a certificate needs somebody when it was not renewed in time, or is not sh
   t.true(needsSomebody(silent));
   t.is(cellsOf(silent)[3], 'no answer in 5 s');
 });
+
+test('a certificate that is not yet valid is reported with its start', (t) => {
+  const early = new X509Certificate(makeCertificate({ ...request, notBeforeMs: Date.UTC(2026, 5, 1) }).certificatePem);
+  const line = lineFor({ ...about, seen: early }, Date.UTC(2026, 4, 1));
+  t.true(needsSomebody(line));
+  t.is(cellsOf(line)[3], 'not yet valid (starts 2026-06-01T00:00:00Z)');
+});

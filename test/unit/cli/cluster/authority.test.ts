@@ -1,8 +1,9 @@
 import { X509Certificate } from 'node:crypto';
 import test from 'ava';
 import { gatewayAuthority, hostAuthority } from '../../../../cli/cluster/authority.js';
+import { whenAuthorityChanges } from '../../../../cli/cluster/follow-authority.js';
 import { Progress } from '../../../../cli/progress.js';
-import { followCertificates } from '../../../../cli/served-certificates.js';
+import { followCertificates, whenInvalid } from '../../../../cli/served-certificates.js';
 import type { ClusterCertificates } from '../../../../gateway/access/certificates.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
@@ -58,3 +59,21 @@ test('a gateway starts in the last month of certificates that no host has renewe
   t.is(late.admin.certificatePem, admin.certificatePem);
   t.true(endMs(late.server.certificatePem) - clock.now() > 300 * dayMs);
 });
+
+for (const [name, trigger] of [
+  ['a process with its own store', (_: unknown, ports: never) => whenInvalid(ports)],
+  ['a process of a cluster', whenAuthorityChanges],
+] as const)
+  test(`${name} renews its certificates within seconds after the clock is set back`, async (t) => {
+    const { clock, store, ports } = aCluster();
+    let aheadMs = 300 * dayMs;
+    const rightMs = clock.now();
+    clock.now = () => rightMs + aheadMs;
+    let shown = await hostAuthority(store, ports);
+    followCertificates(shown, ports, (next) => (shown = next), trigger(store, ports));
+    await clock.advance(10_000);
+    aheadMs = 0;
+    await clock.advance(10_000);
+    for (const { certificatePem } of [shown.ca, shown.server, shown.admin])
+      t.true(Date.parse(new X509Certificate(certificatePem).validFrom) <= rightMs);
+  });

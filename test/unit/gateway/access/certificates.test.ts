@@ -1,7 +1,8 @@
 import test from 'ava';
 import { X509Certificate } from 'node:crypto';
 import { Certificates, type ServerNames } from '../../../../gateway/access/certificates.js';
-import { subjectOf } from '../../../../gateway/access/certificate.js';
+import { isValidAt, validityOf } from '../../../../gateway/access/dated-certificate.js';
+import { makeCertificate, subjectOf } from '../../../../gateway/access/certificate.js';
 import { ServiceAccountTokens } from '../../../../gateway/access/service-account-tokens.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
@@ -120,4 +121,34 @@ test('who wants certificates for ten years gets them at once, from an authority 
   const later = await ensure(10);
   t.is(ends(later.admin), 3_650);
   t.true(ends(later.ca) > 3_650);
+});
+
+const ensureAt = (store: ReturnType<typeof memoryRecords>, nowMs: number) =>
+  new Certificates(store, new ManualClock(nowMs), new SystemRandom()).ensure(NAMES);
+const RIGHT_MS = Date.UTC(2026, 0, 1);
+const isValid = ({ certificatePem }: { certificatePem: string }) => isValidAt(validityOf(certificatePem), RIGHT_MS);
+
+for (const days of [0.125, 300, 30 * 365, -2, -20 * 365])
+  test(`certificates recover from a first or a later start with the clock ${days} days off`, async (t) => {
+    for (const isFirst of [true, false]) {
+      const store = memoryRecords();
+      if (!isFirst) await ensureAt(store, RIGHT_MS);
+      const wrong = await ensureAt(store, RIGHT_MS + days * DAY_MS);
+      const { ca, server, admin } = await ensureAt(store, RIGHT_MS);
+      t.true([ca, server, admin].every(isValid));
+      t.is(ca.keyPem, wrong.ca.keyPem);
+      t.true(validityOf(admin.certificatePem).notAfterMs <= RIGHT_MS + 366 * DAY_MS);
+      if (days > 0) t.true(isValid(wrong.ca), 'copies of the CA certificate stay valid');
+      if (days > 0 && !isFirst) t.true(isValid(wrong.admin), 'hosts with the right time can still use it');
+    }
+  });
+
+test('a CA certificate of an earlier version that is not yet valid is reissued with its key', async (t) => {
+  const store = memoryRecords();
+  const dates = { notBeforeMs: RIGHT_MS + DAY_MS, notAfterMs: RIGHT_MS + 3651 * DAY_MS, serial: new Uint8Array(16) };
+  const early = makeCertificate({ commonName: 'troupe-ca', use: 'ca', ...dates });
+  await store.putRecord('certificates/ca', Buffer.from(JSON.stringify(early)));
+  const { ca } = await ensureAt(store, RIGHT_MS);
+  t.true(isValid(ca));
+  t.like(ca, { keyPem: early.keyPem, firstPem: early.certificatePem });
 });
