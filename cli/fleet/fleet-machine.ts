@@ -9,19 +9,21 @@ import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, isSameMachine, ownControl, servesApi } from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
 import { ClusterClient } from '../k/cluster-client.js';
+import { machineAddress } from '../machine-address.js';
 import type { Life } from '../process-ports.js';
 import { askStore } from './ask-store.js';
-import { keepCertificates } from './fleet-authority.js';
+import { nextControlPlaneChange } from './control-plane-watch.js';
+import { hasInvalidCertificate, keepCertificates } from './fleet-authority.js';
 import type { FleetFolder } from './fleet-folder.js';
-import { askOthers, hearNews, leftBehindBy } from './fleet-news.js';
+import { askOthers, leftBehindBy } from './fleet-news.js';
 import { FleetRecords, type Kept } from './fleet-records.js';
 import { JoinDesk } from './join-desk.js';
+import { describeLostAddress } from './own-address.js';
 import { programsOf } from './programs.js';
 import { hostIn } from './server-files.js';
 import type { Supervisor } from './supervisor.js';
 
-const newsEveryMs = 3_600_000;
-const newsRetryMs = 10_000;
+const checkEveryMs = 10_000;
 const othersEveryMs = 30_000;
 const othersAnswerMs = 1_000;
 const retryMs = 1_000;
@@ -61,7 +63,8 @@ export class FleetMachine {
     }
     await this.#arrange();
     life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // It was said.
-    if (!ownControl(this.#fleet)) return void this.#hearNews();
+    void this.#watchClockAndAddress();
+    if (!ownControl(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
     const joined = async () => void (await this.#withRecords((records) => this.#learn(records)));
     const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
@@ -74,13 +77,23 @@ export class FleetMachine {
 
   /** Brings files and programs in line with what is known. */
   #arrange(): Promise<void> {
-    const next = this.#turn.then(async () => {
-      if (this.#isEnding) return;
+    return this.#inTurn(async () => {
       const isControl = ownControl(this.#fleet) !== undefined;
+      const wasInvalid = isControl && hasInvalidCertificate(this.folder, this.life.clock.now());
       if (isControl && keepCertificates(this.folder, this.#fleet, this.life)) this.#desk?.renew();
+      this.#desk?.feed.notify();
+      if (wasInvalid) {
+        this.life.progress.say("This machine's certificate had expired or was not yet valid, and has been renewed.");
+        // Redis is told to reload over TLS, which fails while it serves the invalid certificate.
+        await this.supervisor.stop();
+      }
       if (this.#isLeftBehind) return this.supervisor.stop();
       await this.supervisor.run(programsOf(this.folder, this.#fleet, this.#machines, this.runtime));
     });
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const next = this.#turn.then(() => (this.#isEnding ? undefined : work()));
     this.#turn = next.catch((error: Error) => this.life.progress.say(`troupe: ${error.message}`));
     return next;
   }
@@ -104,17 +117,40 @@ export class FleetMachine {
     }
   }
 
-  /** For the next start: what runs learns of further servers from those that it has. */
-  async #hearNews(): Promise<void> {
-    while (!this.#isEnding) {
-      let pauseMs = newsEveryMs;
+  /** The agent is restarted with each new list of servers. Its pods keep running. */
+  async #watchControlPlane(): Promise<void> {
+    const stop = new AbortController();
+    this.life.ends.push(() => stop.abort());
+    while (!stop.signal.aborted) {
       try {
-        if (await hearNews(this.folder)) await this.#arrange();
+        await nextControlPlaneChange(this.folder, this.life, stop.signal);
+        this.#fleet = this.folder.read();
+        await this.#arrange();
       } catch (error) {
-        this.life.logger.warn({ error: (error as Error).message }, 'no control machine says who the others are');
-        pauseMs = newsRetryMs;
+        if (stop.signal.aborted) return;
+        this.life.logger.warn({ error: (error as Error).message }, 'failed to update the list of control-plane nodes');
+        await sleep(this.life.clock, checkEveryMs);
       }
-      await sleep(this.life.clock, pauseMs);
+    }
+  }
+
+  /** Reacts to changes that no event announces: of the machine's clock and of its IP address. */
+  async #watchClockAndAddress(): Promise<void> {
+    const { clock, progress, logger } = this.life;
+    let agentAddress = machineAddress();
+    for (; !this.#isEnding; await sleep(clock, checkEveryMs)) {
+      try {
+        const lostAddress = describeLostAddress(this.#fleet);
+        if (lostAddress !== undefined) progress.say(`troupe: ${lostAddress}`);
+        if (ownControl(this.#fleet) && hasInvalidCertificate(this.folder, clock.now())) await this.#arrange();
+        const address = machineAddress();
+        if (address === undefined || address === agentAddress) continue;
+        agentAddress = address;
+        progress.say(`This machine's IP address is now ${address}: restarting the node agent.`);
+        await this.#inTurn(() => this.supervisor.restart('node'));
+      } catch (error) {
+        logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
+      }
     }
   }
 
@@ -148,7 +184,7 @@ export class FleetMachine {
   async #learn(records: FleetRecords): Promise<Kept<readonly MachineRecord[]>> {
     if (this.folder.isDecided) {
       // The keepers that have elected this data are gone; others would take it for a fleet's that is in use.
-      await askStore(this.folder, ownControl(this.#fleet)!.address, ['DEL', MARK_KEY]);
+      await askStore(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
       await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
       this.folder.isDecided = false;
     }
@@ -161,13 +197,14 @@ export class FleetMachine {
       return this.#learn(records);
     }
     const own = ownControl(this.#fleet);
-    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found.value);
+    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found);
     else this.life.logger.warn({}, 'this machine was removed from its cluster: `troupe reset` removes the rest');
     return found;
   }
 
-  async #take(machines: readonly MachineRecord[]): Promise<void> {
-    if (JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#turn;
+  async #take({ value: machines, version }: Kept<readonly MachineRecord[]>): Promise<void> {
+    const hasRevision = this.#fleet.revision !== undefined;
+    if (hasRevision && JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#turn;
     const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
       address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
     );
@@ -179,8 +216,8 @@ export class FleetMachine {
       );
     this.#machines = machines;
     this.folder.writeMachines(machines);
-    if (JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
-      this.#fleet = { ...this.#fleet, controlMachines };
+    if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
+      this.#fleet = { ...this.#fleet, controlMachines, revision: Number(version) };
       this.folder.write(this.#fleet);
     }
     await this.#arrange();

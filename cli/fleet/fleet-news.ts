@@ -1,38 +1,39 @@
-/** A machine that runs pods alone asks who the control machines are: after a restart it finds the cluster, whichever of them are left by then. */
+/** What a machine concludes from the reports of control-plane nodes about the cluster. */
+import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
 import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
 import { askForFacts } from './ask-to-join.js';
 import type { FleetFolder } from './fleet-folder.js';
 import type { FleetFacts } from './join-messages.js';
 import { hostIn } from './server-files.js';
 
-/** True where the authority has another certificate, by which alone its servers may be believed from now on. Rejects, with the last trouble, where none of those that are known answers. */
-export async function hearNews(folder: FleetFolder): Promise<boolean> {
-  return takeNews(folder, await firstAnswer(folder.read(), folder.secret('ca')));
-}
-
-/** Of a control machine that was asked, and is the cluster's. */
-export function takeNews(folder: FleetFolder, { authorityPem, fleet: theirs }: FleetFacts): boolean {
+/** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
+export function takeNews(folder: FleetFolder, facts: FleetFacts, nowMs = Date.now()): boolean {
   const fleet = folder.read();
-  const { controlMachines, storeAddress, apiAddress, era } = theirs;
-  const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era };
-  if (JSON.stringify(next) !== JSON.stringify(fleet)) folder.write(next);
-  if (authorityPem.trim() === folder.secret('ca')) return false;
-  folder.writeSecret('ca', authorityPem);
-  return true;
+  const { controlMachines, storeAddress, apiAddress, era, revision } = facts.fleet;
+  const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era, revision };
+  const isChanged = JSON.stringify(next) !== JSON.stringify(fleet);
+  if (isChanged) folder.write(next);
+  return takeAuthority(folder, facts, nowMs) || isChanged;
 }
 
-async function firstAnswer({ controlMachines, ports, era }: Fleet, ca: string) {
-  let trouble: unknown;
-  for (const { name, address } of controlMachines) {
-    try {
-      const facts = await askForFacts(`${hostIn(address)}:${ports.join}`, ca);
-      if (eraOf(facts.fleet) >= eraOf({ era })) return facts;
-      trouble = new Error(`${name} was left behind`);
-    } catch (error) {
-      trouble = error;
-    }
-  }
-  throw trouble;
+/**
+ * Stores the reported CA certificate if it is valid and the stored one is not, or expires earlier. Each control-plane
+ * node renews its own copy with the same key, so a mere difference is no reason to restart the agent.
+ */
+export function takeAuthority(folder: FleetFolder, { authorityPem }: FleetFacts, nowMs: number): boolean {
+  const [ours, theirs] = [validityOf(folder.secret('ca')), validityOf(authorityPem)];
+  const isBetter = isValidAt(theirs, nowMs) && (!isValidAt(ours, nowMs) || theirs.notAfterMs > ours.notAfterMs);
+  if (isBetter) folder.writeSecret('ca', authorityPem);
+  return isBetter;
+}
+
+/**
+ * Whether a control-plane node's report may be older than what a worker has. Earlier versions report no revision, so a
+ * tie goes to the first control-plane node.
+ */
+export function isOutdated(theirs: Fleet, ours: Fleet): boolean {
+  const lead = eraOf(theirs) - eraOf(ours) || (theirs.revision ?? 0) - (ours.revision ?? 0);
+  return lead < 0 || (lead === 0 && theirs.machine !== ours.controlMachines[0]?.name);
 }
 
 export const eraOf = ({ era = 0 }: Pick<Fleet, 'era'>): number => era;
@@ -59,11 +60,15 @@ export function leftBehindBy(fleet: Fleet, others: ReadonlyMap<string, Fleet>): 
   if (!own) return undefined;
   const later = [...others].find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
   const without = [...others].filter(
-    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((one) => isSameMachine(own, one)),
+    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((one) => isSameNode(own, one)),
   );
   const withSuccessor = without.find(([, theirs]) => theirs.controlMachines.some((one) => succeeds(one, own)));
   return (later ?? withSuccessor ?? without[1])?.[0];
 }
+
+/** A node keeps the time at which it joined when its address changes. */
+const isSameNode = (own: ControlMachine, other: ControlMachine): boolean =>
+  isSameMachine(own, other) || (own.name === other.name && own.since !== undefined && own.since === other.since);
 
 const succeeds = (one: ControlMachine, other: ControlMachine): boolean =>
   one.name === other.name && one.since !== undefined && other.since !== undefined && one.since > other.since;

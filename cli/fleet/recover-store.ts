@@ -9,29 +9,44 @@ import { commandLine } from '../command-line.js';
 import { registerOf } from '../keeper/register-of.js';
 import { Progress } from '../progress.js';
 import { agreed, isAnybodyThere } from '../question.js';
+import { withOwnAddress } from './address-change.js';
 import { askStore } from './ask-store.js';
 import { restartMachine } from './begin-machine.js';
 import { whatIsMissing } from './believed-store.js';
 import { FleetFolder } from './fleet-folder.js';
 import { askOthers, eraOf } from './fleet-news.js';
+import { describeLostAddress, interfaceOf, ownAddress } from './own-address.js';
 import { controlOf, whyNotRecovered } from './sparing-rules.js';
 import { knownFleet } from './voters.js';
 
 export interface RecoverOptions {
   readonly fleet: string;
   readonly yes: boolean;
+  /** This node's new IP address, if that has changed. */
+  readonly address?: string;
 }
 
-export async function recoverStore({ fleet: file, yes }: RecoverOptions): Promise<void> {
+export async function recoverStore({ fleet: file, yes, address: given }: RecoverOptions): Promise<void> {
   const progress = new Progress();
   const folder = new FleetFolder(file);
   const fleet = folder.read();
   const answers = ownControl(fleet) ? await askOthers(fleet, folder.secret('ca')) : new Map<string, Fleet>();
   const why = whyNotRecovered(fleet, answers);
   if (why !== undefined) throw new Error(why);
+  const isMoved = describeLostAddress(fleet) !== undefined;
+  if (isMoved && given === undefined)
+    throw new Error(
+      `this machine no longer has its IP address ${ownControl(fleet)!.address}: specify the new one with --address`,
+    );
+  const address = ownAddress(given ?? ownControl(fleet)!.address);
   const others = controlOf(fleet).names.filter((name) => name !== fleet.machine);
   const lost = others.filter((name) => !answers.has(name));
-  const missing = whatIsMissing(await ownCopy(fleet, folder));
+  // etcd cannot start without the node's address, and only etcd knows which copy was the newest.
+  const isViewLost = isMoved && hasKeepers(fleet);
+  const copy = await ownCopy(fleet, folder, hasKeepers(fleet) && !isViewLost);
+  const missing = isViewLost
+    ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
+    : whatIsMissing(copy);
   progress.say(`${lost.join(' and ')} ${lost.length > 1 ? "don't answer" : "doesn't answer"}.
 ${missing}.
 ${fleet.machine} would go on alone, with that. ${others.join(' and ')} must never run again as they are: \`${commandLine('reset')}\` there first, whatever is still on their disks.`);
@@ -39,25 +54,28 @@ ${fleet.machine} would go on alone, with that. ${others.join(' and ')} must neve
     if (!isAnybodyThere()) throw new Error('nothing was touched: --yes says that this machine shall go on alone');
     if (!(await agreed(`Does ${fleet.machine} go on alone?`, false))) return progress.say('Nothing was touched.');
   }
-  await restartMachine(folder, progress, () => goAlone(fleet, folder));
+  await restartMachine(folder, progress, () =>
+    goAlone(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
+  );
+  const follow = commandLine('change-address', [address, '--node', fleet.machine]);
+  const workers = address === ownControl(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
   process.stdout.write(`
-${fleet.machine} has the cluster ${fleet.cluster} alone. Its API is at ${ownControl(fleet)!.address} now:
+${fleet.machine} has the cluster ${fleet.cluster} alone. Its API is at ${address} now:
 
   export KUBECONFIG=${folder.kubeconfig}
 
-For three control machines again, on the next two:
+${workers}For three control machines again, on the next two:
 
   ${commandLine('machines', ['token', '--control', '--uses', '2'])}
 `);
 }
 
-async function ownCopy(fleet: Fleet, folder: FleetFolder) {
-  const { address } = ownControl(fleet)!;
-  const ask = (...words: readonly string[]) => askStore(folder, address, words).then((text) => text.trim());
+async function ownCopy(fleet: Fleet, folder: FleetFolder, hasView: boolean) {
+  const ask = (...words: readonly string[]) => askStore(folder, '127.0.0.1', words).then((text) => text.trim());
   if (Number(await ask('DBSIZE')) === 0)
     throw new Error(`the copy of ${fleet.machine} is empty: \`${commandLine('restore', ['FILE'])}\` takes a backup`);
   const mark = await ask('GET', MARK_KEY);
-  const view = hasKeepers(fleet) ? await registerOf(knownFleet(folder), new SystemClock()).lastKnown() : undefined;
+  const view = hasView ? await registerOf(knownFleet(folder), new SystemClock()).lastKnown() : undefined;
   const files = path.join(fleet.data, 'redis', 'appendonlydir');
   const times = readdirSync(files).map((name) => statSync(path.join(files, name)).mtimeMs);
   return {
@@ -73,7 +91,7 @@ function goAlone(fleet: Fleet, folder: FleetFolder): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
   const { name, address } = ownControl(fleet)!;
   const machines = folder.readMachines().filter((one) => one.address === undefined || one.name === name);
-  folder.writeMachines(machines);
+  folder.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
   folder.isDecided = true;
   folder.write({
     ...fleet,

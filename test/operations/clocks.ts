@@ -19,7 +19,8 @@ const dayMs = 86_400_000;
 const folder = path.join(tmpdir(), `troupe-clock-${process.pid}`);
 const clockFile = path.join(folder, 'clock');
 
-const setAhead = (days: number): void => writeFileSync(clockFile, `+${days}d\n`);
+/** Running programs see the change within ten seconds. */
+export const setAhead = (days: number): void => writeFileSync(clockFile, `${days < 0 ? '' : '+'}${days * 86_400}\n`);
 
 /** What each program of the machines gets. NATS is a Go program, which asks the kernel itself: it shows its certificate and looks at none. */
 export async function clocksSetAhead(): Promise<Readonly<Record<string, string>>> {
@@ -63,7 +64,7 @@ export const clocks: Story = async (lab, progress) => {
 };
 
 /** A node still counts as ready for a while after a start, whether its agent gets through or not. */
-async function runsPod(control: LabMachine, nodeName: string, name: string): Promise<void> {
+export async function runsPod(control: LabMachine, nodeName: string, name: string): Promise<void> {
   const spec = { nodeName, containers: [{ name: 'pause', image: 'troupe/pause:1' }] };
   await create(control, { apiVersion: 'v1', kind: 'Pod', metadata: { name }, spec });
   await ask(control, 'wait', '--for=condition=Ready', `pod/${name}`, '--timeout=90s');

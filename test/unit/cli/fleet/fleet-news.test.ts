@@ -1,5 +1,6 @@
 import test from 'ava';
-import { leftBehindBy } from '../../../../cli/fleet/fleet-news.js';
+import { isOutdated, leftBehindBy } from '../../../../cli/fleet/fleet-news.js';
+import { nextJoinTime } from '../../../../cli/fleet/fleet-records.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const aFleet = (machine: string, names: readonly string[], era?: number): Fleet => ({
@@ -58,4 +59,26 @@ test('the successor is not left behind by one that has not heard of it, nor is a
 
 test('a later era leaves a machine behind, whatever its machines are called', (t) => {
   t.is(leftBehindBy(aFleet('m2', all), saidBy(aFleet('m3', all, 1))), 'm3');
+});
+
+test('a node whose address has changed is not left behind by nodes that still have the old one', (t) => {
+  const moved = withM2('m2', { ...first, address: '10.0.0.12' });
+  t.is(leftBehindBy(moved, saidBy(withM2('m1', first), withM2('m3', first))), undefined);
+});
+
+test('a worker ignores reports of an earlier era or revision, and settles a tie by the first node', (t) => {
+  const worker = { ...aFleet('w1', all, 1), revision: 20 };
+  const report = (machine: string, era: number, revision?: number) => ({ ...aFleet(machine, all, era), revision });
+  t.false(isOutdated(report('m3', 1, 21), worker));
+  t.false(isOutdated(report('m3', 2, 5), worker));
+  t.true(isOutdated(report('m1', 1, 19), worker));
+  t.true(isOutdated(report('m1', 0, 99), worker));
+  t.true(isOutdated(report('m2', 1, 20), worker));
+  t.false(isOutdated(report('m1', 0), aFleet('w1', all)));
+});
+
+test('a control-plane node joins after the others, even if their clock was ahead', (t) => {
+  const machines = [{ name: 'm1', ...second, keys: {} }];
+  t.is(nextJoinTime(machines, Date.parse(first.since)), '2027-02-01T00:00:00.001Z');
+  t.is(nextJoinTime(machines, Date.UTC(2028, 0, 1)), '2028-01-01T00:00:00.000Z');
 });

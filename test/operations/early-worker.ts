@@ -1,0 +1,22 @@
+/** A worker that joined before the second and third control-plane node starts without the first one. */
+import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { sharedApiAddress, sharedStoreAddress } from '../../cli/lab/addresses.js';
+import { okIn, tokenIn } from '../harness/typed-in-machine.js';
+import { runsPod } from './clocks.js';
+import { eventually, reboot } from './reboot.js';
+import { cutPower, simulated, type Story, write } from './story.js';
+
+export const earlyWorker: Story = async (lab, progress) => {
+  const [m1, m2, m3, m4] = lab.machines as [LabMachine, LabMachine, LabMachine, LabMachine];
+  const addresses = ['--store-address', sharedStoreAddress, '--api-address', sharedApiAddress];
+  await okIn(m4, 'join', tokenIn(await okIn(m1, 'init', ...addresses, ...simulated)), ...simulated);
+  const token = tokenIn(await okIn(m1, 'machines', 'token', '--control', '--uses', '2'));
+  for (const machine of [m2, m3]) await okIn(machine, 'join', token, ...simulated);
+  // Each of these waits until the node has a full copy of the store.
+  for (const name of ['m2', 'm3']) await eventually(() => okIn(m2, 'machines', 'uncordon', name));
+  cutPower(m1);
+  await reboot([m4]);
+  let attempt = 0;
+  await eventually(() => write(m2, `after-${attempt++}`));
+  await progress.step('the worker runs a pod without m1', () => runsPod(m2, 'm4-1', 'without-m1'));
+};

@@ -1,0 +1,68 @@
+/** Machines get new IP addresses: the only control-plane node, a worker, and one of three control-plane nodes. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { machineAddress, routerAddress } from '../../cli/lab/addresses.js';
+import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { runsPod } from './clocks.js';
+import { eventually } from './reboot.js';
+import { ask, cutPower, sees, simulated, type Story, threeControlMachines, write } from './story.js';
+
+/** Replaces all addresses of the machine, as a new DHCP lease does. Returns the new one. */
+function renumber({ pid }: LabMachine, number: number): string {
+  const ip = (words: string) => execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
+  ip('-4 address flush dev eth0');
+  ip(`address add ${machineAddress(number)}/24 dev eth0`);
+  ip(`route add default via ${routerAddress}`);
+  return machineAddress(number);
+}
+
+const logOf = (machine: LabMachine): string => readFileSync(machine.fileIn('var/lib/troupe-machine/run.log'), 'utf8');
+
+export const newAddress: Story = async (lab, progress) => {
+  const [m1, m2] = lab.machines as [LabMachine, LabMachine];
+  await okIn(m2, 'join', tokenIn(await okIn(m1, 'init', ...simulated)), ...simulated);
+  await write(m1, 'before');
+  const address = renumber(m1, 11);
+  await progress.step('backup without the address', () => okIn(m1, 'backup', '/var/lib/cluster.backup'));
+  const cause = /no longer has its IP address 10.250.0.1: .*change-address 10.250.0.11/;
+  assert.match((await typedIn(m1, 'machines')).stderr, cause);
+  await eventually(() => assert.match(logOf(m1), cause));
+  assert.match((await typedIn(m1, 'change-address', machineAddress(12))).stderr, /is no address of this machine/);
+  const follow = ['change-address', address, '--node', 'm1'];
+  assert.match((await typedIn(m2, ...follow)).stderr, /has not moved yet/);
+
+  const printed = await progress.step('change-address', () => okIn(m1, 'change-address'));
+  assert.ok(printed.includes(follow.join(' ')), printed);
+  assert.match(await ask(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+  assert.equal(await okIn(m1, 'change-address'), printed, 'it can be repeated');
+  await okIn(m2, ...follow);
+  await runsPod(m1, 'm2-1', 'after-move');
+  await okIn(m1, 'certs');
+
+  renumber(m2, 12);
+  await eventually(() => assert.match(logOf(m2), /address is now 10.250.0.12[^]*ready after/));
+  await progress.step('the worker has a new address', () => runsPod(m1, 'm2-1', 'after-worker-move'));
+};
+
+export const newAddressOfThree: Story = async (lab, progress) => {
+  const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
+  await threeControlMachines(lab, progress);
+  await write(m1, 'before');
+  renumber(m1, 11);
+  await progress.step('change-address', () => okIn(m1, 'change-address'));
+  await sees(m2, ['m1 control', 'm2 control', 'm3 control']);
+  // Waits until the node has a full copy of the store.
+  await eventually(() => okIn(m2, 'machines', 'uncordon', 'm1'));
+  cutPower(m2);
+  let attempt = 0;
+  await progress.step('m1 and m3 have a quorum', () => eventually(() => write(m1, `after-${attempt++}`)));
+
+  cutPower(m3);
+  const address = renumber(m1, 21);
+  assert.match((await typedIn(m1, 'change-address')).stderr, /no other control-plane node answers.*store recover/);
+  await progress.step('store recover', () => okIn(m1, 'store', 'recover', '--yes', '--address', address));
+  await sees(m1, ['m1 control']);
+  assert.match(await ask(m1, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
+};
