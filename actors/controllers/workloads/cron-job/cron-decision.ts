@@ -22,7 +22,7 @@ export function decideCronJob(seen: CronSeen): CronPlan {
   if (cronJob.metadata.deletionTimestamp !== undefined || books.hasNewRun)
     return { events: books.events, remove: [], status: cronStatus(books, []) };
   const { events = [], replaced = [], ...turn } = turnOf(seen, books);
-  const remove = [...surplusOf(cronJob, jobs), ...replaced];
+  const remove = [...surplusOf(cronJob, jobs, seen.nowMs), ...replaced];
   return { ...turn, events: [...books.events, ...events], remove, status: cronStatus(books, remove) };
 }
 

@@ -2,10 +2,13 @@
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { finishOf, type JobFinish } from '../job/job-finish.js';
+import { plausibleTime } from './wrong-clock.js';
 
-const startMs = ({ status }: Job): number => parseTime(status?.startTime ?? '') || Number.POSITIVE_INFINITY;
-
-export function surplusOf({ spec }: CronJob, jobs: readonly Job[]): readonly Job[] {
+export function surplusOf({ spec }: CronJob, jobs: readonly Job[], nowMs: number): readonly Job[] {
+  const startMs = ({ status }: Job): number => {
+    const timeMs = parseTime(status?.startTime ?? '');
+    return timeMs ? (plausibleTime(timeMs, nowMs) ?? 0) : Number.POSITIVE_INFINITY;
+  };
   const surplus = (condition: JobFinish['condition'], limit = Number.POSITIVE_INFINITY) => {
     const finished = jobs.filter(
       (job) => job.metadata.deletionTimestamp === undefined && finishOf(job)?.condition === condition,

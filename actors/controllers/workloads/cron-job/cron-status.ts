@@ -3,7 +3,8 @@ import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { finishOf } from '../job/job-finish.js';
 import { type CronEvent, type CronSeen, normal, warning } from './cron-plan.js';
-import { isUnnoted, scheduledMsOf } from './scheduled-job.js';
+import { scheduledMsOf } from './scheduled-job.js';
+import { plausibleTime } from './wrong-clock.js';
 
 type Status = NonNullable<CronJob['status']>;
 type Active = NonNullable<Status['active']>;
@@ -19,10 +20,11 @@ export interface CronBooks {
 }
 
 /** Beside the Jobs that were active, those count that have been made since: a controller that was killed leaves nothing else. */
-export function cronBooks({ cronJob, jobs, missing }: CronSeen): CronBooks {
+export function cronBooks({ cronJob, jobs, missing, nowMs }: CronSeen): CronBooks {
   const { active: before = [], lastScheduleTime, lastSuccessfulTime } = cronJob.status ?? {};
-  const knownMs = timeOf(lastScheduleTime);
-  const made = jobs.filter((job) => isUnnoted(job, cronJob));
+  const plausible = (timeMs: number | undefined) => plausibleTime(timeMs, nowMs);
+  const knownMs = plausible(timeOf(lastScheduleTime));
+  const made = jobs.filter((job) => (plausible(scheduledMsOf(job, cronJob)) ?? 0) > (knownMs ?? 0));
   const own = new Set([...before, ...made.map(({ metadata }) => metadata)].map(({ uid }) => uid));
   const ended = new Set(jobs.filter(finishOf).map(({ metadata }) => metadata.uid));
   const isActive = ({ uid = '' }: Active[number]) => !ended.has(uid) && !missing.has(uid);
@@ -30,7 +32,7 @@ export function cronBooks({ cronJob, jobs, missing }: CronSeen): CronBooks {
     active: [...before, ...made.map(referenceTo)].filter(isActive),
     hasNewRun: made.length > 0,
     lastMs: newestOf([knownMs, ...made.map((job) => scheduledMsOf(job, cronJob))]),
-    lastSuccessMs: newestOf([timeOf(lastSuccessfulTime), ...jobs.map(successMs)]),
+    lastSuccessMs: newestOf([timeOf(lastSuccessfulTime), ...jobs.map(successMs)].map(plausible)),
     events: [
       ...jobs.flatMap((job) => eventOf(job, own.has(job.metadata.uid))),
       ...before

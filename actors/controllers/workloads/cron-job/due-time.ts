@@ -12,6 +12,7 @@ export interface DueTime {
   readonly events: readonly CronEvent[];
 }
 
+const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const MISSED_MAX = 100;
 
@@ -39,8 +40,10 @@ const CHANGES = {
 const TOO_MANY = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
 
 /** A schedule that was changed counts from then on. */
-function countedFromMs({ cronJob, firstStartMs }: CronSeen, lastMs: number | undefined): number {
+function countedFromMs({ cronJob, firstStartMs, nowMs }: CronSeen, lastMs: number | undefined): number {
   const { creationTimestamp, annotations } = cronJob.metadata;
   const sinceMs = parseTime(annotations?.[SCHEDULED_SINCE] ?? '') || 0;
-  return Math.max(lastMs ?? parseTime(creationTimestamp), sinceMs, firstStartMs);
+  // A time in the future was recorded while the clock was ahead: only a run that is due just now is started.
+  const past = (timeMs: number) => (timeMs > nowMs + MINUTE_MS ? nowMs - MINUTE_MS : timeMs);
+  return Math.max(lastMs ?? past(parseTime(creationTimestamp)), past(sinceMs), past(firstStartMs));
 }

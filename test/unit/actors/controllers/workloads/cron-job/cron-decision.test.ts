@@ -180,3 +180,15 @@ test('an event tells why a run is missing, or comes twice, when the clocks chang
   ]);
   t.is(told('2026-10-25T00:30:00Z', '2026-10-25T01:30:00Z', '30 * * * *').length, 1);
 });
+
+test('times recorded while the clock was ahead do not stop a CronJob', (t) => {
+  t.is(decided({ now: '03:00', last: '02:00', firstStart: '20:00' }), 'make 03:00; again 04:00');
+  const metadata = { creationTimestamp: at('20:00') };
+  t.is(decided({ now: '02:30', metadata }), 'again 03:00');
+  t.is(decided({ now: '03:00', metadata }), 'make 03:00; again 04:00');
+  const jobs = ['02:00 Complete', '20:00 Complete'];
+  t.regex(decided({ now: '02:30', last: '20:00', jobs }), /last 02:00/);
+  const spec = { successfulJobsHistoryLimit: 1 };
+  t.is(decided({ now: '03:00', last: '02:00', jobs, spec }), 'make 03:00; remove 20:00; again 04:00');
+  t.is(decided({ now: '02:30', last: '03:00' }), 'again 04:00', 'a small correction repeats no run');
+});
