@@ -200,7 +200,10 @@ export class GatewayStatuses {
     });
     // A Gateway that has gone to another class gives its Service up.
     const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
-    for (const [key, { object }] of own.all()) await this.#say(client, own.type, key, object, classStatus);
+    for (const [key, { object }] of own.all())
+      await this.#say(client, own.type, key, object, (status: GatewayStatus | undefined, saying) =>
+        classStatus(status, saying, object['spec']?.parametersRef),
+      );
     for (const [key, { object, item }] of ours) {
       const listeners = plan.listenersSeen.filter(({ gateway }) => gateway === key);
       const { gatewayIP, announcer } = services.get(gatewayServiceKey(key)) ?? {};
