@@ -1,5 +1,6 @@
 import test from 'ava';
 import { AggregationController } from '../../../../../actors/controllers/access/aggregation-controller.js';
+import { startStage } from '../../../../harness/stage.js';
 import { Stage } from '../fakes.js';
 
 const TYPE = 'clusterroles.rbac.authorization.k8s.io';
@@ -8,7 +9,7 @@ const TYPE = 'clusterroles.rbac.authorization.k8s.io';
 const rulesFor = (names: string) =>
   names.split(',').map((name) => ({ apiGroups: [''], resources: [name], verbs: ['get'] }));
 
-const aRole = (name: string, names: string, labels: object = {}, more: object = {}) => ({
+const aRole = (name: string, names: string, labels: Record<string, string> = {}, more: object = {}) => ({
   apiVersion: 'rbac.authorization.k8s.io/v1',
   kind: 'ClusterRole',
   metadata: { name, labels },
@@ -69,3 +70,25 @@ test('a change that concerns no other role wakes nobody', async (t) => {
   await run(aRole('b', 'pods'));
   t.is(stage.outcomes.length, runs);
 });
+
+for (const moment of ['before the controller writes', 'while its write is on the way'])
+  test(`a role that is deleted ${moment} is not created again`, async (t) => {
+    const { controlPlane } = await startStage();
+    const client = controlPlane.clientFor('test');
+    const { stored } = await client.create(TYPE, aRole('sum', '', {}, of('part')));
+    const [stage, controller] = [new Stage(), new AggregationController()];
+    // The controller's view never learns of the deletion.
+    stage.store.put(TYPE, aRole('part', 'pods', { part: 'true' }));
+    stage.store.put(TYPE, stored.object);
+    await stage.start(controller);
+    let deletion = moment.startsWith('before') ? client.delete(TYPE, 'sum') : undefined;
+    await deletion;
+    const overtaken = client.by((asks) => ({
+      async ask(parameters) {
+        await (deletion ??= client.delete(TYPE, 'sum'));
+        return asks.ask(parameters);
+      },
+    }));
+    await controller.reconcile('sum', overtaken);
+    t.is(await client.read(TYPE, 'sum'), undefined);
+  });
