@@ -75,6 +75,8 @@ export interface ResourceCall {
   readonly client: ResourceClient;
   /** The cache of the requested version, if that isn't the stored one. */
   readonly cache?: ResourceCache;
+  /** The write replaces an unused bundled CRD (offered/takeover.ts). */
+  readonly isTakeover?: true;
   /** What the client is told beside the answer, also if that is an error. Whoever has something to say adds to it. */
   readonly warnings: string[];
 }

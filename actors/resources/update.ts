@@ -3,7 +3,7 @@ import { type About, BadRequestError, type FieldError, InvalidError } from '../.
 import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import { scaleSchema } from '../../schemas/kinds/scale.js';
-import type { Patch, Replace, Allocation, WriteTarget } from '../../schemas/messages/resource.js';
+import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { validateObjectMetaUpdate } from '../../schemas/meta/metadata-validation.js';
@@ -40,15 +40,11 @@ export function replacedObject(
   return sentManagers === undefined ? change : { ...change, sentManagers };
 }
 
-function judgedObject(
-  { object, target, settled, isStatusAlone }: Replace,
-  previous: KubeObject,
-  definition: KindDefinition,
-  rules: RuleContext,
-): Change {
+function judgedObject(message: Replace, previous: KubeObject, definition: KindDefinition, rules: RuleContext): Change {
+  const { object, target, isStatusAlone } = message;
   const whole = isStatusAlone ? { ...previous, status: object['status'] } : object;
   const next = target === 'scale' ? applyScaleOfKind(previous, object, definition) : whole;
-  return finished(next, previous, target, definition, rules, [], settled);
+  return finished(next, previous, message, definition, rules, []);
 }
 
 /** `managers` is the list as it is, which a patch may change too. Throws BadRequestError, InvalidError, ConflictError (a resourceVersion inside the patch). */
@@ -100,7 +96,7 @@ export function changeTo(
   const { kind, apiVersion } = base;
   checkType(patched, base, message);
   const next = isScale ? applyScaleOfKind(previous, patched, definition) : { ...patched, kind, apiVersion };
-  return finished(next, previous, message.target, definition, rules, warnings, message.settled);
+  return finished(next, previous, message, definition, rules, warnings);
 }
 
 /** Nor to another type: a strategic patch is merged into the type at its URL, what the others make is decoded anew. Throws InvalidError. */
@@ -156,14 +152,15 @@ function pruned(
 function finished(
   draft: KubeObject,
   previous: KubeObject,
-  target: WriteTarget,
+  { target, settled, isTakeover }: Replace | Patch,
   definition: KindDefinition,
   context: RuleContext,
   decodeWarnings: string[],
-  settled: Allocation | undefined,
 ): Change {
   const next: KubeObject = { ...draft, metadata: carriedOver(draft.metadata, previous.metadata) };
   prepare(next, previous, target, definition, context);
+  // The defaults put the new storage version into an empty list.
+  if (isTakeover) next['status'] = { ...next['status'], storedVersions: [] };
   definition.applyDefaults(next);
   shareParts(next, previous);
   if (!isAllocated(next, previous, settled, definition)) return { object: next, warnings: [], isUnallocated: true };

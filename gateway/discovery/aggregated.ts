@@ -1,6 +1,7 @@
 /** Aggregated discovery (apidiscovery.k8s.io): everything in two answers, `/api` and `/apis`. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { verbsOf } from './groups.js';
+import { servedSubresources } from './own-subresources.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { DiscoveredVersion } from '../aggregation/remote-discovery.js';
 import type { ServedVersion } from '../aggregation/served-versions.js';
@@ -8,7 +9,8 @@ import type { ServedVersion } from '../aggregation/served-versions.js';
 export type AggregatedVersion = 'v2' | 'v2beta1';
 
 function resourceOf(catalog: KindCatalog, kind: KindDefinition): object {
-  const { group, version, plural, singular, namespaced, shortNames, categories, subresources } = kind;
+  const { group, version, plural, singular, namespaced, shortNames, categories } = kind;
+  const subresources = servedSubresources(kind);
   return {
     resource: plural,
     responseKind: { group, version, kind: kind.kind },

@@ -3,6 +3,7 @@ import { createHash } from 'node:crypto';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { GroupVersion, KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import { servedSubresources } from './own-subresources.js';
 
 export function apiVersions(catalog: KindCatalog, address: string): object {
   const versions = catalog.groupVersions.filter(({ group }) => group === '').map(({ version }) => version);
@@ -51,7 +52,7 @@ function rowsOf(catalog: KindCatalog, definition: KindDefinition): object[] {
     ...(categories.length > 0 ? { categories } : {}),
     ...(stored ? { storageVersionHash: storageVersionHash(catalog.byType(definition.type) ?? definition) } : {}),
   };
-  const subresources = definition.subresources.map((sub) => ({
+  const subresources = servedSubresources(definition).map((sub) => ({
     name: `${plural}/${sub.name}`,
     singularName: '',
     namespaced,

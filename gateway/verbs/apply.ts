@@ -30,6 +30,7 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
     force: call.query.boolean('force') === true,
     fieldManager: fieldManagerOf(call),
     target,
+    ...(call.isTakeover && { isTakeover: true }),
   } as const;
   const why = target === '' ? await whyNoCreation(call) : undefined;
   return call.client.patch(call.definition.type, keyOfCall(call), message, { whyNoCreation: why });

@@ -2,6 +2,7 @@
 import { StatusError } from '../../schemas/errors.js';
 import type { Draft } from '../../runtime/admission/resource-client.js';
 import type { ApiResponse } from '../api-request.js';
+import { createOrTakeOver, mayTakeOver } from '../offered/takeover.js';
 import { decodeBody } from '../request-body.js';
 import type { ResourceCall } from '../resource-call.js';
 import { placeNewObject } from './object-identity.js';
@@ -16,9 +17,9 @@ export async function create(call: ResourceCall): Promise<ApiResponse> {
   const { resourceVersion } = draft.metadata;
   if (resourceVersion && resourceVersion !== '0')
     throw new StatusError(500, '', 'resourceVersion should not be set on objects to be created');
-  const written = await call.client.create(call.definition.type, draft, {
-    ...options,
-    fieldManager: fieldManagerOf(call),
-  });
+  const write = { ...options, fieldManager: fieldManagerOf(call) };
+  const written = await (mayTakeOver(call, draft.metadata.name)
+    ? createOrTakeOver(call, draft, write)
+    : call.client.create(call.definition.type, draft, write));
   return writtenResponse(call, 201, written, negotiated);
 }

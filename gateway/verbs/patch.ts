@@ -12,7 +12,13 @@ import { negotiateWrite, writtenResponse } from './written-response.js';
 export function patchTo(call: ResourceCall, target: WriteTarget): Promise<Written> {
   const options = writeOptionsOf(call.query, 'PatchOptions');
   const patch = decodePatch(call.request, call.definition);
-  const message = { ...patch, ...options, fieldManager: fieldManagerOf(call), target };
+  const message = {
+    ...patch,
+    ...options,
+    fieldManager: fieldManagerOf(call),
+    target,
+    ...(call.isTakeover && { isTakeover: true }),
+  };
   return call.client.patch(call.definition.type, keyOfCall(call), message);
 }
 

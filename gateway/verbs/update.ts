@@ -62,6 +62,7 @@ export async function updateAs(call: ResourceCall, target: WriteTarget): Promise
     fieldManager: fieldManagerOf(call),
     target,
     preconditions,
+    ...(call.isTakeover && { isTakeover: true }),
     ...(mayCreate && preconditions.uid === undefined
       ? { createUid: call.parts.random.uuid(), whyNoCreation: await whyNoCreation(call) }
       : {}),

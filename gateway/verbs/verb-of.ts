@@ -1,4 +1,6 @@
 /** Which verb a request is, for authorization, and what carries it out. */
+import { servedSubresources } from '../discovery/own-subresources.js';
+import { asTakeover, hiddenFromHelm, mayTakeOver } from '../offered/takeover.js';
 import { MethodNotAllowedError, UnknownPathError } from '../http-errors.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -72,6 +74,7 @@ const SUBRESOURCES: Readonly<Record<string, Readonly<Record<string, Verb>>>> = {
   binding: { create: bind },
   token: { create: requestToken },
   log: { get: podLog },
+  placement: { get: explainPlacement },
   exec: STREAM,
   attach: STREAM,
   portforward: STREAM,
@@ -94,10 +97,12 @@ const UNSTORED: Readonly<Record<string, Partial<Record<VerbName, Verb>>>> = {
   'pods.metrics.k8s.io': podMetricsVerbs,
 };
 
-/** Subresources that Kubernetes doesn't have, so that discovery doesn't show them. */
-export const UNSHOWN: readonly { readonly type: string; readonly subresource: string; readonly action: Action }[] = [
-  { type: 'pods', subresource: 'placement', action: { name: 'get', run: explainPlacement } },
-];
+/** The verbs that differ for the Gateway API's CRDs. Create learns the name only from its body. */
+const TAKEOVER: Partial<Record<VerbName, Action>> = {
+  get: { name: 'get', run: hiddenFromHelm(get) },
+  update: { name: 'update', run: asTakeover(update) },
+  patch: { name: 'patch', run: asTakeover(patch) },
+};
 
 /** Undefined for a method that no verb has. */
 export function verbName(method: string, path: ResourcePath, query: Query): VerbName | undefined {
@@ -124,9 +129,7 @@ export function verbName(method: string, path: ResourcePath, query: Query): Verb
 }
 
 function subresourceAction(definition: KindDefinition, name: VerbName, path: ResourcePath): Action {
-  const unshown = UNSHOWN.find(({ type, subresource }) => subresource === path.subresource && type === definition.type);
-  if (unshown?.action.name === name) return unshown.action;
-  const subresource = definition.subresources.find((candidate) => candidate.name === path.subresource);
+  const subresource = servedSubresources(definition).find((candidate) => candidate.name === path.subresource);
   if (!subresource && definition.custom)
     throw new NotFoundError({ group: definition.group, resource: definition.plural, name: path.name ?? '' });
   if (!subresource || (path.rest && subresource.name !== 'proxy')) throw new UnknownPathError();
@@ -151,6 +154,7 @@ export function actionOf(definition: KindDefinition, method: string, path: Resou
   }
   if (path.subresource !== undefined) return subresourceAction(definition, name, path);
   if (!definition.verbs.includes(name)) throw new MethodNotAllowedError();
+  if (mayTakeOver({ definition }, path.name) && TAKEOVER[name]) return TAKEOVER[name];
   if (definition.stored && changesAccess(definition, name, path)) return { name, run: inEffect(MAIN[name].run, name) };
   if (definition.stored) return MAIN[name];
   const run = UNSTORED[definition.type]?.[name] ?? reviewVerb(definition.kind);

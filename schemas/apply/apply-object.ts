@@ -2,6 +2,7 @@
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { afterUpdate, UNOWNED, type Writer } from './after-update.js';
+import { isBundledEntry } from './bundled-definitions.js';
 import { type Changes, changesBetween } from './changes.js';
 import { ApplyConflictError, type Conflict, conflictsBeside, conflictsInScale } from './conflicts.js';
 import { difference, differenceWithParts, EMPTY, type FieldSet, intersection, isEmpty, union } from './field-set.js';
@@ -41,7 +42,8 @@ export function applyObject(
   const { applied, writer } = application;
   const entries = managed.length > 0 ? managed : beforeFirstApply(live, application, schema);
   const isKubectl = writer.manager === KUBECTL;
-  const result = applyTo(live, entries, application, schema, (conflicts) => {
+  const result = applyTo(live, entries, application, schema, (all) => {
+    const conflicts = all.filter((conflict) => !isBundledEntry(live, conflict.with));
     const allowed = isKubectl ? fieldsOfLastApplied(live, applied.apiVersion, schema) : undefined;
     return allowed ? conflictsBeside(conflicts, allowed) : conflicts;
   });

@@ -39,6 +39,8 @@ interface WriteOptions extends BriefAnswer {
   isJudged?: boolean;
   /** The JSON of metadata.managedFields as it is to be, where the originator has judged that too. */
   managers?: string;
+  /** Replaces a bundled CRD that holds no objects, so its earlier storage versions no longer have to be kept. */
+  isTakeover?: boolean | undefined;
   /** Everything but the commit happens. */
   dryRun?: boolean;
   fieldValidation?: FieldValidation;

@@ -4,7 +4,7 @@
  */
 import { globSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { UNSHOWN } from '../../gateway/verbs/verb-of.js';
+import { servedSubresources } from '../../gateway/discovery/own-subresources.js';
 import { hiddenKinds, kinds } from '../../schemas/kinds/registry.js';
 import { ownRoot } from './checkout.js';
 
@@ -48,10 +48,10 @@ export function spelledPaths(...folders: readonly string[]): string[] {
 }
 
 function builtIn(): Resource[] {
-  return [...kinds, ...hiddenKinds].flatMap(({ group, version, plural, namespaced, subresources, type }) => {
+  return [...kinds, ...hiddenKinds].flatMap((kind) => {
+    const { group, version, plural, namespaced } = kind;
     const root = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
-    const unshown = UNSHOWN.flatMap((one) => (one.type === type ? one.subresource : []));
-    const below = [...subresources.map(({ name }) => name), ...unshown].map((name) => `${plural}/${name}`);
+    const below = servedSubresources(kind).map(({ name }) => `${plural}/${name}`);
     return [plural, ...below].map((name) => ({ root, name, namespaced }));
   });
 }

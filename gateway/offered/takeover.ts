@@ -1,0 +1,83 @@
+/**
+ * Lets users install their own release of the Gateway API over the bundled CRDs, which a mere read creates. A bundled
+ * CRD that holds none of the user's objects is treated as if it were absent.
+ */
+import type { Draft } from '../../runtime/admission/resource-client.js';
+import { isBundledDefinition, isGatewayApiDefinitionName } from '../../schemas/apply/bundled-definitions.js';
+import { managedOfText } from '../../schemas/apply/managed-fields.js';
+import { managersOfNew } from '../../schemas/apply/managers.js';
+import { AlreadyExistsError, NotFoundError } from '../../schemas/errors.js';
+import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
+import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
+import type { Create, Written } from '../../schemas/messages/resource.js';
+import { managedFieldsIn } from '../../schemas/meta/canonical.js';
+import { cloneJson } from '../../schemas/meta/clone.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { formatTime } from '../../schemas/meta/time.js';
+import { headerOf } from '../api-request.js';
+import { aboutCall, type ResourceCall, type Verb } from '../resource-call.js';
+
+const OWN_CLASS = 'troupe';
+
+/** True if the call is about one of the Gateway API's CRDs. */
+export const mayTakeOver = ({ definition }: Pick<ResourceCall, 'definition'>, name: string | undefined): boolean =>
+  definition.type === customResourceDefinition.type && isGatewayApiDefinitionName(name);
+
+/** Returns the stored CRD if it is a bundled one without objects, apart from Troupe's own GatewayClass. */
+async function unusedDefinition({ parts }: ResourceCall, name: string): Promise<KubeObject | undefined> {
+  const definitions = await parts.caches.of(customResourceDefinition.type);
+  await definitions.fresh();
+  const entry = definitions.get(name);
+  if (!entry || entry.object.metadata.deletionTimestamp) return undefined;
+  if (!isBundledDefinition(entry.object, managedOfText(managedFieldsIn(entry.bytes)))) return undefined;
+  const isEstablished = (entry.object['status']?.conditions ?? []).length > 0;
+  if (!parts.catalog.customType(name)) return isEstablished ? undefined : entry.object;
+  const objects = await parts.caches.of(name);
+  await objects.fresh();
+  const ownCount = name === gatewayClassFeed.type && objects.get(OWN_CLASS) ? 1 : 0;
+  return objects.size === ownCount ? entry.object : undefined;
+}
+
+/**
+ * Helm refuses to install a template over an object that lacks its release's labels, so its lookup must not find an
+ * unused CRD. One that is in use stays visible: uninstalling the release would delete the user's objects with it.
+ */
+export const hiddenFromHelm =
+  (get: Verb): Verb =>
+  async (call) => {
+    const isHelm = /^helm\b/i.test(headerOf(call.request, 'user-agent') ?? '');
+    if (isHelm && (await unusedDefinition(call, call.path.name ?? ''))) throw new NotFoundError(aboutCall(call));
+    return get(call);
+  };
+
+/** Lets an update or a patch drop the storage version of an unused CRD, as older releases of the API do. */
+export const asTakeover =
+  (write: Verb): Verb =>
+  async (call) =>
+    write((await unusedDefinition(call, call.path.name ?? '')) ? { ...call, isTakeover: true } : call);
+
+/** Creates the CRD, or replaces the unused bundled one of that name. Throws AlreadyExistsError for any other. */
+export async function createOrTakeOver(
+  call: ResourceCall,
+  draft: Draft,
+  options: Omit<Create, 'object'>,
+): Promise<Written> {
+  const { client, definition, parts } = call;
+  try {
+    return await client.create(definition.type, cloneJson(draft), options);
+  } catch (error) {
+    const bundled = error instanceof AlreadyExistsError && (await unusedDefinition(call, draft.metadata.name ?? ''));
+    if (!bundled) throw error;
+    const { uid, resourceVersion } = bundled.metadata;
+    const object = { ...draft, metadata: { ...draft.metadata, uid, resourceVersion } } as KubeObject;
+    definition.applyDefaults(object);
+    const managers = managersOfNew(
+      object,
+      { ...options, object },
+      undefined,
+      definition,
+      formatTime(parts.clock.now()),
+    );
+    return client.replace(definition.type, object, { ...options, managers, isTakeover: true });
+  }
+}
