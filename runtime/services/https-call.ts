@@ -121,6 +121,8 @@ function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSig
       path: pathname + search,
       headers: { host, ...headers, ...length, ...(kept && { connection: 'keep-alive' }) },
       signal,
+      // Go accepts header lines that end in a bare LF, and Node only with this option. No header is forwarded.
+      insecureHTTPParser: true,
     });
     let isAnswered = false;
     // Node emits `free` after the response, unless the server announced that it closes the connection.

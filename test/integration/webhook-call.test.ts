@@ -24,6 +24,7 @@ async function aWebhook(t: { teardown(end: () => void): void }) {
   const https = createServer({ key: server.keyPem, cert: server.certificatePem }, (request, response) => {
     void text(request).then((json) => {
       const body = JSON.parse(json) as { echo: unknown };
+      if (body.echo === 'bare LF') return void request.socket.end('HTTP/1.1 200 OK\nContent-Length: 2\n\n{}');
       response.statusCode = body.echo === 'fail' ? 500 : 200;
       response.end(body.echo === 'fail' ? 'no\n' : JSON.stringify({ echo: body.echo, host: request.headers.host }));
     });
@@ -54,6 +55,7 @@ test('a webhook behind a Service is reached at its endpoint, and must prove the 
     timeoutMs: 5_000,
   };
   t.deepEqual(await postJson(to, { echo: 1 }), { echo: 1, host: 'hook.team.svc' });
+  t.deepEqual(await postJson(to, { echo: 'bare LF' }), {});
   await t.throwsAsync(postJson(to, { echo: 'fail' }), {
     message: 'an error on the server ("no") has prevented the request from succeeding',
   });

@@ -1,5 +1,11 @@
 /** Passes requests on to nodes, pods and other API servers: HTTP over a connection that mostly a node's agent makes. */
-import { type ClientRequest, type IncomingMessage, request as httpRequest } from 'node:http';
+import {
+  type ClientRequest,
+  type IncomingMessage,
+  request as httpRequest,
+  validateHeaderName,
+  validateHeaderValue,
+} from 'node:http';
 import type { Duplex, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { connect as tlsConnect } from 'node:tls';
@@ -56,6 +62,7 @@ export class HttpProxy implements RequestProxy {
     });
     sent.end();
     const { response, first } = await answer;
+    checkHead(response);
     if (!first) return refuseAs(response, socket);
     socket.write(headOf(response));
     if (first.length > 0) socket.write(first);
@@ -82,8 +89,36 @@ export class HttpProxy implements RequestProxy {
   #begin(call: ProxyCall, socket: Duplex, more: Record<string, string>): ClientRequest {
     const { method } = call.request;
     const headers = { ...requestHeaders(call), ...more };
-    return httpRequest({ createConnection: () => socket, method, path: call.path, headers, setHost: false });
+    // Go accepts header lines that end in a bare LF, and Node only with this option. See `checkHead`.
+    const parsing = { insecureHTTPParser: true };
+    return httpRequest({
+      createConnection: () => socket,
+      method,
+      path: call.path,
+      headers,
+      setHost: false,
+      ...parsing,
+    });
   }
+}
+
+/**
+ * Repeats the checks that the lenient parser omits, so that a backend cannot forge a second response to our client.
+ * Throws a 503 for invalid headers, and drops Content-Length beside Transfer-Encoding (RFC 9112, 6.3).
+ */
+function checkHead(response: IncomingMessage): void {
+  const { rawHeaders, headers, statusMessage = '' } = response;
+  try {
+    validateHeaderValue('status line', statusMessage);
+    for (let i = 0; i < rawHeaders.length; i += 2) {
+      validateHeaderName(rawHeaders[i]!);
+      validateHeaderValue(rawHeaders[i]!, rawHeaders[i + 1]!);
+    }
+  } catch (error) {
+    response.destroy();
+    throw unreachable(new Error(`malformed HTTP response: ${(error as Error).message}`));
+  }
+  if (headers['transfer-encoding'] !== undefined) delete headers['content-length'];
 }
 
 /** The target's own refusal, with which the connection ends. Throws InternalError for an answer that is neither. */
@@ -97,15 +132,17 @@ async function refuseAs(response: IncomingMessage, socket: Duplex): Promise<void
   await pipeline(response, socket).catch(ignore);
 }
 
-function headOf({ statusCode, statusMessage, rawHeaders }: IncomingMessage): string {
+function headOf({ statusCode, statusMessage, rawHeaders, headers }: IncomingMessage): string {
+  const dropped = headers['transfer-encoding'] === undefined ? [] : ['transfer-encoding', 'content-length'];
   const lines = [`HTTP/1.1 ${statusCode} ${statusMessage}`];
   for (let i = 0; i < rawHeaders.length; i += 2) {
-    if (rawHeaders[i]?.toLowerCase() !== 'transfer-encoding') lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
+    if (!dropped.includes(rawHeaders[i]!.toLowerCase())) lines.push(`${rawHeaders[i]}: ${rawHeaders[i + 1]}`);
   }
   return `${lines.join('\r\n')}\r\n\r\n`;
 }
 
 function answered(call: ProxyCall, response: IncomingMessage): ApiResponse {
+  checkHead(response);
   const headers = responseHeaders(call, response.headers);
   const { statusCode: status = 0 } = response;
   if (status < 200 || status > 599) {

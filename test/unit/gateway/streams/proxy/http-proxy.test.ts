@@ -137,3 +137,19 @@ test('a pod that does not answer is a service that is unavailable, in Kubernetes
   const refused = await t.throwsAsync<StatusError>(new HttpProxy(bus).pass(aCall('/')), { instanceOf: StatusError });
   t.is(refused?.message, 'error trying to reach service: connection refused');
 });
+
+/** A proxy before a pod that sends these bytes, whatever it is asked. */
+const proxyToRaw = (bytes: string): HttpProxy => proxyTo(({ socket }) => socket.end(bytes, 'latin1'));
+
+test('header lines may end in a bare LF, as in the responses of shell scripts', async (t) => {
+  for (const bytes of ['HTTP/1.1 200 OK\nX-A: b\nContent-Length: 2\n\nhi', 'HTTP/1.0 200 OK\r\nX-A: b\n\nhi'])
+    t.like(await said(proxyToRaw(bytes), aCall('/')), { status: 200, headers: { 'x-a': 'b' }, text: 'hi' });
+});
+
+test('a backend cannot pass on a false length or control characters', async (t) => {
+  const both = 'HTTP/1.1 200 OK\nContent-Length: 1\nTransfer-Encoding: chunked\n\n2\r\nhi\r\n0\r\n\r\n';
+  const { headers, text } = await said(proxyToRaw(both), aCall('/'));
+  t.deepEqual([headers['content-length'], text], [undefined, 'hi']);
+  const odd = proxyToRaw('HTTP/1.1 200 OK\nX-A: b\u0001c\n\n');
+  await t.throwsAsync(odd.pass(aCall('/')), { instanceOf: StatusError, message: /malformed HTTP response/ });
+});
