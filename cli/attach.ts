@@ -1,5 +1,5 @@
 /** A second start: says where the cluster is, and shows its log until Ctrl-C, which leaves the cluster alone. */
-import { closeSync, openSync, readFileSync, watchFile } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
 import { chosenDocker } from './chosen-docker.js';
 import { commandLine, dataFlag } from './command-line.js';
@@ -43,9 +43,10 @@ function showLog(dataFolder: string): Promise<void> {
   let shown = readFileSync(log).length;
   return new Promise((resolve) => {
     watchFile(log, { interval: lookEveryMs }, () => {
-      const text = readFileSync(log).subarray(shown);
-      shown += text.length;
-      process.stdout.write(text);
+      // After a rotation the file is absent for a moment, and then shorter.
+      const text = existsSync(log) ? readFileSync(log) : Buffer.alloc(0);
+      process.stdout.write(text.subarray(text.length < shown ? 0 : shown));
+      shown = text.length;
     });
     setInterval(() => void (runningCluster(dataFolder) ?? resolve()), lookEveryMs);
     process.on('SIGINT', () => resolve());

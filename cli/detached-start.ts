@@ -1,6 +1,6 @@
 /** `up --detach`: starts the cluster in a process of its own, and ends when that is ready. */
 import { spawn } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, constants, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { commandLine, dataFlag, shownPath } from './command-line.js';
 import { makeDataFolder } from './data-folder.js';
@@ -23,7 +23,8 @@ export async function startDetached(dataFolder: string, logName: string, progres
 
 /** The exit code of a process that ended before it was ready. In a session of its own, it outlives the terminal. */
 function started(log: string): Promise<number | undefined> {
-  const output = openSync(log, 'w', 0o600);
+  // Append mode lets the file be truncated for rotation while the process writes to it.
+  const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
   const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d');
   const child = spawn(process.execPath, [...process.execArgv, ...line], {
     detached: true,

@@ -2,6 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import type { Logger } from '../runtime/process/logger.js';
 import type { Logger as Pino } from 'pino';
+import { rotateLog } from './log-rotation.js';
 
 /** Lines before pino is loaded wait for it; those that can't be written are lost, because a full disk must end nobody. `TROUPE_LOG_LEVEL=debug` shows more. */
 export function fileLogger(file: string): Logger {
@@ -11,7 +12,12 @@ export function fileLogger(file: string): Logger {
     return pino.pino(
       { level: process.env['TROUPE_LOG_LEVEL'] ?? 'info', base: { pid: process.pid } },
       // Pino's own destination keeps what it can't write, and gives up for good once it has kept too much.
-      { write: (line) => appendFileSync(file, line) },
+      {
+        write(line) {
+          rotateLog(file);
+          appendFileSync(file, line);
+        },
+      },
     );
   };
   const write = (level: 'debug' | 'info' | 'warn' | 'error') => (fields: Record<string, unknown>, message: string) => {

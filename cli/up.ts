@@ -12,6 +12,7 @@ import { startEmbeddedCluster } from './embedded-cluster.js';
 import { fileLogger } from './file-logger.js';
 import { optimizesForObjects, sparesMemoryWhileIdle } from './idle-memory.js';
 import { keepMachine, keptMachine } from './kept-machine.js';
+import { keepOutputRotated } from './log-rotation.js';
 import type { MachineOptions } from './machine.js';
 import type { EdgeSwitch } from '../schemas/edge/edge-record.js';
 import type { NetworkSwitch } from './machine-network.js';
@@ -94,6 +95,7 @@ async function startHere(
   const { url, kubeconfigPath } = cluster;
   writeRunFile(dataFolder, { url, runtime: machine.runtime, flags: flagsInForce(options, machine, url) });
   keepMachine(dataFolder, machine, { apiHost: api?.host ?? defaultHost, apiPort: cluster.port, authorizationMode });
+  keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataFolder, name)));
   stopOnSignals(cluster, dataFolder, machine, progress);
   announce(cluster, apiPorts, machine, progress);
   // Nobody is to be reached from elsewhere by a flag of another day, so the address isn't kept as the port is.

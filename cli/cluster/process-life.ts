@@ -3,6 +3,7 @@ import path from 'node:path';
 import { release } from '../../schemas/release.js';
 import { makeDataFolder } from '../data-folder.js';
 import { fileLogger } from '../file-logger.js';
+import { keepOutputRotated } from '../log-rotation.js';
 import { Progress } from '../progress.js';
 import { optimizesCode, sparesMemoryWhileIdle } from '../idle-memory.js';
 import { endAll, type Ends, type Life, processPorts } from '../process-ports.js';
@@ -33,6 +34,7 @@ export async function livesUntilSignal(
 ): Promise<void> {
   const { life, end } = newLife(role, data);
   life.logger.info({ version: release.version, format: release.format }, `the ${role} begins`);
+  keepOutputRotated([path.join(life.dataFolder, 'dockerd.log')]);
   endOnSignals(role, life.progress, end);
   try {
     await command(life);
