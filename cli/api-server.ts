@@ -30,6 +30,7 @@ import type { ApiGates } from './access/api-gates.js';
 import { bootstrapObjects } from '../schemas/kinds/core/bootstrap-objects.js';
 import { joinHostPort, localHostOf } from '../schemas/network/listen-address.js';
 import { apiServiceOf } from '../schemas/network/service-ranges.js';
+import { reconcileApiEndpoints } from './api-endpoint-reconciler.js';
 import { type ApiServiceKeeper, keepApiService } from './api-service-keeper.js';
 import type { Authorization } from './authorization.js';
 import { keepFlowControl } from './flow-control-keeper.js';
@@ -131,6 +132,7 @@ export async function serveApi(
   const keeping = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
   const apiService = await keepApiService(keeping, known);
   ends.push(() => apiService.stop(), await keepFlowControl(keeping));
+  if (!keeping.caches.isSoleWriter) ends.push(reconcileApiEndpoints(keeping, known));
   return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
 }
 

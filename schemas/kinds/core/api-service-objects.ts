@@ -1,6 +1,7 @@
 /** How pods find the API: the Service default/kubernetes, and where it leads, as an EndpointSlice and, for older clients, as Endpoints. */
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
+import type { EndpointSlice } from '../networking/endpoint-slice.js';
 import { endpointIp, familyOf, isIp, isLoopback } from '../networking/ip-rules.js';
 import type { BootstrapFacts, NewObject } from './bootstrap-objects.js';
 
@@ -37,10 +38,13 @@ function apiService({ serviceAddress, apiPort }: BootstrapFacts): NewObject {
 const isOpen = ({ apiHost }: BootstrapFacts): boolean => apiHost !== 'localhost' && !isLoopback(apiHost);
 
 /** As with Kubernetes' own API server, the machine's address where the API listens on all addresses, or on none that others reach. */
-function apiAddresses({ apiHost, machineAddress }: BootstrapFacts): readonly string[] {
+function ownAddresses({ apiHost, machineAddress }: BootstrapFacts): readonly string[] {
   if (isIp(apiHost) && endpointIp(apiHost).length === 0) return [apiHost];
   return machineAddress && endpointIp(machineAddress).length === 0 ? [machineAddress] : [];
 }
+
+const apiAddresses = (facts: BootstrapFacts): readonly string[] =>
+  [...ownAddresses(facts), ...(facts.peerAddresses ?? [])].sort();
 
 const portOf = ({ apiPort }: BootstrapFacts) => ({ name: PORT_NAME, protocol: 'TCP', port: apiPort });
 
@@ -58,12 +62,22 @@ function apiEndpointSlice(facts: BootstrapFacts): NewObject {
 
 function apiEndpoints(facts: BootstrapFacts): NewObject {
   const list = isOpen(facts) ? 'addresses' : 'notReadyAddresses';
+  const addresses = apiAddresses(facts).map((ip) => ({ ip }));
   return {
     apiVersion: 'v1',
     kind: 'Endpoints',
     metadata: { ...PLACE, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
-    subsets: apiAddresses(facts).map((ip) => ({ [list]: [{ ip }], ports: [portOf(facts)] })),
+    subsets: addresses.length > 0 ? [{ [list]: addresses, ports: [portOf(facts)] }] : [],
   };
+}
+
+/** The ready addresses of the API's EndpointSlice, with their port and family. */
+export function readyEndpointsOf(object: KubeObject | NewObject | undefined) {
+  const { endpoints, ports, addressType: family } = (object ?? {}) as Partial<EndpointSlice>;
+  const port = ports?.[0]?.port ?? 0;
+  const ready =
+    port === 0 || family === 'FQDN' ? [] : (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+  return { addresses: [...new Set(ready.flatMap(({ addresses }) => addresses[0] ?? []))], port, family };
 }
 
 interface ExpectedObject {

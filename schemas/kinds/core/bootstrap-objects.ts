@@ -16,6 +16,8 @@ export interface BootstrapFacts {
   readonly machineAddress?: string | undefined;
   /** Where the API listens for this machine's pods, in addition to `apiHost`. */
   readonly podListener?: { readonly address: string; readonly port: number } | undefined;
+  /** The addresses of the cluster's other live gateways, which listen at the same port. */
+  readonly peerAddresses?: readonly string[] | undefined;
   /** The first address of the service range: that of the Service default/kubernetes. */
   readonly serviceAddress: string;
   /** The usual one where absent. */
