@@ -116,7 +116,7 @@ export class SimulatedFleet {
       bus,
       runtime,
       volumes,
-      transport: new SimulatedTransport(this.#network),
+      transport: new SimulatedTransport(this.#network, runtime),
       clock,
       random,
       turn,

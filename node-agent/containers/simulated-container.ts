@@ -12,6 +12,8 @@ export interface SimulatedBehaviour {
   readonly exitAfterMs: number | undefined;
   readonly exitCode: number;
   readonly neverReady: boolean;
+  /** The node's ports at which a never-ready hostNetwork pod fails its probes. */
+  readonly unreadyHostPorts: readonly number[];
   readonly startError: string | undefined;
 }
 
@@ -25,13 +27,15 @@ export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehav
     exitAfterMs: ends ? initMs : spec.kind === 'main' ? durationOf(label('exit-after') ?? usualLife(spec)) : undefined,
     exitCode: Number(label(ends ? 'init-exit-code' : 'exit-code') ?? 0),
     neverReady: label('never-ready') === 'true',
+    unreadyHostPorts: spec.labels[UNREADY_PORTS_LABEL]?.split(',').map(Number) ?? [],
     startError: label('start-error'),
   };
 }
 
 /** On restartable init containers, which don't end by themselves. */
 const SIDECAR_LABEL = 'io.troupe.sidecar';
-/** On the containers of a Job's pods. */
+const UNREADY_PORTS_LABEL = 'io.troupe.unready-ports';
+/** On the containers of pods that run to completion. */
 const JOB_LABEL = 'io.troupe.job';
 
 const usualLife = ({ labels }: ContainerSpec): string | undefined => (labels[JOB_LABEL] === 'true' ? '1s' : undefined);
@@ -39,11 +43,28 @@ const usualLife = ({ labels }: ContainerSpec): string | undefined => (labels[JOB
 /** What the agent tells of a container by labels, for `behaviourOf`. */
 export function simulatedLabels(pod: Pod, isSidecar: boolean): Readonly<Record<string, string>> {
   const told = Object.entries(pod.metadata.annotations ?? {}).filter(([name]) => name.startsWith(SIMULATED_PREFIX));
+  const isNeverReady = pod.metadata.annotations?.[`${SIMULATED_PREFIX}never-ready`] === 'true';
   return {
     ...Object.fromEntries(told),
     ...(isSidecar && { [SIDECAR_LABEL]: 'true' }),
-    ...(controllerOf(pod)?.kind === 'Job' && { [JOB_LABEL]: 'true' }),
+    ...(runsToCompletion(pod) && { [JOB_LABEL]: 'true' }),
+    ...(pod.spec.hostNetwork && isNeverReady && { [UNREADY_PORTS_LABEL]: portsOf(pod).join(',') }),
   };
+}
+
+/** Helm waits for the pods of its hooks and tests to succeed. */
+const runsToCompletion = (pod: Pod): boolean =>
+  controllerOf(pod)?.kind === 'Job' ||
+  (pod.metadata.annotations?.['helm.sh/hook'] !== undefined && pod.spec.restartPolicy !== 'Always');
+
+/** The ports that a pod declares, and those that its probes name by number. */
+function portsOf({ spec }: Pod): readonly number[] {
+  return [...spec.containers, ...(spec.initContainers ?? [])].flatMap((container) => {
+    const probes = [container.startupProbe, container.readinessProbe, container.livenessProbe];
+    const probed = probes.map((probe) => (probe?.httpGet ?? probe?.tcpSocket ?? probe?.grpc)?.port);
+    const declared = (container.ports ?? []).map(({ containerPort }) => containerPort);
+    return [...declared, ...probed.filter((port) => typeof port === 'number')];
+  });
 }
 
 /** `1500ms`, `5s`, `2m`; undefined for what is no duration. */

@@ -25,7 +25,7 @@ import type { Pod } from '../../schemas/meta/object.js';
 import { resumedPod } from './simulated-resume.js';
 import { simulatedLog } from './simulated-logs.js';
 import { answerHttp } from './simulated-port.js';
-import { SimulatedNetwork } from './simulated-network.js';
+import { type SimulatedListener, SimulatedNetwork } from './simulated-network.js';
 
 export interface SimulatedRuntimeOptions extends SimulatedChanceOptions {
   readonly clock: Clock;
@@ -225,7 +225,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     this.#remove(id);
   }
 
-  /** Every image is here, unless its name begins with `missing` (after the last slash). */
+  /** Every image is here, unless its name begins with `missing` (after the last slash). It has a non-root user, unless its name begins with `root`. */
   async image(reference: string): Promise<ImageInfo | undefined> {
     this.#reachable();
     if (isMissing(reference)) return undefined;
@@ -233,7 +233,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       id: reference,
       repoDigests: [],
       sizeBytes: 4_000_000,
-      user: '',
+      user: lastPartOf(reference).startsWith('root') ? '' : NON_ROOT_USER,
       env: [],
       workingDir: '/',
       entrypoint: [],
@@ -347,6 +347,16 @@ export class SimulatedRuntime implements ContainerRuntime {
     container.timer = this.options.clock.after(Math.max(0, leftMs), () => this.#exit(state.id, behaviour.exitCode));
   }
 
+  /** What answers at a port of the node itself: its hostNetwork pods. Undefined if none of them runs. */
+  hostListener(port: number): SimulatedListener | undefined {
+    const running = [...this.#sandboxes.values()]
+      .flatMap(({ spec, containers }) => (spec.hostNetwork ? [...containers] : []))
+      .flatMap((id) => this.#containers.get(id) ?? [])
+      .filter(({ state }) => state.state === 'running');
+    if (running.length === 0) return undefined;
+    return { healthy: () => !running.some(({ behaviour }) => behaviour.unreadyHostPorts.includes(port)) };
+  }
+
   // What tests and the chaos of the simulation do to the machine.
 
   /** While down every call is refused as `unavailable`; containers run on. */
@@ -436,6 +446,9 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 }
 
+/** That of distroless images. */
+const NON_ROOT_USER = '65532';
 const NEWEST_LINE: LogOptions = { follow: false, previous: false, timestamps: false, tailLines: 1 };
 const identityOf = (spec: ContainerSpec): string => `${spec.pod.uid}/${spec.name}/${spec.attempt}`;
-const isMissing = (reference: string): boolean => (reference.split('/').at(-1) ?? '').startsWith('missing');
+const lastPartOf = (reference: string): string => reference.split('/').at(-1) ?? '';
+const isMissing = (reference: string): boolean => lastPartOf(reference).startsWith('missing');

@@ -1,21 +1,30 @@
 /** Probes of simulated pods: found by address, and healthy while their containers run. */
 import type { HttpProbeRequest, ProbeTransport } from '../probes/probe-transport.js';
-import type { SimulatedNetwork } from './simulated-network.js';
+import type { SimulatedListener, SimulatedNetwork } from './simulated-network.js';
+import type { SimulatedRuntime } from './simulated-runtime.js';
 
 export class SimulatedTransport implements ProbeTransport {
-  constructor(private readonly network: SimulatedNetwork) {}
+  /** `node` answers for every address that is no pod's: hostNetwork pods are probed at the node's, or at localhost. */
+  constructor(
+    private readonly network: SimulatedNetwork,
+    private readonly node?: Pick<SimulatedRuntime, 'hostListener'>,
+  ) {}
 
-  async http(request: HttpProbeRequest): Promise<{ status: number; body: string }> {
-    const listener = this.network.at(request.host);
-    if (!listener) throw new Error(`dial tcp ${request.host}:${request.port}: connect: no route to host`);
+  async http({ host, port }: HttpProbeRequest): Promise<{ status: number; body: string }> {
+    const listener = this.#at(host, port);
+    if (!listener) throw new Error(`dial tcp ${host}:${port}: connect: no route to host`);
     return listener.healthy() ? { status: 200, body: 'ok' } : { status: 503, body: 'not ready' };
   }
 
   async tcp(host: string, port: number): Promise<void> {
-    if (!this.network.at(host)?.healthy()) throw new Error(`dial tcp ${host}:${port}: connect: connection refused`);
+    if (!this.#at(host, port)?.healthy()) throw new Error(`dial tcp ${host}:${port}: connect: connection refused`);
   }
 
-  async grpc(host: string): Promise<string> {
-    return this.network.at(host)?.healthy() ? 'SERVING' : 'NOT_SERVING';
+  async grpc(host: string, port: number): Promise<string> {
+    return this.#at(host, port)?.healthy() ? 'SERVING' : 'NOT_SERVING';
+  }
+
+  #at(host: string, port: number): SimulatedListener | undefined {
+    return this.network.at(host) ?? this.node?.hostListener(port);
   }
 }

@@ -2,6 +2,7 @@
 import { SIMULATED_FOLDERS } from '../../schemas/kinds/storage/folder-volumes.js';
 import type { VolumeFolder } from '../../schemas/messages/node-link.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { ignoresMissingSecrets } from '../containers/simulated-secrets.js';
 import { usedVolumes } from './used-volumes.js';
 import { type PodVolumes, VolumeError, type VolumeSources } from './pod-volumes.js';
 
@@ -13,7 +14,7 @@ export class SimulatedVolumes implements PodVolumes {
   async prepare(pod: Pod, sources: VolumeSources): Promise<ReadonlyMap<string, string>> {
     const paths = new Map<string, string>();
     for (const volume of usedVolumes(pod)) {
-      if (volume.configMap || volume.secret) await this.#check(pod, volume, sources);
+      if (volume.configMap || (volume.secret && !ignoresMissingSecrets(pod))) await this.#check(pod, volume, sources);
       paths.set(volume.name, `/simulated/${pod.metadata.uid}/${volume.name}`);
     }
     return paths;

@@ -11,12 +11,15 @@ check('create service and expose give addresses and ports, which get and describ
   await k.ok('create service externalname far --external-name example.com');
   await k.apply(aDeployment('app', { replicas: 1 }));
   t.is(await k.ok('expose deployment app --port=80 --type=LoadBalancer'), 'service/app exposed\n');
-  const shown = await k.ok('get svc');
+  const shown = await until(
+    () => k.ok('get svc'),
+    (text) => !text.includes('<pending>'),
+  );
   t.regex(shown, /^NAME +TYPE +CLUSTER-IP +EXTERNAL-IP +PORT\(S\) +AGE\n/);
   t.regex(shown, /\nweb +ClusterIP +10\.\d+\.\d+\.\d+ +<none> +80\/TCP +/);
   t.regex(shown, /\nout +NodePort +10\.\d+\.\d+\.\d+ +<none> +80:31234\/TCP +/);
   t.regex(shown, /\nfar +ExternalName +<none> +example.com +<none> +/);
-  t.regex(shown, /\napp +LoadBalancer +10\.\d+\.\d+\.\d+ +<pending> +80:3[0-2]\d{3}\/TCP +/);
+  t.regex(shown, /\napp +LoadBalancer +10\.\d+\.\d+\.\d+ +10\.0\.0\.1 +80:3[0-2]\d{3}\/TCP +/);
   const described = await k.ok('describe svc out');
   t.regex(described, /\nIP Family Policy: +SingleStack\nIP Families: +IPv4\nIP: +(10\.\d+\.\d+\.\d+)\nIPs: +\1\n/);
   t.regex(described, /\nNodePort: +80 +31234\/TCP\n/);
