@@ -48,7 +48,7 @@ export function simulatedLabels(pod: Pod, isSidecar: boolean): Readonly<Record<s
     ...Object.fromEntries(told),
     ...(isSidecar && { [SIDECAR_LABEL]: 'true' }),
     ...(runsToCompletion(pod) && { [JOB_LABEL]: 'true' }),
-    ...(pod.spec.hostNetwork && isNeverReady && { [UNREADY_PORTS_LABEL]: portsOf(pod).join(',') }),
+    ...(isNeverReady && pod.spec.hostNetwork && { [UNREADY_PORTS_LABEL]: portsOf(pod).join(',') }),
   };
 }
 
