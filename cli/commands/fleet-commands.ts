@@ -35,6 +35,14 @@ export function addFleet(program: Command): void {
     .description('Removes from this machine what `troupe init` or `troupe join` has made, and nothing else.')
     .option('--yes', 'without asking', false)
     .action(async (options) => (await import('../fleet/reset.js')).reset(options));
+  withSharedAddresses(onMachine(program.command('change-address')), ' (default: as before)')
+    .description(
+      'Moves this control-plane node to a new IP address, or tells this machine that another node has moved.',
+    )
+    .argument('[address]', "the new address (default: this machine's first address)", ipAddress)
+    .option('--node <name>', 'the control-plane node that has moved (default: this machine)')
+    .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
+    .action(async (address, options) => (await import('../fleet/change-address.js')).changeAddress(address, options));
   addMachines(program);
   addBackup(program);
   addUpgrade(program);
@@ -47,6 +55,7 @@ export function addFleet(program: Command): void {
       'Lets this control machine go on alone, once the others are lost for good; says first what may be missing.',
     )
     .option('--yes', 'without asking', false)
+    .option('--address <address>', "this machine's new IP address, if that has changed", ipAddress)
     .action(async (options) => (await import('../fleet/recover-store.js')).recoverStore(options));
 }
 

@@ -7,24 +7,31 @@ import { ensureServer } from '../../cli/test-servers.js';
 import { authority } from './authority.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
+import { earlyWorker } from './early-worker.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
 import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
+import { newAddress, newAddressOfThree } from './new-address.js';
 import { recovery } from './recovery.js';
 import type { Story } from './story.js';
 import { upgrades } from './upgrades.js';
+import { wrongClock } from './wrong-clock.js';
 
 const stories: Readonly<Record<string, Story>> = {
   authority,
   backups,
   clocks,
+  'early-worker': earlyWorker,
   formats,
   machines,
   'moving-in': movingIn,
   'moving-volumes': movingVolumes,
+  'new-address': newAddress,
+  'new-address-of-three': newAddressOfThree,
   recovery,
   upgrades,
+  'wrong-clock': wrongClock,
 };
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 
@@ -39,7 +46,7 @@ async function main(names: readonly string[]): Promise<void> {
     const lab = await BareLab.start({
       ...(name === 'moving-volumes' ? { machines: 1, hasEngine: true } : { machines: 4, hasEngine: false }),
       programFolders: [path.dirname(etcd.binary)],
-      ...(name === 'clocks' && { environment: await clocksSetAhead() }),
+      ...(['clocks', 'wrong-clock'].includes(name) && { environment: await clocksSetAhead() }),
       onTurn: () => {},
     });
     try {
