@@ -124,9 +124,19 @@ interface Profile {
   readonly localhostProfile?: string;
 }
 
-/** The container's own, or its pod's. */
+/** The container's own, that of its deprecated annotation, or its pod's: the kubelet's order. */
 export const appArmorOf = (pod: Pod, container: Container): Profile | undefined =>
-  (container.securityContext?.appArmorProfile ?? pod.spec.securityContext?.appArmorProfile) as Profile | undefined;
+  (container.securityContext?.appArmorProfile ??
+    annotatedAppArmor(pod, container) ??
+    pod.spec.securityContext?.appArmorProfile) as Profile | undefined;
+
+function annotatedAppArmor({ metadata }: Pod, { name }: Container): Profile | undefined {
+  const profile = metadata.annotations?.[`container.apparmor.security.beta.kubernetes.io/${name}`];
+  if (profile === 'runtime/default') return { type: 'RuntimeDefault' };
+  if (profile === 'unconfined') return { type: 'Unconfined' };
+  if (!profile?.startsWith('localhost/')) return undefined;
+  return { type: 'Localhost', localhostProfile: profile.slice('localhost/'.length) };
+}
 
 /** Without one, and with RuntimeDefault, the runtime has its own. */
 function appArmorOption(profile: Profile | undefined): Pick<ContainerSpec['security'], 'appArmorProfile'> {

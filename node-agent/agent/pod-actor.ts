@@ -2,6 +2,7 @@
  * One pod on this node: a level-based state machine. Whatever happens, it looks at the spec and at what is observed, and does what the plan says.
  * At most one thing at a time is done to one container, to the sandbox and to the volumes.
  */
+import { findUnsupportedFields } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -128,7 +129,17 @@ export class PodActor {
       this.hasFinished = true;
     }
     if (!this.hasFinished) this.#deadline.set(this.#pod.spec.activeDeadlineSeconds);
+    if (!this.ending) this.#reportUnsupportedFields(this.#pod);
     this.poke();
+  }
+
+  /** Skips those that `previous` had. */
+  #reportUnsupportedFields(pod: Pod, previous?: Pod): void {
+    const found = findUnsupportedFields(pod);
+    if (found.length === 0) return;
+    const reported = findUnsupportedFields(previous).map(({ path }) => path);
+    for (const { path, message, reason = 'UnsupportedField' } of found)
+      if (!reported.includes(path)) this.#services.event(pod, 'Warning', reason, `${message} (${path})`);
   }
 
   /** The node can't run it: it fails without having begun. */
@@ -146,6 +157,7 @@ export class PodActor {
       this.#containers.forgiveCorrected(this.#pod, pod);
     }
     const { labels, annotations } = this.#pod.metadata;
+    this.#reportUnsupportedFields(pod, this.#pod);
     this.#pod = pod;
     this.#status.pendingResize = pendingResize;
     this.#volumes.updated();

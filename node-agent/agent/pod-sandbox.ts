@@ -50,7 +50,6 @@ export class PodSandbox {
     const handler = before?.runtimeHandler ?? (await this.#runtimeHandler()); // After a reboot there may be nobody to ask.
     const usedDns = dns.servers.length > 0 ? dns : undefined;
     if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#tellMissingDns(pod);
-    if (pod.spec.resourceClaims?.length) this.#tellMissingDevices(pod);
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
     const hostname = kernelNameOf(pod, this.services.clusterDomain);
     const spec = sandboxSpec(pod, hostname, attempt, usedDns, cgroupParent, handler);
@@ -65,12 +64,6 @@ export class PodSandbox {
     const why =
       'this node has no DNS of the cluster, for which its agent must be root, so names of Services are not found. Falling back to "Default" policy, the machine\'s own settings.';
     this.services.event(pod, 'Warning', 'MissingClusterDNS', why);
-  }
-
-  /** As ever, the pod runs. */
-  #tellMissingDevices(pod: Pod): void {
-    const why = 'no node has drivers for ResourceClaims yet, so the containers run without the devices that they claim';
-    this.services.event(pod, 'Warning', 'FailedPrepareDynamicResources', why);
   }
 
   async #runtimeHandler(): Promise<string | undefined> {

@@ -8,6 +8,7 @@ import type { Cell, Column } from '../kind.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC, STATUS } from '../pod/pod-path.js';
 import { checkLastingTemplate } from '../pod/pod-validation.js';
+import { unsupportedFieldWarnings } from '../pod/pod-unsupported-fields.js';
 import { podSpecWarnings } from '../pod/pod-warnings.js';
 
 export const TEMPLATE = SPEC.child('template');
@@ -103,7 +104,7 @@ export function checkCollisionCount(errors: Errors, status: any, previous: any):
 /** Warnings about the pod template at `path`. An update gets them only if it has raised the object's metadata.generation. */
 export function templateWarnings(path: Path, template: any, object: any, previous?: any): string[] {
   if (previous && previous.metadata.generation === object.metadata.generation) return [];
-  return podSpecWarnings(path.child('spec'), template?.spec);
+  return [...podSpecWarnings(path.child('spec'), template?.spec), ...unsupportedFieldWarnings(template, path)];
 }
 
 export const containerColumns: readonly Column[] = [

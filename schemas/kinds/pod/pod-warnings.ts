@@ -2,6 +2,7 @@
 import { dns1123Label } from '../../meta/names.js';
 import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
 import { type Path, SPEC } from './pod-path.js';
+import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
 import { eachContainer } from './pod-windows.js';
 
 const DEPRECATED_VOLUMES: Record<string, string> = {
@@ -86,7 +87,7 @@ export function podSpecWarnings(path: Path, spec: any): string[] {
 }
 
 export function podWarnings(pod: any): string[] {
-  const warnings = podSpecWarnings(SPEC, pod.spec);
+  const warnings = [...podSpecWarnings(SPEC, pod.spec), ...unsupportedFieldWarnings(pod)];
   const messages = dns1123Label(pod.metadata.name);
   if (messages.length === 0) return warnings;
   const text =

@@ -43,6 +43,17 @@ test('a pod that claims devices is told that it runs without them', async (t) =>
   t.pass();
 });
 
+test('a pod gets an event for each setting that is ignored', async (t) => {
+  const stage = await startLinkStage();
+  await stage.createPod('web', 'node-a', { securityContext: { seLinuxOptions: { level: 's0:c1' } } });
+  await running(stage, 'web');
+  const unsupported = () => stage.eventsOf('web').filter((event) => event.startsWith('UnsupportedField'));
+  await stage.until(() => unsupported().length > 0);
+  t.deepEqual(unsupported(), [
+    'UnsupportedField: SELinux is not supported, so this setting is ignored (spec.securityContext.seLinuxOptions)',
+  ]);
+});
+
 test('a pod that may not restart ends as its containers did, and keeps its address', async (t) => {
   const stage = await startLinkStage();
   const annotations = { 'simulated.troupe.dev/exit-after': '1s' };

@@ -1,6 +1,7 @@
 import test from 'ava';
+import { appArmorOf } from '../../../../node-agent/agent/container-spec.js';
 import { whyRefused } from '../../../../node-agent/agent/pod-refusals.js';
-import type { Pod } from '../../../../schemas/meta/object.js';
+import type { Container, Pod } from '../../../../schemas/meta/object.js';
 
 const why = (spec: object, hasAppArmor = true, labels = {}) =>
   whyRefused({ metadata: { labels }, spec: { containers: [{ name: 'c' }], ...spec } } as unknown as Pod, {
@@ -41,4 +42,18 @@ test('a pod that asks for AppArmor does not run where nothing would keep it to t
     reason: 'AppArmor',
     message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host',
   });
+});
+
+test("a container's AppArmor annotation ranks below its own field and above the pod's", (t) => {
+  const profileOf = (annotation: string, own?: object) => {
+    const annotations = { 'container.apparmor.security.beta.kubernetes.io/c': annotation };
+    const spec = { securityContext: { appArmorProfile: { type: 'Localhost', localhostProfile: 'of-pod' } } };
+    const container = { name: 'c', securityContext: { appArmorProfile: own } } as Container;
+    return appArmorOf({ metadata: { annotations }, spec } as unknown as Pod, container);
+  };
+  t.deepEqual(profileOf('localhost/strict'), { type: 'Localhost', localhostProfile: 'strict' });
+  t.deepEqual(profileOf('runtime/default'), { type: 'RuntimeDefault' });
+  t.deepEqual(profileOf('unconfined'), { type: 'Unconfined' });
+  t.deepEqual(profileOf('unconfined', { type: 'RuntimeDefault' }), { type: 'RuntimeDefault' });
+  t.is(profileOf('')?.localhostProfile, 'of-pod');
 });

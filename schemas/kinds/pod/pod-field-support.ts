@@ -1,0 +1,217 @@
+/**
+ * What Troupe does with every field of a PodSpec. A field is applied, by the node agent, the scheduler or a controller,
+ * or it has a limitation, which causes a warning at the write and an event on the pod. A test compares this table with
+ * the OpenAPI schema, and docs/pod-fields.md with this table.
+ */
+
+export interface Limitation {
+  /** The cause, the effect, and what to use instead. */
+  readonly message: string;
+  /** Which values it concerns. By default, all but empty ones. */
+  readonly concerns?: (value: unknown) => boolean;
+  /** Of the event; `UnsupportedField` by default. */
+  readonly reason?: string;
+  /** The API server does not store the field, so no node sees it. */
+  readonly isDropped?: true;
+}
+
+export interface TypeSupport {
+  /** Field names, separated by spaces. */
+  readonly applied: string;
+  readonly limited?: Readonly<Record<string, Limitation>>;
+}
+
+const seLinux: Limitation = { message: 'SELinux is not supported, so this setting is ignored' };
+const windows: Limitation = { message: 'Windows nodes are not supported, so this setting is ignored' };
+
+const resourceClaims: Limitation = {
+  message: 'no node has drivers for ResourceClaims yet, so the containers run without the devices that they claim',
+  reason: 'FailedPrepareDynamicResources',
+};
+
+const hugePages: Limitation = {
+  message: 'nodes offer no huge pages, so a pod that requests them cannot start',
+  concerns: (amounts) => Object.keys(amounts as object).some((name) => name.startsWith('hugepages-')),
+};
+
+const unsupportedSource = (instead: string): Limitation => ({
+  message: `this volume source is not supported, so a pod that mounts it cannot start; use ${instead}`,
+  concerns: () => true,
+});
+
+const IN_TREE_DRIVERS = `awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker gcePersistentDisk
+  glusterfs iscsi photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume`.split(/\s+/);
+
+const CONTAINER = `args command env envFrom image imagePullPolicy lifecycle livenessProbe name ports readinessProbe
+  resizePolicy resources restartPolicy restartPolicyRules securityContext startupProbe stdin stdinOnce
+  terminationMessagePath terminationMessagePolicy tty volumeDevices volumeMounts workingDir`;
+
+const AFFINITY = 'preferredDuringSchedulingIgnoredDuringExecution requiredDuringSchedulingIgnoredDuringExecution';
+
+/** By the names of the types in Kubernetes' OpenAPI schema. */
+export const podFieldSupport = {
+  PodSpec: {
+    applied: `activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy
+      enableServiceLinks ephemeralContainers hostAliases hostIPC hostNetwork hostPID hostname hostnameOverride
+      imagePullSecrets initContainers nodeName nodeSelector overhead preemptionPolicy priority priorityClassName
+      readinessGates resources restartPolicy runtimeClassName schedulerName schedulingGates securityContext
+      serviceAccount serviceAccountName setHostnameAsFQDN shareProcessNamespace subdomain
+      terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes`,
+    limited: {
+      hostUsers: {
+        message: 'user namespaces are not supported, so a pod that sets this to false cannot start',
+        concerns: (value) => value === false,
+      },
+      os: {
+        message: 'only linux is supported, so nodes reject a pod for another operating system',
+        concerns: (os) => (os as { name?: string }).name !== 'linux',
+      },
+      resourceClaims,
+      schedulingGroup: { message: 'pod groups are not supported, so the pod is scheduled on its own' },
+    },
+  },
+  PodSecurityContext: {
+    applied: `appArmorProfile fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seccompProfile
+      supplementalGroups sysctls`,
+    limited: {
+      seLinuxChangePolicy: seLinux,
+      seLinuxOptions: seLinux,
+      supplementalGroupsPolicy: {
+        message: 'Strict is not supported, so nodes reject a pod that sets it',
+        concerns: (value) => value === 'Strict',
+      },
+      windowsOptions: windows,
+    },
+  },
+  SecurityContext: {
+    applied: `allowPrivilegeEscalation appArmorProfile capabilities privileged procMount readOnlyRootFilesystem
+      runAsGroup runAsNonRoot runAsUser seccompProfile`,
+    limited: { seLinuxOptions: seLinux, windowsOptions: windows },
+  },
+  ResourceRequirements: { applied: '', limited: { claims: resourceClaims, limits: hugePages, requests: hugePages } },
+  Lifecycle: {
+    applied: 'postStart preStop',
+    limited: {
+      stopSignal: {
+        message: 'this alpha field is not stored, so the container is stopped with the STOPSIGNAL of its image',
+        isDropped: true,
+      },
+    },
+  },
+  LifecycleHandler: {
+    applied: 'exec httpGet sleep',
+    limited: { tcpSocket: { message: 'TCP hooks are not supported, so the hook does nothing; use exec or httpGet' } },
+  },
+  Volume: {
+    applied:
+      'configMap csi downwardAPI emptyDir ephemeral hostPath image name nfs persistentVolumeClaim projected secret',
+    limited: {
+      ...Object.fromEntries(IN_TREE_DRIVERS.map((name) => [name, unsupportedSource('a CSI driver')])),
+      gitRepo: unsupportedSource('an init container that clones into an emptyDir'),
+    },
+  },
+  EmptyDirVolumeSource: {
+    applied: 'sizeLimit',
+    limited: {
+      medium: {
+        message: 'only the default medium and Memory are supported, so a pod that mounts another cannot start',
+        concerns: (value) => value !== '' && value !== 'Memory',
+      },
+    },
+  },
+  VolumeProjection: {
+    applied: 'configMap downwardAPI secret serviceAccountToken',
+    limited: { clusterTrustBundle: unsupportedSource('a ConfigMap'), podCertificate: unsupportedSource('a Secret') },
+  },
+
+  Container: { applied: CONTAINER },
+  EphemeralContainer: { applied: `${CONTAINER} targetContainerName` },
+  ContainerPort: { applied: 'containerPort hostIP hostPort name protocol' },
+  ContainerResizePolicy: { applied: 'resourceName restartPolicy' },
+  ContainerRestartRule: { applied: 'action exitCodes' },
+  ContainerRestartRuleOnExitCodes: { applied: 'operator values' },
+  VolumeDevice: { applied: 'devicePath name' },
+  VolumeMount: { applied: 'mountPath mountPropagation name readOnly recursiveReadOnly subPath subPathExpr' },
+
+  AppArmorProfile: { applied: 'localhostProfile type' },
+  Capabilities: { applied: 'add drop' },
+  SeccompProfile: { applied: 'localhostProfile type' },
+  Sysctl: { applied: 'name value' },
+
+  EnvVar: { applied: 'name value valueFrom' },
+  EnvVarSource: { applied: 'configMapKeyRef fieldRef fileKeyRef resourceFieldRef secretKeyRef' },
+  EnvFromSource: { applied: 'configMapRef prefix secretRef' },
+  ConfigMapEnvSource: { applied: 'name optional' },
+  ConfigMapKeySelector: { applied: 'key name optional' },
+  FileKeySelector: { applied: 'key optional path volumeName' },
+  ObjectFieldSelector: { applied: 'apiVersion fieldPath' },
+  ResourceFieldSelector: { applied: 'containerName divisor resource' },
+  SecretEnvSource: { applied: 'name optional' },
+  SecretKeySelector: { applied: 'key name optional' },
+
+  Probe: {
+    applied: `exec failureThreshold grpc httpGet initialDelaySeconds periodSeconds successThreshold tcpSocket
+      terminationGracePeriodSeconds timeoutSeconds`,
+  },
+  ExecAction: { applied: 'command' },
+  GRPCAction: { applied: 'port service' },
+  HTTPGetAction: { applied: 'host httpHeaders path port scheme' },
+  HTTPHeader: { applied: 'name value' },
+  SleepAction: { applied: 'seconds' },
+  TCPSocketAction: { applied: 'host port' },
+
+  HostAlias: { applied: 'hostnames ip' },
+  LocalObjectReference: { applied: 'name' },
+  PodDNSConfig: { applied: 'nameservers options searches' },
+  PodDNSConfigOption: { applied: 'name value' },
+  PodReadinessGate: { applied: 'conditionType' },
+
+  ConfigMapProjection: { applied: 'items name optional' },
+  ConfigMapVolumeSource: { applied: 'defaultMode items name optional' },
+  CSIVolumeSource: { applied: 'driver fsType nodePublishSecretRef readOnly volumeAttributes' },
+  DownwardAPIProjection: { applied: 'items' },
+  DownwardAPIVolumeFile: { applied: 'fieldRef mode path resourceFieldRef' },
+  DownwardAPIVolumeSource: { applied: 'defaultMode items' },
+  EphemeralVolumeSource: { applied: 'volumeClaimTemplate' },
+  HostPathVolumeSource: { applied: 'path type' },
+  ImageVolumeSource: { applied: 'pullPolicy reference' },
+  KeyToPath: { applied: 'key mode path' },
+  NFSVolumeSource: { applied: 'path readOnly server' },
+  PersistentVolumeClaimVolumeSource: { applied: 'claimName readOnly' },
+  ProjectedVolumeSource: { applied: 'defaultMode sources' },
+  SecretProjection: { applied: 'items name optional' },
+  SecretVolumeSource: { applied: 'defaultMode items optional secretName' },
+  ServiceAccountTokenProjection: { applied: 'audience expirationSeconds path' },
+
+  Affinity: { applied: 'nodeAffinity podAffinity podAntiAffinity' },
+  LabelSelector: { applied: 'matchExpressions matchLabels' },
+  LabelSelectorRequirement: { applied: 'key operator values' },
+  NodeAffinity: { applied: AFFINITY },
+  NodeSelector: { applied: 'nodeSelectorTerms' },
+  NodeSelectorRequirement: { applied: 'key operator values' },
+  NodeSelectorTerm: { applied: 'matchExpressions matchFields' },
+  PodAffinity: { applied: AFFINITY },
+  PodAffinityTerm: {
+    applied: 'labelSelector matchLabelKeys mismatchLabelKeys namespaceSelector namespaces topologyKey',
+  },
+  PodAntiAffinity: { applied: AFFINITY },
+  PodSchedulingGate: { applied: 'name' },
+  PreferredSchedulingTerm: { applied: 'preference weight' },
+  Toleration: { applied: 'effect key operator tolerationSeconds value' },
+  TopologySpreadConstraint: {
+    applied: `labelSelector matchLabelKeys maxSkew minDomains nodeAffinityPolicy nodeTaintsPolicy topologyKey
+      whenUnsatisfiable`,
+  },
+  WeightedPodAffinityTerm: { applied: 'podAffinityTerm weight' },
+} as const satisfies Readonly<Record<string, TypeSupport>>;
+
+const seccomp: Limitation = { message: 'this annotation is ignored; use securityContext.seccompProfile' };
+const bandwidth: Limitation = { message: 'bandwidth limits are not supported, so this annotation is ignored' };
+
+/** Annotations that stand for pod settings, by the prefix of their key. */
+export const podAnnotationSupport: Readonly<Record<string, Limitation>> = {
+  'seccomp.security.alpha.kubernetes.io/pod': seccomp,
+  'container.seccomp.security.alpha.kubernetes.io/': seccomp,
+  'kubernetes.io/ingress-bandwidth': bandwidth,
+  'kubernetes.io/egress-bandwidth': bandwidth,
+};
