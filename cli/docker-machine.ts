@@ -8,6 +8,7 @@ import type { RootProcessOptions } from '../node-agent/containers/docker-root-pr
 import type { NodePlugins, NodePluginsParts } from '../node-agent/csi/node-plugins.js';
 import type { ApiDoor } from '../node-agent/network/machines/api-door.js';
 import type { ContainedRoot } from '../node-agent/root-work/contained-root.js';
+import type { PublishedVolumes } from '../node-agent/volumes/published-volumes.js';
 import type { Random } from '../runtime/process/random.js';
 import type { ApiPlace } from '../schemas/network/fronts.js';
 import { networkSaid } from '../schemas/network/node-network-condition.js';
@@ -88,6 +89,7 @@ export async function startDocker(
   const plugins = root ? undefined : await nodePlugins(parts, (drivers) => agent.tellDrivers(drivers));
   const volumes = new DiskVolumes({
     plugins,
+    published: root ? undefined : await publishedVolumes(parts),
     root: path.join(parts.dataFolder, 'pods'),
     clock,
     ...asRoot,
@@ -192,6 +194,14 @@ async function nodePlugins(
     import('../node-agent/root-work/root-tasks.js'),
   ]);
   return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot });
+}
+
+async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<PublishedVolumes> {
+  const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
+    import('../node-agent/volumes/published-volumes.js'),
+    import('../node-agent/csi/kubelet-folder.js'),
+  ]);
+  return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
 }
 
 /** For pods of a machine without a gateway. */

@@ -8,7 +8,8 @@ import { mkdir, readdir, readFile, realpath, rm, writeFile } from 'node:fs/promi
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { isShared, unmountBelow } from '../volumes/mounts.js';
-import { removeEmpty } from './mount-records.js';
+import { removeIfEmpty, removePodDirectories } from './kubelet-pod-directories.js';
+import { namesIn, OF_CSI } from './mount-records.js';
 
 const run = promisify(execFile);
 
@@ -43,16 +44,44 @@ export async function takeKubeletFolder(root: string, dataFolder: string): Promi
   if (why) throw new Error(`${why}, so this node has no storage drivers and no device plug-ins`);
   for (const name of FOLDERS) await mkdir(join(root, name), { recursive: true, mode: 0o750 });
   await writeFile(join(root, OWNER), dataFolder);
+  await share(root);
+}
+
+/**
+ * For adding pods' directories, which every cluster of the machine may do. Throws if a kubelet has the folder: it would
+ * delete the volumes of pods that it does not know.
+ */
+export async function joinKubeletFolder(root: string, dataFolder: string): Promise<void> {
+  if ((await ownerOf(root)) === undefined) throw new Error((await whyNot(root, dataFolder)) ?? `${root} is not set up`);
+  await share(root);
+}
+
+async function share(root: string): Promise<void> {
   if (await isShared(root)) return;
   const path = await realpath(root);
   await run('mount', ['--bind', path, path]);
   await run('mount', ['--make-shared', path]);
 }
 
-/** When a cluster is deleted. What others have put there stays. */
+/** When a cluster is deleted. What others have put there stays, and a cluster that has pods there becomes the owner. */
 export async function leaveKubeletFolder(root: string, dataFolder: string): Promise<void> {
   if (!(await isFolderOf(root, dataFolder))) return;
+  const [successor] = await removePodDirectories(root, dataFolder);
+  const pods = join(root, 'pods');
+  for (const uid of await namesIn(pods)) {
+    const volumes = join(pods, uid, 'volumes');
+    await removeUnmounted(join(volumes, OF_CSI));
+    for (const directory of [volumes, join(pods, uid)]) await removeIfEmpty(directory);
+  }
+  for (const name of FOLDERS) if (name !== 'pods') await removeUnmounted(join(root, name));
+  if (successor !== undefined) return writeFile(join(root, OWNER), successor);
   await unmountBelow(root);
-  for (const name of [...FOLDERS, OWNER]) await rm(join(root, name), { recursive: true, force: true });
-  await removeEmpty(root).catch(() => {});
+  await removeIfEmpty(pods);
+  await rm(join(root, OWNER), { force: true });
+  await removeIfEmpty(root);
+}
+
+async function removeUnmounted(directory: string): Promise<void> {
+  await unmountBelow(directory);
+  await rm(directory, { recursive: true, force: true });
 }

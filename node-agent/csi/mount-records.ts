@@ -8,7 +8,7 @@ import { writeFileAtomic, temporaryName } from '../../runtime/process/atomic-fil
 import { makeFolder } from '../../runtime/process/make-folder.js';
 
 const FILE = 'vol_data.json';
-const OF_CSI = 'kubernetes.io~csi';
+export const OF_CSI = 'kubernetes.io~csi';
 
 export interface MountRecord {
   readonly specVolID?: string;
@@ -21,7 +21,7 @@ export interface MountRecord {
 
 const isGone = ({ code }: NodeJS.ErrnoException) => code === 'ENOENT' || code === 'ENOTDIR';
 
-async function namesIn(folder: string): Promise<string[]> {
+export async function namesIn(folder: string): Promise<string[]> {
   return readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (isGone(error)) return [];
     throw error;
@@ -79,7 +79,9 @@ export class MountRecords {
   /** The empty folders of a pod without volumes. */
   async forgetPod(podUid: string): Promise<void> {
     const volumes = dirname(dirname(this.placeOf(podUid, 'any')));
-    for (const folder of [join(volumes, OF_CSI), volumes, dirname(volumes)]) await removeEmpty(folder);
+    await removeEmpty(join(volumes, OF_CSI));
+    // A restore may have written files there while a volume was not mounted.
+    for (const folder of [volumes, dirname(volumes)]) await removeEmpty(folder).catch(() => {});
   }
 }
 

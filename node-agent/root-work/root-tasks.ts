@@ -1,5 +1,5 @@
 /** Work on this machine that takes root. Each task is plain data and may be repeated, so an agent that isn't root can send it to a process that is. */
-import { rm } from 'node:fs/promises';
+import { lchown, rm } from 'node:fs/promises';
 import { type PodCgroup, shareOut } from '../containers/cgroup-shares.js';
 import { removePodCgroup } from '../containers/docker/pod-cgroup.js';
 import { killExecuted } from '../containers/docker/kill-executed.js';
@@ -12,6 +12,8 @@ import { mountNfs } from '../volumes/nfs.js';
 export type RootTask =
   /** Gives everything below to a group. */
   | { readonly kind: 'group'; readonly path: string; readonly group: FsGroup }
+  /** Gives one file to a user. */
+  | { readonly kind: 'owner'; readonly path: string; readonly uid: number }
   /** A volume in memory, unless it is there already. */
   | { readonly kind: 'memory'; readonly path: string; readonly sizeBytes?: number; readonly group?: FsGroup }
   /** Another machine's folder, unless it is mounted there already. */
@@ -35,6 +37,8 @@ export async function performRootTask(task: RootTask): Promise<void> {
   switch (task.kind) {
     case 'group':
       return applyFsGroup(task.path, task.group);
+    case 'owner':
+      return lchown(task.path, task.uid, -1);
     case 'memory':
       return makeInMemory(task);
     case 'nfs':

@@ -22,6 +22,8 @@ export interface VolumeFile {
   readonly data: Uint8Array;
   /** Permission bits. */
   readonly mode: number;
+  /** The user who should own it; the writer if absent. `prepare` has to change the owner. */
+  readonly owner?: number;
 }
 
 /** Relative path → file. Paths have been checked: no `..`, not absolute. */
@@ -57,10 +59,12 @@ async function isSame(directory: string, content: VolumeContent): Promise<boolea
     const wanted = content.get(path);
     if (!wanted) return false;
     const full = join(directory, path);
-    const { mode } = await lstat(full);
+    const { mode, uid } = await lstat(full);
+    if (wanted.owner !== undefined && uid !== wanted.owner) return false;
     // Owners may have been given more bits for fsGroup, never fewer.
     if ((mode & wanted.mode) !== wanted.mode) return false;
-    if (Buffer.compare(await readFile(full), wanted.data) !== 0) return false;
+    const data = await readFile(full).catch(() => undefined); // Only root can read the file of another owner.
+    if (!data?.equals(wanted.data)) return false;
   }
   return true;
 }

@@ -17,6 +17,7 @@ import { machineDns, machineHosts } from './machine-names.js';
 import { nfsTask } from './nfs.js';
 import { PodFolders } from './pod-folders.js';
 import { type PodVolumes, VolumeError, type VolumeImage, type VolumeSources } from './pod-volumes.js';
+import type { PublishedVolumes } from './published-volumes.js';
 import { ScratchVolumes } from './scratch-volumes.js';
 import { StoredVolumes } from './stored-volumes.js';
 import { mayHaveDriver, usedVolumes } from './used-volumes.js';
@@ -35,6 +36,8 @@ export interface DiskVolumesOptions {
   readonly asRoot?: RootWork;
   /** Storage drivers; there are none where it is absent. */
   readonly plugins?: Pick<NodePlugins, 'volumes' | 'wanted' | 'leave'> | undefined;
+  /** Absent if the agent is not root. */
+  readonly published?: Pick<PublishedVolumes, 'add' | 'publish' | 'remove'> | undefined;
 }
 
 const messageOf = (error: unknown) => (error as Error).message;
@@ -57,7 +60,7 @@ export class DiskVolumes implements PodVolumes {
     const { allocatable, clock } = options;
     this.pods = new PodFolders(root);
     this.scratch = new ScratchVolumes(this.pods, allocatable, asRoot);
-    this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot });
+    this.written = new WrittenVolumes({ folders: this.pods, clock, allocatable, asRoot, isRoot: !options.asRoot });
     this.folders = new VolumeFolders(join(dirname(this.root), claimedVolumes), this.asRoot);
     this.drivers = new DriverVolumes(options.plugins);
     this.stored = new StoredVolumes(this.folders, this.drivers, this.asRoot, clock);
@@ -74,6 +77,7 @@ export class DiskVolumes implements PodVolumes {
         throw new VolumeError(`MountVolume.SetUp failed for volume "${volume.name}" : ${messageOf(error)}`);
       }
     }
+    await this.options.published?.add(pod, paths, sources);
     return paths;
   }
 
@@ -89,8 +93,9 @@ export class DiskVolumes implements PodVolumes {
         failures.push(`MountVolume.SetUp failed for volume "${volume.name}" : ${messageOf(error)}`);
       });
     }
+    const isPublished = (await this.options.published?.publish(pod.metadata.uid)) ?? true;
     if (failures.length > 0) throw new VolumeError(failures.join('; '));
-    return volumes.length > 0 ? agentLimits.configRefreshMs : undefined;
+    return volumes.length > 0 || !isPublished ? agentLimits.configRefreshMs : undefined;
   }
 
   /** Volumes whose content is written here, and those of storage drivers. */
@@ -143,6 +148,7 @@ export class DiskVolumes implements PodVolumes {
     const parts = join(this.pods.of(podUid), 'subpaths');
     // Parts of volumes that are bound here would keep their file systems busy.
     if (existsSync(parts)) await this.asRoot({ kind: 'unmount', path: parts });
+    await this.options.published?.remove(podUid);
     await this.drivers.leave(podUid);
   }
 

@@ -63,6 +63,11 @@ export async function mountBind(source: string, path: string): Promise<void> {
   await run('mount', ['--no-canonicalize', '--bind', source, path]);
 }
 
+/** Mounts and unmounts below it no longer propagate from or to its source. */
+export async function makePrivate(path: string): Promise<void> {
+  await run('mount', ['--make-private', path]);
+}
+
 /** Takes also what is still in use, or on a server that is away: it goes when its last user does. */
 export async function unmount(path: string): Promise<void> {
   const limited = { timeout: UNMOUNT_MS, killSignal: 'SIGKILL' } as const;

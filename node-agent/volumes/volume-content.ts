@@ -12,6 +12,7 @@ type DownwardFile = NonNullable<NonNullable<Volume['downwardAPI']>['items']>[num
 type KeyToPath = NonNullable<ConfigMapSource['items']>[number];
 
 const DEFAULT_MODE = 0o644;
+const OTHERS_READ = 0o004;
 const TOKEN_SECONDS = 3600;
 
 export interface TokenProvider {
@@ -24,6 +25,8 @@ export interface ContentContext {
   readonly sources: VolumeSources;
   readonly tokens: TokenProvider;
   readonly node: NodeAllocatable;
+  /** Otherwise changing the owner of a file takes a privileged container. */
+  readonly isRoot: boolean;
 }
 
 /** Whether the volume's files come from the API, and so may change while the pod runs. */
@@ -99,25 +102,37 @@ function downwardFiles(
 async function tokenFiles(
   source: NonNullable<Projection['serviceAccountToken']>,
   mode: number,
-  { pod, tokens }: ContentContext,
-) {
+  { pod, tokens, isRoot }: ContentContext,
+): Promise<[string, VolumeFile][]> {
   const { path, audience = '', expirationSeconds = TOKEN_SECONDS } = source;
   const token = await tokens.token(path, audience, expirationSeconds);
-  // With an fsGroup only that group may read it, which chgrp adds.
-  const tokenMode = pod.spec.securityContext?.fsGroup === undefined ? mode : 0o600;
-  return [[path, { data: Buffer.from(token), mode: tokenMode }]] as [string, VolumeFile][];
+  const hasGroup = pod.spec.securityContext?.fsGroup !== undefined;
+  // Not every machine can run a privileged container, so an agent without root uses one only if the pod needs it.
+  const owner = isRoot || hasGroup || (mode & OTHERS_READ) === 0 ? commonUserOf(pod) : undefined;
+  // Applying the fsGroup turns 0600 into 0640.
+  return [[path, { data: Buffer.from(token), mode: owner !== undefined || hasGroup ? 0o600 : mode, owner }]];
+}
+
+/** The `runAsUser` that all containers have. Ephemeral ones don't count, or a debugger would take the token away. */
+function commonUserOf({ spec }: Pod): number | undefined {
+  const [first, ...others] = [...(spec.initContainers ?? []), ...spec.containers].map(
+    ({ securityContext }) => securityContext?.runAsUser ?? spec.securityContext?.runAsUser,
+  );
+  return others.every((user) => user === first) ? first : undefined;
 }
 
 async function projectedFiles({ sources = [], defaultMode = DEFAULT_MODE }: ProjectedSource, context: ContentContext) {
   const files: [string, VolumeFile][] = [];
-  for (const { configMap, secret, downwardAPI, serviceAccountToken } of sources ?? []) {
+  for (const source of sources ?? []) {
+    const { configMap, secret, downwardAPI, serviceAccountToken } = source;
+    const [type] = Object.keys(source);
     if (configMap) files.push(...(await configMapFiles(configMap, defaultMode, context)));
     else if (secret) {
       const { name, ...rest } = secret;
       files.push(...(await secretFiles({ ...rest, secretName: name }, defaultMode, context)));
     } else if (downwardAPI) files.push(...downwardFiles(downwardAPI.items, defaultMode, context));
     else if (serviceAccountToken) files.push(...(await tokenFiles(serviceAccountToken, defaultMode, context)));
-    else throw new VolumeError('unsupported projected volume source');
+    else if (type) throw new VolumeError(`projected volume sources of type ${type} are not supported by this node`);
   }
   return files;
 }

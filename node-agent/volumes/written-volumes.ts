@@ -18,6 +18,7 @@ interface WrittenVolumesParts {
   readonly clock: Clock;
   readonly allocatable: () => NodeAllocatable;
   readonly asRoot: RootWork;
+  readonly isRoot: boolean;
 }
 
 function timestampOf(ms: number): string {
@@ -51,11 +52,11 @@ export class WrittenVolumes {
   }
 
   async write(pod: Pod, volume: Volume, sources: VolumeSources): Promise<void> {
-    const { folders, clock, allocatable, asRoot } = this.parts;
+    const { folders, clock, allocatable, asRoot, isRoot } = this.parts;
     const { uid } = pod.metadata;
     const token = (path: string, audience: string, seconds: number) =>
       this.#tokens.token(`${uid}/${volume.name}/${path}`, audience, seconds, sources);
-    const content = await contentOf(volume, { pod, sources, tokens: { token }, node: allocatable() });
+    const content = await contentOf(volume, { pod, sources, tokens: { token }, node: allocatable(), isRoot });
     const places = mountsBelow(pod, volume.name);
     const digest = digestOf(content, places);
     const digests = this.#digests.get(uid) ?? new Map<string, string>();
@@ -66,6 +67,8 @@ export class WrittenVolumes {
     await chmod(path, VOLUME_MODE);
     const gid = pod.spec.securityContext?.fsGroup;
     await writeAtomically(path, content, timestampOf(clock.now()), async (directory) => {
+      for (const [file, { owner }] of content)
+        if (owner !== undefined) await asRoot({ kind: 'owner', path: join(directory, file), uid: owner });
       if (gid !== undefined) await asRoot({ kind: 'group', path: directory, group: { gid, readOnly: true } });
     });
     // Containers have it read-only: nobody else could make these.

@@ -204,6 +204,41 @@ test('a projected volume joins secrets, downward values and a token, and is look
   t.is(await disk.refresh(aPod([volume]), sources), 60_000);
 });
 
+const aToken = (defaultMode: number) =>
+  ({ name: 'v', projected: { defaultMode, sources: [{ serviceAccountToken: { path: 'token' } }] } }) as Volume;
+
+asRoot('a token belongs to the user that all containers run as, with the mode that the kubelet gives it', async (t) => {
+  const { disk } = await aDisk(t);
+  const tokenOf = async (spec: object) => {
+    await disk.remove('uid-1');
+    const file = join(await prepared(disk, aPod([aToken(0o404)], spec)), 'token');
+    const { uid, gid } = await stat(file);
+    return [uid, gid, await modeOf(file)];
+  };
+  const securityContext = { runAsUser: 1000 };
+  const other = [{ name: 'other', securityContext: { runAsUser: 1001 } }];
+  t.deepEqual(await tokenOf({}), [0, 0, 0o404]);
+  t.deepEqual(await tokenOf({ securityContext }), [1000, 0, 0o600]);
+  t.deepEqual(await tokenOf({ securityContext: { runAsUser: 0 } }), [0, 0, 0o600]);
+  t.deepEqual(await tokenOf({ securityContext: { fsGroup: 2000 } }), [0, 2000, 0o640]);
+  t.deepEqual(await tokenOf({ securityContext: { ...securityContext, fsGroup: 2000 } }), [1000, 2000, 0o640]);
+  t.deepEqual(await tokenOf({ securityContext, initContainers: other }), [0, 0, 0o404]);
+  t.deepEqual(await tokenOf({ initContainers: other }), [0, 0, 0o404]);
+  t.deepEqual(await tokenOf({ securityContext, ephemeralContainers: other }), [1000, 0, 0o600]);
+});
+
+test('an agent without root changes the owner of a token only if the pod could not read it otherwise', async (t) => {
+  const { root } = await aDisk(t);
+  const tasks: string[] = [];
+  const allocatable = () => ({ cpuMillis: 0, memoryBytes: 0 });
+  const disk = new DiskVolumes({ root, clock, allocatable, asRoot: async ({ kind }) => void tasks.push(kind) });
+  const spec = { securityContext: { runAsUser: 1000 } };
+  t.is(await modeOf(join(await prepared(disk, aPod([aToken(0o644)], spec)), 'token')), 0o644);
+  t.deepEqual(tasks, []);
+  await prepared(disk, aPod([aToken(0o400)], spec));
+  t.deepEqual(tasks, ['owner']);
+});
+
 asRoot(
   'a subPath is bound once, made like its volume where absent, and a link that leads outside is refused',
   async (t) => {
