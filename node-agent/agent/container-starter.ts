@@ -3,6 +3,7 @@ import type { Container, Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../containers/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
 import { simulatedLabels } from '../containers/simulated-container.js';
+import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
 import { VolumeError } from '../volumes/pod-volumes.js';
 import { agentLimits } from './agent-limits.js';
 import { devicesOf } from './container-devices.js';
@@ -95,7 +96,8 @@ async function environmentFor(
   const { hostIPs, allocatable } = services.machine;
   const podIPs = pod.spec.hostNetwork ? hostIPs : sandbox.ips;
   const facts = { nodeName: services.nodeName, hostIPs, podIPs, allocatable };
-  return environmentOf(pod, container, {
+  const isSimulated = services.machine.runtimeName === 'simulated';
+  return environmentOf(pod, isSimulated ? withSimulatedSecrets(pod, container) : container, {
     configMap: (name) => services.config.configMap(namespace, name),
     secret: (name) => services.config.secret(namespace, name),
     file: (volume, path) => services.volumes.readVolume(pod, volume, path, agentLimits.variableFileBytesMax),

@@ -110,6 +110,8 @@ function send(
       headers: headersOf(request),
       rejectUnauthorized: false,
       agent: false,
+      // The kubelet accepts header lines that end in a bare LF, and Node only with this option.
+      insecureHTTPParser: true,
       signal,
     };
     const fail = (error: Error) => {

@@ -52,3 +52,8 @@ test('who is asked by TLS and speaks none is told in the words by which a hook i
     message: 'http: server gave HTTP response to HTTPS client',
   });
 });
+
+test('a response whose header lines end in a bare LF is a success, as for the kubelet', async (t) => {
+  const port = await serving(t, ({ socket }) => socket.end('HTTP/1.1 200 OK\nContent-Length: 2\n\nok'));
+  t.like(await transport.http({ ...request, port }), { status: 200, body: 'ok' });
+});
