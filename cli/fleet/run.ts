@@ -2,6 +2,7 @@
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { livesUntilSignal } from '../cluster/process-life.js';
+import { keepOutputRotated } from '../log-rotation.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../run-file.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetMachine } from './fleet-machine.js';
@@ -28,6 +29,7 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
   return livesUntilSignal('machine', own, async (life) => {
     writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
     life.ends.push(() => removeRunFile(own));
+    keepOutputRotated([path.join(data, 'run.log')]);
     const told = new ToldFile(data);
     const say = (line: string) => {
       told.hear(line);
