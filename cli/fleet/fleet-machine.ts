@@ -6,7 +6,14 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { eachDay } from '../../runtime/process/each-day.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, hasKeepers, isSameMachine, ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import {
+  type Fleet,
+  hasKeepers,
+  isSameMachine,
+  ownControl,
+  servesApi,
+  storeHost,
+} from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import { machineAddress } from '../machine-address.js';
@@ -214,6 +221,7 @@ export class FleetMachine {
         { controlMachines },
         'control machines are gone from the records: nothing is changed',
       );
+    const primary = storeHost(this.#fleet);
     this.#machines = machines;
     this.folder.writeMachines(machines);
     if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
@@ -221,6 +229,9 @@ export class FleetMachine {
       this.folder.write(this.#fleet);
     }
     await this.#arrange();
+    // Without keepers, a replica reads the address of its primary only at a start.
+    if (!hasKeepers(this.#fleet) && storeHost(this.#fleet) !== primary)
+      await this.#inTurn(() => this.supervisor.restart('redis'));
   }
 
   async #withRecords<T>(work: (records: FleetRecords) => Promise<T>): Promise<T> {

@@ -39,6 +39,7 @@ names_in() {
 plug_in() {
   busybox hostname "$LAB_NAME"
   mount -t tmpfs tmpfs /run # Else its programs would find the systemd, the firewall and the engine of the machine outside.
+  mount -t tmpfs tmpfs /dev/shm # libfaketime names its semaphores by process id, which repeats between machines.
   busybox ip link add eth0 type veth
   busybox ip link set veth0 name "$LAB_NAME"
   # The kernel may not have removed the cable of its last life yet, which has the same name there.

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { FleetFolder } from '../../cli/fleet/fleet-folder.js';
 import { machineAddress, routerAddress } from '../../cli/lab/addresses.js';
 import type { LabMachine } from '../../cli/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
@@ -9,9 +10,12 @@ import { runsPod } from './clocks.js';
 import { eventually } from './reboot.js';
 import { ask, cutPower, sees, simulated, type Story, threeControlMachines, write } from './story.js';
 
+const ipIn = ({ pid }: LabMachine, words: string) =>
+  execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
+
 /** Replaces all addresses of the machine, as a new DHCP lease does. Returns the new one. */
-function renumber({ pid }: LabMachine, number: number): string {
-  const ip = (words: string) => execFileSync('nsenter', ['-n', '-t', pid!, 'busybox', 'ip', ...words.split(' ')]);
+function renumber(machine: LabMachine, number: number): string {
+  const ip = (words: string) => ipIn(machine, words);
   ip('-4 address flush dev eth0');
   ip(`address add ${machineAddress(number)}/24 dev eth0`);
   ip(`route add default via ${routerAddress}`);
@@ -21,7 +25,7 @@ function renumber({ pid }: LabMachine, number: number): string {
 const logOf = (machine: LabMachine): string => readFileSync(machine.fileIn('var/lib/troupe-machine/run.log'), 'utf8');
 
 export const newAddress: Story = async (lab, progress) => {
-  const [m1, m2] = lab.machines as [LabMachine, LabMachine];
+  const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   await okIn(m2, 'join', tokenIn(await okIn(m1, 'init', ...simulated)), ...simulated);
   await write(m1, 'before');
   const address = renumber(m1, 11);
@@ -44,6 +48,25 @@ export const newAddress: Story = async (lab, progress) => {
   renumber(m2, 12);
   await eventually(() => assert.match(logOf(m2), /address is now 10.250.0.12[^]*ready after/));
   await progress.step('the worker has a new address', () => runsPod(m1, 'm2-1', 'after-worker-move'));
+
+  // While the old address still works, a second control-plane node and the worker follow by themselves.
+  await okIn(m3, 'join', tokenIn(await okIn(m1, 'machines', 'token', '--control')), ...simulated);
+  ipIn(m1, `address add ${machineAddress(21)}/32 dev eth0`);
+  await progress.step('a planned move', () => okIn(m1, 'change-address', machineAddress(21)));
+  renumber(m1, 21);
+  await eventually(() => assert.match(logOf(m3), /MASTER 10.250.0.21:[^]*(Finished with success|Partial Resync)/));
+  await eventually(() => ask(m3, 'get', 'nodes'));
+  await runsPod(m3, 'm2-1', 'after-planned-move');
+  await okIn(m1, 'machines', 'remove', 'm3');
+  const stored = () => new FleetFolder(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
+  await eventually(() =>
+    assert.equal(
+      stored()
+        .map((one) => one.address)
+        .join(),
+      machineAddress(21),
+    ),
+  );
 };
 
 export const newAddressOfThree: Story = async (lab, progress) => {
