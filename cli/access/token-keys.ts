@@ -3,6 +3,7 @@ import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { algorithmOf, type TokenRules } from '../../gateway/access/token-rules.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
+import { parseUrl } from '../../schemas/go/url.js';
 import type { TokenFlags } from './token-flags.js';
 
 const BLOCK = /-----BEGIN [A-Z ]+-----[^-]*-----END [A-Z ]+-----/g;
@@ -21,8 +22,8 @@ function keysIn(flag: string, file: string, read: (pem: string) => KeyObject): r
 
 /** Throws an Error of a line. */
 function checkUrl(flag: string, text: string, protocols?: readonly string[]): void {
-  const url = URL.parse(text);
-  if (!url || (protocols && !protocols.includes(url.protocol)))
+  const url = parseUrl(text);
+  if (typeof url === 'string' || (protocols && !protocols.includes(`${url.scheme}:`)))
     throw new Error(`${flag} ${text}: it is no ${protocols ? 'https ' : ''}URL`);
 }
 

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TlsIdentity } from '../../runtime/services/https-call.js';
+import { parseUrl } from '../../schemas/go/url.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/yaml/read-settings.js';
 
@@ -27,7 +28,8 @@ export function webhookConnection(file: string, schemes: readonly string[] = ['h
   const cluster = entryOf(config, 'clusters', 'cluster', context['cluster']);
   const user = entryOf(config, 'users', 'user', context['user']);
   const { server, 'insecure-skip-tls-verify': isBlind } = cluster;
-  if (typeof server !== 'string' || !schemes.includes(URL.parse(server)?.protocol ?? ''))
+  const url = typeof server === 'string' ? parseUrl(server) : '';
+  if (typeof server !== 'string' || typeof url === 'string' || !url.host || !schemes.includes(`${url.scheme}:`))
     throw new Error(`${file}: the cluster's server must be an https URL`);
   const text = (fields: JsonObject, name: string): string | undefined => {
     const [data, named] = [fields[`${name}-data`], fields[name]];

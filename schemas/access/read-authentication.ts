@@ -1,5 +1,6 @@
 /** AuthenticationConfiguration (apiserver.config.k8s.io) from a document that people wrote. */
 import { X509Certificate } from 'node:crypto';
+import { parseUrl } from '../go/url.js';
 import { duplicate, invalid, required, tooMany } from '../meta/field-errors.js';
 import { child, type Fields, FieldReader } from '../yaml/field-reader.js';
 import { readClaimMappings, readClaimRules, readUserRules } from './read-claims.js';
@@ -95,13 +96,16 @@ function readIssuer(
 
 function readUrl(reader: FieldReader, value: unknown, path: string): string {
   const text = reader.text(value, path);
-  if (text === '') reader.refuse(required(path));
-  const url = URL.parse(text);
   const refuse = (why: string) => reader.refuse(invalid(path, text, why));
-  if (text !== '' && url?.protocol !== 'https:') refuse('URL scheme must be https');
-  if (url?.username || url?.password) refuse('URL must not contain a username or password');
-  if (url?.search) refuse('URL must not contain a query');
-  if (url?.hash) refuse('URL must not contain a fragment');
+  const url = parseUrl(text);
+  if (text === '') reader.refuse(required(path));
+  else if (typeof url === 'string') refuse(url);
+  else {
+    if (url.scheme !== 'https') refuse('URL scheme must be https');
+    if (url.user !== undefined) refuse('URL must not contain a username or password');
+    if (url.rawQuery) refuse('URL must not contain a query');
+    if (url.fragment) refuse('URL must not contain a fragment');
+  }
   return text;
 }
 

@@ -1,8 +1,8 @@
 /** Types in Kubernetes' own groups need its approval, or an admission that they have none. */
 import type { FieldError } from '../errors.js';
+import { requestUriError } from '../go/url.js';
 import { invalid, required } from '../meta/field-errors.js';
 import type { CustomResourceDefinition } from './definition.js';
-import { isRequestUri } from './web-formats.js';
 
 const ANNOTATION = 'api-approved.kubernetes.io';
 const SEE = 'see https://github.com/kubernetes/enhancements/pull/1111';
@@ -14,7 +14,7 @@ function approvalOf({ metadata }: CustomResourceDefinition): Approval {
   const text = metadata.annotations?.[ANNOTATION] ?? '';
   if (text === '') return 'missing';
   if (text.startsWith('unapproved')) return 'bypassed';
-  return isRequestUri(text) && /^[^:/]+:\/\/[^/]/.test(text) ? 'approved' : 'invalid';
+  return requestUriError(text) === undefined && /^[^:/]+:\/\/[^/]/.test(text) ? 'approved' : 'invalid';
 }
 
 /** What was so before may stay. */

@@ -1,8 +1,10 @@
 /** Numbers that end in a digit by which a slip is found. */
+import { REGEXP_SPACE } from '../go/strings.js';
 
 const digitsOf = (text: string): number[] => Array.from(text, Number);
 
-const bare = (text: string): string => text.replaceAll(/[\s-]+/g, '');
+const SEPARATORS = new RegExp(`[${REGEXP_SPACE}-]+`, 'g');
+const bare = (text: string): string => text.replaceAll(SEPARATORS, '');
 
 export function isIsbn10(text: string): boolean {
   const code = bare(text);

@@ -4,7 +4,7 @@ import type { Cell, Column } from '../kinds/kind.js';
 import { goFloat } from '../meta/go-float.js';
 import { ageOf } from '../meta/human-duration.js';
 import type { KubeObject } from '../meta/object.js';
-import { parseRfc3339 } from '../openapi/go-time.js';
+import { parseRfc3339 } from '../go/time.js';
 import type { PrinterColumn } from './definition.js';
 import { sortedJson } from '../apply/go-json.js';
 import { valuesAt } from './json-path.js';

@@ -1,8 +1,11 @@
 /** The formats that Kubernetes checks. A format that isn't among them says nothing. */
-import { isCidr, isIp } from '../kinds/networking/ip-rules.js';
+import { isMailAddress } from '../go/mail.js';
+import { REGEXP_SPACE } from '../go/strings.js';
+import { requestUriError } from '../go/url.js';
+import { isIp } from '../kinds/networking/ip-rules.js';
+import { parseIp, parseIpRange } from '../meta/ip-address.js';
 import { isCreditCard, isIsbn10, isIsbn13 } from './check-digits.js';
-import { isDate, isDateTime, isDuration } from './time-formats.js';
-import { isEmail, isRequestUri } from './web-formats.js';
+import { isDate, isDateTime, parseSchemaDuration } from './time-formats.js';
 
 export type FormatRule = (text: string) => boolean;
 
@@ -16,9 +19,6 @@ function isHostname(text: string): boolean {
   return text.split('.').every((label) => Buffer.byteLength(label) <= 63);
 }
 
-/** Zeros before the digits of an IPv4 address are read as if they weren't there. */
-const withoutZeros = (text: string) => text.replaceAll(/(^|[.:])0+(?=\d+(\.|\/|$))/g, '$1');
-
 const uuid = (version: string, variant: string): FormatRule => {
   const form = new RegExp(
     `^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?${variant}[0-9a-f]{3}-?[0-9a-f]{12}$`,
@@ -30,20 +30,20 @@ const uuid = (version: string, variant: string): FormatRule => {
 const HEX = '[0-9a-f]';
 const like = (form: RegExp): FormatRule => form.test.bind(form);
 const MAC = new RegExp(
-  `^(?:${HEX}{2}([:-])(?:${HEX}{2}\\1){4}(?:(?:${HEX}{2}\\1){2}|(?:${HEX}{2}\\1){14})?${HEX}{2}|(?:${HEX}{4}\\.){2}(?:${HEX}{4}\\.|(?:${HEX}{4}\\.){7})?${HEX}{4})$`,
+  `^(?:${HEX}{2}([:-])(?:${HEX}{2}\\1){4}(?:(?:${HEX}{2}\\1){2}|(?:${HEX}{2}\\1){14})?${HEX}{2}|(?:${HEX}{4}\\.){2}(?:${HEX}{4}\\.|(?:${HEX}{4}\\.){7})?${HEX}{4}|${HEX}{12}|${HEX}{16}|${HEX}{40})$`,
   'i',
 );
-const BYTE = '(0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])';
+const BYTE = `[${REGEXP_SPACE}]*(0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[${REGEXP_SPACE}]*`;
 
 /** By name, without dashes. */
 const RULES: Readonly<Record<string, FormatRule>> = {
   bsonobjectid: like(/^[0-9a-f]{24}$/i),
-  uri: isRequestUri,
-  email: isEmail,
+  uri: (text) => requestUriError(text) === undefined,
+  email: isMailAddress,
   hostname: isHostname,
-  ipv4: (text) => text.includes('.') && isIp(withoutZeros(text)),
+  ipv4: (text) => text.includes('.') && parseIp(text) !== undefined,
   ipv6: (text) => text.includes(':') && isIp(text),
-  cidr: (text) => isCidr(withoutZeros(text)),
+  cidr: (text) => parseIpRange(text) !== undefined,
   mac: like(MAC),
   uuid: uuid('[0-9a-f]', '[0-9a-f]'),
   uuid3: uuid('3', '[0-9a-f]'),
@@ -55,11 +55,11 @@ const RULES: Readonly<Record<string, FormatRule>> = {
   creditcard: isCreditCard,
   ssn: (text) => text.length === 11 && /^\d{3}[- ]?\d{2}[- ]?\d{4}$/.test(text),
   hexcolor: like(/^#?([0-9a-f]{3}|[0-9a-f]{6})$/i),
-  rgbcolor: like(new RegExp(`^rgb\\(\\s*${BYTE}\\s*,\\s*${BYTE}\\s*,\\s*${BYTE}\\s*\\)$`)),
+  rgbcolor: like(new RegExp(`^rgb\\(${BYTE},${BYTE},${BYTE}\\)$`)),
   byte: (text) => text !== '' && text.length % 4 === 0 && /^[A-Za-z0-9+/]+={0,2}$/.test(text),
   password: () => true,
   date: isDate,
-  duration: isDuration,
+  duration: (text) => parseSchemaDuration(text) !== undefined,
   datetime: isDateTime,
   k8sshortname: (text) => text.length <= 63 && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text),
   k8slongname: (text) =>

@@ -1,30 +1,57 @@
-/** Dates, times and durations as Kubernetes' schemas take them. */
+/** The formats `date`, `date-time` and `duration` of Kubernetes' schemas. */
+import { parseDurationNanos } from '../go/duration.js';
+import { parseInteger } from '../go/numbers.js';
+import { REGEXP_SPACE } from '../go/strings.js';
+import { type Instant, parseInstant, RFC3339_MICRO } from '../go/time.js';
 
-const DAYS: readonly number[] = [0, 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
-
-export function isDate(text: string): boolean {
-  if (!/^\d{4}-\d\d-\d\d$/.test(text)) return false;
-  const [year, month, day] = [Number(text.slice(0, 4)), Number(text.slice(5, 7)), Number(text.slice(8))];
-  const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
-  return day > 0 && day <= (DAYS[month] ?? 0) + (isLeap && month === 2 ? 1 : 0);
+function orUndefined(instant: Instant | string): Instant | undefined {
+  return typeof instant === 'string' ? undefined : instant;
 }
 
-/** Kubernetes compares hours, minutes and seconds apart from the date, and takes a `t` and a `z` as well. */
+/** Midnight in UTC; undefined for anything but `2006-01-02`. */
+export const parseDate = (text: string): Instant | undefined => orUndefined(parseInstant(`${text}T00:00:00Z`));
+
+export const isDate = (text: string): boolean => parseDate(text) !== undefined;
+
+/** Kubernetes validates the time of day apart from the date, and also takes a lower-case `t` and `z`. */
 export function isDateTime(text: string): boolean {
-  const [date = '', time = ''] = text.toLowerCase().split('t');
-  const match = /^(\d\d):(\d\d):(\d\d)(.\d+)?(z|[+-]\d\d:\d\d)$/.exec(time);
-  if (!match || !isDate(date)) return false;
-  const [, hours = '', minutes = '', seconds = ''] = match;
-  return hours <= '23' && minutes <= '59' && seconds <= '59';
+  const [date = '', time = ''] = text.toLowerCase().split('t', 2);
+  return /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:[^\n]\d+)?(?:z|[+-]\d\d:\d\d)$/u.test(time) && isDate(date);
 }
 
-const GO_DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+)$/;
-/** In any letter case; of those in the second group only the beginning counts. */
-const UNIT = /^(?:ns|us|µs|ms|s|m|h|hr|d|w|wk|(?:nano|micro|milli|sec|min|hour|day|week).*)$/;
+/** The value that CEL sees, which Kubernetes parses by other rules than it validates. Without a zone it is in UTC. */
+export function parseDateTime(text: string): Instant | undefined {
+  if (text === '') return { seconds: 0, nanos: 0, offsetSeconds: 0 };
+  return (
+    orUndefined(parseInstant(text)) ??
+    orUndefined(parseInstant(text, RFC3339_MICRO)) ??
+    orUndefined(parseInstant(`${text}Z`))
+  );
+}
 
-/** Go's durations, and those of Scala: a number and a unit somewhere in the text. */
-export function isDuration(text: string): boolean {
-  if (GO_DURATION.test(text)) return true;
-  const parts = text.matchAll(/(?<!\d)(\d+)\s*([A-Za-zµ]+)/g);
-  return [...parts].some(([, , unit = '']) => UNIT.test(unit.toLowerCase()));
+/** In any case. Of the long names only the beginning counts. */
+const UNITS: readonly (readonly [name: RegExp, nanos: bigint])[] = [
+  [/^(?:ns$|nano)/i, 1n],
+  [/^(?:us$|µs$|micro)/i, 1_000n],
+  [/^(?:ms$|milli)/i, 1_000_000n],
+  [/^(?:s$|sec)/i, 1_000_000_000n],
+  [/^(?:m$|min)/i, 60_000_000_000n],
+  [/^(?:hr?$|hour)/i, 3_600_000_000_000n],
+  [/^(?:d$|day)/i, 86_400_000_000_000n],
+  [/^(?:wk?$|week)/i, 604_800_000_000_000n],
+];
+const AMOUNT = new RegExp(`(?<!\\d)(\\d+)[${REGEXP_SPACE}]*([A-Za-zµ]+)`, 'g');
+
+/** Nanoseconds of a Go duration, or else the sum of all amounts such as `2 weeks` anywhere in the text. */
+export function parseSchemaDuration(text: string): bigint | undefined {
+  const plain = parseDurationNanos(text);
+  if (typeof plain === 'bigint') return plain;
+  let sum: bigint | undefined;
+  for (const [, digits = '', name = ''] of text.matchAll(AMOUNT)) {
+    const count = parseInteger(digits);
+    if (count === undefined) return undefined;
+    const unit = UNITS.find(([pattern]) => pattern.test(name))?.[1];
+    if (unit !== undefined) sum = BigInt.asIntN(64, (sum ?? 0n) + count * unit);
+  }
+  return sum;
 }

@@ -11,9 +11,9 @@ export function checkIntOrPercent(errors: Errors, path: Path, value: IntOrPercen
   else if (value < 0) errors.push(invalid(path, value, NOT_NEGATIVE));
 }
 
-/** The number before the `%`, or 0 where there is none. */
+/** The number, or the one before the `%`; 0 for a string that is no percentage. */
 export const amountOf = (value: IntOrPercent): number =>
-  typeof value === 'number' ? value : Number.parseInt(value, 10) || 0;
+  typeof value === 'number' ? value : percent(value).length === 0 ? Number(value.slice(0, -1)) : 0;
 
 export function checkNotAboveAll(errors: Errors, path: Path, value: IntOrPercent): void {
   if (typeof value === 'string' && amountOf(value) > 100 && percent(value).length === 0) {

@@ -5,18 +5,21 @@ import { goFloat } from './go-float.js';
 /** A string, or something cheap that becomes one only when there is an error to report. */
 export type FieldPath = string | { toString(): string };
 
-const CONTROL = /\p{Cc}/u;
+/** What Go's `strconv.IsPrint` denies, and what needs a backslash. */
+const ESCAPED = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
+const SHORT_ESCAPES = { characters: '"\\\x07\b\f\n\r\t\v', letters: '"\\abfnrtv' };
 
-function escaped(match: string, hex: string | undefined): string {
-  if (hex !== undefined) return `\\x${hex}`;
-  const code = match.charCodeAt(0);
-  return code === 0x7f ? '\\x7f' : `\\u00${code.toString(16)}`;
+function escaped(character: string): string {
+  const letter = SHORT_ESCAPES.letters[SHORT_ESCAPES.characters.indexOf(character)];
+  if (letter) return `\\${letter}`;
+  const code = character.codePointAt(0)!;
+  const [prefix, digits] = code < 0x80 ? ['x', 2] : code < 0x10000 ? ['u', 4] : ['U', 8];
+  return `\\${prefix}${code.toString(16).padStart(digits, '0')}`;
 }
 
-/** As Go's %q: like JSON, except for control characters. */
+/** As Go's %q, which makes invisible characters visible. */
 export function quoted(text: string): string {
-  const json = JSON.stringify(text);
-  return CONTROL.test(text) ? json.replace(/\\u00([01][0-9a-f])|\p{Cc}/gu, escaped) : json;
+  return `"${text.replace(ESCAPED, escaped)}"`;
 }
 
 function printed(value: unknown): string {

@@ -31,7 +31,7 @@ function groupsOf(part: string, isEnd: boolean): number[] | undefined {
   const groups: number[] = [];
   const pieces = part.split(':');
   for (const [i, piece] of pieces.entries()) {
-    if (/^[0-9a-f]{1,4}$/i.test(piece)) {
+    if (/^0*[0-9a-f]{1,4}$/i.test(piece)) {
       groups.push(Number.parseInt(piece, 16));
       continue;
     }
@@ -52,7 +52,8 @@ function ipv6Groups(text: string): number[] | undefined {
   return [...head, ...Array<number>(GROUPS - head.length - tail.length).fill(0), ...tail];
 }
 
-const hasLeadingZeros = (text: string) => /(^|[.:])0\d+(?=\.)|\.0\d+$/.test(text);
+/** In an IPv4 octet, or beyond the four digits of an IPv6 group. */
+const hasLeadingZeros = (text: string) => /(^|[.:])0\d+(?=\.)|\.0\d+$|[0-9a-f]{5}/i.test(text);
 
 /** Reads what Kubernetes has ever read. Undefined for anything else. */
 export function parseIp(text: string): IpAddress | undefined {
@@ -64,7 +65,7 @@ export function parseIp(text: string): IpAddress | undefined {
   const groups = ipv6Groups(text);
   if (!groups) return undefined;
   const value = groups.reduce((sum, group) => sum * 65_536n + BigInt(group), 0n);
-  const notation = text.includes('.') && hasLeadingZeros(text) ? 'leading zeros' : 'usual';
+  const notation = hasLeadingZeros(text) ? 'leading zeros' : 'usual';
   if (value >> 32n !== 0xffffn) return { family: 'IPv6', value, notation };
   return { family: 'IPv4', value: value & 0xffffffffn, notation: notation === 'usual' ? 'mapped' : notation };
 }
@@ -105,8 +106,8 @@ export function parseIpRange(text: string): IpRange | undefined {
   const [before = '', bitsText = '', ...rest] = text.split('/');
   const address = parseIp(before);
   if (!address || rest.length > 0 || !/^\d+$/.test(bitsText)) return undefined;
-  const { family, notation } = address;
-  const isMapped = notation === 'mapped';
+  const { family } = address;
+  const isMapped = family === 'IPv4' && before.includes(':');
   if (Number(bitsText) > BITS[isMapped ? 'IPv6' : family]) return undefined;
   const bits = isMapped ? Math.max(0, Number(bitsText) - (BITS.IPv6 - BITS.IPv4)) : Number(bitsText);
   const hostBits = BigInt(BITS[family] - bits);

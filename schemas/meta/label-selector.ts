@@ -1,5 +1,6 @@
 /** Label selectors in both forms: the text of a query (`a=b,c in (x,y),!d`) and the LabelSelector object of a spec. */
 import { BadRequestError, type FieldError } from '../errors.js';
+import { parseInteger } from '../go/numbers.js';
 import { type FieldPath, forbidden, invalid, required } from './field-errors.js';
 import { labelValue, qualifiedName } from './names.js';
 
@@ -24,17 +25,11 @@ const NO_LABELS: Labels = Object.freeze({});
 const everything: LabelPredicate = () => true;
 const nothing: LabelPredicate = () => false;
 
-function int64(text: string): bigint | undefined {
-  if (!/^[+-]?\d+$/.test(text)) return undefined;
-  const value = BigInt(text.replace('+', ''));
-  return BigInt.asIntN(64, value) === value ? value : undefined;
-}
-
 function comparison(key: string, limit: string, greater: boolean): LabelPredicate {
-  const bound = int64(limit);
+  const bound = parseInteger(limit);
   if (bound === undefined) return nothing;
   return (labels = NO_LABELS) => {
-    const actual = Object.hasOwn(labels, key) ? int64(labels[key] as string) : undefined;
+    const actual = Object.hasOwn(labels, key) ? parseInteger(labels[key] as string) : undefined;
     return actual !== undefined && (greater ? actual > bound : actual < bound);
   };
 }
@@ -71,7 +66,7 @@ const IS_END = '';
 
 /** The tokens of a selector; the last is the empty string. */
 function tokensOf(text: string): string[] {
-  const tokens = text.match(/==|!=|[=!(),<>]|[^\s=!(),<>]+/g) ?? [];
+  const tokens = text.match(/==|!=|[=!(),<>]|[^ \t\r\n=!(),<>]+/g) ?? [];
   return [...tokens, IS_END];
 }
 
@@ -194,7 +189,7 @@ function checkValues({ key, operator, values }: Requirement): void {
   const problems: string[] = [];
   for (const [index, value] of values.entries()) {
     const where = `Invalid value: ${JSON.stringify(value)}`;
-    if ((operator === 'gt' || operator === 'lt') && int64(value) === undefined)
+    if ((operator === 'gt' || operator === 'lt') && parseInteger(value) === undefined)
       problems.push(`values[${index}]: ${where}: for 'Gt', 'Lt' operators, the value must be an integer`);
     const messages = labelValue(value);
     if (messages.length > 0) problems.push(`values[${index}][${key}]: ${where}: ${messages.join('; ')}`);

@@ -1,4 +1,5 @@
 /** Terms of a node affinity, of pods and of volumes: https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/. Pure. */
+import { parseInteger } from '../go/numbers.js';
 import type { NodeExpression, NodeTerm } from '../messages/auction.js';
 import type { Labels } from './label-selector.js';
 
@@ -8,7 +9,8 @@ export interface Located {
   readonly labels: Labels;
 }
 
-const integer = (text: string | undefined): number => (text && /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN);
+/** NaN, which is neither greater nor less than anything, for what is no int64. */
+const integer = (text = ''): bigint | number => parseInteger(text) ?? Number.NaN;
 
 function holds({ operator, values = [] }: NodeExpression, actual: string | undefined): boolean {
   switch (operator) {

@@ -1,4 +1,5 @@
 /** The two time formats of the API. Nothing else in Troupe writes a time into an object. */
+import { parseRfc3339 } from '../go/time.js';
 
 /** What was asked for last, by what differs most between times: the objects of a moment have a few seconds among them. A power of two. */
 const KEPT = 64;
@@ -31,11 +32,7 @@ export function parseTime(text: string): number {
   const slot = seconds & (KEPT - 1);
   const known = parsed[slot]!;
   if (known.text === text) return known.epochMs;
-  const epochMs = read(text);
+  const epochMs = parseRfc3339(text) ?? Number.NaN;
   parsed[slot] = { text, epochMs };
   return epochMs;
-}
-
-function read(text: string): number {
-  return /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/.test(text) ? Date.parse(text) : Number.NaN;
 }

@@ -1,4 +1,5 @@
 /** Which taints a toleration tolerates: the scheduler, the eviction of pods and the agent ask the same rule. */
+import { parseInteger } from '../go/numbers.js';
 import type { Taint, Toleration } from './object.js';
 
 /** Whatever the toleration's seconds. An empty key tolerates all keys, an empty effect all effects. */
@@ -15,11 +16,12 @@ export function tolerates(toleration: Toleration, taint: Taint): boolean {
   }
 }
 
+const decimalInteger = (text = '') => (/^(?:0$|-?[1-9])/.test(text) ? parseInteger(text) : undefined);
+
 /** Gt and Lt of KEP-5471: the taint's value is compared with the toleration's. */
 function comparesTo({ operator, value }: Toleration, taint: Taint): boolean {
-  if (!taint.value || !value) return false;
-  const [actual, bound] = [Number(taint.value), Number(value)];
-  if (!Number.isInteger(actual) || !Number.isInteger(bound)) return false;
+  const [actual, bound] = [decimalInteger(taint.value), decimalInteger(value)];
+  if (actual === undefined || bound === undefined) return false;
   return operator === 'Gt' ? actual > bound : operator === 'Lt' && actual < bound;
 }
 

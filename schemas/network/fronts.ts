@@ -2,6 +2,7 @@
  * Where the addresses of Services lead on one node. A front is an address and port that clients connect to; whatever drives the machine's rules takes the same list, and
  * knows nothing of Services. Pure.
  */
+import { trimSpace } from '../go/strings.js';
 import type { EndsItem, Protocol, ServiceItem } from '../messages/service-feeds.js';
 import { type Candidate, type ChosenEnds, chosenEnds, type End, type Place } from './chosen-ends.js';
 
@@ -76,7 +77,9 @@ export const portText = ({ port, protocol }: Pick<Port, 'port' | 'protocol'>): s
 
 /** Ranges of the other family say nothing of an address, and one of everybody leaves nothing to check. */
 function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Front, 'sources'> {
-  const sources = ranges.map((range) => range.trim()).filter((range) => range.includes(':') === address.includes(':'));
+  const sources = ranges
+    .map((range) => trimSpace(range).trim())
+    .filter((range) => range.includes(':') === address.includes(':'));
   return sources.length > 0 && !sources.some((range) => range.endsWith('/0')) ? { sources } : {};
 }
 

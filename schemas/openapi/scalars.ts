@@ -1,9 +1,10 @@
 /** Checks of single values, and their canonical forms. Each returns the value to keep, which is nearly always the one it was given. */
+import { illegalBase64At } from '../go/base64.js';
+import { trimSpace } from '../go/strings.js';
+import { type Instant, parseInstant, quoteTimeText, RFC3339_MICRO } from '../go/time.js';
 import { canonicalQuantity } from '../meta/quantity.js';
 import { formatTime } from '../meta/time.js';
-import { illegalBase64At } from './base64.js';
 import { ExactNumber, isInt64 } from './exact-number.js';
-import { badTime, parseRfc3339 } from './go-time.js';
 import type { ScalarType } from './table.js';
 import { wrongType, wrongValue } from './walk.js';
 
@@ -77,8 +78,8 @@ function checkQuantity(value: unknown): unknown {
   const text = typeof value === 'string' ? value : typeof value === 'number' ? String(value) : JSON.stringify(value);
   const known = quantities.get(text);
   if (known !== undefined) return known;
-  const canonical = canonicalQuantity(text.trim());
-  if (canonical === undefined) return wrongValue(whyNoQuantity(text.trim()));
+  const canonical = canonicalQuantity(trimSpace(text));
+  if (canonical === undefined) return wrongValue(whyNoQuantity(trimSpace(text)));
   if (quantities.size >= quantityCacheMax) quantities.clear();
   if (text.length < 64) quantities.set(text, canonical);
   return canonical;
@@ -99,18 +100,23 @@ let knownTime = '1970-01-01T00:00:00Z';
 function checkTime(value: unknown): unknown {
   if (value === knownTime) return value;
   if (typeof value !== 'string') return wrongType(value, 'string');
-  const ms = parseRfc3339(value);
-  if (ms === undefined) return wrongValue(badTime(value, '2006-01-02T15:04:05Z07:00'));
-  if (value.length !== 20 || !value.endsWith('Z')) return formatTime(ms);
+  const instant = parseInstant(value);
+  if (typeof instant === 'string') return wrongValue(instant);
+  if (value.length !== 20 || value[13] !== ':' || !value.endsWith('Z')) return formatInUtc(instant, value);
   knownTime = value;
   return value;
 }
 
 function checkMicroTime(value: unknown): unknown {
   if (typeof value !== 'string') return wrongType(value, 'string');
-  const layout = '2006-01-02T15:04:05.000000Z07:00';
-  const fraction = /^.{19}(\.\d{6})(?!\d)/.exec(value)?.[1];
-  const ms = fraction === undefined ? undefined : parseRfc3339(value);
-  if (ms === undefined) return wrongValue(badTime(value, layout));
-  return value.endsWith('Z') ? value : `${formatTime(ms).slice(0, 19)}${fraction}Z`;
+  const instant = parseInstant(value, RFC3339_MICRO);
+  if (typeof instant === 'string') return wrongValue(instant);
+  if (/^.{19}\.\d{6}Z$/.test(value)) return value;
+  return `${formatInUtc(instant, value).slice(0, 19)}.${String(instant.nanos / 1_000).padStart(6, '0')}Z`;
+}
+
+/** An offset can move a time out of the years 0 to 9999. No client could read the stored value, so it is refused. */
+function formatInUtc({ seconds }: Instant, value: string): string {
+  const text = formatTime(seconds * 1_000);
+  return /^\d/.test(text) ? text : wrongValue(`parsing time ${quoteTimeText(value)}: year out of range`);
 }

@@ -1,5 +1,6 @@
-import { isIpv4, isIpv6 } from '../../kinds/networking/ip-rules.js';
-import { containsIp, type IpAddress, type IpRange, ipText, parseIp, parseIpRange } from '../../meta/ip-address.js';
+import { parseAddr } from '../../go/netip.js';
+import { quoted } from '../../meta/field-errors.js';
+import { containsIp, type IpAddress, type IpRange, ipText, parseIpRange } from '../../meta/ip-address.js';
 import { Failure } from '../values/failure.js';
 import { Extension } from '../values/value.js';
 import { reading } from './costs.js';
@@ -48,32 +49,15 @@ class Cidr extends Extension {
   }
 }
 
-const quoted = (text: string) => JSON.stringify(text);
-
 /** Throws a Failure for what is none, for zones, and for IPv4 written as IPv6. */
 function addressOf(text: string): Address {
-  const [plain = '', zone] = text.split('%', 2);
-  const ip = isIpv4(text) || isIpv6(plain) ? parseIp(plain) : undefined;
-  if (!ip) {
-    throw new Failure(
-      `IP Address ${quoted(text)} parse error during conversion from string: ParseAddr(${quoted(text)}): ${whyNoIp(text)}`,
-    );
+  const address = parseAddr(text);
+  if (typeof address === 'string') {
+    throw new Failure(`IP Address ${quoted(text)} parse error during conversion from string: ${address}`);
   }
-  if (zone !== undefined) throw new Failure(`IP address ${quoted(text)} with zone value is not allowed`);
-  if (ip.family === 'IPv4' && plain.includes(':'))
-    throw new Failure(`IPv4-mapped IPv6 address ${quoted(text)} is not allowed`);
-  return new Address(ip);
-}
-
-function whyNoIp(text: string): string {
-  const mark = /[.:%]/.exec(text)?.[0];
-  if (mark === undefined || mark === '%') return mark ? 'missing IPv6 address' : 'unable to parse IP';
-  if (mark === ':') return 'unexpected character';
-  const fields = text.split('.');
-  if (fields.some((field) => Number(field) > 255)) return 'IPv4 field has value >255';
-  return fields.some((field) => /^0\d/.test(field))
-    ? 'IPv4 field has octet with leading zero'
-    : 'IPv4 address too short';
+  if (address.zone) throw new Failure(`IP address ${quoted(text)} with zone value is not allowed`);
+  if (address.ip.notation === 'mapped') throw new Failure(`IPv4-mapped IPv6 address ${quoted(text)} is not allowed`);
+  return new Address(address.ip);
 }
 
 function cidrOf(text: string): Cidr {
@@ -85,9 +69,11 @@ function cidrOf(text: string): Cidr {
   const slash = text.lastIndexOf('/');
   if (slash < 0) fail("no '/'");
   const [plain, prefix] = [text.slice(0, slash), text.slice(slash + 1)];
-  if (!isIpv4(plain) && !isIpv6(plain)) fail(`ParseAddr(${quoted(plain)}): ${whyNoIp(plain)}`);
+  const parsed = parseAddr(plain);
+  if (typeof parsed === 'string') fail(parsed);
+  else if (parsed.zone) fail('IPv6 zones cannot be present in a prefix');
   if (!/^(0|[1-9]\d{0,2})$/.test(prefix)) fail(`bad bits after slash: ${quoted(prefix)}`);
-  if (Number(prefix) > (isIpv4(plain) ? 32 : 128)) fail('prefix length out of range');
+  if (Number(prefix) > (plain.includes(':') ? 128 : 32)) fail('prefix length out of range');
   const address = addressOf(plain);
   return new Cidr(parseIpRange(text)!, address);
 }

@@ -1,3 +1,4 @@
+import { trimSpace } from '../../go/strings.js';
 import { scaled } from '../cost/size.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import { type Authorizer, type Decision, GroupCheck, PathCheck } from '../values/authorizer.js';
@@ -24,7 +25,7 @@ const selecting: Cost = {
 };
 
 function needed(text: string, what: string): string {
-  if (text.trim() === '') throw new Failure(`${what} must not be empty`);
+  if (trimSpace(text) === '') throw new Failure(`${what} must not be empty`);
   return text;
 }
 

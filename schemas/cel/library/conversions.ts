@@ -1,3 +1,4 @@
+import { parseDouble, parseInteger, parseUnsigned } from '../../go/numbers.js';
 import { Failure } from '../values/failure.js';
 import { ListValue } from '../values/list-value.js';
 import { MapValue } from '../values/map-value.js';
@@ -18,26 +19,15 @@ function badConversion(from: string, to: string): never {
 
 const badText = (type: string): never => badConversion('string', type);
 
-/** Go's digits: no spaces, no `0x`, an underscore neither. */
-function wholeNumber(text: string, type: 'int' | 'uint'): Value {
-  if (text.length > 64 || !(type === 'int' ? /^[+-]?\d+$/ : /^\d+$/).test(text)) badText(type);
-  try {
-    const value = BigInt(text.replace('+', ''));
-    return type === 'int' ? toInt(value) : toUint(value);
-  } catch {
-    return badText(type);
-  }
+function wholeNumber(text: string, type: 'int' | 'uint', meter: Meter): Value {
+  meter.chargeText(text.length - 64); // Only leading zeros make a valid number longer.
+  if (type === 'int') return parseInteger(text) ?? badText(type);
+  return toUint(parseUnsigned(text) ?? badText(type));
 }
-
-const DOUBLE = /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?|inf|infinity|nan)$/i;
 
 function double(text: string, meter: Meter): number {
   meter.chargeText(text.length);
-  if (!DOUBLE.test(text)) badText('double');
-  if (/nan/i.test(text)) return Number.NaN;
-  if (/inf/i.test(text)) return text.startsWith('-') ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
-  const value = Number(text);
-  return Number.isFinite(value) ? value : badText('double');
+  return parseDouble(text) ?? badText('double');
 }
 
 const trueTexts = new Set(['1', 't', 'T', 'true', 'TRUE', 'True']);
@@ -115,7 +105,7 @@ export const conversions: readonly Definition[] = [
   ['int(int): int', same],
   ['int(double): int', ([value]) => truncated(value, 'int')],
   ['int(duration): int', ([value]) => (value as Duration).nanos],
-  ['int(string): int', ([text]) => wholeNumber(text, 'int')],
+  ['int(string): int', ([text], meter) => wholeNumber(text, 'int', meter)],
   ['int(timestamp): int', ([value]) => BigInt((value as Timestamp).seconds)],
   ['int(uint): int', ([value]) => toInt((value as Uint).value)],
   ['string(string): string', same],
@@ -136,5 +126,5 @@ export const conversions: readonly Definition[] = [
   ['uint(uint): uint', same],
   ['uint(double): uint', ([value]) => truncated(value, 'uint')],
   ['uint(int): uint', ([value]) => toUint(value)],
-  ['uint(string): uint', ([text]) => wholeNumber(text, 'uint')],
+  ['uint(string): uint', ([text], meter) => wholeNumber(text, 'uint', meter)],
 ];

@@ -1,5 +1,5 @@
-import { illegalBase64At } from '../../openapi/base64.js';
-import { parseRfc3339 } from '../../openapi/go-time.js';
+import { formatRuleOf } from '../../custom/formats.js';
+import { requestUriError } from '../../go/url.js';
 import {
   dns1035Label,
   dns1123Label,
@@ -12,7 +12,6 @@ import {
 import { ItemList } from '../values/list-value.js';
 import { Extension, NONE, Optional, type Value } from '../values/value.js';
 import type { Cost, Definition } from './overload.js';
-import { whyNoUrl } from './urls.js';
 import { plus, scaled, times } from '../cost/size.js';
 import { PER_CHARACTER, sizeOf } from './costs.js';
 
@@ -33,18 +32,10 @@ class NamedFormat extends Extension {
   }
 }
 
-const said = (isGood: (text: string) => boolean, complaint: string) => (text: string) =>
-  isGood(text) ? [] : [complaint];
-
-const UUID = /^[0-9a-f]{8}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{4}-?[0-9a-f]{12}$/i;
-const isBase64 = (text: string) => text !== '' && !/[\r\n]/.test(text) && illegalBase64At(text) === undefined;
-const isDate = (text: string) => parseRfc3339(`${text}T00:00:00Z`) !== undefined;
-
-function isDateTime(text: string): boolean {
-  const [date = '', time = ''] = text.toLowerCase().split('t');
-  const [, hour = '', minute = '', second = ''] =
-    /^(\d{2}):(\d{2}):(\d{2})(?:.\d+)?(?:z|[+-]\d{2}:\d{2})$/.exec(time) ?? [];
-  return hour !== '' && isDate(date) && hour <= '23' && minute <= '59' && second <= '59';
+/** The rule of a schema format, with Kubernetes' message. */
+function schemaFormat(name: string, message: string): NameRule {
+  const isValid = formatRuleOf(name)!;
+  return (text) => (isValid(text) ? [] : [message]);
 }
 
 const formats = new Map<string, NamedFormat>(
@@ -58,11 +49,11 @@ const formats = new Map<string, NamedFormat>(
       ['dns1123SubdomainPrefix', 60, forPrefix(dns1123Subdomain)],
       ['dns1035LabelPrefix', 30, forPrefix(dns1035Label)],
       ['labelValue', 40, labelValue],
-      ['uri', 1103, (text) => [whyNoUrl(text) ?? []].flat()],
-      ['uuid', 87, said((text) => UUID.test(text), 'does not match the UUID format')],
-      ['byte', 84, said(isBase64, 'invalid base64')],
-      ['date', 83, said(isDate, 'invalid date')],
-      ['datetime', 83, said(isDateTime, 'invalid datetime')],
+      ['uri', 1103, (text) => [requestUriError(text) ?? []].flat()],
+      ['uuid', 87, schemaFormat('uuid', 'does not match the UUID format')],
+      ['byte', 84, schemaFormat('byte', 'invalid base64')],
+      ['date', 83, schemaFormat('date', 'invalid date')],
+      ['datetime', 83, schemaFormat('datetime', 'invalid datetime')],
     ] satisfies [string, number, NameRule][]
   ).map(([name, length, rule]) => [name, new NamedFormat(name, length, rule)]),
 );

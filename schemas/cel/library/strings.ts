@@ -1,3 +1,4 @@
+import { trimSpace } from '../../go/strings.js';
 import { Failure } from '../values/failure.js';
 import { ItemList, type ListValue } from '../values/list-value.js';
 import type { Meter } from '../values/meter.js';
@@ -88,15 +89,6 @@ const lowerAscii = (text: string) =>
 const upperAscii = (text: string) =>
   ASCII.test(text) ? text.toUpperCase() : text.replace(/[a-z]+/g, (part) => part.toUpperCase());
 
-const SPACE = /^[\t\n\v\f\r \u0085\u00a0\u1680\u2000-\u200a\u2028\u2029\u202f\u205f\u3000]+/;
-
-function trim(text: string): string {
-  const start = text.length - text.replace(SPACE, '').length;
-  let end = text.length;
-  while (end > start && SPACE.test(text[end - 1]!)) end--;
-  return text.slice(start, end);
-}
-
 function join(list: ListValue, separator: string, meter: Meter): string {
   const texts: string[] = [];
   for (let i = 0; i < list.size; i++) {
@@ -162,7 +154,7 @@ export const stringFunctions: readonly Definition[] = [
   ['string split(string, int): list(string)', ([text, separator, limit]) => split(text, separator, limit), splitting],
   ['string substring(int): string', ([text, start]) => substring(text, start), toSameSize],
   ['string substring(int, int): string', ([text, start, end]) => substring(text, start, end), toSameSize],
-  ['string trim(): string', ([text]) => trim(text), toSameSize],
+  ['string trim(): string', ([text]) => trimSpace(text), toSameSize],
   ['string format(list(dyn)): string', ([text, values], meter) => format(text, values, meter), reading(0)],
   ['strings.quote(string): string', ([text]) => quote(text), quoting],
   ['list(string) join(): string', ([list], meter) => join(list, '', meter), joining],

@@ -1,45 +1,34 @@
+import { integerError, parseInteger } from '../../go/numbers.js';
+import { timeZoneNames } from '../../go/time-zones.js';
+import { isZoneLoaded, offsetAt } from '../../go/zone-offset.js';
 import { Failure } from '../values/failure.js';
 import type { Meter } from '../values/meter.js';
 import type { Duration, Timestamp } from '../values/value.js';
 import type { Definition } from './overload.js';
 
-const ZONES_MAX = 64;
-/** Making one takes Node longer than using it a hundred times. */
-const zones = new Map<string, Intl.DateTimeFormat>();
-
-/** `America/New_York`. Throws a Failure for a name that nobody knows. */
-function zoneOf(name: string, meter: Meter): Intl.DateTimeFormat {
-  meter.charge(20); // Node's calendar is slow.
-  const known = zones.get(name);
-  if (known) return known;
-  meter.charge(300);
-  if (zones.size >= ZONES_MAX) zones.clear();
-  try {
-    const zone = new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset', year: 'numeric' });
-    zones.set(name, zone);
-    return zone;
-  } catch {
-    throw new Failure(`unknown time zone ${name}`);
-  }
-}
-
-/** Seconds east of UTC. `zone` is a name, or hours and minutes (`-08:00`). */
+/** Seconds east of UTC. `zone` is a name, or hours and minutes (`-08:00`). Throws a Failure for anything else. */
 function offsetOf(zone: string, seconds: number, meter: Meter): number {
-  if (zone === '' || zone === 'UTC') return 0;
+  // The local zone is UTC in the images of Kubernetes' API server. It must not depend on which machine evaluates a rule.
+  if (zone === '' || zone === 'UTC' || zone === 'Local') return 0;
   const colon = zone.indexOf(':');
-  if (colon < 0) {
-    const [, sign, hours, minutes = 0, rest = 0] =
-      /GMT(?:([+-])(\d\d):(\d\d)(?::(\d\d))?)?$/.exec(zoneOf(zone, meter).format(seconds * 1000)) ?? [];
-    const size = Number(hours ?? 0) * 3600 + Number(minutes) * 60 + Number(rest);
-    return sign === '-' ? -size : size;
-  }
+  if (colon < 0) return namedOffset(zone, seconds, meter);
   const [hours, minutes] = [wholeNumber(zone.slice(0, colon)), wholeNumber(zone.slice(colon + 1))];
-  return (hours * 60 + (zone.startsWith('-') ? -minutes : minutes)) * 60;
+  const offsetMinutes = hours * 60n + (zone.startsWith('-') ? -minutes : minutes);
+  // Go computes it in nanoseconds, which overflow.
+  return Number(BigInt.asIntN(64, offsetMinutes * unitNanos.getMinutes) / unitNanos.getSeconds);
 }
 
-function wholeNumber(text: string): number {
-  if (!/^[+-]?\d{1,4}$/.test(text)) throw new Failure(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
-  return Number(text);
+function namedOffset(zone: string, seconds: number, meter: Meter): number {
+  if (zone.includes('..') || /^[/\\]/.test(zone)) throw new Failure('time: invalid location name');
+  if (!timeZoneNames().has(zone)) throw new Failure(`unknown time zone ${zone}`);
+  meter.charge(isZoneLoaded(zone) ? 20 : 320); // Node's calendar is slow.
+  return offsetAt(seconds * 1000, zone) / 1000;
+}
+
+function wholeNumber(text: string): bigint {
+  const value = parseInteger(text);
+  if (value === undefined) throw new Failure(integerError('Atoi', text));
+  return value;
 }
 
 type Read = (local: Date, time: Timestamp) => number;

@@ -1,4 +1,5 @@
 import type { FieldError } from '../../errors.js';
+import { trimSpace } from '../../go/strings.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, forbidden, invalid, required } from '../../meta/field-errors.js';
 import { Failure } from '../values/failure.js';
@@ -78,7 +79,7 @@ function runRule(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Pla
   } else if (result.value !== true) violate(compiled, node, walk, place, values);
 }
 
-const ruleText = ({ message, rule }: CompiledRule['rule']) => (message || rule).trim();
+const ruleText = ({ message, rule }: CompiledRule['rule']) => trimSpace(message || rule);
 
 function failureText(failure: string, rule: CompiledRule['rule']): string {
   const text = ruleText(rule);
@@ -99,7 +100,12 @@ function violate(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Pla
   if (walk.budget < 0) into.push(invalid(path, node.type, message ?? OUT_OF_BUDGET));
   else
     into.push(
-      errorFor(rule.reason, path, place.value, message ?? (rule.message?.trim() || `failed rule: ${ruleText(rule)}`)),
+      errorFor(
+        rule.reason,
+        path,
+        place.value,
+        message ?? (trimSpace(rule.message ?? '') || `failed rule: ${ruleText(rule)}`),
+      ),
     );
 }
 
@@ -122,7 +128,7 @@ function evaluateMessage({ messageExpression, rule }: CompiledRule, walk: Walk, 
     walk.budget = -1;
     return `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${JSON.stringify(rule.messageExpression)}`;
   }
-  const text = (result.value as string).trim();
+  const text = trimSpace(result.value as string);
   return text === '' || text.includes('\n') || Buffer.byteLength(text) > MESSAGE_BYTES_MAX ? undefined : text;
 }
 

@@ -1,10 +1,11 @@
-import { illegalBase64At } from '../../openapi/base64.js';
+import { parseDate, parseDateTime, parseSchemaDuration } from '../../custom/time-formats.js';
+import { illegalBase64At } from '../../go/base64.js';
+import type { Instant } from '../../go/time.js';
 import { Failure } from '../values/failure.js';
 import { DataList, type ListKeys } from '../values/list-value.js';
 import { DataMap, keyOf, MapValue, ObjectValue, type Shape } from '../values/map-value.js';
 import { plainNumber } from '../values/plain.js';
-import { parseDuration, parseTimestamp } from '../values/time.js';
-import { Duration, type Value } from '../values/value.js';
+import { Duration, Timestamp, type Value } from '../values/value.js';
 import { escapeName, isKeyword } from './escape.js';
 import { type JsonSchema, valuesSchema, withObjectMeta } from './json-schema.js';
 
@@ -54,10 +55,9 @@ const toText = (raw: unknown) => (typeof raw === 'string' ? raw : bad('string'))
 
 const texts: ReadonlyMap<string | undefined, Adapter> = new Map<string, Adapter>(
   Object.entries({
-    duration: (raw: unknown) => longDuration(toText(raw)),
-    date: (raw: unknown) => parseTimestamp(`${toText(raw)}T00:00:00Z`) ?? bad('a date'),
-    'date-time': (raw: unknown) =>
-      parseTimestamp(toText(raw).replace(/(:\d\d(?:\.\d+)?)$/, '$1Z')) ?? bad('a date-time'),
+    duration: (raw: unknown) => new Duration(parseSchemaDuration(toText(raw)) ?? bad('a duration')),
+    date: (raw: unknown) => toTimestamp(parseDate(toText(raw)) ?? bad('a date')),
+    'date-time': (raw: unknown) => toTimestamp(parseDateTime(toText(raw)) ?? bad('a date-time')),
     byte: (raw: unknown) => {
       const text = toText(raw);
       return illegalBase64At(text) === undefined ? new Uint8Array(Buffer.from(text, 'base64')) : bad('base64');
@@ -65,33 +65,8 @@ const texts: ReadonlyMap<string | undefined, Adapter> = new Map<string, Adapter>
   }),
 );
 
-const longUnits: readonly (readonly [pattern: RegExp, nanos: bigint])[] = [
-  [/^(ns|nano.*)$/i, 1n],
-  [/^(us|µs|micro.*)$/i, 1_000n],
-  [/^(ms|milli.*)$/i, 1_000_000n],
-  [/^(s|sec.*)$/i, 1_000_000_000n],
-  [/^(m|min.*)$/i, 60_000_000_000n],
-  [/^(h|hr|hour.*)$/i, 3_600_000_000_000n],
-  [/^(d|day.*)$/i, 86_400_000_000_000n],
-  [/^(w|wk|week.*)$/i, 604_800_000_000_000n],
-];
-
-/** Schemas also take `2 weeks`, which CEL's own `duration()` doesn't. */
-function longDuration(text: string): Duration {
-  const short = parseDuration(text);
-  if (short) return short;
-  const parts = Array.from(text.slice(0, 256).matchAll(/(\d{1,12})\s*([A-Za-zµ]+)/g), ([, count, unit]) => {
-    const nanos = longUnits.find(([pattern]) => pattern.test(unit!))?.[1];
-    return nanos === undefined ? undefined : BigInt(count!) * nanos;
-  }).filter((nanos) => nanos !== undefined);
-  return parts.length > 0
-    ? new Duration(
-        BigInt.asIntN(
-          64,
-          parts.reduce((sum, nanos) => sum + nanos),
-        ),
-      )
-    : bad('a duration');
+function toTimestamp({ seconds, nanos, offsetSeconds }: Instant): Timestamp {
+  return new Timestamp(seconds, nanos, offsetSeconds);
 }
 
 function listAdapter(schema: JsonSchema): Adapter {

@@ -1,41 +1,19 @@
+import { parseDurationNanos } from '../../go/duration.js';
+import { parseInstant } from '../../go/time.js';
 import { Failure } from './failure.js';
-import { INT_MAX, INT_MIN, toInt } from './numbers.js';
+import { toInt } from './numbers.js';
 import { Duration, Timestamp } from './value.js';
 
 const SECOND = 1_000_000_000n;
-/** Nobody writes a longer time; it bounds the digits of fractions. */
-const TEXT_MAX = 256;
+/** Bounds the work of parsing, which is not charged by length. */
+const TEXT_MAX = 4_096;
 const EARLIEST = -62_135_596_800; // 0001-01-01T00:00:00Z
 const LATEST = 253_402_300_799; // 9999-12-31T23:59:59Z
 
-const unitNanos: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1_000n,
-  µs: 1_000n,
-  μs: 1_000n,
-  ms: 1_000_000n,
-  s: SECOND,
-  m: 60n * SECOND,
-  h: 3_600n * SECOND,
-};
-
 /** Go's form (`1h30m`, `-1.5s`); undefined for anything else, and for what 64 bits of nanoseconds can't hold. */
 export function parseDuration(text: string): Duration | undefined {
-  if (text.length > TEXT_MAX) return undefined;
-  const [, sign, rest = ''] = /^([+-]?)(.*)$/s.exec(text)!;
-  if (rest === '0') return new Duration(0n);
-  if (rest === '') return undefined;
-  let nanos = 0n;
-  const part = /(\d*)(?:\.(\d*))?(ns|us|µs|μs|ms|s|m|h)/y;
-  while (part.lastIndex < rest.length) {
-    const match = part.exec(rest);
-    if (!match || (!match[1] && !match[2])) return undefined;
-    const unit = unitNanos[match[3]!]!;
-    const fraction = match[2] ?? '';
-    nanos += BigInt(match[1] || 0) * unit + (BigInt(fraction || 0) * unit) / 10n ** BigInt(fraction.length);
-  }
-  const signed = sign === '-' ? -nanos : nanos;
-  return signed < INT_MIN || signed > INT_MAX ? undefined : new Duration(signed);
+  const nanos = text.length > TEXT_MAX ? undefined : parseDurationNanos(text);
+  return typeof nanos === 'bigint' ? new Duration(nanos) : undefined;
 }
 
 /** `5400s`, `0.001s`. */
@@ -47,33 +25,10 @@ export function formatDuration({ nanos }: Duration): string {
   return `${nanos < 0n ? '-' : ''}${size / SECOND}${fraction && `.${fraction}`}s`;
 }
 
-const RFC3339 = /^(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
-
 /** RFC 3339; undefined for anything else, also for a 30th of February. Throws a Failure for a time outside of the years 1 to 9999. */
 export function parseTimestamp(text: string): Timestamp | undefined {
-  const match = text.length > TEXT_MAX ? null : RFC3339.exec(text);
-  if (!match) return undefined;
-  const [year, month, day, hour, minute, second] = match.slice(1, 7).map(Number) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
-  const [offsetHours, offsetMinutes] = [Number(match[9] ?? 0), Number(match[10] ?? 0)];
-  if (month < 1 || month > 12 || day < 1 || day > daysIn(year, month)) return undefined;
-  if (hour > 23 || minute > 59 || second > 59 || offsetHours > 24 || offsetMinutes > 60) return undefined;
-  const offset = (match[8] === '-' ? -1 : 1) * (offsetHours * 3600 + offsetMinutes * 60);
-  const date = new Date(0);
-  date.setUTCFullYear(year, month - 1, day); // Date.UTC would take the years 0 to 99 for others.
-  const seconds = date.getTime() / 1000 + hour * 3600 + minute * 60 + second - offset;
-  return inRange(seconds, Number((match[7] ?? '').slice(0, 9).padEnd(9, '0')), offset);
-}
-
-function daysIn(year: number, month: number): number {
-  if (month !== 2) return [4, 6, 9, 11].includes(month) ? 30 : 31;
-  return year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0) ? 29 : 28;
+  const instant = text.length > TEXT_MAX ? undefined : parseInstant(text);
+  return typeof instant === 'object' ? inRange(instant.seconds, instant.nanos, instant.offsetSeconds) : undefined;
 }
 
 /** Throws a Failure outside of the years 1 to 9999. */

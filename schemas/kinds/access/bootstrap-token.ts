@@ -1,4 +1,5 @@
 /** Secrets by which machines join a cluster before they have a certificate: https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/. Pure. */
+import { parseRfc3339 } from '../../go/time.js';
 import type { KubeObject, ObjectKey } from '../../meta/object.js';
 
 export const BOOTSTRAP_SECRET = 'bootstrap.kubernetes.io/token';
@@ -28,8 +29,7 @@ export function splitBootstrapToken(token: string): { id: string; secret: string
 
 function endOf(text: string): number {
   if (text === '') return Number.POSITIVE_INFINITY;
-  const isTime = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/.test(text);
-  return isTime ? Date.parse(text) || 0 : 0;
+  return parseRfc3339(text) ?? 0;
 }
 
 function groupsOf(text: string): readonly string[] | undefined {

@@ -1,31 +1,28 @@
 /** Where a webhook is reached: a URL, or a Service of the cluster. */
 import type { IWebhookClientConfig } from 'kubernetes-models/admissionregistration.k8s.io/v1';
-import { invalid, quoted, required } from '../../meta/field-errors.js';
+import { parseUrl } from '../../go/url.js';
+import { invalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, portNumber } from '../../meta/names.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
+import { ratcheted } from '../ratcheting.js';
 
 type Service = NonNullable<IWebhookClientConfig['service']>;
 
 const FORM = '; desired format: https://host[/path]';
-/** Scheme, authority, path, query, fragment: any text has them, so what is missing can be named. */
-const URL_PARTS = /^(?:([a-z][a-z0-9+.-]*):)?(?:\/\/([^/?#]*))?([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/is;
 
-function checkUrl(errors: Errors, path: Path, url: string): void {
-  const [, scheme = '', authority = '', , query, fragment] = URL_PARTS.exec(url) ?? [];
-  const at = authority.lastIndexOf('@');
-  const host = authority.slice(at + 1);
-  if (scheme && host && !URL.canParse(url)) {
-    errors.push(required(path, `url must be a valid URL: parse ${quoted(url)}: invalid URL${FORM}`));
+function checkUrl(errors: Errors, path: Path, text: string): void {
+  const url = parseUrl(text);
+  if (typeof url === 'string') {
+    errors.push(ratcheted(required(path, `url must be a valid URL: ${url}${FORM}`)));
     return;
   }
-  if (scheme.toLowerCase() !== 'https') {
-    errors.push(invalid(path, scheme, `'https' is the only allowed URL scheme${FORM}`));
-  }
+  const { scheme, host, user, fragment, rawQuery } = url;
+  if (scheme !== 'https') errors.push(invalid(path, scheme, `'https' is the only allowed URL scheme${FORM}`));
   if (!host) errors.push(invalid(path, host, `host must be specified${FORM}`));
-  if (at >= 0) errors.push(invalid(path, authority.slice(0, at), 'user information is not permitted in the URL'));
+  if (user !== undefined) errors.push(invalid(path, user, 'user information is not permitted in the URL'));
   if (fragment) errors.push(invalid(path, fragment, 'fragments are not permitted in the URL'));
-  if (query) errors.push(invalid(path, query, 'query parameters are not permitted in the URL'));
+  if (rawQuery) errors.push(invalid(path, rawQuery, 'query parameters are not permitted in the URL'));
 }
 
 function checkPath(errors: Errors, path: Path, text: string): void {

@@ -1,5 +1,6 @@
 /** DaemonSets (apps/v1). */
 import type { FieldError } from '../../errors.js';
+import { parseInteger } from '../../go/numbers.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { formatLabels, validateLabelSelector } from '../../meta/label-selector.js';
@@ -43,7 +44,7 @@ function applyDefaults(object: any): void {
 }
 
 const templateGenerationOf = ({ metadata }: any): number =>
-  Number.parseInt(metadata.annotations?.[TEMPLATE_GENERATION], 10) || 0;
+  Number(parseInteger(metadata.annotations?.[TEMPLATE_GENERATION] ?? '') ?? 0);
 
 function setTemplateGeneration({ metadata }: any, generation: number): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };

@@ -1,5 +1,6 @@
 /** The fields of a schedule: `5`, `1-5`, `*`, `0-30/10`, `mon,wed`. The dialect is that of github.com/robfig/cron, which Kubernetes uses. */
-import { quoted } from '../../meta/field-errors.js';
+import { integerError, parseInteger } from '../../go/numbers.js';
+import { splitFields } from '../../go/strings.js';
 
 interface Bounds {
   readonly min: number;
@@ -29,43 +30,41 @@ const FIELDS: readonly Bounds[] = [
 /** What is wrong with a schedule, in Kubernetes' words. */
 export class ScheduleError extends Error {}
 
-function wholeNumber(text: string): number {
-  if (!/^[+-]?\d{1,18}$/.test(text)) {
-    throw new ScheduleError(`failed to parse int from ${text}: strconv.Atoi: parsing ${quoted(text)}: invalid syntax`);
-  }
-  const number = Number(text);
+function wholeNumber(text: string): bigint {
+  const number = parseInteger(text);
+  if (number === undefined) throw new ScheduleError(`failed to parse int from ${text}: ${integerError('Atoi', text)}`);
   if (number < 0) throw new ScheduleError(`negative number (${number}) not allowed: ${text}`);
   return number;
 }
 
-function numberOrName(text: string, { min, names = [] }: Bounds): number {
+function numberOrName(text: string, { min, names = [] }: Bounds): bigint {
   const index = names.indexOf(text.toLowerCase());
-  return index < 0 ? wholeNumber(text) : index + min;
+  return index < 0 ? wholeNumber(text) : BigInt(index + min);
 }
 
 const isStar = (text: string): boolean => text === '*' || text === '?';
 
 /** The first and last number before the step. */
-function endsOf(text: string, range: string, bounds: Bounds): [number, number] {
+function endsOf(text: string, range: string, bounds: Bounds): [bigint, bigint] {
   const [low = '', high, ...more] = range.split('-');
-  if (isStar(low)) return [bounds.min, bounds.max];
+  if (isStar(low)) return [BigInt(bounds.min), BigInt(bounds.max)];
   const start = numberOrName(low, bounds);
   if (more.length > 0) throw new ScheduleError(`too many hyphens: ${text}`);
   return [start, high === undefined ? start : numberOrName(high, bounds)];
 }
 
 interface Range {
-  readonly start: number;
-  readonly end: number;
-  readonly step: number;
+  readonly start: bigint;
+  readonly end: bigint;
+  readonly step: bigint;
 }
 
 function rangeOf(text: string, bounds: Bounds): Range {
   const [range = '', stepText, ...more] = text.split('/');
   const [start, last] = endsOf(text, range, bounds);
   if (more.length > 0) throw new ScheduleError(`too many slashes: ${text}`);
-  const step = stepText === undefined ? 1 : wholeNumber(stepText);
-  const end = stepText !== undefined && !range.includes('-') ? bounds.max : last; // `5/15` goes on to the end.
+  const step = stepText === undefined ? 1n : wholeNumber(stepText);
+  const end = stepText !== undefined && !range.includes('-') ? BigInt(bounds.max) : last; // `5/15` goes on to the end.
   checkRange(text, { start, end, step }, bounds);
   return { start, end, step };
 }
@@ -74,7 +73,7 @@ function checkRange(text: string, { start, end, step }: Range, { min, max }: Bou
   if (start < min) throw new ScheduleError(`beginning of range (${start}) below minimum (${min}): ${text}`);
   if (end > max) throw new ScheduleError(`end of range (${end}) above maximum (${max}): ${text}`);
   if (start > end) throw new ScheduleError(`beginning of range (${start}) beyond end of range (${end}): ${text}`);
-  if (step === 0) throw new ScheduleError(`step of range should be a positive number: ${text}`);
+  if (step === 0n) throw new ScheduleError(`step of range should be a positive number: ${text}`);
 }
 
 function fieldOf(text: string, bounds: Bounds): CronField {
@@ -82,15 +81,15 @@ function fieldOf(text: string, bounds: Bounds): CronField {
   let hasStar = false;
   for (const part of text.split(',').filter((range) => range !== '')) {
     const { start, end, step } = rangeOf(part, bounds);
-    for (let value = start; value <= end; value += step) values.add(value);
-    hasStar ||= isStar(part.split(/[-/]/, 1)[0]!) && step === 1;
+    for (let value = start; value <= end; value += step) values.add(Number(value));
+    hasStar ||= isStar(part.split(/[-/]/, 1)[0]!) && step === 1n;
   }
   return { values: [...values].sort((a, b) => a - b), hasStar };
 }
 
 /** Minute, hour, day of the month, month and weekday. Throws ScheduleError. */
 export function cronFields(text: string): readonly CronField[] {
-  const fields = text.split(/\s+/).filter((field) => field !== '');
+  const fields = splitFields(text);
   if (fields.length !== FIELDS.length) {
     throw new ScheduleError(`expected exactly 5 fields, found ${fields.length}: [${fields.join(' ')}]`);
   }

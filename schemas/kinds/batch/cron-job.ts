@@ -4,6 +4,7 @@ import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import { ratcheted } from '../ratcheting.js';
 import { whyNoSchedule } from './cron-schedule.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkJobSpec, defaultJobTemplate } from './job-spec.js';
@@ -35,12 +36,12 @@ function applyDefaults(object: any): void {
 function checkSchedule(errors: Errors, { schedule, timeZone }: any): void {
   const why = schedule && whyNoSchedule(schedule);
   if (!schedule) errors.push(required(SCHEDULE));
-  if (why) errors.push(invalid(SCHEDULE, schedule, why));
+  if (why) errors.push(ratcheted(invalid(SCHEDULE, schedule, why)));
   if (schedule?.includes('TZ')) {
     errors.push(invalid(SCHEDULE, schedule, 'cannot use TZ or CRON_TZ in schedule, use timeZone field instead'));
   }
   const whyNoZone = timeZone === undefined ? undefined : whyNoTimeZone(timeZone);
-  if (whyNoZone) errors.push(invalid(SPEC.child('timeZone'), timeZone, whyNoZone));
+  if (whyNoZone) errors.push(ratcheted(invalid(SPEC.child('timeZone'), timeZone, whyNoZone)));
 }
 
 /** Their selectors are made for each Job. */

@@ -2,10 +2,10 @@
  * When a CronJob runs: five fields of cron, or a word such as `@daily` or `@every 1h30m`. One parser tells what is wrong with a schedule and when it is due, so both
  * always agree.
  */
+import { parseDurationNanos } from '../../go/duration.js';
+import { firstOffsetChange, offsetAt } from '../../go/zone-offset.js';
 import { ScheduleError } from './cron-fields.js';
-import { durationMs } from './every-duration.js';
 import { WallTimes } from './wall-times.js';
-import { firstOffsetChange, offsetAt } from './zone-offset.js';
 
 /** Times are milliseconds since 1970; `zone` is the name of a time zone, UTC where absent. */
 export interface Schedule {
@@ -100,8 +100,9 @@ function parse(text: string): Schedule {
   if (!text.startsWith('@')) return new WallSchedule(text);
   if (Object.hasOwn(WORDS, text)) return new WallSchedule(WORDS[text]!);
   if (!text.startsWith(EVERY)) throw new ScheduleError(`unrecognized descriptor: ${text}`);
-  const ms = durationMs(text.slice(EVERY.length), text);
-  return new DelaySchedule(Math.max(1_000, Math.floor(ms / 1_000) * 1_000));
+  const nanos = parseDurationNanos(text.slice(EVERY.length));
+  if (typeof nanos === 'string') throw new ScheduleError(`failed to parse duration ${text}: ${nanos}`);
+  return new DelaySchedule(Math.max(1, Number(nanos / 1_000_000_000n)) * 1_000);
 }
 
 /** The schedule, or what is wrong with it in Kubernetes' words. A zone in front of it is passed over. */
@@ -113,6 +114,9 @@ export function scheduleOf(text: string): Schedule | string {
     throw error;
   }
 }
+
+/** The same for a stored CronJob. Earlier versions took U+FEFF for white space, and those CronJobs keep running. */
+export const storedScheduleOf = (text: string): Schedule | string => scheduleOf(text.replaceAll('\ufeff', ' '));
 
 /** What is wrong with a schedule; undefined for a good one. */
 export function whyNoSchedule(text: string): string | undefined {

@@ -1,4 +1,5 @@
 /** Indexes of an Indexed Job as text: `1,3-5,7`. */
+import { parseInteger } from '../../go/numbers.js';
 
 interface Interval {
   readonly first: number;
@@ -7,9 +8,9 @@ interface Interval {
 
 /** Go's words for text that is no number. */
 function indexOf(text: string, completions: number): number | string {
-  if (!/^[+-]?\d{1,18}$/.test(text)) return `cannot convert string to integer for index: ${JSON.stringify(text)}`;
-  const index = Number(text);
-  return index >= completions ? `too large index: ${JSON.stringify(text)}` : index;
+  const index = parseInteger(text);
+  if (index === undefined) return `cannot convert string to integer for index: ${JSON.stringify(text)}`;
+  return index >= completions ? `too large index: ${JSON.stringify(text)}` : Number(index);
 }
 
 function intervalOf(text: string, completions: number): Interval | string {

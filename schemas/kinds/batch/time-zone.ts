@@ -1,23 +1,21 @@
-/** Names of time zones: https://data.iana.org/time-zones/theory.html#naming */
-const PART = /^(?!-)[A-Za-z.\-_0-9+]{1,14}$/;
+/** A CronJob's `timeZone`. */
+import { timeZoneNames } from '../../go/time-zones.js';
+import { hasOffsets } from '../../go/zone-offset.js';
 
-function isZone(name: string): boolean {
-  if (name.startsWith('+')) return false; // An offset to JavaScript.
-  try {
-    new Intl.DateTimeFormat('en', { timeZone: name });
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-/** Kubernetes' words for what is no time zone. */
+/** Kubernetes' message for a name that it refuses. */
 export function whyNoTimeZone(name: string): string | undefined {
   if (name === '') return 'timeZone must be nil or non-empty string';
-  const unknown = `unknown time zone ${name}`;
-  if (name.split('/').some((part) => part === '.' || part === '..' || !PART.test(part))) return unknown;
   if (name.toLowerCase() === 'local') {
     return 'timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones';
   }
-  return isZone(name) ? undefined : unknown;
+  return timeZoneNames().has(name) ? undefined : `unknown time zone ${name}`;
+}
+
+/**
+ * The same for a stored CronJob. Earlier versions accepted every name that `Intl` knows, such as `europe/berlin`, and
+ * those CronJobs keep running.
+ */
+export function whyNoStoredTimeZone(name: string): string | undefined {
+  const why = whyNoTimeZone(name);
+  return why !== undefined && /^[a-z]/i.test(name) && hasOffsets(name) ? undefined : why;
 }

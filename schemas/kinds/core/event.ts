@@ -1,5 +1,6 @@
 /** v1 Event. */
 import type { FieldError } from '../../errors.js';
+import { trimSpace } from '../../go/strings.js';
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
@@ -65,7 +66,7 @@ function cells(event: Event, nowMs: number): Cell[] {
     involvedObject?.name ? `${kind}/${involvedObject.name}` : kind,
     involvedObject?.fieldPath ?? '',
     sourceOf(event),
-    (event.message ?? '').trim(),
+    trimSpace(event.message ?? ''),
     firstSeen,
     series ? (series.count ?? 0) : event.count || 1,
     event.metadata.name,

@@ -8,8 +8,9 @@ import { dns1123Subdomain } from '../../meta/names.js';
 import type { Node } from '../../meta/object.js';
 import { compareQuantities, isQuantity } from '../../meta/quantity.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';
-import { BAD_CIDR, familyOf, isCidr } from '../networking/ip-rules.js';
+import { familyOf, looseCidr } from '../networking/ip-rules.js';
 import type { Cell } from '../kind.js';
+import { ratcheted } from '../ratcheting.js';
 import { validateTaints } from './taint-rules.js';
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
@@ -29,7 +30,7 @@ function applyDefaults(node: Node): void {
 
 function validatePodCidrs(errors: FieldError[], podCIDRs: readonly string[]): void {
   for (const [index, cidr] of podCIDRs.entries()) {
-    if (!isCidr(cidr)) errors.push(invalid(`spec.podCIDRs[${index}]`, cidr, BAD_CIDR));
+    for (const why of looseCidr(cidr)) errors.push(ratcheted(invalid(`spec.podCIDRs[${index}]`, cidr, why)));
   }
   const families = new Set(podCIDRs.map(familyOf));
   if (podCIDRs.length > 2 || (podCIDRs.length === 2 && families.size !== 2)) {

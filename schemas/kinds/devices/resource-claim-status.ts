@@ -13,6 +13,7 @@ import { validateConditions } from '../../meta/condition-validation.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid, tooLong, tooMany } from '../../meta/field-errors.js';
 import type { KubeObject } from '../../meta/object.js';
+import { ratcheted } from '../ratcheting.js';
 import { CLAIM_ITEMS_MAX, checkRequestReference, checkRequestReferences, type RequestNames } from './device-claim.js';
 import {
   checkBindingConditions,
@@ -23,7 +24,7 @@ import {
   checkRawObject,
   itself,
 } from './device-rules.js';
-import { isCidr } from '../networking/ip-rules.js';
+import { interfaceAddress } from '../networking/ip-rules.js';
 import { checkEnum, checkLabel, checkRequired, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, STATUS } from '../pod/pod-path.js';
 import { checkNodeSelector } from '../pod/pod-scheduling.js';
@@ -40,7 +41,6 @@ const HARDWARE_ADDRESS_BYTES_MAX = 128;
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const BAD_UID =
   'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters';
-const BAD_ADDRESS = 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)';
 
 /** What identifies an allocated device, also a share of one. */
 export const deviceIdOf = ({ driver, pool, device, shareID }: DeviceId): string =>
@@ -69,7 +69,7 @@ function checkNetwork(errors: Errors, path: Path, data: INetworkDeviceData): voi
     errors.push(tooLong(path.child('hardwareAddress'), '', HARDWARE_ADDRESS_BYTES_MAX));
   }
   const checkAddress = (address: string, at: Path) => {
-    if (!isCidr(address)) errors.push(invalid(at, address, BAD_ADDRESS));
+    for (const why of interfaceAddress(address)) errors.push(ratcheted(invalid(at, address, why)));
   };
   checkList(errors, path.child('ips'), ips, ADDRESSES_MAX, checkAddress, itself);
 }

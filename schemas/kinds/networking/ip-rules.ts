@@ -2,8 +2,8 @@
 import { quoted } from '../../meta/field-errors.js';
 import { type IpFamily, ipRangeText, ipText, parseIp, parseIpRange } from '../../meta/ip-address.js';
 
-export const BAD_IP = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
-export const BAD_CIDR = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
+const BAD_IP = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
+const BAD_CIDR = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
 const GOOD: readonly string[] = Object.freeze([]);
 
@@ -14,20 +14,14 @@ export function isIpv4(text: string): boolean {
   return usualIpv4.test(text);
 }
 
-export function isIpv6(text: string): boolean {
-  return text.includes(':') && parseIp(text) !== undefined;
-}
-
+/** Without leading zeros and without a zone. */
 export function isIp(text: string): boolean {
-  return isIpv4(text) || isIpv6(text);
+  const ip = parseIp(text);
+  return ip !== undefined && ip.notation !== 'leading zeros';
 }
 
 export function familyOf(text: string): IpFamily {
   return parseIp(text.split('/', 1)[0]!)?.family ?? (text.includes(':') ? 'IPv6' : 'IPv4');
-}
-
-export function isCidr(text: string): boolean {
-  return isIp(text.split('/', 1)[0]!) && !/\/0\d/.test(text) && parseIpRange(text) !== undefined;
 }
 
 /** For fields that have always taken any notation of IPv6. */
@@ -68,6 +62,14 @@ export function canonicalCidr(text: string): readonly string[] {
   const messages = looseCidr(text);
   if (messages.length > 0) return messages;
   const canonical = ipRangeText(parseIpRange(text)!);
+  return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
+}
+
+/** For the address of an interface: a canonical address with a prefix length, which may have bits beyond the prefix. */
+export function interfaceAddress(text: string): readonly string[] {
+  const range = parseIpRange(text);
+  if (!range) return ['must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)'];
+  const canonical = `${ipText(range.address)}/${range.bits}`;
   return text === canonical ? GOOD : [`must be in canonical form (${quoted(canonical)})`];
 }
 

@@ -1,9 +1,11 @@
 /** Where a load balancer is reached, in the status of a Service or an Ingress. */
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
+import { parseIp } from '../../meta/ip-address.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { Service } from '../../meta/object.js';
-import { ipWarnings, isIp, looseIp } from './ip-rules.js';
+import { ratcheted } from '../ratcheting.js';
+import { ipWarnings, looseIp } from './ip-rules.js';
 
 interface Point {
   readonly ip?: string;
@@ -24,7 +26,7 @@ export function loadBalancerWarnings(points: readonly Point[] = []): string[] {
 }
 
 export function checkHostIsNoIp(errors: FieldError[], path: string, host: string): void {
-  if (isIp(host)) errors.push(invalid(path, host, 'must be a DNS name, not an IP address'));
+  if (parseIp(host)) errors.push(ratcheted(invalid(path, host, 'must be a DNS name, not an IP address')));
 }
 
 function checkHostname(errors: FieldError[], path: string, hostname: string | undefined): void {

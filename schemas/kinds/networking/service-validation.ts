@@ -1,10 +1,12 @@
 /** Kubernetes' rules for Services. */
 import type { FieldError } from '../../errors.js';
+import { trimSpace } from '../../go/strings.js';
 import { forbidden, invalid, IMMUTABLE, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabels } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain, portNumber, qualifiedName } from '../../meta/names.js';
 import type { Service } from '../../meta/object.js';
+import { ratcheted } from '../ratcheting.js';
 import { endpointIp, looseCidr, looseIp } from './ip-rules.js';
 import { serviceAddressChangeErrors, serviceAddressErrors } from './service-address-rules.js';
 import { checkRepeatedPorts, checkServicePorts, oneOf } from './service-port-rules.js';
@@ -73,9 +75,9 @@ function checkSourceRanges(errors: FieldError[], { metadata, spec = {} }: Servic
   if (!isField && annotation === undefined) return;
   const path = isField ? 'spec.LoadBalancerSourceRanges' : `metadata.annotations[${SOURCE_RANGES}]`;
   if (type !== 'LoadBalancer') errors.push(forbidden(path, BALANCERS_ONLY));
-  const list = isField ? ranges : annotation?.trim() ? annotation.split(',') : [];
-  for (const [i, range] of list.map((text) => text.trim()).entries()) {
-    pushInvalid(errors, isField ? `${path}[${i}]` : path, range, looseCidr(range));
+  const list = isField ? ranges : annotation && trimSpace(annotation) ? annotation.split(',') : [];
+  for (const [i, range] of list.map(trimSpace).entries()) {
+    for (const why of looseCidr(range)) errors.push(ratcheted(invalid(isField ? `${path}[${i}]` : path, range, why)));
   }
 }
 

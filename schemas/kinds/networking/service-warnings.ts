@@ -1,4 +1,5 @@
 /** What Kubernetes warns of in Services that are legal. */
+import { trimSpace } from '../../go/strings.js';
 import type { Service } from '../../meta/object.js';
 import { cidrWarnings, ipWarnings } from './ip-rules.js';
 import { isHeadless } from './service-spec.js';
@@ -39,7 +40,7 @@ export function serviceWarnings(service: Service): string[] {
   }
   if (loadBalancerIP) warnings.push(...ipWarnings('spec.loadBalancerIP', loadBalancerIP));
   loadBalancerSourceRanges.forEach((range, i) =>
-    warnings.push(...cidrWarnings(`spec.loadBalancerSourceRanges[${i}]`, range.trim())),
+    warnings.push(...cidrWarnings(`spec.loadBalancerSourceRanges[${i}]`, trimSpace(range))),
   );
   warnings.push(...typeWarnings(service));
   if (spec.trafficDistribution === 'PreferClose') {

@@ -1,5 +1,6 @@
 /** Rules of the annotations that mean something in a pod. */
 import { forbidden, invalid } from '../../meta/field-errors.js';
+import { parseDeletionCost } from './deletion-cost.js';
 import { checkDescendingPath, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { eachContainer } from './pod-windows.js';
@@ -14,12 +15,6 @@ const LOCALHOST = 'localhost/';
 const SECCOMP_NAMES: readonly string[] = ['runtime/default', 'docker/default', 'unconfined'];
 
 type Annotations = Readonly<Record<string, string>> | undefined;
-
-function isInt32(text: string): boolean {
-  if (!/^(0|-?[1-9]\d{0,9})$/.test(text)) return false;
-  const value = Number(text);
-  return value >= -(2 ** 31) && value < 2 ** 31;
-}
 
 function checkSeccompName(errors: Errors, path: Path, key: string, profile: string): void {
   if (SECCOMP_NAMES.includes(profile)) return;
@@ -44,7 +39,7 @@ export function checkPodAnnotations(errors: Errors, path: Path, annotations: Ann
     const value = annotations[key]!;
     if (key === MIRROR && !spec.nodeName) {
       errors.push(invalid(path.key(key), value, 'must set spec.nodeName if mirror pod annotation is set'));
-    } else if (key === DELETION_COST && !isInt32(value)) {
+    } else if (key === DELETION_COST && parseDeletionCost(value) === undefined) {
       errors.push(invalid(path.key(key), value, 'must be a 32bit integer'));
     } else if (key === SECCOMP_POD || key.startsWith(SECCOMP_CONTAINER)) {
       checkSeccompName(errors, path, key, value);

@@ -1,6 +1,8 @@
 /** Rules of containers, init containers and ephemeral containers. */
+import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
 import { portName, portNumber } from '../../meta/names.js';
+import { ratcheted } from '../ratcheting.js';
 import { checkInitRestart, checkResizePolicy, checkRestart } from './pod-container-restarts.js';
 import { checkEnv, checkEnvFrom } from './pod-environment.js';
 import { checkEnum, checkLabel, type Errors, isSimplePortName, type PodScope } from './pod-field-rules.js';
@@ -193,6 +195,6 @@ export function checkEphemeralContainers(errors: Errors, path: Path, spec: any, 
 /** Only of pods: old templates may hold such images. */
 export function checkImageSpace(errors: Errors, path: Path, container: any): void {
   const image: string = container.image ?? '';
-  if (image.trim().length === image.length) return;
-  errors.push(invalid(path.child('image'), image, 'must not have leading or trailing whitespace'));
+  if (trimSpace(image).length === image.length) return;
+  errors.push(ratcheted(invalid(path.child('image'), image, 'must not have leading or trailing whitespace')));
 }

@@ -1,7 +1,8 @@
 /** Rules of a pod's names: dnsConfig, hostAliases, and the addresses in them. */
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, underscoredSubdomain } from '../../meta/names.js';
-import { BAD_IP, isIp } from '../networking/ip-rules.js';
+import { looseIp } from '../networking/ip-rules.js';
+import { ratcheted } from '../ratcheting.js';
 import type { Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
@@ -11,7 +12,7 @@ const SEARCHES_MAX = 32;
 const SEARCH_CHARS_MAX = 2048;
 
 export function checkAddress(errors: Errors, path: Path, address = ''): void {
-  if (!isIp(address)) errors.push(invalid(path, address, BAD_IP));
+  for (const why of looseIp(address)) errors.push(ratcheted(invalid(path, address, why)));
 }
 
 function checkSearches(errors: Errors, path: Path, searches: readonly string[]): void {

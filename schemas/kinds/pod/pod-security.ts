@@ -1,6 +1,8 @@
 /** Rules of the security contexts of pods and containers. */
+import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notSupported, required, tooLong } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
+import { ratcheted } from '../ratcheting.js';
 import { checkDescendingPath, checkId, checkIds, checkOneOf, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { checkWindowsOptions, eachContainer } from './pod-windows.js';
@@ -51,7 +53,8 @@ function checkAppArmorLocalhost(errors: Errors, path: Path, profile: string | un
     errors.push(required(path, 'must be set when AppArmor type is Localhost'));
     return;
   }
-  if (profile.trim() !== profile) errors.push(invalid(path, profile, 'must not be padded with whitespace'));
+  if (trimSpace(profile) !== profile)
+    errors.push(ratcheted(invalid(path, profile, 'must not be padded with whitespace')));
   if (profile.length > APPARMOR_PATH_MAX) errors.push(tooLong(path, '', APPARMOR_PATH_MAX));
 }
 

@@ -1,8 +1,10 @@
 /** What may change in a pod that exists: nearly nothing. */
 import type { FieldError } from '../../errors.js';
+import { trimSpace } from '../../go/strings.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { rangeMessage } from '../../meta/names.js';
+import { ratcheted } from '../ratcheting.js';
 import { checkPodAnnotationUpdate } from './pod-annotations.js';
 import { differencesOf } from './pod-differences.js';
 import { type Errors, INT32_MAX } from './pod-field-rules.js';
@@ -30,7 +32,8 @@ function checkContainerImages(
   next.forEach(({ image = '' }, i) => {
     const at = path.index(i).child('image');
     if (!image) errors.push(required(at));
-    if (image.trim() !== image) errors.push(invalid(at, image, 'must not have leading or trailing whitespace'));
+    if (trimSpace(image) !== image)
+      errors.push(ratcheted(invalid(at, image, 'must not have leading or trailing whitespace')));
   });
   return true;
 }

@@ -8,7 +8,7 @@ export interface Mechanism<Question = unknown> {
   /** Also of the file with the recorded answers. */
   readonly name: string;
   /** The folder of the Go program that is asked; `go` where absent. */
-  readonly program?: 'go' | 'kubelet';
+  readonly program?: 'go' | 'kubelet' | 'syntax';
   /** So many are recorded. */
   readonly cases: number;
   /** The same question for the same number for ever: recorded answers depend on it. */

@@ -4,6 +4,7 @@ import { builtInObjects } from './questions/built-in-objects.js';
 import { createdObjects } from './questions/created-objects.js';
 import { customObjects } from './questions/custom-objects.js';
 import { driverVolumes } from './questions/driver-volumes.js';
+import { goSyntax } from './questions/go-syntax.js';
 import { cleanedImages, evictions } from './questions/machine-care.js';
 import { manifestFiles } from './questions/manifest-files.js';
 import { correctedStarts, environments, variableFiles } from './questions/node-environment.js';
@@ -59,4 +60,5 @@ export const mechanisms: readonly Mechanism<any>[] = [
   evictions,
   cleanedImages,
   driverVolumes,
+  ...goSyntax,
 ];

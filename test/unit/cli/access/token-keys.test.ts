@@ -33,8 +33,8 @@ test('keys come from files of any kind, and what is of no use is refused with it
     ],
   ] as const)
     t.throws(() => tokenRules({ serviceAccountSigningKeyFile: name }), { message: `${flag} ${name}: ${why}` });
-  t.throws(() => tokenRules({ serviceAccountIssuer: ['https:/x y'] }), {
-    message: '--service-account-issuer https:/x y: it is no URL',
+  t.throws(() => tokenRules({ serviceAccountIssuer: ['https://x y'] }), {
+    message: '--service-account-issuer https://x y: it is no URL',
   });
   t.is(tokenRules({ serviceAccountMaxTokenExpiration: '24h' }).secondsMax, 86_400);
   t.throws(() => tokenRules({ serviceAccountMaxTokenExpiration: '5m' }), {

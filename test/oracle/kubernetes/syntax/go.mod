@@ -1,0 +1,9 @@
+module troupe/syntax-answers
+
+go 1.26.0
+
+require (
+	github.com/robfig/cron/v3 v3.0.1
+	k8s.io/apimachinery v0.36.8
+	k8s.io/kube-openapi v0.0.0-20260317180543-43fb72c5454a
+)
