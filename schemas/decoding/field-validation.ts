@@ -1,4 +1,5 @@
 /** Kubernetes' field validation: what becomes of unknown and duplicate fields. */
+import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
 import { cannotBeHandled } from './body-errors.js';
 import type { BodyType } from './body-type.js';
@@ -7,7 +8,7 @@ import type { BodyFormat } from './media-types.js';
 export interface Decoded {
   /** Without unknown fields and in canonical form, with apiVersion and kind if its type has them. Neither defaulted nor validated. */
   object: any;
-  /** Such as `unknown field "spec.foo"`, for Warning headers. Only with `Warn`. */
+  /** Such as `unknown field "spec.foo"`, for Warning headers. Unknown fields are named only with `Warn`. */
   warnings: readonly string[];
 }
 
@@ -36,7 +37,8 @@ export function underValidation(
   mode: FieldValidation,
   problems: readonly string[],
 ): Decoded {
-  if (mode === 'Ignore' || problems.length === 0) return { object, warnings: none };
-  if (mode === 'Warn') return { object, warnings: problems };
+  const dropped = droppedFieldWarnings(object);
+  if (mode === 'Ignore' || problems.length === 0) return { object, warnings: dropped };
+  if (mode === 'Warn') return { object, warnings: [...problems, ...dropped] };
   throw cannotBeHandled(object, type, `strict decoding error: ${problems.join(', ')}`);
 }

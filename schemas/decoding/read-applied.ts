@@ -1,5 +1,6 @@
 /** The bodies of server-side apply: YAML, of which JSON is a part. */
 import { BadRequestError } from '../errors.js';
+import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
 import type { Decoded } from './field-validation.js';
 import { parseJson } from './parse-json.js';
@@ -9,7 +10,6 @@ import type { ParsedText } from './slow-json.js';
 const OPEN_BRACE = 0x7b;
 /** No type nests so deep, and the functions that merge objects must not run out of stack. */
 const DEPTH_MAX = 200;
-const none: string[] = [];
 
 /** Whether the object fits its kind is for checkApplied() to say. Throws BadRequestError. */
 export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
@@ -20,10 +20,11 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
     );
   if (isDeeper(value, DEPTH_MAX)) throw new BadRequestError('error decoding YAML: exceeded max depth');
   const object = value ?? {};
-  if (duplicates.length === 0 || mode === 'Ignore') return { object, warnings: none };
+  const dropped = droppedFieldWarnings(object);
+  if (duplicates.length === 0 || mode === 'Ignore') return { object, warnings: dropped };
   const why = `error converting YAML to JSON: yaml: unmarshal errors:\n${duplicates.map(repeatedKey).join('\n')}`;
   if (mode === 'Strict') throw new BadRequestError(`error strict decoding YAML: ${why}`);
-  return { object, warnings: [why] };
+  return { object, warnings: [why, ...dropped] };
 }
 
 /** The JSON parser gives the paths of duplicates, the YAML parser whole sentences. */
