@@ -1,5 +1,5 @@
 /** `npm run down`: ends the cluster of a data folder and removes what it has on this machine. */
-import { existsSync, readdirSync, realpathSync, rmdirSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { mountsBelow } from '../node-agent/volumes/mounts.js';
@@ -7,6 +7,7 @@ import type { RootWork } from '../node-agent/root-work/root-tasks.js';
 import { commandLine, dataFlag, shownPath } from './command-line.js';
 import { claimsWithVolumes, deletionOrder, isClusterFolder, isOwn, refuseForeign } from './data-folder.js';
 import { DockerTraces } from './docker-traces.js';
+import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from './fleet/machine-directories.js';
 import { Progress } from './progress.js';
 import { agreed, isAnybodyThere } from './question.js';
 import { type RunFile, removeRunFile, runningCluster } from './run-file.js';
@@ -86,9 +87,16 @@ function whatStays(dataFolder: string): string {
 async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string> {
   const names = readdirSync(dataFolder);
   const own = deletionOrder(names).map((name) => path.join(dataFolder, name));
+  // The store has the cluster's keys, so it is emptied also where it is a mount point or a link to another disk.
+  const store = path.join(dataFolder, 'store');
+  const isStoreElsewhere =
+    existsSync(store) && (lstatSync(store).isSymbolicLink() || isMountPoint(realpathSync(store)));
+  if (isStoreElsewhere) own.splice(own.indexOf(store), 1);
   await refuseMounts(own);
+  const left = isStoreElsewhere ? emptyDirectory(store) : [];
+  if (left.length > 0) throw new Error(left.join('; '));
   for (const file of own) await asRoot({ kind: 'remove', path: file });
-  const others = names.filter((name) => !isOwn(name));
+  const others = names.filter((name) => !isOwn(name) && name !== LOST_AND_FOUND);
   if (others.length > 0)
     return `The cluster is deleted. In ${shownPath(dataFolder)} stays what isn't its: ${others.join(', ')}.`;
   return removedEmpty(dataFolder)
@@ -108,7 +116,7 @@ function removedEmpty(folder: string): boolean {
 
 /** What is mounted inside belongs to others and would be deleted as well. */
 async function refuseMounts(paths: readonly string[]): Promise<void> {
-  const inside = (await Promise.all(paths.map((one) => mountsBelow(realpathSync(one))))).flat();
+  const inside = (await Promise.all(paths.map((one) => mountsBelow(one)))).flat();
   if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
 }
 

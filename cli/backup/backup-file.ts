@@ -5,7 +5,8 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import type { AuditFiles } from '../fleet/fleet-folder.js';
+import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import type { AuditFiles } from '../fleet/audit-files.js';
 
 /** Those that a new first machine needs, so that whoever trusted the old one trusts it. */
 export const keptSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
@@ -22,6 +23,8 @@ export interface BackupFacts {
   readonly machines: readonly MachineRecord[];
   readonly secrets: Readonly<Record<(typeof keptSecrets)[number], string>>;
   readonly audit?: AuditFiles;
+  /** Absent in a backup of a release without settings. */
+  readonly settings?: FleetSettings;
 }
 
 export interface Backup {

@@ -39,7 +39,11 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     };
     const format = await withFormat(storeAccess(options), (store) => store.inUse());
     const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
-    await writeBackup(path.join(own, 'whole'), { ...facts, audit: folder.readAudit() }, copy);
+    await writeBackup(
+      path.join(own, 'whole'),
+      { ...facts, audit: folder.readAudit(), settings: folder.readSettings() },
+      copy,
+    );
     renameDurablySync(path.join(own, 'whole'), file);
   } finally {
     rmSync(own, { recursive: true });

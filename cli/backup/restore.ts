@@ -1,6 +1,6 @@
 /** `troupe restore FILE`: this machine becomes the first one of the cluster that a backup has. */
 import { execFile } from 'node:child_process';
-import { createReadStream, createWriteStream, rmSync, writeFileSync } from 'node:fs';
+import { createReadStream, createWriteStream, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { promisify } from 'node:util';
@@ -15,7 +15,8 @@ import { prepareMachine, startMachine } from '../fleet/begin-machine.js';
 import { keepCertificates } from '../fleet/fleet-authority.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { eraOf } from '../fleet/fleet-news.js';
-import { type BeginOptions, firstToken, fleetOf, refuse } from '../fleet/init.js';
+import { type BeginOptions, firstToken, fleetOf, recordSettings, refuse } from '../fleet/init.js';
+import { emptyDirectory } from '../fleet/machine-directories.js';
 import { planMachine, summaryOf } from '../fleet/machine-plan.js';
 import { ownProcesses } from '../fleet/own-keys.js';
 import { programUsers } from '../fleet/programs.js';
@@ -42,6 +43,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   const plan = await planMachine({
     ...options,
     ...fleet,
+    newFleet: fleet,
     folder: folder.folder,
     name: fleet.machine,
     isControl: true,
@@ -74,10 +76,12 @@ function fleetAfter({ fleet: before }: BackupFacts, options: RestoreOptions): Fl
 function writeFolder(folder: FleetFolder, facts: BackupFacts, fleet: Fleet, runtime: string): void {
   const clock = new SystemClock();
   for (const name of keptSecrets) folder.writeSecret(name, facts.secrets[name]);
-  folder.writeAudit(facts.audit);
+  if (facts.settings) folder.writeSettings(facts.settings);
+  else folder.writeAudit(facts.audit);
   keepCertificates(folder, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
-  const own = { ...fleet.controlMachines[0]!, since, ...ownProcesses(folder.folder, true, runtime) };
+  const settings = recordSettings(facts.machines.find(({ name }) => name === fleet.machine)?.settings ?? {});
+  const own = { ...fleet.controlMachines[0]!, since, ...ownProcesses(folder.folder, true, runtime), ...settings };
   const others = facts.machines.filter(({ name, address }) => address === undefined && name !== own.name);
   folder.writeMachines([own, ...others]);
   folder.isDecided = true;
@@ -99,7 +103,7 @@ async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): P
     await run('chown', ['-R', `${programUsers.redis}:`, own]);
     flushTreeSync(own);
   } catch (error) {
-    rmSync(data, { recursive: true }); // It was made above.
+    emptyDirectory(data); // It was empty before, and may be a mount point.
     const { stdout, message } = error as Error & { stdout?: string };
     const why = stdout?.trim().split('\n').at(-1) || message;
     throw new Error(

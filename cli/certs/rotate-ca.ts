@@ -9,6 +9,8 @@ import { hasKeepers } from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../cluster/follow-authority.js';
 import { commandLine } from '../command-line.js';
 import { type EncryptionOptions, encryptionOf } from '../encryption.js';
+import { FleetFolder } from '../fleet/fleet-folder.js';
+import { encryptionConfigOf } from '../fleet/programs.js';
 import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../fleet/store-access.js';
 import { type ProcessPorts, processPorts } from '../process-ports.js';
 import { Progress } from '../progress.js';
@@ -67,11 +69,13 @@ function assertFollowed(access: StoreAccess, step: RotationStep | undefined): Pr
 
 async function withRecords<T>(
   access: StoreAccess,
-  options: EncryptionOptions,
+  options: RotateOptions,
   ports: ProcessPorts,
   work: (store: RedisStore) => Promise<T>,
 ): Promise<T> {
-  const encryption = await encryptionOf(options);
+  const encryption = await encryptionOf({
+    encryptionConfig: options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetFolder(options.fleet))),
+  });
   // A step that the next master lacked would take the new key from those who have certificates of it.
   const durability: Durability =
     access.fleet && hasKeepers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };

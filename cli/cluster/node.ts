@@ -3,6 +3,7 @@ import { UpLink } from '../../node-agent/agent/up-link.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../choose-machine.js';
 import { knownClusterId } from '../cluster-id.js';
+import type { NodeRegistrationFlags } from '../commands/node-registration-flags.js';
 import { keepMachine } from '../kept-machine.js';
 import { nodeNamesOf, startMachine } from '../machine.js';
 import { type NetworkSwitch, networkSwitch } from '../machine-network.js';
@@ -19,7 +20,7 @@ import { type ClusterOptions, processName } from './settings.js';
 
 const waitForBusMs = 2_000;
 
-export interface NodeOptions extends ClusterOptions, MachineChoice {
+export interface NodeOptions extends ClusterOptions, MachineChoice, NodeRegistrationFlags {
   readonly data: string;
   readonly network?: NetworkSwitch;
 }
@@ -55,6 +56,7 @@ export function node(options: NodeOptions): Promise<void> {
       serviceRange,
       network,
       isOneOfMany: true,
+      registration: { labels: options.nodeLabels, taints: options.nodeTaints },
     });
     life.ends.push(() => machine.stop());
     (await arriving)?.openAgent(machine.nodeNames);

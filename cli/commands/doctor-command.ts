@@ -1,5 +1,5 @@
 /** `troupe doctor`, whose code is loaded when it is chosen. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import { examples } from '../command-line.js';
 import { folderName, jsonOnly } from './shared-flags.js';
 
@@ -7,7 +7,12 @@ export function addDoctor(program: Command): void {
   program
     .command('doctor')
     .description('Looks for what is open in a running cluster, and names what mends it; fails where something is bad.')
-    .option('--data <dir>', 'its data folder, or that of a gateway', folderName, './.troupe')
+    .option(
+      '--data <dir>',
+      "its data directory, or that of a gateway (default: ./.troupe, or this machine's fleet)",
+      folderName,
+    )
+    .addOption(new Option('--fleet <file>', 'the fleet file of this machine').conflicts('data'))
     .option('--bus <url>', "how the cluster's processes reach NATS, to judge that too")
     .option('--store <url>', 'how they reach Redis')
     .option('-o, --output <format>', 'json', jsonOnly)

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { examples } from '../command-line.js';
-import { withAuditFlags } from './access-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
+import { isNodeSetting, processCommands, withSettings } from './setting-flags.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';
 
 const dataFolder = '/var/lib/troupe-machine';
@@ -13,17 +13,21 @@ const hoursMax = 24 * 7;
 const usesMax = 1_000;
 
 export function addFleet(program: Command): void {
-  withAuditFlags(withCertificateYears(withSharedAddresses(beginning(program.command('init')))))
+  const api = processCommands().up.options.find(({ long }) => long === '--api')!;
+  const init = withCertificateYears(withSharedAddresses(beginning(program.command('init'))))
     .description('Makes this machine the first one of a cluster, and prints the line by which others join.')
     .option('--cluster <name>', "the cluster's name", 'troupe')
     .option('--from <dir>', 'the data folder of a stopped cluster of `troupe up`, which moves in whole', wholeName)
+    .option(api.flags, 'the port of the API on all control-plane nodes (default: 0.0.0.0:6443)', api.parseArg!)
+    .option('--kubeconfig-merge', 'adds the cluster to your own kubeconfig (~/.kube/config, or the one of KUBECONFIG)');
+  withSettings(init)
     .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1', '--from ./.troupe']))
     .action(async (options) =>
       options.from === undefined
         ? (await import('../fleet/init.js')).init(options)
         : (await import('../move-in/move-in.js')).moveIn(options.from, options),
     );
-  beginning(program.command('join'))
+  withSettings(beginning(program.command('join')), ({ flag }) => isNodeSetting(flag))
     .description('Makes this machine one of a cluster; it dials out, and nothing dials in.')
     .argument('<token>', 'what `troupe init` or `troupe machines token` has printed')
     .action(async (token, options) => (await import('../fleet/join.js')).join(token, options));
@@ -44,6 +48,7 @@ export function addFleet(program: Command): void {
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
     .action(async (address, options) => (await import('../fleet/change-address.js')).changeAddress(address, options));
   addMachines(program);
+  addSettings(program);
   addBackup(program);
   addUpgrade(program);
   const store = program
@@ -57,6 +62,37 @@ export function addFleet(program: Command): void {
     .option('--yes', 'without asking', false)
     .option('--address <address>', "this machine's new IP address, if that has changed", ipAddress)
     .action(async (options) => (await import('../fleet/recover-store.js')).recoverStore(options));
+}
+
+function addSettings(program: Command): void {
+  const settings = program
+    .command('settings')
+    .description("Shows and changes a fleet's settings: the flags that `troupe init` and `troupe join` take.")
+    .helpCommand(false);
+  const changing = (command: Command) =>
+    asAdministrator(command)
+      .option('--machine <name>', "changes only this machine's node settings")
+      .option('--dry-run', 'checks the change, and touches nothing', false);
+  onMachine(settings.command('list', { isDefault: true }))
+    .description('Lists the settings, and the revision that each control-plane node runs.')
+    .option('-o, --output <format>', 'json', jsonOnly)
+    .action(async (options) => (await import('../fleet/show-settings.js')).listSettings(options));
+  onMachine(settings.command('get'))
+    .description('Prints the value of a cluster-wide setting, or the content of its file.')
+    .argument('<name>', 'a flag without its dashes, such as encryption-config')
+    .action(async (name, options) => (await import('../fleet/show-settings.js')).getSetting(name, options));
+  withSettings(changing(settings.command('set')))
+    .description('Changes settings, and restarts the processes that use them, one control-plane node at a time.')
+    .addHelpText(
+      'after',
+      examples('settings', ['set --authentication-config oidc.yaml', 'set --machine m2 --node-labels disk=ssd']),
+    )
+    .action(async (options) => (await import('../fleet/change-settings.js')).setSettings(options));
+  changing(settings.command('unset'))
+    .description('Returns settings to their defaults.')
+    .argument('<names...>', 'flags without their dashes, such as load-balancer-pool')
+    .allowUnknownOption()
+    .action(async (names, options) => (await import('../fleet/change-settings.js')).unsetSettings(names, options));
 }
 
 function addUpgrade(program: Command): void {
@@ -162,7 +198,12 @@ const beginning = (command: Command): Command =>
   onMachine(command)
     .option('--name <name>', "this machine's name in the cluster (default: its host name)")
     .option('--address <address>', 'where the other machines reach it (default: its first address)', ipAddress)
-    .option('--data <dir>', 'where its programs keep what they have', wholeName, dataFolder)
+    .option(
+      '--data <dir>',
+      'the data directory; it may exist if it is empty, such as a mount point',
+      wholeName,
+      dataFolder,
+    )
     .addOption(runtimeOption().default('docker'))
     .option('--dry-run', 'shows what would be made, and touches nothing', false);
 

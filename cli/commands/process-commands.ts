@@ -8,6 +8,7 @@ import { withBalancerPool } from './balancer-pool-flag.js';
 import { withEdgePorts } from './edge-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withNodeGrace } from './node-grace-flag.js';
+import { withNodeRegistration } from './node-registration-flags.js';
 import { withPodRangeFlags } from './pod-range-flags.js';
 import { folderName, upTo, withCertificateYears } from './shared-flags.js';
 
@@ -172,7 +173,7 @@ export function addRoles(program: Command): void {
       examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
     )
     .action(async (options) => (await import('../cluster/gateway.js')).gateway(options));
-  withEdgePorts(ofCluster(program.command('node'), false))
+  withNodeRegistration(withEdgePorts(ofCluster(program.command('node'), false)))
     .description("Runs this machine's containers; it dials out to NATS, and nothing dials in.")
     .option('--data <dir>', 'what it keeps: its pods, volumes and log', folderName, './.troupe/node')
     .option(

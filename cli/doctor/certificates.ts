@@ -1,6 +1,8 @@
-/** When certificates end. Pure. */
-import type { X509Certificate } from 'node:crypto';
+/** When certificates expire. */
+import { X509Certificate } from 'node:crypto';
+import type { ClusterClient } from '../k/cluster-client.js';
 import { bad, type Finding, look, ok } from './finding.js';
+import { authorityOf } from './nobody.js';
 
 const dayMs = 86_400_000;
 /** From then on a start makes new ones. */
@@ -18,4 +20,22 @@ export function endOf(name: string, certificate: X509Certificate, nowMs: number,
   if (days < 0) return bad(about, `ended ${-days} days ago`, mend);
   const says = `ends in ${days} days`;
   return days < soonDays ? look(about, says, mend) : ok(about, says);
+}
+
+/** The certificates of the client's kubeconfig, and the one that the server presented. */
+export function certificateFindings(
+  client: ClusterClient,
+  served: X509Certificate | undefined,
+  renew: string,
+): Finding[] {
+  const ca = authorityOf(client.config.getCurrentCluster());
+  const own = client.config.getCurrentUser()?.certData;
+  const certificates: [string, X509Certificate | undefined][] = [
+    ['authority', ca && new X509Certificate(ca)],
+    ['API server', served],
+    ['administrator', own ? new X509Certificate(Buffer.from(own, 'base64')) : undefined],
+  ];
+  return certificates.flatMap(([name, certificate]) =>
+    certificate ? [endOf(name, certificate, Date.now(), renew)] : [],
+  );
 }

@@ -1,20 +1,22 @@
 /** `troupe doctor`: what a careful administrator checks by hand, each with what mends it. Changes nothing. */
-import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../command-line.js';
+import { FleetFolder } from '../fleet/fleet-folder.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import { runningCluster } from '../run-file.js';
 import { accessFindings } from './access.js';
-import { endOf } from './certificates.js';
+import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';
 import type { Finding, Verdict } from './finding.js';
 import { type Flags, flagFindings } from './flags.js';
-import { askAsNobody, authorityOf } from './nobody.js';
+import { askAsNobody } from './nobody.js';
 import { serverFindings } from './servers.js';
 
 export interface DoctorOptions {
-  readonly data: string;
+  readonly data?: string;
+  readonly fleet?: string;
   readonly output?: string;
   /** For a cluster of several processes. */
   readonly bus?: string;
@@ -22,7 +24,14 @@ export interface DoctorOptions {
 }
 
 /** The exit code is 1 where something is bad. Throws one line where no cluster runs. */
-export async function doctor({ data, output, bus, store }: DoctorOptions): Promise<void> {
+export async function doctor(options: DoctorOptions): Promise<void> {
+  const { data = defaultData, output, bus, store } = options;
+  const fleet = chosenFleet(options);
+  if (fleet) {
+    if ((bus ?? store) !== undefined)
+      throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
+    return report(await (await import('./fleet.js')).fleetFindings(fleet), output, '');
+  }
   const folder = path.resolve(data);
   const run = runningCluster(folder);
   refuseStopped(folder, run !== undefined);
@@ -33,16 +42,30 @@ export async function doctor({ data, output, bus, store }: DoctorOptions): Promi
     const findings = [
       ...(await accessFindings(client, nobody.status, start)),
       ...(run?.flags ? flagFindings(run.flags, start) : []),
-      ...certificateFindings(client, nobody.certificate, start()),
+      ...certificateFindings(
+        client,
+        nobody.certificate,
+        `stop the cluster and start it again, which makes a new one: ${start()}`,
+      ),
       ...fileFindings(folder),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
     ];
-    print(findings, output);
+    report(findings, output, ' For other flags stop the cluster first; its state stays.');
     if (!run) process.stderr.write(elsewhere);
-    if (findings.some(({ verdict }) => verdict === 'bad')) process.exitCode = 1;
   } finally {
     client.close();
   }
+}
+
+const defaultData = './.troupe';
+
+/** This machine's fleet, unless the options or a cluster that runs from the current directory mean another cluster. */
+function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetFolder | undefined {
+  const folder = new FleetFolder(fleet ?? FLEET_FILE);
+  if (fleet !== undefined) return folder;
+  if (!folder.exists) return undefined;
+  if (data !== undefined) return path.resolve(data) === folder.read().data ? folder : undefined;
+  return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : folder;
 }
 
 /** Kept by the data folder, so no start need say them again. */
@@ -68,27 +91,14 @@ function refuseStopped(folder: string, runs: boolean): void {
   throw new Error(`no cluster runs from ${shownPath(folder)}: ${commandLine('up', dataFlag(folder))} starts one`);
 }
 
-function certificateFindings(client: ClusterClient, served: X509Certificate | undefined, start: string): Finding[] {
-  const ca = authorityOf(client.config.getCurrentCluster());
-  const own = client.config.getCurrentUser()?.certData;
-  const renew = `stop the cluster and start it again, which makes a new one: ${start}`;
-  const certificates: [string, X509Certificate | undefined][] = [
-    ['authority', ca && new X509Certificate(ca)],
-    ['API server', served],
-    ['administrator', own ? new X509Certificate(Buffer.from(own, 'base64')) : undefined],
-  ];
-  return certificates.flatMap(([name, certificate]) =>
-    certificate ? [endOf(name, certificate, Date.now(), renew)] : [],
-  );
-}
-
 /** Looks at the folder and its kubeconfig: whoever can't enter the folder reads nothing in it. */
 function fileFindings(folder: string): Finding[] {
   const found = [modeFinding('data folder', folder), modeFinding('kubeconfig', path.join(folder, 'admin.kubeconfig'))];
   return found.filter((finding) => finding !== undefined);
 }
 
-function print(findings: readonly Finding[], output: string | undefined): void {
+function report(findings: readonly Finding[], output: string | undefined, advice: string): void {
+  if (findings.some(({ verdict }) => verdict === 'bad')) process.exitCode = 1;
   if (output === 'json') {
     process.stdout.write(`${JSON.stringify(findings, undefined, 2)}\n`);
     return;
@@ -96,7 +106,5 @@ function print(findings: readonly Finding[], output: string | undefined): void {
   for (const { verdict, about, says, mend } of findings)
     process.stdout.write(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. To mend it: ${mend}` : ''}\n`);
   const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
-  process.stdout.write(
-    `\n${count('bad')} bad, ${count('look')} to look at, ${count('ok')} ok. For other flags stop the cluster first; its state stays.\n`,
-  );
+  process.stdout.write(`\n${count('bad')} bad, ${count('look')} to look at, ${count('ok')} ok.${advice}\n`);
 }

@@ -52,7 +52,7 @@ export async function startMachine({ fleet, data, runtime, progress }: Beginning
   if (runtime !== '') line.push('--runtime', runtime);
   makeFolder(data, 0o711);
   if (hasSystemd()) {
-    writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line]), 0o644);
+    writeFileAtomicSync(unitFile, machineUnit([process.execPath, ...line], data), 0o644);
     await runVisibly('systemctl', ['daemon-reload']);
     await runVisibly('systemctl', ['enable', '--now', path.basename(unitFile)]);
   } else {

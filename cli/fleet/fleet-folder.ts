@@ -4,18 +4,10 @@ import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
-import { type Fleet, fleetIn, secretsBeside } from '../../schemas/fleet/machines.js';
+import { type Fleet, fleetIn, ownControl, secretsBeside } from '../../schemas/fleet/machines.js';
+import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../command-line.js';
-
-/** What control machines have where an audit log is kept. The first has the flags of hosts and gateways, one in each line. */
-export const auditFiles = {
-  flags: 'audit.flags',
-  policy: 'audit-policy.yaml',
-  webhook: 'audit-webhook.kubeconfig',
-} as const;
-
-/** Texts by these names. */
-export type AuditFiles = Readonly<Record<string, string>>;
+import { type AuditFiles, auditFiles, settingsInAuditFiles, splitAuditFiles } from './audit-files.js';
 
 export class FleetFolder {
   readonly folder: string;
@@ -74,7 +66,43 @@ export class FleetFolder {
     for (const name of Object.values(auditFiles)) {
       const text = files[name];
       if (text !== undefined) writeFileAtomicSync(path.join(this.folder, name), text, 0o600);
+      else rmSync(path.join(this.folder, name), { force: true });
     }
+  }
+
+  /** A cluster of a release without settings has only its audit files and its authorization mode. */
+  readSettings(): FleetSettings {
+    const audit = settingsInAuditFiles(this.readAudit());
+    const stored = existsSync(this.#settings) ? this.#storedSettings() : this.#settingsOfFleetFile();
+    return { ...stored, flags: { ...stored.flags, ...audit.flags }, files: { ...stored.files, ...audit.files } };
+  }
+
+  /** The revision is written last, so an interrupted change is fetched again. */
+  writeSettings(settings: FleetSettings): void {
+    const { audit, rest } = splitAuditFiles(settings);
+    this.writeAudit(audit);
+    writeFileAtomicSync(this.#settings, `${JSON.stringify({ ...settings, ...rest }, undefined, 2)}\n`, 0o600);
+  }
+
+  #storedSettings(): FleetSettings {
+    const text = readFileSync(this.#settings, 'utf8');
+    try {
+      const settings: unknown = JSON.parse(text);
+      if (isFleetSettings(settings)) return settings;
+    } catch {
+      // The parser's message would quote the file, which has keys.
+    }
+    throw new Error(`${this.#settings} is damaged: copy it from a control-plane node, or restore a backup`);
+  }
+
+  #settingsOfFleetFile(): FleetSettings {
+    const fleet = this.read();
+    const mode = ownControl(fleet) && fleet.authorizationMode;
+    return { revision: 0, flags: mode ? { '--authorization-mode': [mode] } : {}, files: {} };
+  }
+
+  get #settings(): string {
+    return path.join(this.folder, 'settings.json');
   }
 
   /** All machines, as they were when the store was last read: servers start before it can be. */

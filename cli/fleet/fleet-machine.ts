@@ -28,6 +28,7 @@ import { JoinDesk } from './join-desk.js';
 import { describeLostAddress } from './own-address.js';
 import { programsOf } from './programs.js';
 import { hostIn } from './server-files.js';
+import { SettingsFollower } from './settings-follower.js';
 import type { Supervisor } from './supervisor.js';
 
 const checkEveryMs = 10_000;
@@ -68,6 +69,8 @@ export class FleetMachine {
       await Promise.race([this.#askOthers(), sleep(life.clock, othersAnswerMs)]);
       void this.#watchOthers();
     }
+    const settings = new SettingsFollower(folder, life, () => this.#arrange());
+    await settings.start();
     await this.#arrange();
     life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // It was said.
     void this.#watchClockAndAddress();
@@ -75,7 +78,7 @@ export class FleetMachine {
     const { clock, logger } = life;
     const joined = async () => void (await this.#withRecords((records) => this.#learn(records)));
     const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
-    this.#desk = new JoinDesk({ folder, fleet: () => this.#fleet, records, joined, clock, logger });
+    this.#desk = new JoinDesk({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
     await this.#desk.start();
     life.ends.push(() => this.#desk?.stop());
     void this.#follow();

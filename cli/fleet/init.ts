@@ -5,13 +5,16 @@ import { hostname } from 'node:os';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
-import type { AuditFlags } from '../access/audit-flags.js';
+import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import { chooseServiceRange } from '../choose-service-range.js';
 import { assertClusterName } from '../cluster/settings.js';
 import { commandLine } from '../command-line.js';
+import { settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
 import { ClusterClient } from '../k/cluster-client.js';
 import { Progress } from '../progress.js';
+import { askedServiceRanges } from '../service-ranges.js';
 import { prepareMachine, startMachine } from './begin-machine.js';
-import { auditFilesOf } from './fleet-audit.js';
+import { checkSettings } from './check-settings.js';
 import { authorityHash, keepCertificates } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
@@ -19,6 +22,9 @@ import { newToken } from './join-tokens.js';
 import { planMachine, summaryOf } from './machine-plan.js';
 import { interfaceOf, ownAddress } from './own-address.js';
 import { ownProcesses } from './own-keys.js';
+import { pickSettings } from './process-settings.js';
+import { embedFiles } from './setting-files.js';
+import { poolProblems } from './shared-addresses.js';
 
 export interface BeginOptions {
   readonly fleet: string;
@@ -29,8 +35,10 @@ export interface BeginOptions {
   readonly dryRun?: boolean;
 }
 
-export interface InitOptions extends BeginOptions, AuditFlags {
+export interface InitOptions extends BeginOptions, SettingOptions {
   readonly cluster: string;
+  readonly api?: { readonly host: string; readonly port: number };
+  readonly kubeconfigMerge?: boolean;
   readonly storeAddress?: string;
   readonly apiAddress?: string;
   readonly certificateYears?: number;
@@ -65,39 +73,47 @@ export const init = (options: InitOptions): Promise<void> => beginFleet(fleetOf(
 export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: Contents): Promise<void> {
   const progress = new Progress();
   assertClusterName(options.cluster);
-  const audit = auditFilesOf(options);
+  const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
+  await checkSettings(settings, options.settings);
+  if (!contents) await checkServiceRange(settings);
   const folder = new FleetFolder(options.fleet);
   const plan = await planMachine({
     ...options,
     ...fleet,
+    newFleet: fleet,
     folder: folder.folder,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
-  refuse([...plan.problems, ...(contents?.problems ?? [])]);
+  refuse([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
   progress.say(
     `${fleet.machine} (${address}) becomes the first machine of the cluster ${fleet.cluster}:\n${summaryOf(plan)}`,
   );
   if (contents) progress.say(contents.notice);
+  const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
+  if (isHalfShared) progress.say('Warning: high availability needs both --store-address and --api-address.');
   if ((options.certificateYears ?? 1) > 1)
     progress.say(`Whoever steals a key of this cluster can use it for up to ${options.certificateYears} years.`);
   if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
   await prepareMachine(plan, folder.folder, progress);
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
+  const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
+  const { flags: own } = pickSettings(settings, isPerMachine);
+  // Without its settings the machine would run with the defaults, so they are written first.
+  folder.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
   folder.write(fleet);
-  folder.writeAudit(audit);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
     folder.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
   keepCertificates(folder, fleet, ports);
   const since = new Date(ports.clock.now()).toISOString();
-  folder.writeMachines([
-    { name: fleet.machine, address, since, ...ownProcesses(folder.folder, true, options.runtime) },
-  ]);
+  const processes = ownProcesses(folder.folder, true, options.runtime);
+  folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
   const token = await firstToken(folder, fleet, ports);
+  if (options.kubeconfigMerge) await (await import('../kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
   process.stdout.write(`
 The cluster ${fleet.cluster} runs.
 
@@ -112,6 +128,34 @@ On each further machine that runs pods, within an hour:
 `);
 }
 
+/** The part of a machine's record that has its own settings. */
+export const recordSettings = (settings: SettingFlags): { settings?: SettingFlags } =>
+  Object.keys(settings).length > 0 ? { settings } : {};
+
+/** A cluster that moves in keeps its mode, unless a flag chooses another. */
+function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }: Fleet): SettingFlags {
+  return mode === undefined || '--authorization-config' in flags ? flags : { '--authorization-mode': [mode], ...flags };
+}
+
+/** Throws where this machine has a network in the range, as the first host would. */
+async function checkServiceRange({ flags }: SettingValues): Promise<void> {
+  const asked = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
+  if (asked !== undefined) await chooseServiceRange({ asked, progress: { say: () => {} } });
+}
+
+/** The port of `--api`. Throws one line for an address or a port that a fleet cannot use. */
+function apiPortOf({ api }: InitOptions): number {
+  if (!api) return fleetPorts.api;
+  if (!['', '0.0.0.0'].includes(api.host))
+    throw new Error(
+      `--api ${api.host}: the API of a fleet listens on all addresses; write --api 0.0.0.0:${api.port}, and use --api-address for a shared address`,
+    );
+  const { api: _, ...others } = fleetPorts;
+  if (api.port < 1024 || [...Object.values(others), others.keeper + 1].includes(api.port))
+    throw new Error(`--api: choose a port from 1024 up that the fleet does not use itself, not ${api.port}`);
+  return api.port;
+}
+
 /** Of a cluster that begins on this machine. Throws one line where an address can't be. */
 export function fleetOf(options: InitOptions): Fleet {
   const { cluster, name, address, data, storeAddress, apiAddress } = options;
@@ -119,7 +163,7 @@ export function fleetOf(options: InitOptions): Fleet {
   const own = ownAddress(address);
   const addresses = [own, storeAddress, apiAddress].flatMap((one) => one ?? []);
   if (new Set(addresses).size < addresses.length)
-    throw new Error('--store-address and --api-address are two further addresses, which no machine has');
+    throw new Error(`--store-address and --api-address must be two unused addresses, other than this machine's ${own}`);
   const clusterId = randomBytes(8).toString('hex');
   const controlMachines = [{ name: machine, address: own }];
   const shared = (name: string | undefined) => (name ? { address: name, interface: interfaceOf(own) } : undefined);
@@ -129,7 +173,7 @@ export function fleetOf(options: InitOptions): Fleet {
     clusterId,
     machine,
     controlMachines,
-    ports: fleetPorts,
+    ports: { ...fleetPorts, api: apiPortOf(options) },
     data,
     storeAddress: shared(storeAddress),
     apiAddress: shared(apiAddress),

@@ -15,6 +15,9 @@ import { FACTS_WAITERS_MAX, FactsFeed } from './facts-feed.js';
 import type { FleetFolder } from './fleet-folder.js';
 import { type FleetRecords, nextJoinTime } from './fleet-records.js';
 import type { FleetFacts, JoinAnswer, JoinRequest, TokenRecord } from './join-messages.js';
+import { settingsRefusal, workerSettings } from './join-settings.js';
+import { answerSettings } from './settings-endpoint.js';
+import type { SettingsFollower } from './settings-follower.js';
 import { afterUse, whyRefused } from './token-rules.js';
 import { letVoterIn } from './voters.js';
 
@@ -29,6 +32,7 @@ export interface DeskParts {
   readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
   /** Resolves when this machine's servers know who has joined. */
   readonly joined: () => Promise<void>;
+  readonly settings: SettingsFollower;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -41,6 +45,8 @@ interface Admitted {
 
 /** Its message is for the machine that asked. */
 class RefusedError extends Error {}
+/** Another token would not help. */
+class SettingsMismatchError extends Error {}
 
 export class JoinDesk {
   readonly #server: Server;
@@ -85,19 +91,22 @@ export class JoinDesk {
         await this.feed.waitForChange(request, response);
         return void say(200, this.#facts());
       }
+      const { folder, settings } = this.parts;
+      if (url?.startsWith('/settings')) return void say(...(await answerSettings(request, folder, settings)));
       if (method !== 'POST' || url !== '/join')
         return void say(404, { message: 'machines join here, by `troupe join`' });
       say(200, await this.#join(await bodyOf(request)));
     } catch (error) {
       const { message } = error as Error;
       if (error instanceof RefusedError) return void say(403, { message });
+      if (error instanceof SettingsMismatchError) return void say(409, { message });
       this.parts.logger.warn({ error: message }, 'a machine could not join');
       say(503, { message: `the control plane can't let machines in just now (${message}): try again in a moment` });
     }
   }
 
   #facts(): FleetFacts {
-    return { authorityPem: this.parts.folder.secret('ca'), fleet: this.parts.fleet() };
+    return { authorityPem: this.parts.folder.secret('ca'), fleet: this.parts.fleet(), hasSettings: true };
   }
 
   async #join(request: JoinRequest): Promise<JoinAnswer> {
@@ -107,7 +116,9 @@ export class JoinDesk {
     const joinsVoters = isControl && replaces !== undefined && hasKeepers(this.parts.fleet());
     if (joinsVoters) await letVoterIn(machine.name, this.parts);
     logger.info({ machine: machine.name, token: request.id, isControl }, 'a machine has joined');
-    if (!isControl) return this.#facts();
+    const settings = folder.readSettings();
+    if (!isControl)
+      return { ...this.#facts(), settings: workerSettings(settings, this.parts.fleet(), machine.settings) };
     const secrets = {
       caKey: folder.secret('caKey'),
       redisAdmin: folder.secret('redisAdmin'),
@@ -115,7 +126,7 @@ export class JoinDesk {
       machines: folder.readMachines(),
       audit: folder.readAudit(),
     };
-    return { ...this.#facts(), joinsVoters, secrets };
+    return { ...this.#facts(), joinsVoters, secrets, settings };
   }
 
   async #admit(records: FleetRecords, request: JoinRequest): Promise<Admitted> {
@@ -126,9 +137,16 @@ export class JoinDesk {
     const { isControl, replaces } = token.value;
     const { value: all } = await records.machines();
     const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.parts.clock.now()));
+    const mismatch = settingsRefusal(request, isControl, this.parts.folder.readSettings(), this.parts.fleet());
+    if (mismatch !== undefined) throw new SettingsMismatchError(mismatch);
     const there = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (there) {
-      if (JSON.stringify(there.value.keys) === JSON.stringify(machine.keys)) return { isControl, replaces, machine };
+      if (JSON.stringify(there.value.keys) === JSON.stringify(machine.keys)) {
+        // The machine repeats an interrupted join, perhaps with other settings.
+        const again = { ...there.value, settings: machine.settings };
+        const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, there.version);
+        return isStored ? { isControl, replaces, machine } : this.#admit(records, request);
+      }
       if (replaces !== machine.name)
         throw new RefusedError(
           `the cluster has a machine ${machine.name} already: \`troupe machines replace ${machine.name}\` on a control machine lets this one take its place, --name gives it another name`,
@@ -160,8 +178,8 @@ function isNodeOf(machine: MachineRecord, name: string): boolean {
 
 /** What the token's role allows, and no more. */
 function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): MachineRecord {
-  const { name, address, simulated, keys } = machine;
-  const agents = { name, since, ...(simulated !== undefined && { simulated }) };
+  const { name, address, simulated, settings, keys } = machine;
+  const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
   const record = isControl ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
   if (!isRecord(record as MachineRecord)) throw new RefusedError('its request names no machine, or no keys');
   return record as MachineRecord;

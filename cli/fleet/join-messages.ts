@@ -1,7 +1,8 @@
 /** What a machine that joins and a control machine tell each other, over HTTPS. */
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import type { AuditFiles } from './fleet-folder.js';
+import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import type { AuditFiles } from './audit-files.js';
 
 /** What every machine of the cluster knows, whoever asks. */
 export interface FleetFacts {
@@ -9,12 +10,18 @@ export interface FleetFacts {
   readonly authorityPem: string;
   /** As the control machine has it that answers. */
   readonly fleet: Fleet;
+  /** Absent in a release without settings. */
+  readonly hasSettings?: boolean;
 }
 
 export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
   readonly machine: Omit<MachineRecord, 'since'>;
+  /** The settings that its version can apply. Absent in a release without settings. */
+  readonly knownFlags?: readonly string[];
+  /** Hashes of the control plane settings that were given to `join`, which must be the cluster's. */
+  readonly expectedSettings?: Readonly<Record<string, string>>;
 }
 
 /** Only control machines get them. */
@@ -30,6 +37,8 @@ export interface JoinAnswer extends FleetFacts {
   /** The voters of the others have let in that of this control machine. */
   readonly joinsVoters?: boolean;
   readonly secrets?: ControlSecrets;
+  /** A worker gets only those of its node agent. */
+  readonly settings?: FleetSettings;
 }
 
 /** What the cluster keeps of a token. */

@@ -1,29 +1,42 @@
 /** `troupe join TOKEN`: makes this machine one of a cluster's, by the line that `init` printed. */
 import { hostname } from 'node:os';
 import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
-import { type Fleet, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
+import { isNodeSetting, settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
 import { Progress } from '../progress.js';
 import { askToJoin, type Door, findDoor } from './ask-to-join.js';
 import { prepareMachine, restartMachine, startMachine } from './begin-machine.js';
+import { checkSettings } from './check-settings.js';
 import { authorityHash } from './fleet-authority.js';
 import { FleetFolder } from './fleet-folder.js';
 import { eraOf, takeNews } from './fleet-news.js';
-import { type BeginOptions, refuse } from './init.js';
+import { type BeginOptions, recordSettings, refuse } from './init.js';
+import { settingHashes } from './join-settings.js';
 import { planMachine, summaryOf } from './machine-plan.js';
 import { natsVersion, riskOfSeveral } from './nats-version.js';
 import { interfaceOf, ownAddress } from './own-address.js';
 import { ownProcesses } from './own-keys.js';
+import { pickSettings } from './process-settings.js';
+import { embedFiles } from './setting-files.js';
+import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
 
 const untouched = 'Nothing was touched (--dry-run).';
 
-export async function join(text: string, options: BeginOptions): Promise<void> {
+export async function join(text: string, options: BeginOptions & SettingOptions): Promise<void> {
   const progress = new Progress();
   const token = joinTokenIn(text);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
   const folder = new FleetFolder(options.fleet);
+  const given = embedFiles(options.settings ?? {});
+  const ownSettings = pickSettings(given, isNodeSetting);
+  await checkSettings(ownSettings);
   const door = await findDoor(token, Date.now());
+  if (options.settings && !door.facts.hasSettings)
+    refuse([`${door.place} runs a version without settings: run \`${commandLine('upgrade')}\` there first`]);
   if (belongsTo(token, folder)) {
+    const change = commandLine('settings', ['set', '--machine', folder.read().machine]);
+    if (options.settings) refuse([`this machine has joined already: change its settings with \`${change}\``]);
     refuse(inTheWayOfFinding(token, folder.read(), door.facts.fleet));
     if (!options.dryRun) return findAgain(door, folder, progress);
     return progress.say(
@@ -41,15 +54,24 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
     isControl,
     hasVoter: storeAddress !== undefined,
   });
-  refuse(plan.problems);
+  refuse([...plan.problems, ...(await addressProblems(door.facts.fleet, own, token))]);
   progress.say(`${machine} joins the cluster ${cluster}:\n${summaryOf(plan)}`);
+  const controlPlaneNodes = door.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
+  const warning = isControl ? availabilityWarning(door.facts.fleet, controlPlaneNodes) : undefined;
+  if (warning !== undefined) progress.say(`Warning: ${warning}.`);
   if (options.dryRun) return progress.say(untouched);
   await prepareMachine(plan, folder.folder, progress);
   const risk = isControl ? riskOfSeveral(natsVersion()) : undefined;
   if (risk !== undefined) progress.say(risk);
   const address = isControl ? { address: own } : {};
   const processes = ownProcesses(folder.folder, isControl, options.runtime);
-  const answer = await askToJoin(door, { id, secret, machine: { name: machine, ...address, ...processes } });
+  const answer = await askToJoin(door, {
+    id,
+    secret,
+    machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
+    knownFlags: [...settingCatalog().keys()],
+    expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
+  });
   const device = interfaceOf(own);
   const here = (shared: SharedAddress | undefined) => shared && { ...shared, interface: device };
   const fleet: Fleet = {
@@ -60,16 +82,25 @@ export async function join(text: string, options: BeginOptions): Promise<void> {
     storeAddress: here(answer.fleet.storeAddress),
     apiAddress: here(answer.fleet.apiAddress),
   };
+  if (answer.settings) folder.writeSettings(answer.settings);
   folder.write(fleet);
   folder.writeSecret('ca', answer.authorityPem);
   if (answer.secrets) {
     const { machines, audit, ...secrets } = answer.secrets;
     folder.writeMachines(machines);
-    folder.writeAudit(audit);
+    if (!answer.settings) folder.writeAudit(audit);
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) folder.writeSecret(name, secrets[name]);
   }
   await startMachine({ ...options, progress }, isControl);
   progress.say(`${machine} belongs to the cluster ${cluster}${isControl ? ', as a control machine' : ''}.`);
+}
+
+/** A control-plane node must be able to take the shared addresses, and no machine may have one as its own. */
+async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinToken): Promise<readonly string[]> {
+  if ([cluster.storeAddress?.address, cluster.apiAddress?.address].includes(own))
+    return [`this machine has ${own}, which is a shared address of the cluster: give the machine another address`];
+  const problems = isControl ? await sharedAddressProblems(cluster, own, hasKeepers(cluster)) : [];
+  return problems.map((problem) => `the cluster's ${problem}`);
 }
 
 /** A machine that runs pods alone, and whose cluster was restored at other addresses. */

@@ -8,6 +8,7 @@ import path from 'node:path';
 import { writeFileAtomicSync, renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { type Release, release, UNSAID_FORMAT } from '../../schemas/release.js';
+import { settingCatalog } from '../commands/setting-flags.js';
 
 const bundle = path.join('build', 'bundle');
 /** What starts, and what it starts as a process of its own. */
@@ -55,6 +56,7 @@ export class KeptPrograms {
       copyProgram(path.dirname(main), unfinished);
       writeFileAtomicSync(path.join(unfinished, 'flags.json'), JSON.stringify(process.execArgv), 0o644);
       writeFileAtomicSync(path.join(unfinished, 'release.json'), JSON.stringify(release), 0o644);
+      writeFileAtomicSync(path.join(unfinished, 'settings.json'), JSON.stringify([...settingCatalog().keys()]), 0o644);
       renameDurablySync(unfinished, own);
     }
     chmodSync(this.#folder, 0o755);
@@ -67,6 +69,12 @@ export class KeptPrograms {
     const file = path.join(this.#folder, name, 'release.json');
     if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
     return { version: name, format: UNSAID_FORMAT, formatOldest: UNSAID_FORMAT };
+  }
+
+  /** The settings that a kept version can apply; undefined for a release without settings. */
+  knownFlagsOf(name: string): readonly string[] | undefined {
+    const file = path.join(this.#folder, name, 'settings.json');
+    return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   }
 
   /** Node, its flags, and the program. Undefined where it isn't there. */

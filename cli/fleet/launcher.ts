@@ -1,11 +1,22 @@
 /** Starts programs as users of their own, who can do nothing but run them; they end with this process, whatever becomes of it. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chownSync, closeSync, fchownSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chownSync,
+  closeSync,
+  fchownSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import type { Launcher, Program, RunningProgram } from './supervisor.js';
+import { STARTING } from './told.js';
 
 const run = promisify(execFile);
 const reloadDeadlineMs = 10_000;
@@ -21,6 +32,9 @@ export class ProcessLauncher implements Launcher {
     const own = path.join(this.folder, name);
     mkdirSync(own, { recursive: true, mode: 0o700 });
     const owner = user === undefined ? undefined : userCalled(user);
+    // The file of a setting that was removed may hold a key.
+    for (const file of readdirSync(own))
+      if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
     for (const [file, text] of Object.entries(files)) {
       const whole = path.join(own, file);
       rmSync(whole, { force: true }); // The folder is its user's, who may have put a link there: root would follow it.
@@ -33,6 +47,7 @@ export class ProcessLauncher implements Launcher {
   }
 
   start(program: Program): RunningProgram {
+    this.say(`${program.name}: ${STARTING}`);
     try {
       this.writeFiles(program);
     } catch (error) {

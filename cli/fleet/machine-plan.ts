@@ -1,20 +1,24 @@
 /** What `init` and `join` are going to do here: looked at before anything is touched, and shown in one summary. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { freemem } from 'node:os';
 import { once } from 'node:events';
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
-import type { FleetPorts } from '../../schemas/fleet/machines.js';
+import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
 import { enginePrograms, onPath } from '../docker-engine.js';
 import { userExists } from './launcher.js';
+import { dataDirectoryProblem, entriesIn, mountOf } from './machine-directories.js';
 import { type Made, readMade } from './made-list.js';
 import { programUsers } from './programs.js';
+import { sharedAddressProblems } from './shared-addresses.js';
 
 export const unitFile = '/etc/systemd/system/troupe-machine.service';
 export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
 export interface PlanOptions {
+  /** The cluster, if it begins on this machine. */
+  readonly newFleet?: Fleet;
   /** The fleet's file, and its folder. */
   readonly fleet: string;
   readonly folder: string;
@@ -59,15 +63,18 @@ export function missingPackages(
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
-  const { folder, data, isControl } = options;
+  const { folder, data, isControl, newFleet } = options;
   const packages = missingPackages(options, onPath);
   const users = isControl ? Object.values(programUsers).filter((name) => !userExists(name)) : [];
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : {};
+  const earlier = readMade(folder)?.folders ?? [];
+  const existing = [folder, data].filter((one) => existsSync(one) && !earlier.includes(one));
+  const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
   return {
-    made: { packages, users, units, folders: [folder, data] },
+    made: { packages, users, units, folders: [folder, data], existing, mounts: { [data]: mountOf(data).point } },
     ports,
-    problems: [...problemsOf(options, packages), ...(await takenPorts(ports))],
+    problems: [...problemsOf(options, packages), ...addressProblems, ...(await takenPorts(ports))],
   };
 }
 
@@ -78,7 +85,10 @@ const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
   Redis: redis,
 });
 
-function problemsOf({ fleet, folder, data, name }: PlanOptions, packages: readonly string[]): readonly string[] {
+function problemsOf(
+  { fleet, folder, data, name, isControl }: PlanOptions,
+  packages: readonly string[],
+): readonly string[] {
   const reset = commandLine('reset');
   return [
     process.platform === 'linux' && process.getuid?.() === 0
@@ -87,10 +97,10 @@ function problemsOf({ fleet, folder, data, name }: PlanOptions, packages: readon
     // Without the file an earlier try was not let in, or never heard that it was: the next one has the same keys.
     existsSync(fleet)
       ? `this machine belongs to a cluster already: \`${reset}\` takes it out`
-      : !readMade(folder) && existsSync(folder) && readdirSync(folder).length > 0
+      : !readMade(folder) && entriesIn(folder).length > 0
         ? `${folder} has files of something else: --fleet /etc/NAME/fleet.json takes another folder`
         : undefined,
-    existsSync(data) ? `${data} is there already: --data names another folder` : undefined,
+    dataDirectoryProblem(data, isControl),
     isMachineName(name)
       ? undefined
       : `${JSON.stringify(name)} is no name for a machine: --name m1 gives it one of lower-case letters, digits and dashes`,

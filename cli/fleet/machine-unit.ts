@@ -1,10 +1,11 @@
 /** The unit of systemd for `troupe run`. Each program drops what it need not do by itself, since they differ in that. */
 
 /** `command` has no quotes or spaces in its words. */
-export const machineUnit = (command: readonly string[]): string => `[Unit]
+export const machineUnit = (command: readonly string[], data: string): string => `[Unit]
 Description=Troupe on this machine: all that belongs to its cluster
 Wants=network-online.target
 After=network-online.target docker.service
+RequiresMountsFor=${JSON.stringify(data)}
 StartLimitIntervalSec=0
 
 [Service]

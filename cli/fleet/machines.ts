@@ -12,6 +12,7 @@ import { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
 import { newToken, type WantedToken } from './join-tokens.js';
 import { describeLostAddress } from './own-address.js';
+import { availabilityWarning } from './shared-addresses.js';
 import { type Control, whyNotRemoved, whyNotReplaced } from './sparing-rules.js';
 
 export interface MachinesOptions {
@@ -52,6 +53,8 @@ export async function makeToken(
 ): Promise<void> {
   const wanted = { ...options, isControl: options.control };
   process.stdout.write(`${await withCluster(options, (records) => joinLine(records, options, wanted))}\n`);
+  const warning = options.control && availabilityWarning(new FleetFolder(options.fleet).read(), CONTROL_MACHINES_MAX);
+  if (warning) process.stderr.write(`Warning: ${warning}.\n`);
 }
 
 function joinLine(records: FleetRecords, options: MachinesOptions, wanted: WantedToken): Promise<string> {

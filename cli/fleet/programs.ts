@@ -3,11 +3,15 @@ import { totalmem } from 'node:os';
 import path from 'node:path';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
+import { CONTROL_PLANE_LABEL } from '../commands/node-registration-flags.js';
+import { isNodeSetting } from '../commands/setting-flags.js';
 import { programOnPath } from '../docker-engine.js';
 import { readFileSync } from 'node:fs';
 import { redisSettings, voterConfig } from '../keeper/server-settings.js';
-import { auditFiles, type FleetFolder } from './fleet-folder.js';
+import type { FleetFolder } from './fleet-folder.js';
 import { keyFilesOf } from './own-keys.js';
+import { mergeSettings, pickSettings, processSettings, withoutFiles } from './process-settings.js';
 import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { Program } from './supervisor.js';
 
@@ -20,6 +24,7 @@ export const programUsers = {
   voter: 'troupe-voter',
 } as const;
 
+const EXTRA_NAMES = '--apiserver-cert-extra-sans';
 /** Redis may use a quarter of the machine. */
 const memoryShare = 4;
 
@@ -30,21 +35,40 @@ export function programsOf(
   machines: readonly MachineRecord[],
   runtime: string | undefined,
 ): Program[] {
-  const agent = troupeProgram(folder, fleet, 'agent', [...(runtime ? ['--runtime', runtime] : []), '--yes']);
-  if (!ownControl(fleet)) return [agent];
-  const names = fleet.apiAddress ? ['--apiserver-cert-extra-sans', fleet.apiAddress.address] : [];
-  const mode = fleet.authorizationMode ? ['--authorization-mode', fleet.authorizationMode] : [];
-  const api = ['--api', `0.0.0.0:${fleet.ports.api}`, ...names, ...mode];
+  const settings = settingsInEffect(folder, fleet, machines);
+  const troupe = (role: TroupeRole, more: readonly string[]) => troupeProgram(folder, fleet, role, more, settings);
+  const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
+  if (!ownControl(fleet)) return [troupe('agent', agentFlags)];
+  const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
   const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
   const durability = hasKeepers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
   return [
     redisProgram(folder, fleet, machines),
     natsProgram(folder, fleet, machines),
     ...(hasKeepers(fleet) ? [voterProgram(folder, fleet), keeperProgram(folder, fleet)] : []),
-    troupeProgram(folder, fleet, 'host', [...durability, ...years]),
-    ...(servesApi(fleet) ? [troupeProgram(folder, fleet, 'gateway', [...api, ...years])] : []),
-    agent,
+    troupe('host', [...durability, ...years]),
+    ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
+    troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
   ];
+}
+
+/** The cluster's settings with this machine's own on top. */
+export function settingsInEffect(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): SettingValues {
+  const cluster = folder.readSettings();
+  const own = ownControl(fleet) ? machines.find(({ name }) => name === fleet.machine)?.settings : cluster.machineFlags;
+  return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
+}
+
+/** The file of `--encryption-config` that this machine's host reads; undefined where the store is not encrypted. */
+export function encryptionConfigOf(folder: FleetFolder): string | undefined {
+  const name = folder.readSettings().flags['--encryption-config']?.at(-1);
+  return name && path.resolve(folder.read().data, 'host', name);
+}
+
+/** The API's certificate also names the shared address. */
+function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet): SettingValues {
+  const names = [...(apiAddress ? [apiAddress.address] : []), ...(flags[EXTRA_NAMES] ?? [])];
+  return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
 }
 
 function natsProgram(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): Program {
@@ -128,7 +152,13 @@ const certificateFiles = (folder: FleetFolder): Readonly<Record<string, string>>
 
 type TroupeRole = Exclude<MachineRole, 'operator'>;
 
-function troupeProgram(folder: FleetFolder, fleet: Fleet, role: TroupeRole, more: readonly string[]): Program {
+function troupeProgram(
+  folder: FleetFolder,
+  fleet: Fleet,
+  role: TroupeRole,
+  more: readonly string[],
+  all: SettingValues,
+): Program {
   const { cluster, machine, ports, controlMachines, data } = fleet;
   const name = role === 'agent' ? 'node' : role;
   const place = path.join(data, name);
@@ -153,19 +183,18 @@ function troupeProgram(folder: FleetFolder, fleet: Fleet, role: TroupeRole, more
     'ca-file': file(tlsFiles.ca),
     ...(isAgent ? {} : toStore),
   };
-  // Its own folder is where it runs, so the flags name these files as they are called here.
-  const { [auditFiles.flags]: auditFlags = '', ...audit } = isAgent ? {} : folder.readAudit();
+  const settings = processSettings(withApiAddress(all, fleet), name, place);
   const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
   return {
     name,
     command: process.execPath,
-    args: [...process.execArgv, process.argv[1]!, name, ...words, ...more, ...auditFlags.split('\n').filter(Boolean)],
+    args: [...process.execArgv, process.argv[1]!, name, ...words, ...more, ...settings.args],
     ...(isAgent ? {} : { user: programUsers[role] }),
     files: {
       [tlsFiles.ca]: `${folder.secret('ca')}\n`,
       'bus.nkey': readFileSync(keys.bus, 'utf8'),
       ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
-      ...audit,
+      ...settings.files,
     },
   };
 }

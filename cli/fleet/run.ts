@@ -8,6 +8,7 @@ import { FleetFolder } from './fleet-folder.js';
 import { FleetMachine } from './fleet-machine.js';
 import { becomeChosen, KeptPrograms } from './kept-programs.js';
 import { ProcessLauncher } from './launcher.js';
+import { missingMount, readMade } from './made-list.js';
 import { Supervisor } from './supervisor.js';
 import { ToldFile } from './told.js';
 
@@ -19,6 +20,10 @@ export interface RunOptions {
 export function run({ fleet, runtime }: RunOptions): Promise<void> {
   const folder = new FleetFolder(fleet);
   const { data, machine, cluster } = folder.read();
+  const mount = missingMount(readMade(folder.folder), data);
+  // Otherwise the cluster would start with an empty store on the wrong disk.
+  if (mount !== undefined)
+    throw new Error(`the data directory ${data} is empty, because ${mount} is not mounted: mount it`);
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
   chmodSync(data, 0o711); // Each program's folder in it is its own.

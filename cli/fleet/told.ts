@@ -7,7 +7,12 @@ export interface Told {
   readonly ready: readonly string[];
   /** The last line of each program. */
   readonly last: Readonly<Record<string, string>>;
+  /** The error of each process that has exited and has not been restarted yet. */
+  readonly failed?: Readonly<Record<string, string>>;
 }
+
+/** The launcher's line before each start of a process, which is then no longer ready. */
+export const STARTING = 'starting';
 
 /** Programs that say when they are ready. */
 const saying = /^(host|gateway|node): (.*\S)/;
@@ -25,8 +30,15 @@ export class ToldFile {
   hear(line: string): void {
     const [, program = '', words = ''] = saying.exec(line) ?? [];
     if (program === '') return;
-    const ready = / ready after /.test(words) ? [...new Set([...this.#told.ready, program])] : this.#told.ready;
-    this.#told = { ready, last: { ...this.#told.last, [program]: words } };
+    const { ready, last, failed = {} } = this.#told;
+    const others = ready.filter((name) => name !== program);
+    const { [program]: _, ...failedOthers } = failed;
+    const [, error] = /^(?:troupe|error): (.*)/.exec(words) ?? [];
+    const heard = { ...last, [program]: words };
+    if (words === STARTING) this.#told = { ready: others, last, failed: failedOthers };
+    else if (/ ready after /.test(words))
+      this.#told = { ready: [...others, program], last: heard, failed: failedOthers };
+    else this.#told = { ready, last: heard, failed: error === undefined ? failed : { ...failed, [program]: error } };
     this.#write();
   }
 

@@ -6,8 +6,10 @@ import { Progress } from '../progress.js';
 import { allReady, restartMachine } from './begin-machine.js';
 import { FleetFolder } from './fleet-folder.js';
 import { handOver, hasWholeStore, setLeaving } from './hand-over.js';
+import { unsupportedFlags } from './join-settings.js';
 import { KeptPrograms } from './kept-programs.js';
 import { withCluster } from './machines.js';
+import { settingsInEffect } from './programs.js';
 import { storeAccess, withFormat } from './store-access.js';
 
 export interface UpgradeOptions {
@@ -29,6 +31,12 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     throw new Error(`${fleet.machine} has run no other version: there is no way back`);
   const from = chosen.current;
   if (to === from) return progress.say(`${fleet.machine} runs ${from} already.`);
+  const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
+  const ignored = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
+  if (ignored.length > 0)
+    throw new Error(
+      `nothing was touched: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
+    );
   if (ownControl(fleet)) await assertKnowsFormat(to, programs.releaseOf(to), options);
   if (ownControl(fleet) && hasKeepers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {

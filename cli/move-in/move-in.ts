@@ -1,6 +1,6 @@
 /** `troupe init --from DIR`: the cluster of a data folder becomes that of the new fleet. The folder keeps its own, which is the way back. */
 import { execFile } from 'node:child_process';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { claimedVolumes } from '../../node-agent/volumes/volume-folders.js';
@@ -11,8 +11,10 @@ import { commandLine, shownPath } from '../command-line.js';
 import { programOnPath } from '../docker-engine.js';
 import { down } from '../down.js';
 import { beginFleet, fleetOf, type InitOptions } from '../fleet/init.js';
+import { emptyDirectory } from '../fleet/machine-directories.js';
 import { programUsers } from '../fleet/programs.js';
 import type { Progress } from '../progress.js';
+import { askedServiceRanges, keptServiceRange } from '../service-ranges.js';
 import { fillRedis } from './fill-redis.js';
 import { inTheWayOfMoving } from './move-rules.js';
 import { movedTo } from './moved-objects.js';
@@ -23,11 +25,17 @@ const run = promisify(execFile);
 const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
 
 export function moveIn(from: string, options: InitOptions): Promise<void> {
-  return withOldCluster(from, (old) => {
+  return withOldCluster(from, async (old) => {
+    const askedRange = askedServiceRanges(options.settings?.['--service-cidr']?.at(-1))?.range;
+    if (!old.facts.isEncrypted) await keptServiceRange(old.store, askedRange);
     const { node, apiPort, authorizationMode } = old.facts;
     const fresh = fleetOf({ ...options, name: options.name ?? (node && isMachineName(node) ? node : undefined) });
     // Kubeconfigs name the port.
-    const fleet = { ...fresh, ports: { ...fresh.ports, api: apiPort ?? fresh.ports.api }, authorizationMode };
+    const fleet = {
+      ...fresh,
+      ports: { ...fresh.ports, api: options.api?.port ?? apiPort ?? fresh.ports.api },
+      authorizationMode,
+    };
     const nodes = [options.runtime === 'simulated' ? `${fleet.machine}-1` : fleet.machine];
     const isStarted = from === atBoot.folder && existsSync(atBoot.link);
     return beginFleet(fleet, options, {
@@ -67,7 +75,7 @@ async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], pr
     await run('chown', ['-R', `${programUsers.redis}:`, redis.folder]);
     progress.say(`${count} objects have moved in.`);
   } catch (error) {
-    rmSync(data, { recursive: true }); // It was made above.
+    emptyDirectory(data); // It was empty before, and may be a mount point.
     const why = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
     throw new Error(`nothing has moved (${why}): mend that and try again, or \`${commandLine('reset')}\``);
   }

@@ -8,7 +8,7 @@ export function inTheWayOfMoving(old: OldFacts, nodes: readonly string[]): reado
   const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.folder), ...flags]);
   return [
     old.isEncrypted
-      ? 'its store is encrypted, which that of a fleet is not: write it in clear text first (docs/access.md)'
+      ? 'its store is encrypted and cannot be copied: write it in clear text first (docs/access.md), and give --encryption-config to `init`'
       : undefined,
     old.hasIdlePolicies
       ? `its network policies hold nothing back, and would in a fleet: try them first, by \`${start('--network', 'on')}\``

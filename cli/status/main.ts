@@ -2,10 +2,15 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { FLEET_FILE, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../command-line.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { FleetFolder } from '../fleet/fleet-folder.js';
+import { describeStopped, machineProblems } from '../fleet/machine-health.js';
+import { hostIn } from '../fleet/server-files.js';
+import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
 import { columnsOf } from '../k/table.js';
 import { type RunningCluster, runningClusters } from './running-clusters.js';
+import { type RunningFleet, runningFleets } from './running-fleets.js';
 
 const answerDeadlineMs = 3_000;
 
@@ -17,6 +22,14 @@ interface ClusterStatus {
   readonly runtime: string;
   readonly since: string;
   readonly process: number;
+  /** This machine's part in a cluster of `troupe init`. */
+  readonly fleet?: {
+    readonly cluster: string;
+    readonly machine: string;
+    /** As `troupe machines` prints it. */
+    readonly role: 'control' | 'pods';
+    readonly problems: readonly string[];
+  };
 }
 
 interface StatusOptions {
@@ -28,23 +41,62 @@ interface StatusOptions {
 export async function status({ output, data }: StatusOptions): Promise<void> {
   const wanted = data === undefined ? undefined : path.resolve(data);
   const running = runningClusters().filter(({ folder }) => wanted === undefined || folder === wanted);
-  const clusters = await Promise.all(running.map(statusOf));
+  const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
+  const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
   const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);
   for (const line of lines) process.stdout.write(`${line}\n`);
 }
 
 function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {
-  if (clusters.length === 0) return [noneRuns(wanted)];
-  const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid }) => [
+  const stopped = clusters.some(({ fleet }) => fleet) ? [] : stoppedFleet(wanted);
+  if (clusters.length === 0) return [noneRuns(wanted), ...stopped];
+  const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid, fleet }) => [
     shownPath(folder),
     api,
-    nodes === undefined ? 'no answer' : String(nodes),
-    runtime,
+    nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'no answer'),
+    runtime || '-',
     localMinute(new Date(since)),
     String(pid),
   ]);
-  return columnsOf([['FOLDER', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]);
+  const notes = clusters.flatMap(({ fleet }) => {
+    if (!fleet) return [];
+    const role = fleet.role === 'control' ? 'a control-plane node' : 'a worker';
+    return [
+      '',
+      `${fleet.machine} is ${role} of the cluster ${fleet.cluster}.`,
+      ...fleet.problems.map((one) => `  - ${one}`),
+    ];
+  });
+  return [...columnsOf([['FOLDER', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
 }
+
+const isRoot = (): boolean => process.getuid?.() === 0;
+
+function stoppedFleet(wanted: string | undefined): string[] {
+  const folder = new FleetFolder(FLEET_FILE);
+  if (!folder.exists) return [];
+  const fleet = folder.read();
+  return wanted === undefined || wanted === fleet.data ? [`${describeStopped(fleet)}.`] : [];
+}
+
+async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
+  const { cluster, machine, data, ports } = fleet;
+  const own = ownControl(fleet);
+  const { address } = (hasKeepers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
+  const nodes = own && (await nodesInTime({ kubeconfig: folder.kubeconfig }));
+  return {
+    folder: data,
+    api: `https://${hostIn(address)}:${ports.api}`,
+    ...(nodes !== undefined && { nodes }),
+    runtime,
+    since: since.toISOString(),
+    process: pid,
+    fleet: { cluster, machine, role: own ? 'control' : 'pods', problems: isRoot() ? machineProblems(fleet) : [] },
+  };
+}
+
+const nodesInTime = (where: ConnectOptions): Promise<number | undefined> =>
+  Promise.race([nodesOf(where), pause(answerDeadlineMs, undefined, { ref: false })]);
 
 function noneRuns(wanted: string | undefined): string {
   const folder = wanted ?? path.resolve('.troupe');
@@ -56,14 +108,14 @@ function noneRuns(wanted: string | undefined): string {
 
 async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {
   const { url, runtime, pid } = run;
-  const nodes = await Promise.race([nodesOf(folder), pause(answerDeadlineMs, undefined, { ref: false })]);
+  const nodes = await nodesInTime({ data: folder });
   return { folder, api: url, ...(nodes !== undefined && { nodes }), runtime, since: since.toISOString(), process: pid };
 }
 
 /** Asks for one of them and the number of the others. */
-async function nodesOf(folder: string): Promise<number | undefined> {
+async function nodesOf(where: ConnectOptions): Promise<number | undefined> {
   try {
-    const client = await ClusterClient.connect({ data: folder });
+    const client = await ClusterClient.connect(where);
     const { items, metadata } = await client.get<NodeCount>('/api/v1/nodes', { limit: '1' });
     client.close();
     return items.length + (metadata.remainingItemCount ?? 0);

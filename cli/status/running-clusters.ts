@@ -20,6 +20,24 @@ export function runningClusters(processes = '/proc'): RunningCluster[] {
   });
 }
 
+/** The processes of Troupe: the directory of each in /proc, and the words of its command line after the program. */
+export function troupeProcesses(processes: string): { entry: string; words: readonly string[] }[] {
+  return pidsIn(processes).flatMap((pid) => {
+    const entry = path.join(processes, pid);
+    try {
+      const words = wordsOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
+      return words ? [{ entry, words }] : [];
+    } catch {
+      return []; // It has just exited.
+    }
+  });
+}
+
+function wordsOf(line: readonly string[]): readonly string[] | undefined {
+  const program = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
+  return program === -1 ? undefined : line.slice(program + 1);
+}
+
 function pidsIn(processes: string): string[] {
   try {
     return readdirSync(processes).filter((name) => /^\d+$/.test(name));
@@ -40,9 +58,9 @@ function foldersOf(entry: string): string[] {
 
 /** The data folder that `troupe up` was given; undefined for any other command line. */
 export function dataOf(line: readonly string[]): string | undefined {
-  const program = line.findIndex((word) => /(^|\/)(bundle|cli)\/main\.js$/.test(word));
-  const [command = 'up', ...rest] = line.slice(program + 1);
-  if (program === -1 || (command !== 'up' && !command.startsWith('-'))) return undefined;
+  const words = wordsOf(line);
+  const [command = 'up', ...rest] = words ?? [];
+  if (!words || (command !== 'up' && !command.startsWith('-'))) return undefined;
   const args = [command, ...rest];
   const at = args.findLastIndex((word) => word === '--data' || word.startsWith('--data='));
   if (at === -1) return defaultFolder;

@@ -3,6 +3,7 @@
  * them is secret: whoever may write one lets a machine in.
  */
 import { isIP } from 'node:net';
+import { isSettingFlags, type SettingFlags } from './settings.js';
 
 /** The public half of what one process shows. */
 export interface ProcessKeys {
@@ -22,6 +23,8 @@ export interface MachineRecord {
   readonly simulated?: number;
   /** A control machine that was drained. */
   readonly isLeaving?: boolean;
+  /** The settings of its node agent that override or add to the cluster's. */
+  readonly settings?: SettingFlags | undefined;
   /** By the role of the process: `agent`, and on control machines `host`, `gateway` and `operator`. */
   readonly keys: Readonly<Partial<Record<MachineRole, ProcessKeys>>>;
 }
@@ -47,7 +50,7 @@ const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f
 
 /** What a stranger has sent becomes part of the servers' files, so each word of it is looked at. */
 export function isRecord(value: MachineRecord): boolean {
-  const { name, address, since, simulated = 1, keys } = value;
+  const { name, address, since, simulated = 1, settings = {}, keys } = value;
   const roles = Object.entries(keys ?? {});
   return (
     typeof name === 'string' &&
@@ -57,6 +60,7 @@ export function isRecord(value: MachineRecord): boolean {
     Number.isInteger(simulated) &&
     simulated > 0 &&
     simulated <= SIMULATED_MAX &&
+    isSettingFlags(settings) &&
     roles.length > 0 &&
     roles.every(
       ([role, { bus, store }]) =>

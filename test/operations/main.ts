@@ -7,6 +7,7 @@ import { ensureServer } from '../../cli/test-servers.js';
 import { authority } from './authority.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';
+import { dataDirectory } from './data-directory.js';
 import { earlyWorker } from './early-worker.js';
 import { formats } from './formats.js';
 import { machines } from './machines.js';
@@ -14,6 +15,9 @@ import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { recovery } from './recovery.js';
+import { settings, settingsOfThree } from './settings.js';
+import { sharedAddresses } from './shared-addresses.js';
+import { status } from './status.js';
 import type { Story } from './story.js';
 import { upgrades } from './upgrades.js';
 import { wrongClock } from './wrong-clock.js';
@@ -22,6 +26,7 @@ const stories: Readonly<Record<string, Story>> = {
   authority,
   backups,
   clocks,
+  'data-directory': dataDirectory,
   'early-worker': earlyWorker,
   formats,
   machines,
@@ -30,6 +35,10 @@ const stories: Readonly<Record<string, Story>> = {
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
   recovery,
+  settings,
+  'settings-of-three': settingsOfThree,
+  'shared-addresses': sharedAddresses,
+  status,
   upgrades,
   'wrong-clock': wrongClock,
 };

@@ -1,0 +1,77 @@
+/** Checks the virtual IP addresses of the store and the API, which move between control-plane nodes by ARP. */
+import { networkInterfaces } from 'node:os';
+import { CONTROL_MACHINES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
+import type { SettingFlags } from '../../schemas/fleet/settings.js';
+import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+import { balancerPoolOf } from '../../schemas/network/balancer-pool.js';
+import { probeAddress } from './arp-probe.js';
+
+type SharedAddresses = Pick<Fleet, 'storeAddress' | 'apiAddress'>;
+
+/** Pairs of a flag and its address. */
+const entriesOf = ({ storeAddress, apiAddress }: SharedAddresses): (readonly [string, string])[] => [
+  ...(storeAddress ? [['--store-address', storeAddress.address] as const] : []),
+  ...(apiAddress ? [['--api-address', apiAddress.address] as const] : []),
+];
+
+/**
+ * Returns one line for each address that this machine, at `ownAddress`, could not take. `areHeld`: the cluster is using
+ * the addresses, so they are expected to answer.
+ */
+export async function sharedAddressProblems(
+  shared: SharedAddresses,
+  ownAddress: string,
+  areHeld = false,
+): Promise<readonly string[]> {
+  const all = Object.entries(networkInterfaces()).flatMap(([device, list = []]) =>
+    list.map((one) => ({ ...one, device })),
+  );
+  const own = all.find(({ address }) => address === ownAddress);
+  const problems = entriesOf(shared).map(async ([flag, address]) => {
+    const unused = 'choose an unused address';
+    if (all.some((one) => one.address === address)) return `${flag} ${address} belongs to this machine: ${unused}`;
+    const problem = subnetProblem(address, own?.cidr ?? `${ownAddress}/32`);
+    if (problem !== undefined) return `${flag} ${address} ${problem}`;
+    // Only root can probe, and the plan reports that already.
+    if (areHeld || !own || process.getuid?.() !== 0) return [];
+    return probeAddress(own.device, address).then(
+      (holder) => (holder === undefined ? [] : `${flag} ${address} is in use by the device ${holder}: ${unused}`),
+      (error: Error) => `failed to check that ${flag} ${address} is unused: ${error.message}`,
+    );
+  });
+  return (await Promise.all(problems)).flat();
+}
+
+/** `ownCidr` is this machine's address with its prefix length. Pure. */
+export function subnetProblem(address: string, ownCidr: string): string | undefined {
+  const [ip, subnet] = [parseIp(address), parseIpRange(ownCidr)];
+  if (!ip || !subnet || !containsIp(subnet, ip))
+    return `is outside this machine's subnet ${subnet ? ipRangeText(subnet) : ownCidr}: the shared addresses and all control-plane nodes must be in one subnet`;
+  const isReserved = ip.value === subnet.base || ip.value === subnet.base + sizeOf(subnet) - 1n;
+  return isReserved ? `is the network or broadcast address of ${ipRangeText(subnet)}: choose another` : undefined;
+}
+
+/** Returns one line for each address of the control plane that the settings would give to a Service. Pure. */
+export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string[] {
+  const text = flags['--load-balancer-pool']?.at(-1);
+  const pool = text === undefined ? [] : balancerPoolOf(text);
+  if (typeof pool === 'string') return [pool];
+  const machines = fleet.controlMachines.map(({ name, address }) => [`the address of ${name},`, address] as const);
+  return [...entriesOf(fleet), ...machines].flatMap(([what, address]) => {
+    const value = parseIp(address)?.value ?? -1n;
+    const isInPool = pool.some(({ first, last }) => first <= value && value <= last);
+    return isInPool ? `--load-balancer-pool contains ${what} ${address}: choose a pool without it` : [];
+  });
+}
+
+/** Why a cluster with that many control-plane nodes is not highly available; undefined where it is. Pure. */
+export function availabilityWarning(fleet: Fleet, controlPlaneNodes: number): string | undefined {
+  const first = fleet.controlMachines[0]!.name;
+  const fix = 'run `troupe backup`, reset the control-plane nodes, and run `troupe restore` with both flags';
+  if (!fleet.storeAddress)
+    return `the cluster is not highly available, however many control-plane nodes it has: without --store-address, all writes stop while ${first} is down. To add --store-address and --api-address, ${fix}`;
+  if (!fleet.apiAddress)
+    return `the API is not highly available: without --api-address, a kubeconfig names one machine. Put a load balancer in front of the control-plane nodes, or ${fix}`;
+  if (controlPlaneNodes >= CONTROL_MACHINES_MAX) return undefined;
+  return `the cluster is not highly available until it has ${CONTROL_MACHINES_MAX} control-plane nodes: all writes stop while ${first} is down`;
+}

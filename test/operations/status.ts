@@ -1,0 +1,39 @@
+/** `status` and `doctor` see a fleet, on control-plane nodes and on workers, and Nodes show their role. */
+import assert from 'node:assert/strict';
+import type { Finding } from '../../cli/doctor/finding.js';
+import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
+import { assertRefused, eventually, shell } from './machine-shell.js';
+import { ask, simulated, type Story } from './story.js';
+
+async function findingsOn(machine: LabMachine): Promise<ReadonlyMap<string, Finding>> {
+  const findings: readonly Finding[] = JSON.parse((await typedIn(machine, 'doctor', '-o', 'json')).stdout);
+  return new Map(findings.map((finding) => [finding.about, finding]));
+}
+
+export const status: Story = async (lab) => {
+  const [m1, m2] = lab.machines as [LabMachine, LabMachine];
+  await okIn(m2, 'join', tokenIn(await okIn(m1, 'init', ...simulated)), ...simulated);
+  assert.match(
+    await okIn(m1, 'status'),
+    /troupe-machine +https:\/\/10\.250\.0\.1:6443 +2 +simulated.*m1 is a control-plane/s,
+  );
+  assert.match(await okIn(m2, 'status'), /m2 is a worker of the cluster troupe/);
+  const labelled = await ask(m1, 'get', 'nodes', '-l', 'node-role.kubernetes.io/control-plane', '-o', 'name');
+  assert.equal(labelled, 'node/m1-1\n');
+
+  assert.match(await okIn(m1, 'doctor'), /^0 bad/m);
+  const findings = await findingsOn(m1);
+  assert.equal(findings.get('authorization')?.verdict, 'ok');
+  assert.equal(findings.get('high availability')?.verdict, 'look');
+  assert.match(findings.get('encryption')?.mend ?? '', /settings set --encryption-config/);
+  assert.equal((await findingsOn(m2)).get('control plane')?.verdict, 'ok');
+
+  const [{ process: pid }] = JSON.parse(await okIn(m1, 'status', '-o', 'json'));
+  shell(m1, `kill ${pid}`);
+  await eventually(async () =>
+    assert.match(await okIn(m1, 'status'), /m1 belongs to the cluster troupe, but .* stopped/),
+  );
+  await assertRefused(m1, /its processes are stopped/, 'doctor');
+  assert.equal((await findingsOn(m2)).get('control plane')?.verdict, 'bad');
+};
