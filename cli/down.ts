@@ -54,7 +54,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   await traces.remove(purge && !yes, purge); // What is deleted with its volumes has nothing to save.
   try {
     await traces.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
-    if (purge) await leavePlugins(dataFolder);
+    await leavePlugins(dataFolder, purge);
     if (purge)
       await (await import('./kubeconfig-removal.js')).removeSaying(path.join(dataFolder, 'admin.kubeconfig'), progress);
     return purge ? await deleteState(dataFolder, traces.asRoot) : whatStays(dataFolder);
@@ -63,10 +63,13 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   }
 }
 
-/** Only root's clusters have storage drivers and device plug-ins. */
-async function leavePlugins(dataFolder: string): Promise<void> {
+/** Only root's clusters have anything in the kubelet's directory. */
+async function leavePlugins(dataFolder: string, purge: boolean | undefined): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const { removePodDirectories } = await import('../node-agent/csi/kubelet-pod-directories.js');
   const { kubeletFolder, leaveKubeletFolder } = await import('../node-agent/csi/kubelet-folder.js');
-  await leaveKubeletFolder(kubeletFolder, dataFolder);
+  await removePodDirectories(kubeletFolder, dataFolder);
+  if (purge) await leaveKubeletFolder(kubeletFolder, dataFolder);
 }
 
 /** Asks whoever sits at the terminal. Throws where nobody does. */
