@@ -1,15 +1,17 @@
 /** The query part of a request, and the option values that verbs read from it. */
 import { BadRequestError } from '../schemas/errors.js';
+import { integerError, parseInteger } from '../schemas/go/numbers.js';
+import { escapeError, unescapeText } from '../schemas/go/url-escapes.js';
 
+/** Any int64 is accepted. Larger ones are clamped to this, which no count or time reaches, so that they stay exact. */
+const INTEGER_MAX = 999_999_999_999_999;
 const EMPTY: ReadonlyMap<string, string> = new Map();
 
 function decoded(text: string): string {
   if (!text.includes('%') && !text.includes('+')) return text;
-  try {
-    return decodeURIComponent(text.replaceAll('+', ' '));
-  } catch {
-    throw new BadRequestError(`invalid URL escape ${JSON.stringify(text)}`);
-  }
+  // Go skips such a parameter. Skipping a selector would widen the request, so it is refused.
+  if (escapeError(text)) throw new BadRequestError(`invalid URL escape ${JSON.stringify(text)}`);
+  return unescapeText(text.replaceAll('+', ' '));
 }
 
 /** First value of each parameter; `all` has them all where one is repeated (exec's `command`). */
@@ -61,10 +63,9 @@ export class Query {
   integer(name: string): number | undefined {
     const value = this.#first.get(name);
     if (!value) return undefined;
-    if (!/^[+-]?\d{1,15}$/.test(value)) {
-      throw new BadRequestError(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
-    }
-    return Number(value);
+    const integer = parseInteger(value);
+    if (integer === undefined) throw new BadRequestError(integerError('ParseInt', value));
+    return Math.max(-INTEGER_MAX, Math.min(INTEGER_MAX, Number(integer)));
   }
 }
 

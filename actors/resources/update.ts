@@ -2,6 +2,7 @@
 import { type About, BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
 import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
+import { dropStoredErrors } from '../../schemas/kinds/ratcheting.js';
 import { scaleSchema } from '../../schemas/kinds/scale.js';
 import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
@@ -195,7 +196,18 @@ function warningsOf(
   return target === '' ? (definition.warningsOf?.(next, previous) ?? []) : [];
 }
 
+/** A value that an earlier version accepted may stay, even if today's rules refuse it in new objects. */
 function violations(
+  next: KubeObject,
+  previous: KubeObject,
+  target: WriteTarget,
+  definition: KindDefinition,
+): FieldError[] {
+  const errors = allViolations(next, previous, target, definition);
+  return dropStoredErrors(errors, () => allViolations(previous, previous, target, definition));
+}
+
+function allViolations(
   next: KubeObject,
   previous: KubeObject,
   target: WriteTarget,

@@ -1,12 +1,12 @@
 /** The query of pods/log. */
 import { BadRequestError, type FieldError, InvalidError } from '../../../schemas/errors.js';
+import { parseInstant } from '../../../schemas/go/time.js';
 import type { LogOptions } from '../../../schemas/messages/node-link.js';
 import type { Query } from '../../query.js';
 
 const STREAMS = ['All', 'Stderr', 'Stdout'] as const;
 const notNegative = 'must be greater than or equal to 0';
 const positive = 'must be greater than 0';
-const RFC3339 = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(\.\d+)?(Z|[+-]\d{2}:\d{2})$/;
 
 /** Throws BadRequestError for what can't be read, InvalidError for what can't be meant, both in Kubernetes' words. */
 export function logOptionsOf(query: Query, podName: string): LogOptions {
@@ -36,10 +36,11 @@ export function logOptionsOf(query: Query, podName: string): LogOptions {
 
 function timeOf(text: string): string | undefined {
   if (text === '') return undefined;
-  if (RFC3339.test(text) && !Number.isNaN(Date.parse(text))) return text;
-  throw new BadRequestError(
-    `parsing time ${JSON.stringify(text)} as "2006-01-02T15:04:05Z07:00": cannot parse ${JSON.stringify(text)} as "2006"`,
-  );
+  const instant = parseInstant(text);
+  if (typeof instant === 'string') throw new BadRequestError(instant);
+  // Agents read it with Date.parse, which takes neither a comma, nor an hour of one digit, nor every offset.
+  const ms = instant.seconds * 1_000 + Math.floor(instant.nanos / 1_000_000);
+  return Date.parse(text) === ms ? text : new Date(ms).toISOString();
 }
 
 function atLeast(field: string, value: number | undefined, least: number, why: string): FieldError[] {

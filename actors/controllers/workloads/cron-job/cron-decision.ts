@@ -1,6 +1,6 @@
 /** What a CronJob does next: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/. Pure. */
-import { type Schedule, scheduleOf } from '../../../../schemas/kinds/batch/cron-schedule.js';
-import { whyNoTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
+import { type Schedule, storedScheduleOf } from '../../../../schemas/kinds/batch/cron-schedule.js';
+import { whyNoStoredTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { soonest } from '../workload.js';
 import { surplusOf } from './cron-history.js';
@@ -29,13 +29,13 @@ export function decideCronJob(seen: CronSeen): CronPlan {
 /** Nothing, where something keeps it from running at all. */
 function turnOf(seen: CronSeen, books: CronBooks): Turn {
   const { schedule: text, timeZone, suspend } = seen.cronJob.spec;
-  const whyNoZone = timeZone === undefined ? undefined : whyNoTimeZone(timeZone);
+  const whyNoZone = timeZone === undefined ? undefined : whyNoStoredTimeZone(timeZone);
   if (whyNoZone !== undefined) {
     const message = `invalid timeZone: ${JSON.stringify(timeZone)}: ${whyNoZone}`;
     return { events: [warning('UnknownTimeZone', message, text)] };
   }
   if (suspend) return {};
-  const schedule = scheduleOf(text);
+  const schedule = storedScheduleOf(text);
   if (typeof schedule !== 'string') return dueTurn(seen, books, schedule);
   const message = `unparseable schedule: ${JSON.stringify(text)} : ${schedule}`;
   return { events: [warning('UnparseableSchedule', message, text)] };

@@ -1,6 +1,6 @@
 /** The Job of one scheduled time. Its name is the lock by which it is made only once. Pure. */
 import type { Draft } from '../../../../runtime/admission/resource-client.js';
-import { offsetAt } from '../../../../schemas/kinds/batch/zone-offset.js';
+import { offsetAt } from '../../../../schemas/go/zone-offset.js';
 import { controllerRef, type CronJob, type Job } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { workloadsView } from '../workload-view.js';

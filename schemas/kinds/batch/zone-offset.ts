@@ -1,1 +1,0 @@
-export { offsetAt } from '../../go/zone-offset.js';
