@@ -39,7 +39,7 @@ import { endAll, type Life, processPorts } from './process-ports.js';
 import { policiesAreOn } from './policy-switch.js';
 import type { Progress } from './progress.js';
 import type { WiringPorts } from './wiring-ports.js';
-import { keepCertificates } from './served-certificates.js';
+import { keepCertificates, whenInvalid } from './served-certificates.js';
 
 export interface EmbeddedOptions extends EncryptionOptions {
   readonly dataFolder: string;
@@ -153,7 +153,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   await forgetSimulated(controlPlane, machine.nodeNames);
   ensureDefaults(life, ensure, authorization, serviceRange);
   life.turn.afterThisTurn(() => void control(controlPlane, facts).catch(options.onFatal));
-  const kubeconfigPath = keepCertificates({ ...served, cluster: options.cluster }, life);
+  const kubeconfigPath = keepCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
   const notice = openNotice(authorization);
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }
