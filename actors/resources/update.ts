@@ -3,6 +3,7 @@ import { type About, BadRequestError, type FieldError, InvalidError } from '../.
 import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import { dropStoredErrors } from '../../schemas/kinds/ratcheting.js';
+import { droppedFieldWarnings } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
 import { scaleSchema } from '../../schemas/kinds/scale.js';
 import type { Patch, Replace, WriteTarget } from '../../schemas/messages/resource.js';
 import { invalid } from '../../schemas/meta/field-errors.js';
@@ -97,7 +98,7 @@ export function changeTo(
   const { kind, apiVersion } = base;
   checkType(patched, base, message);
   const next = isScale ? applyScaleOfKind(previous, patched, definition) : { ...patched, kind, apiVersion };
-  return finished(next, previous, message, definition, rules, warnings);
+  return finished(next, previous, message, definition, rules, [...warnings, ...droppedFieldWarnings(patched)]);
 }
 
 /** Nor to another type: a strategic patch is merged into the type at its URL, what the others make is decoded anew. Throws InvalidError. */
@@ -193,7 +194,7 @@ function warningsOf(
   definition: KindDefinition,
 ): readonly string[] {
   if (target === 'status') return definition.statusWarningsOf?.(next) ?? [];
-  return target === '' ? (definition.warningsOf?.(next, previous) ?? []) : [];
+  return target === '' || target === 'ephemeralcontainers' ? (definition.warningsOf?.(next, previous) ?? []) : [];
 }
 
 /** A value that an earlier version accepted may stay, even if today's rules refuse it in new objects. */
