@@ -10,7 +10,7 @@ import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 const defaultName = 'troupe';
 
 export interface ServedCluster {
-  /** Where it listens. */
+  /** Where clients on this machine reach it. */
   readonly url: string;
   /** What `--cluster` says; the folder gives the name where it is absent. */
   readonly cluster?: string | undefined;
@@ -23,8 +23,7 @@ export function writeKubeconfig(
   { ca, admin }: Pick<ClusterCertificates, 'ca' | 'admin'>,
 ): string {
   const file = path.join(dataFolder, 'admin.kubeconfig');
-  const server = url.replace('//0.0.0.0:', '//127.0.0.1:').replace('//[::]:', '//[::1]:');
-  const facts = { server, caPem: trustedPem(ca), user: admin, name: cluster ?? nameOfFolder(dataFolder) };
+  const facts = { server: url, caPem: trustedPem(ca), user: admin, name: cluster ?? nameOfFolder(dataFolder) };
   if (!existsSync(file) || !leadsTo(readFileSync(file, 'utf8'), facts))
     writeFileAtomicSync(file, kubeconfig(facts), 0o600);
   chmodSync(file, 0o600);
