@@ -167,6 +167,8 @@ export async function readServerError(response: IncomingMessage): Promise<Server
 function connectionProblem(error: NodeJS.ErrnoException, server: string): string {
   if (error.code === 'ECONNREFUSED')
     return `nothing answers at ${server}: is Troupe running? (\`${commandLine('up')}\`)`;
+  if (error.code === 'CERT_NOT_YET_VALID' || error.code === 'CERT_HAS_EXPIRED')
+    return `cannot verify ${server}: ${error.message}. Check the clocks of this machine and of the cluster, then get a new kubeconfig`;
   if (error.code?.includes('CERT') || error.code?.startsWith('ERR_TLS'))
     return `${server} is not the cluster that the kubeconfig was written for: ${error.message}`;
   return `${server}: ${error.message}`;
