@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
+import { onPath } from '../docker-engine.js';
 import { machineAddress } from '../machine-address.js';
 import { Progress } from '../progress.js';
 import { runningCluster } from '../run-file.js';
@@ -13,9 +14,10 @@ import { askForFacts } from './ask-to-join.js';
 import { restartMachine } from './begin-machine.js';
 import { FleetFolder } from './fleet-folder.js';
 import { askOthers, eraOf, takeNews } from './fleet-news.js';
-import { describeLostAddress, interfaceOf, isOnSubnetOf, ownAddress } from './own-address.js';
+import { cidrOf, describeLostAddress, interfaceOf, ownAddress } from './own-address.js';
 import { publishAddress } from './publish-address.js';
 import { hostIn } from './server-files.js';
+import { poolProblems, sharedAddressProblems, subnetProblem } from './shared-addresses.js';
 import { controlOf, hasOnlyMaster } from './sparing-rules.js';
 import { moveVoter } from './voters.js';
 
@@ -51,8 +53,8 @@ async function moveOwnNode(change: AddressChange, folder: FleetFolder, progress:
   const { address } = change;
   const clock = new SystemClock();
   const peers = await askOthers(fleet, folder.secret('ca'));
-  const isOnSubnet = (other: string) => isOnSubnetOf(address, other);
-  const why = whyNotMoved(fleet, change, peers, isOnSubnet);
+  const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
+  const why = whyNotMoved(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
   if (why !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${why}`);
   const hasStore = hasOnlyMaster(fleet.machine, controlOf(fleet));
   const publish = (hosts: readonly string[]) =>
@@ -73,6 +75,16 @@ async function moveOwnNode(change: AddressChange, folder: FleetFolder, progress:
     readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
   for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
   process.stdout.write(followUp(folder.read(), folder.kubeconfig, isOnSubnet));
+}
+
+/** Checks shared addresses that are given as flags, as `init` does. */
+async function newSharedAddressProblem(change: AddressChange, folder: FleetFolder): Promise<string | undefined> {
+  if (change.storeAddress !== undefined && !onPath('etcd'))
+    return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
+  const none = { storeAddress: undefined, apiAddress: undefined };
+  const given = withOwnAddress({ ...folder.read(), ...none }, change, interfaceOf(change.address));
+  const inPool = poolProblems({ ...given, controlMachines: [] }, folder.readSettings().flags);
+  return [...(await sharedAddressProblems(given, change.address)), ...inPool][0];
 }
 
 /** The node proves itself with a certificate of the cluster's CA, so no token is needed. */

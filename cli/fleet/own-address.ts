@@ -1,5 +1,4 @@
 /** Where this machine is on the network that the fleet's machines share. */
-import { BlockList, isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../command-line.js';
@@ -26,16 +25,8 @@ export function describeLostAddress(fleet: Fleet): string | undefined {
   return `the control plane on ${fleet.machine} cannot run because this machine no longer has its IP address ${own}: restore that address, or run \`${command}\``;
 }
 
-/** Whether `other` is on the subnet of `own`, which is an IPv4 address of this machine. */
-export function isOnSubnetOf(own: string, other: string): boolean {
-  const prefix = localAddresses()
-    .find(({ address }) => address === own)
-    ?.cidr?.split('/')[1];
-  if (prefix === undefined || !isIPv4(own)) return false;
-  const subnet = new BlockList();
-  subnet.addSubnet(own, Number(prefix));
-  return subnet.check(other);
-}
+/** An address of this machine with its prefix length. */
+export const cidrOf = (own: string): string => localAddresses().find(({ address }) => address === own)?.cidr ?? own;
 
 /** Shared addresses go where this machine's own one is. */
 export function interfaceOf(address: string): string {
