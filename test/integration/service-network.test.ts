@@ -103,6 +103,15 @@ check('pods reach the API at its Service, though it listens for this machine alo
   t.is(answer, '403', 'with a certificate for this address, and by roles');
 });
 
+check('the endpoint of default/kubernetes is ready, and pods reach the API there', async (t, { k }) => {
+  await k.apply(aPod('client', idle));
+  await k.ok('wait --for=condition=Ready pod/client --timeout=60s');
+  const { endpoints, ports } = await k.in('default').get('endpointslice kubernetes');
+  t.deepEqual(endpoints[0].conditions, { ready: true });
+  const address = `${endpoints[0].addresses[0]}:${ports[0].port}`;
+  t.is(await askApiFromPod(k, 'client', '/.well-known/openid-configuration', address), '200');
+});
+
 check('rules that others have cleared are there again with the next change', async (t, { k, troupe }) => {
   await k.apply(aPod('web', serve), aService('web'));
   await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
