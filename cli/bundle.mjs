@@ -1,13 +1,26 @@
 // Bundles tsc's output into few files, which halves start-up time and memory.
 import { build } from 'esbuild';
 import { builtinModules } from 'node:module';
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 /** What tsc wrote: `node cli/bundle.mjs [FOLDER]`. */
 const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
+
+/** tsc does not copy HAProxy's Lua scripts, so they become a module (lua/sources.d.mts declares it). */
+function embedLuaScripts() {
+  const directory = 'node-agent/edge/haproxy/lua';
+  const files = readdirSync(path.join(root, directory)).filter((name) => name.endsWith('.lua'));
+  const sources = Object.fromEntries(
+    files.map((name) => [name, readFileSync(path.join(root, directory, name), 'utf8')]),
+  );
+  mkdirSync(path.join(compiled, directory), { recursive: true });
+  writeFileSync(path.join(compiled, directory, 'sources.mjs'), `export const sources = ${JSON.stringify(sources)};\n`);
+}
+
+embedLuaScripts();
 
 /**
  * Node's own modules are required instead of imported: an import reads every property of the module once, and reading all of `node:http` alone loads

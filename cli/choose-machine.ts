@@ -5,7 +5,7 @@ import { type DockerAddress, dockerHostOf } from '../node-agent/containers/docke
 import type { UpstreamChoice } from '../node-agent/dns/upstream-servers.js';
 import type { ServiceDriver } from '../node-agent/network/services/service-driver.js';
 import { chosenDocker } from './chosen-docker.js';
-import type { EdgePortsFlag } from './commands/edge-flags.js';
+import { type EdgeFlags, edgeFlagsIn } from './commands/edge-flags.js';
 import { ensureEngine } from './docker-engine.js';
 import { type KeptMachine, keptMachine, withKept } from './kept-machine.js';
 import type { MachineOptions } from './machine.js';
@@ -13,7 +13,7 @@ import type { DnsChoice } from './node-dns.js';
 import { reservedIn } from './reserved-resources.js';
 import type { Progress } from './progress.js';
 
-export interface MachineChoice extends EdgePortsFlag {
+export interface MachineChoice extends EdgeFlags {
   readonly runtime?: 'docker' | 'simulated';
   /** Simulated ones; one, or as many as the shapes count, where absent. */
   readonly nodes?: number;
@@ -60,8 +60,8 @@ export async function chooseMachine(
     sayWhere(engine.docker, kept, progress);
     if (nodes > 1) progress.say(`Docker runs one node, not ${nodes}. More are only simulated: --runtime simulated`);
     const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
-    const { seccompDefault, serviceDriver, dns, edgePorts, yes } = options;
-    const edge = { edgePorts, yes };
+    const { seccompDefault, serviceDriver, dns, yes } = options;
+    const edge = { ...edgeFlagsIn(options), yes };
     const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
     return { runtime: 'docker', docker: engine.docker, providers, dns, ...own };
   }

@@ -6,15 +6,17 @@ import { LateEdge } from '../node-agent/edge/late-edge.js';
 import type { LogPlace } from '../node-agent/edge/requests/request-log.js';
 import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Clock } from '../runtime/process/clock.js';
-import type { EdgePortsFlag } from './commands/edge-flags.js';
+import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from './commands/edge-flags.js';
 import type { MachineParts } from './machine.js';
 import { machineAddress } from './machine-address.js';
 
 interface KeptEdge {
   /** The folder of HAProxy's files. */
   readonly folder: string;
-  /** As the flag has them. */
+  /** The value of `--edge-ports`. */
   readonly ports?: string;
+  /** The values of the other flags. */
+  readonly flags?: Omit<EdgeFlags, 'edgePorts'>;
 }
 
 export const edgeFile = 'edge.json';
@@ -28,13 +30,16 @@ const ANY = '0.0.0.0';
 /** What the flag leaves open is as at the last start. */
 export function openEdge(
   node: string,
-  { edgePorts, yes = false }: EdgePortsFlag & { readonly yes?: boolean },
+  { yes = false, ...options }: EdgeFlags & { readonly yes?: boolean },
   parts: MachineParts,
 ): LateEdge {
   const { dataFolder, clusterId, clock, logger, edge: { host } = {} } = parts;
   const kept = keptEdge(dataFolder);
+  const { edgePorts, ...given } = edgeFlagsIn(options);
+  const flags = { ...kept?.flags, ...given };
   const [folder, ports] = [kept?.folder ?? folderOf(dataFolder, clusterId), edgePorts ?? kept?.ports];
-  if (kept?.folder !== folder || kept.ports !== ports) keepEdge(dataFolder, { folder, ...(ports && { ports }) });
+  const next = { folder, ...(ports && { ports }), ...(Object.keys(flags).length > 0 && { flags }) };
+  if (JSON.stringify(next) !== JSON.stringify(kept)) keepEdge(dataFolder, next);
   const [http, https] = ports?.split(',').map(Number) ?? [];
   const own = machineAddress() ?? LOOPBACK;
   const address = host === undefined ? own : isIP(host) ? host : LOOPBACK;
@@ -47,6 +52,7 @@ export function openEdge(
       addresses: [address],
       reachedAt: [address === ANY ? own : address],
       ports: http && https ? { 80: http, 443: https } : undefined,
+      settings: proxySettingsOf(flags),
       requestLog: requestLogIn(dataFolder, clock),
       program: async () => (await import('./haproxy-program.js')).haproxyProgram(yes),
       makeCertificate: async () => (await import('./edge-certificate.js')).edgeCertificate(node, parts),

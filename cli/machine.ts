@@ -14,7 +14,7 @@ import type { Random } from '../runtime/process/random.js';
 import type { Turn } from '../runtime/process/turn.js';
 import { STANDS_IN_FOR } from '../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../schemas/meta/names.js';
-import type { EdgePortsFlag } from './commands/edge-flags.js';
+import type { EdgeFlags } from './commands/edge-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
 import { apiServiceOf } from '../schemas/network/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
@@ -37,7 +37,7 @@ export type MachineOptions =
       readonly dns?: DnsChoice | undefined;
       readonly serviceDriver?: ServiceDriver | undefined;
       /** `yes`: what it lacks is installed without asking. */
-      readonly edge?: EdgePortsFlag & { readonly yes?: boolean };
+      readonly edge?: EdgeFlags & { readonly yes?: boolean };
     }
   | {
       readonly runtime: 'simulated';

@@ -1,5 +1,6 @@
 /** Flags that make a cluster what it is. They can't change while it runs, so a second start says which of its own are not taken. Pure. */
 import { accessFlagsIn } from './access/access-flags.js';
+import { edgeFlagsByName } from './commands/edge-flags.js';
 import type { MachineOptions } from './machine.js';
 import type { RunFile } from './run-file.js';
 import type { UpOptions } from './up.js';
@@ -42,7 +43,7 @@ function flagsOf(options: UpOptions): Flags {
     '--service-cidr': options.serviceCidr,
     '--service-driver': options.serviceDriver,
     '--edge': options.edge,
-    '--edge-ports': options.edgePorts,
+    ...edgeFlagsByName(options),
   };
   const given = Object.entries(flags).filter(([, value]) => value !== undefined && value !== false);
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));

@@ -69,7 +69,7 @@ export class EdgeSecrets {
   }
 }
 
-const FIELDS = ['tls.crt', 'tls.key', 'auth'];
+const FIELDS = ['tls.crt', 'tls.key', 'auth', 'ca.crt', 'ca.crl'];
 
 export const edgeFieldsOf = (secret: Secret): Secret => ({
   ...secret,

@@ -5,7 +5,7 @@ import { evictionDefaults } from '../eviction-defaults.js';
 import { shownExample } from '../installation.js';
 import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
 import { withBalancerPool } from './balancer-pool-flag.js';
-import { withEdgePorts } from './edge-flags.js';
+import { withEdgeFlags } from './edge-flags.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { withNodeGrace } from './node-grace-flag.js';
 import { withNodeRegistration } from './node-registration-flags.js';
@@ -99,7 +99,7 @@ export function addUp(program: Command): void {
       ]),
     )
     .action(async (options) => (await import('../up.js')).up(options));
-  addEncryptionFlag(withEdgePorts(withBalancerPool(withNodeGrace(withAccessFlags(up))))); // Last, as the help shows them in this order.
+  addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up))))); // Last, as the help shows them in this order.
 }
 
 /** Kubernetes' name and spelling. */
@@ -173,7 +173,7 @@ export function addRoles(program: Command): void {
       examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
     )
     .action(async (options) => (await import('../cluster/gateway.js')).gateway(options));
-  withNodeRegistration(withEdgePorts(ofCluster(program.command('node'), false)))
+  withNodeRegistration(withEdgeFlags(ofCluster(program.command('node'), false)))
     .description("Runs this machine's containers; it dials out to NATS, and nothing dials in.")
     .option('--data <dir>', 'what it keeps: its pods, volumes and log', folderName, './.troupe/node')
     .option(

@@ -52,7 +52,8 @@ export const pathText = ({ kind, value }: EdgePath): string =>
 
 export function actionText({ pools }: Pick<EdgeTold, 'pools'>, action: EdgeAction): string {
   if (action.kind === 'answer') return `${action.status}: ${action.reason}`;
-  if (action.kind === 'redirect') return `${action.status} to ${action.scheme ?? ''}://${action.host ?? '…'}`;
+  if (action.kind === 'redirect')
+    return `${action.status} to ${action.location ?? `${action.scheme ?? ''}://${action.host ?? '…'}`}`;
   return action.targets
     .map((target) => {
       const share = action.targets.length > 1 ? ` (${target.weight})` : '';

@@ -83,7 +83,10 @@ function ruleSteps({ host, rule }: EdgeRoute, { pathname }: URL): Step[] {
 function withAction(told: EdgeTold, { serves }: EdgeListener, action: EdgeAction, steps: readonly Step[]): UrlTrace {
   if (action.kind === 'redirect') {
     const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', as the host has a certificate' : '';
-    return { steps, outcome: `It is sent on (${action.status}) to ${action.scheme ?? 'the same scheme'}${why}.` };
+    return {
+      steps,
+      outcome: `It is sent on (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${why}.`,
+    };
   }
   if (action.kind === 'answer') return { steps, outcome: `It fails: ${action.status}.` };
   const target = action.targets.find(({ weight }) => weight > 0);

@@ -1,4 +1,5 @@
 /** Keeps this node's HAProxy as Ingresses, Services and their pods want it. What changes while it works is taken together. */
+import { getServers } from 'node:dns';
 import type { Timer } from '../../runtime/process/clock.js';
 import { countsOn, type EdgePlan, tableOf } from '../../schemas/edge/edge-plan.js';
 import { mergedPlan } from '../../schemas/edge/merged-plan.js';
@@ -260,6 +261,8 @@ export class EdgeFollower {
       taken: new Set([...taken, ...takenFromPods].map(({ place }) => place)),
       ownCertificate: await ownCertificate(folder, clock.now(), makeCertificate),
       user: ownUser(),
+      settings: this.parts.settings,
+      nameservers: getServers(),
     };
   }
 

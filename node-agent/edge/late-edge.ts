@@ -8,6 +8,7 @@ import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
 import type { EdgeFollower } from './edge-follower.js';
+import type { ProxySettings } from './haproxy/proxy-settings.js';
 import type { LogPlace } from './requests/request-log.js';
 import type { ConfigSource } from './read-config.js';
 
@@ -23,6 +24,7 @@ export interface EdgeParts {
   readonly reachedAt: readonly string[];
   /** Instead of 80 and 443. */
   readonly ports?: Readonly<Record<number, number>> | undefined;
+  readonly settings?: ProxySettings | undefined;
   /** HAProxy's path, or why there is none. May ask whoever sits at the terminal, and install it. */
   readonly program: () => Promise<{ readonly path: string } | { readonly why: string }>;
   /** The log of all requests. */

@@ -10,7 +10,8 @@ const RENEW_MS = 30 * 86_400_000;
 export async function ownCertificate(folder: string, nowMs: number, make: () => Promise<string>): Promise<string> {
   try {
     const kept = readFileSync(path.join(folder, OWN_CERTIFICATE), 'utf8');
-    if (new X509Certificate(kept).validToDate.getTime() > nowMs + RENEW_MS) return kept;
+    const { validFromDate, validToDate } = new X509Certificate(kept);
+    if (validFromDate.getTime() <= nowMs && validToDate.getTime() > nowMs + RENEW_MS) return kept;
   } catch {
     // There is none yet.
   }

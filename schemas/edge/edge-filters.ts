@@ -1,44 +1,101 @@
-/** What happens to a request and its answer besides going somewhere (edge-table.ts says what Token and Line are). Checks stand in the order in which they are made. */
+/**
+ * What a rule does to requests and responses besides routing them. edge-table.ts defines Token and Line, and
+ * edge-template.ts defines Template.
+ */
 
+/** The checks are listed in the order in which they run. */
 export interface EdgeFilters {
-  /** 403 for others: ranges of addresses, of the client itself. */
+  readonly clientCertificate?: EdgeClientCertificate;
+  /** CIDRs. Other clients get 403. */
   readonly allowedSources?: readonly string[];
-  /** 403. */
+  /** CIDRs. These clients get 403. */
   readonly deniedSources?: readonly string[];
   readonly rate?: EdgeRate;
-  /** 401 without one of these users. Not asked of a CORS preflight. */
-  readonly users?: EdgeUsers;
-  /** 413 for bodies that say that they are larger. */
+  /** Larger request bodies get 413, whether they announce their length or not. */
   readonly bodyBytesMax?: number;
-  /** The edge answers preflights itself. */
+  /** The proxy answers preflight requests itself, before authentication. */
   readonly cors?: EdgeCors;
+  /** Basic authentication. */
+  readonly users?: EdgeUsers;
+  readonly forwardAuth?: EdgeForwardAuth;
+  /** A client has to pass only one of `allowedSources`, `users` and `forwardAuth`. */
+  readonly satisfiesAny?: true;
   readonly requestHeaders?: EdgeHeaderChanges;
+  /** These and the CORS headers are also applied to the proxy's own error responses and redirects. */
   readonly responseHeaders?: EdgeHeaderChanges;
-  /** Token: what the ends see as Host. */
+  /** Token, Template: the Host header that endpoints receive. */
   readonly host?: string;
   readonly path?: EdgePathRewrite;
 }
 
-/** Of one client's address: 503 for what is more. */
-export interface EdgeRate {
+/** The host's server name requests the certificate (`EdgeServerName.requested`); this checks the result. */
+export interface EdgeClientCertificate {
+  /** `required`: 400 without a valid one. `optional`: 400 only for an invalid one. `unverified`: any or none. */
+  readonly mode: 'required' | 'optional' | 'unverified';
+  /** Line: a PCRE that the subject (RFC 2253) must match, else 403. */
+  readonly subject?: string;
+  /** Token, Template: a redirect there replaces the 400. */
+  readonly errorPage?: string;
+  /** Endpoints receive the certificate itself in `ssl-client-cert`. */
+  readonly isForwarded?: true;
+}
+
+/** A leaky bucket for each client address. Refused requests do not count. */
+export interface EdgeRateLimit {
   readonly requestsMax: number;
   readonly perSeconds: 1 | 60;
-  /** So many more at once. */
+  /** How many requests a client may be ahead of the rate. */
   readonly burst: number;
-  /** The status instead of 503. */
+}
+
+export interface EdgeRate extends EdgeRateLimit {
+  /** A second limit that holds at the same time. */
+  readonly also?: EdgeRateLimit;
+  /** Token. Rules of one zone share their buckets. Absent: the rule has its own. */
+  readonly zone?: string;
+  /** CIDRs of clients that are not limited. */
+  readonly exemptSources?: readonly string[];
+  /** Of refusals; 503 by default. */
   readonly status?: number;
 }
 
 export interface EdgeUsers {
   /** Line. */
   readonly realm: string;
-  /** Tokens; the hash as crypt(3) has it. */
+  /** Tokens. read-users.ts lists the formats of hashes. */
   readonly users: readonly { readonly name: string; readonly hash: string }[];
 }
 
+/**
+ * Sends each request's headers to an authentication server. 2xx admits the client, 401 and 403 are passed on, and
+ * anything else, including no response, is a 500.
+ */
+export interface EdgeForwardAuth {
+  readonly server: EdgeAuthServer;
+  readonly method: string;
+  /** Token, Template: path and query. */
+  readonly target: string;
+  /** Templates. They replace the client's headers, and include Host. An empty value removes the header. */
+  readonly headers: readonly EdgeHeader[];
+  /** Copied from the server's response to the request. What the client sent under these names is removed. */
+  readonly responseHeaders: readonly string[];
+  /** Token, Template: a redirect there replaces the 401. */
+  readonly signIn?: string;
+  /** The server's cookies also reach the client with error responses. */
+  readonly alwaysSetsCookies?: true;
+}
+
+/** A Service, the Ingress rules of this proxy, or a host outside the cluster. */
+export type EdgeAuthServer =
+  | { readonly kind: 'pool'; readonly pool: string }
+  | { readonly kind: 'local' }
+  | { readonly kind: 'external'; readonly host: string; readonly port: number; readonly isTls: boolean };
+
 export interface EdgeCors {
-  /** Tokens: `https://a.example`, `https://*.a.example` (any labels), or `*`. Others get no CORS headers. */
+  /** Tokens: `https://a.example`, `https://*.a.example`, or `*`. Other origins get no CORS headers. */
   readonly origins: readonly string[];
+  /** How many labels the `*` in an origin stands for; any number by default. */
+  readonly labels?: 'one';
   /** Tokens. `*` allows what the preflight asks for. */
   readonly methods: readonly string[];
   readonly headers: readonly string[];
@@ -47,7 +104,7 @@ export interface EdgeCors {
   readonly maxAgeSeconds?: number;
 }
 
-/** Names are Tokens of a header's name, values are Lines. */
+/** Names are Tokens, values are Lines. */
 export interface EdgeHeaderChanges {
   readonly set?: readonly EdgeHeader[];
   readonly add?: readonly EdgeHeader[];
@@ -60,8 +117,10 @@ export interface EdgeHeader {
 }
 
 /**
- * `full`: the whole path. `prefix`: in place of what the rule's prefix matched, so `/foo` → `/` makes `/foo/x` to `/x`. `regex`: what the rule's regex matched and all that
- * follows becomes `value`, where `$1` to `$9` stand for the regex' groups. The query stays.
+ * - `full` replaces the whole path.
+ * - `prefix` replaces what the rule's prefix matched: `/foo` → `/` turns `/foo/x` into `/x`.
+ * - `regex` replaces the whole path with a Template, as nginx's `rewrite` does. The client's query follows the
+ *   template's own, unless the template ends in `?`.
  */
 export interface EdgePathRewrite {
   readonly kind: 'full' | 'prefix' | 'regex';
@@ -69,11 +128,11 @@ export interface EdgePathRewrite {
   readonly value: string;
 }
 
-/** A header, a parameter of the query or a cookie. Names of headers go in any case. */
+/** A header, a query parameter or a cookie. Header names are case-insensitive. */
 export interface EdgeValueMatch {
   /** Token. */
   readonly name: string;
-  /** `regex` needn't match the whole value (PCRE). */
+  /** `regex` is an unanchored PCRE. */
   readonly kind: 'exact' | 'regex';
   /** Line. */
   readonly value: string;

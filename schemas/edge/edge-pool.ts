@@ -12,6 +12,8 @@ export interface EdgePool {
   readonly ends: readonly EdgeEnd[];
   readonly timeouts?: EdgeTimeouts;
   readonly affinity?: EdgeAffinity;
+  /** Response headers of at least this size have to be accepted. */
+  readonly headerBytesMax?: number;
   /** How the certificate of ends with TLS is checked. Absent: it isn't. */
   readonly trust?: EdgeTrust;
 }
@@ -25,11 +27,12 @@ export interface EdgeEnd {
   readonly isLastResort?: true;
 }
 
+/** 0 means no timeout; absent means the proxy's default. */
 export interface EdgeTimeouts {
   readonly connectMs?: number;
   /** The longest silence of an end: 504. */
   readonly readMs?: number;
-  /** The longest silence of a client that sends. */
+  /** How long an endpoint may stall while it receives a request. */
   readonly sendMs?: number;
   /** From the whole request to the whole answer: 504. */
   readonly requestMs?: number;

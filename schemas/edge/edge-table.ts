@@ -63,6 +63,15 @@ export interface EdgeServerName extends EdgeName {
   readonly clients?: string;
   /** PEM of authorities: clients may be asked for a certificate of theirs, and get in whatever they show. Never beside `clients`. */
   readonly invited?: string;
+  /** Clients are always asked for a certificate, and the rules check the result. Never beside the two above. */
+  readonly requested?: EdgeClientTrust;
+}
+
+export interface EdgeClientTrust {
+  /** PEM of the CAs. */
+  readonly authorities: string;
+  /** PEM of their revocation lists. */
+  readonly revoked?: string;
 }
 
 export interface EdgeCertificate {
@@ -102,6 +111,8 @@ export interface EdgeRule {
   readonly cookies?: readonly EdgeValueMatch[];
   /** Requests without TLS are sent to the same URL with it, but never those below `/.well-known/acme-challenge/`. Before all filters. */
   readonly toHttps?: { readonly status: number; readonly port: number };
+  /** Responses over TLS get a Strict-Transport-Security header, unless the endpoint sends one. */
+  readonly hasHsts?: true;
   readonly filters?: EdgeFilters;
   readonly action: EdgeAction;
 }
@@ -140,6 +151,10 @@ export interface EdgeAnswer {
 export interface EdgeRedirect {
   readonly kind: 'redirect';
   readonly status: number;
+  /** Token, Template (edge-template.ts): the whole URL, instead of scheme, host, port and path. */
+  readonly location?: string;
+  /** The request's query is added to `location`. */
+  readonly keepsQuery?: true;
   readonly scheme?: 'http' | 'https';
   /** Token. */
   readonly host?: string;

@@ -1,4 +1,5 @@
 /** What an edge table does with a request, and which rule says so. It is for people who ask why, and for tests; a proxy does the same by its own means. Pure. */
+import { canonicalPath, routedPath } from './canonical-path.js';
 import type { EdgeAction, EdgeHost, EdgeName, EdgePath, EdgeRule, EdgeTable } from './edge-table.js';
 import type { EdgeValueMatch } from './edge-filters.js';
 
@@ -29,11 +30,12 @@ const NOT_FOUND: EdgeAction = { kind: 'answer', status: 404, reason: 'no-route' 
 export function routeOf({ listeners }: EdgeTable, request: EdgeRequest): EdgeRoute | undefined {
   const serves = listeners.find(({ port, address }) => port === request.port && address === request.address)?.serves;
   if (!serves || serves.protocol === 'TCP') return undefined;
-  const host = bestName(serves.hosts, request.host.toLowerCase().replace(/:\d+$/, ''));
+  const host = bestName(serves.hosts, request.host.toLowerCase().replace(/\.?(?::\d+)?$/, ''));
   if (!host) return { action: NOT_FOUND };
-  const rule = host.rules.find((one) => isTaken(one, request));
+  const path = canonicalPath(request.path);
+  const rule = host.rules.find((one) => isTaken(one, { ...request, path }));
   if (!rule) return { host, action: host.otherwise ?? NOT_FOUND };
-  const isSecure = serves.protocol === 'TLS' || request.path.startsWith('/.well-known/acme-challenge/');
+  const isSecure = serves.protocol === 'TLS' || path.startsWith('/.well-known/acme-challenge/');
   if (rule.toHttps && !isSecure) return { host, rule, action: toHttps(rule.toHttps) };
   return { host, rule, action: rule.action };
 }
@@ -61,7 +63,7 @@ function isBelow(host: string, name: string, labels: EdgeName['labels']): boolea
 
 function isTaken({ path, method, headers = [], query = [], cookies = [] }: EdgeRule, request: EdgeRequest): boolean {
   return (
-    isPathTaken(path, request.path) &&
+    isPathTaken(routedPath(path), request.path) &&
     (method === undefined || method === request.method) &&
     headers.every((one) => isValueTaken(one, request.headers?.[one.name.toLowerCase()])) &&
     query.every((one) => isValueTaken(one, request.query?.[one.name])) &&
@@ -70,9 +72,8 @@ function isTaken({ path, method, headers = [], query = [], cookies = [] }: EdgeR
 }
 
 function isPathTaken({ kind, value, ignoresCase }: EdgePath, path: string): boolean {
-  if (kind === 'exact') return path === value;
-  if (kind === 'prefix') return value === '/' || path === value || path.startsWith(`${value}/`);
-  return new RegExp(`^(?:${value})`, ignoresCase ? 'i' : '').test(path);
+  if (kind === 'regex') return new RegExp(`^(?:${value})`, ignoresCase ? 'i' : '').test(path);
+  return path === value || (kind === 'prefix' && (value === '/' || path.startsWith(`${value}/`)));
 }
 
 const isValueTaken = ({ kind, value }: EdgeValueMatch, text: string | undefined): boolean =>

@@ -1,25 +1,34 @@
-/** Who may log in, as a Secret has it: a file of `htpasswd` in `auth`, or a key for each user. Hashes are crypt(3)'s, since the proxy leaves the work to that. */
+/** Reads basic authentication users from a Secret: an `htpasswd` file in the key `auth`, or one key per user. */
 import type { EdgeUsers } from './edge-filters.js';
 import { isToken } from './edge-texts.js';
 
 type EdgeUser = EdgeUsers['users'][number];
 
-const HASH = /^\$(?:1|5|6|2[aby]|y)\$[\w./$=,]+$/;
+/** MD5, SHA-256, SHA-512, bcrypt and yescrypt, which crypt(3) verifies. */
+const CRYPT_HASH = /^\$(?:1|5|6|2[aby]|y)\$[\w./$=,]+$/;
+/** The formats of Apache and nginx that crypt(3) does not know. */
+const WEB_SERVER_HASH = /^(?:\$apr1\$[!-#%-~]{0,8}\$[\w./]{22}|\{S?SHA\}[\w+/]{27,}={0,2}|\{PLAIN\}[!-~]+)$/;
+/** Traditional DES crypt. Many ordinary values look like this, so it counts only inside an `htpasswd` file. */
+const DES_HASH = /^[\d./A-Za-z]{13}$/;
 
-/** `data` of the Secret, in base64. Those with other hashes, as `htpasswd` makes them without `-B`, are left out. */
+export const isWebServerHash = (hash: string): boolean => WEB_SERVER_HASH.test(hash);
+const isMarkedHash = (hash: string): boolean => CRYPT_HASH.test(hash) || isWebServerHash(hash);
+
+/** `trim` also removes a byte order mark. */
+const decode = (base64: string): string => Buffer.from(base64, 'base64').toString().trim();
+
+/** `data` of the Secret, in base64. Entries in other formats are left out; the first entry of a name counts. */
 export function readUsers(data: Readonly<Record<string, string>> = {}): readonly EdgeUser[] {
-  const textOf = (base64: string) => Buffer.from(base64, 'base64').toString('latin1').trim();
   const { auth } = data;
-  const entries =
-    auth === undefined ? Object.entries(data).map(([name, hash]) => [name, textOf(hash)]) : linesOf(textOf(auth));
-  return entries.flatMap(([name = '', hash = '']) => (isToken(name) && HASH.test(hash) ? [{ name, hash }] : []));
+  if (auth === undefined)
+    return Object.entries(data).flatMap(([name, hash]) => (isHash(hash) ? [{ name, hash: decode(hash) }] : []));
+  const entries = decode(auth)
+    .split(/[\r\n]+/)
+    .map((line) => line.trim().split(':'));
+  const hashes = new Map<string, string>();
+  for (const [name = '', hash = ''] of entries) if (isToken(name) && !hashes.has(name)) hashes.set(name, hash);
+  return [...hashes].flatMap(([name, hash]) => (isMarkedHash(hash) || DES_HASH.test(hash) ? [{ name, hash }] : []));
 }
 
-/** In base64, as Secrets have it. */
-export const isHash = (value: string): boolean => HASH.test(Buffer.from(value, 'base64').toString('latin1').trim());
-
-const linesOf = (file: string): string[][] =>
-  file.split('\n').map((line) => {
-    const colon = line.indexOf(':');
-    return [line.slice(0, Math.max(0, colon)), line.slice(colon + 1).trim()];
-  });
+/** Whether a value of a Secret, in base64, is a password hash. */
+export const isHash = (value: string): boolean => isMarkedHash(decode(value));

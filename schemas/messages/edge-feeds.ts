@@ -14,9 +14,15 @@ export interface IngressItem extends Pick<IngressSpec, 'defaultBackend' | 'rules
   readonly className: string;
   /** Those of ingress-nginx, without their prefix. */
   readonly annotations?: Readonly<Record<string, string>>;
+  /** Those of other Ingress controllers, with their prefix, and with long values cut. */
+  readonly foreignAnnotations?: Readonly<Record<string, string>>;
 }
 
-const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
+/** The prefixes of Traefik, the HAProxy controllers, Kong, F5, cloud load balancers and other Ingress controllers. */
+const FOREIGN_NAME =
+  /^(?:[^/]*(?:ingress|traefik|haproxy|konghq|nginx|apisix|projectcontour|higress|pomerium|ngrok|f5\.com|citrix|tyk\.io)[^/]*\/|traefik\.|zalando\.org\/skipper-)/;
+const FOREIGN_VALUE_CHARS_MAX = 200;
 /** The old way to name a class. */
 const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 
@@ -28,6 +34,7 @@ export const ingressFeed: NodeFeed<IngressItem> = {
     const { defaultBackend, rules, tls, ingressClassName } = spec;
     const annotations = Object.entries(metadata.annotations ?? {});
     const nginx = annotations.filter(([name]) => name.startsWith(NGINX_PREFIX));
+    const foreign = annotations.filter(([name]) => !name.startsWith(NGINX_PREFIX) && FOREIGN_NAME.test(name));
     return {
       created: metadata.creationTimestamp,
       className: ingressClassName ?? metadata.annotations?.[CLASS_ANNOTATION] ?? '',
@@ -36,6 +43,11 @@ export const ingressFeed: NodeFeed<IngressItem> = {
       ...(tls?.length && { tls }),
       ...(nginx.length > 0 && {
         annotations: Object.fromEntries(nginx.map(([name, value]) => [name.slice(NGINX_PREFIX.length), value])),
+      }),
+      ...(foreign.length > 0 && {
+        foreignAnnotations: Object.fromEntries(
+          foreign.map(([name, text]) => [name, text.slice(0, FOREIGN_VALUE_CHARS_MAX)]),
+        ),
       }),
     };
   },

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TLSSocket } from 'node:tls';
 import { makeCertificate } from '../../gateway/access/certificate.js';
+import type { EdgePlace } from '../../node-agent/edge/haproxy/compile-table.js';
 import { EdgeDriver, type Served } from '../../node-agent/edge/haproxy/edge-driver.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -23,6 +24,8 @@ export interface Asked {
   readonly body?: string;
   readonly isTls?: boolean;
   readonly agent?: http.Agent;
+  /** More options of the connection, such as a client certificate or a source address. */
+  readonly connection?: https.RequestOptions;
 }
 
 export interface Answer {
@@ -69,7 +72,7 @@ export interface EdgePorts {
 /** Rejects where nobody answers. */
 export function askEdge(
   ports: EdgePorts,
-  { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent }: Asked,
+  { host, path: url = '/', method = 'GET', headers = {}, body: sent, isTls, agent, connection }: Asked,
 ): Promise<Answer> {
   const port = isTls ? ports.https : ports.http;
   const name = host.replace(/:\d+$/, '');
@@ -81,6 +84,7 @@ export function askEdge(
     headers: { ...headers, host },
     agent: agent ?? false,
     ...(isTls && { servername: name, rejectUnauthorized: false }),
+    ...connection,
   };
   return new Promise((resolve, reject) => {
     const request = (isTls ? https : http).request(options, (response) => {
@@ -127,7 +131,9 @@ export class EdgeStand {
       response.end(JSON.stringify({ url: request.url, headers: request.headers }));
     };
     const { chain: cert, key } = this.#own;
-    const server = isTls ? https.createServer({ cert, key }, answer) : http.createServer(answer);
+    const server = isTls
+      ? https.createServer({ cert, key }, answer)
+      : http.createServer({ maxHeaderSize: 1_000_000 }, answer);
     server.on('upgrade', (request, socket) => {
       const accepted = createHash('sha1')
         .update(`${request.headers['sec-websocket-key']}${WEB_SOCKET}`)
@@ -142,8 +148,9 @@ export class EdgeStand {
     return { address: '127.0.0.1', port: (server.address() as AddressInfo).port, server };
   }
 
-  serve(table: EdgeTable, driver = this.driver): Promise<Served> {
+  serve(table: EdgeTable, driver = this.driver, more: Partial<EdgePlace> = {}): Promise<Served> {
     const place = {
+      ...more,
       addresses: ['127.0.0.1'],
       ports: { 80: this.ports.http, 443: this.ports.https },
       ownCertificate: `${this.#own.chain}${this.#own.key}`,

@@ -38,7 +38,7 @@ const cases: Readonly<Record<string, Case>> = {
   'closed.example': { annotations: { 'whitelist-source-range': '10.0.0.0/8' } },
   'open.example': { annotations: { 'whitelist-source-range': '127.0.0.0/8', 'upstream-vhost': 'inner' } },
   'login.example': { annotations: { 'auth-type': 'basic', 'auth-secret': 'users' } },
-  'asked.example': { annotations: { 'auth-url': 'https://auth.example' } },
+  'asked.example': { annotations: { 'auth-url': 'http://missing.shop.svc/' } },
   'cors.example': { annotations: { 'enable-cors': 'true', 'cors-allow-origin': 'https://page.example' } },
   'sticky.example': { annotations: { affinity: 'cookie', 'session-cookie-name': 'end' } },
   'canary.example': {

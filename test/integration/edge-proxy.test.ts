@@ -151,7 +151,7 @@ function run(program: string): void {
     const { refused } = await stand.serve(tableOf({ hosts, ends: { a: [a!], b: [b!] } }));
     t.is(refused.length, 2 * (bad.length + 2));
     await answers(t, [
-      ...paths.map((path) => [{ host: 'a.example', path }, 'b'] as const),
+      ...paths.map((path) => [{ host: 'a.example', path: path.replaceAll('%', '%25') }, 'b'] as const),
       [{ host: 'a.example', path: '/#x' }, 400],
       [{ host: 'a.example' }, 'a'],
       [{ host: 'a.example', path: '/x' }, 'a'],
@@ -160,7 +160,7 @@ function run(program: string): void {
     const more = [...hosts, host('c.example', rule('r9', '/;x', 'b'))];
     t.is((await stand.serve(tableOf({ hosts: more, ends: { a: [a!], b: [b!] } }))).applied, 'told');
     await answers(t, [
-      ...paths.map((path) => [{ host: 'a.example', path }, 'b'] as const),
+      ...paths.map((path) => [{ host: 'a.example', path: path.replaceAll('%', '%25') }, 'b'] as const),
       [{ host: 'c.example', path: '/;x' }, 'b'],
     ]);
     t.is((await stand.serve(tableOf({ hosts, ends: { a: [a!], b: [b!] } }))).applied, 'told');

@@ -18,7 +18,7 @@ export const servicesView: ViewSpec<EdgeService> = {
 export const secretsView: ViewSpec<EdgeSecret> = {
   type: 'secrets',
   project(secret) {
-    const { certificate, users } = edgeSecret((secret as Secret).data);
-    return { certificate: 'flaw' in certificate ? certificate : { ...certificate, chain: '', key: '' }, users };
+    const { certificate, ...rest } = edgeSecret((secret as Secret).data);
+    return { certificate: 'flaw' in certificate ? certificate : { ...certificate, chain: '', key: '' }, ...rest };
   },
 };

@@ -1,15 +1,22 @@
 /** The backends that an edge table needs, each made when a rule first leads there. Rules without filters share those of their pools. Pure. */
-import type { EdgeFilters } from '../../../schemas/edge/edge-filters.js';
-import type { EdgePool } from '../../../schemas/edge/edge-pool.js';
+import { hash } from 'node:crypto';
+import type { EdgeAuthServer, EdgeFilters } from '../../../schemas/edge/edge-filters.js';
+import type { EdgePool, EdgeTimeouts } from '../../../schemas/edge/edge-pool.js';
 import type { EdgeAction, EdgeAnswer, EdgePath, EdgeTable, EdgeTarget } from '../../../schemas/edge/edge-table.js';
 import type { BackendNames } from './backend-names.js';
-import { hexOf, isName, quoted } from './config-text.js';
+import type { EdgePlace } from './compile-table.js';
+import { hexOf, isName, quoted, refusal } from './config-text.js';
 import { splitOf } from './drawn-backends.js';
-import { type FilterParts, filterParts, headerLines } from './filter-lines.js';
+import { externalAuthBackend } from './external-auth-backend.js';
+import { filterLines } from './filter-lines.js';
+import { SUBREQUEST_SOCKET } from './forward-auth-lines.js';
+import { headerLines } from './header-lines.js';
+import { innerPlace } from './passed-bytes.js';
 import type { ProxyBackend, ProxyServer } from './proxy-files.js';
 import type { RuleWay } from './request-rules.js';
 import { authoritiesFile, serversOf } from './pool-servers.js';
 import { redirectLines } from './rewrite-lines.js';
+import { SharedParts } from './shared-parts.js';
 
 /** What leads to an action: a rule, or a host where none of its rules took the request. */
 export interface ActionSource {
@@ -18,16 +25,23 @@ export interface ActionSource {
   readonly filters?: EdgeFilters | undefined;
 }
 
-const words: Readonly<Record<EdgeAnswer['status'], string>> = {
-  404: 'No rule is for this host and path.',
-  500: 'What this is to go to is not there.',
-  503: 'Nobody is ready to answer.',
+const MESSAGES: Readonly<Record<EdgeAnswer['status'], string>> = {
+  404: 'No route matches this host and path.',
+  500: 'The backend of this route does not exist or is not valid.',
+  503: 'The Service of this route is missing or has no ready endpoints.',
 };
+const CLOSED_MESSAGE = 'This site is closed because an access rule cannot be enforced. See the events of its Ingress.';
+
+/** The longest that HAProxy accepts, about 24 days. */
+const TIMEOUT_MS_MAX = 2 ** 31 - 1;
+/** The defaults of global-lines.ts. */
+const [SERVER_TIMEOUT_MS, TUNNEL_TIMEOUT_MS] = [60_000, 3_600_000];
+
+const NO_TARGET: EdgeAnswer = { status: 500, reason: 'no-target' };
 
 export class BackendBook {
   private readonly backends = new Map<string, ProxyBackend>();
-  readonly maps = new Map<string, ReadonlyMap<string, string>>();
-  readonly sections: string[] = [];
+  readonly shared = new SharedParts();
   /** PEM of authorities, by file. */
   readonly authorities = new Map<string, string>();
 
@@ -35,6 +49,7 @@ export class BackendBook {
     private readonly pools: EdgeTable['pools'],
     private readonly portOf: (port: number) => number,
     private readonly names: BackendNames,
+    private readonly place: Pick<EdgePlace, 'ownCertificate' | 'nameservers'>,
   ) {}
 
   /** All that the rules have led to, and those that are spare. To be asked for in the end. */
@@ -49,15 +64,15 @@ export class BackendBook {
   }
 
   wayOf(source: ActionSource, action: EdgeAction): Pick<RuleWay, 'backend' | 'split'> {
-    if (action.kind === 'answer') return { backend: this.answer(action) };
+    if (action.kind === 'answer') return { backend: this.#filteredAnswer(source, 'answer', action) };
     if (action.kind === 'redirect') {
       const lines = redirectLines(source.path, action, this.portOf);
-      return { backend: this.#own(`${source.id}.redirect`, source, { lines, servers: new Map() }) };
+      return { backend: this.#own(`${source.id}.redirect`, source, { lines, servers: new Map() }, action.location) };
     }
     const targets = action.targets.filter(({ weight }) => weight > 0);
     return (
       waysOf(targets, (target, index) => this.#target(source, target, index)) ?? {
-        backend: this.answer({ status: 500, reason: 'no-target' }),
+        backend: this.#filteredAnswer(source, 'answer', NO_TARGET),
       }
     );
   }
@@ -100,38 +115,63 @@ export class BackendBook {
 
   #target(source: ActionSource, target: EdgeTarget, index: number): string {
     const pool = 'pool' in target ? this.pools[target.pool] : undefined;
-    if (!('pool' in target) || !pool)
-      return this.answer('answer' in target ? target.answer : { status: 500, reason: 'no-target' });
     const own = target.filters;
+    const more = [...headerLines('request', own?.requestHeaders), ...headerLines('response', own?.responseHeaders)];
+    if (!('pool' in target) || !pool)
+      return this.#filteredAnswer(source, String(index), 'answer' in target ? target.answer : NO_TARGET, more);
     if (!source.filters && !own) {
       const name = isPlain(pool) ? this.names.nameOf(target.pool) : `pool.${target.pool}`;
       if (!this.backends.has(name)) this.backends.set(name, this.#backendOf(target.pool, pool));
       return name;
     }
     const { lines, ...rest } = this.#backendOf(target.pool, pool);
-    const more = [...headerLines('request', own?.requestHeaders), ...headerLines('response', own?.responseHeaders)];
     return this.#own(`${source.id}.${index}`, source, { ...rest, lines: [...more, ...lines] });
   }
 
-  /** With the filters of the rule before everything else. */
-  #own(name: string, { path, filters = {} }: ActionSource, backend: ProxyBackend): string {
-    const own: FilterParts = filterParts(name, path, filters);
-    for (const [file, map] of own.maps) this.maps.set(file, map);
-    this.sections.push(...own.sections);
-    this.backends.set(name, { ...backend, lines: [...own.lines, ...backend.lines] });
+  /** The proxy's own errors pass the rule's filters too: its checks come first, and its response headers are set. */
+  #filteredAnswer(source: ActionSource, suffix: string, answer: EdgeAnswer, more: readonly string[] = []): string {
+    const plain = this.answer(answer);
+    if (!source.filters && more.length === 0) return plain;
+    const lines = [...more, ...this.backends.get(plain)!.lines];
+    return this.#own(`${source.id}.${suffix}`, source, { lines, servers: new Map() });
+  }
+
+  /** A backend that applies the filters of the rule first. `location`: of the redirect that it ends with. */
+  #own(name: string, { path, filters = {} }: ActionSource, backend: ProxyBackend, location?: string): string {
+    const authSocket = filters.forwardAuth ? this.#authSocket(filters.forwardAuth.server) : '';
+    const lines = filterLines(this.shared, { name, path, filters, authSocket, location });
+    this.backends.set(name, { ...backend, lines: [...lines, ...backend.lines] });
     return name;
   }
 
+  /** Each authentication server has a frontend on an abstract socket, to which the Lua script connects. */
+  #authSocket(server: EdgeAuthServer): string {
+    if (server.kind === 'local') return innerPlace(SUBREQUEST_SOCKET, this.place.ownCertificate);
+    const name = `auth:${hash('sha256', JSON.stringify(server)).slice(0, 16)}`;
+    const socket = innerPlace(name.replace(':', '-'), this.place.ownCertificate);
+    const { lines, ...backend } =
+      server.kind === 'external'
+        ? externalAuthBackend(this.shared, server, this.place.nameservers ?? [])
+        : this.#backendOf(server.pool, this.pools[server.pool] ?? { source: '', protocol: 'http', ends: [] });
+    // Each authentication request is the first of its connection, which by default never reuses one to the server.
+    this.backends.set(name, { ...backend, lines: [...lines, 'http-reuse always'] });
+    this.shared.sections.set(`frontend ${name}:in`, [
+      `bind ${socket} accept-proxy`,
+      'option accept-invalid-http-request',
+      'http-request disable-l7-retry unless { method GET HEAD OPTIONS }',
+      `default_backend ${name}`,
+    ]);
+    return socket;
+  }
+
   #backendOf(id: string, pool: EdgePool): ProxyBackend {
-    const { timeouts: { connectMs, readMs, requestMs } = {}, affinity, trust } = pool;
-    const silenceMs = Math.min(readMs ?? Number.POSITIVE_INFINITY, requestMs ?? Number.POSITIVE_INFINITY);
+    const { timeouts = {}, affinity, trust } = pool;
     if (trust?.authorities) this.authorities.set(authoritiesFile(id), trust.authorities);
     return {
       pool: id,
       lines: [
         ...PLAIN_LINES,
-        ...(connectMs === undefined ? [] : [`timeout connect ${connectMs}ms`]),
-        ...(Number.isFinite(silenceMs) ? [`timeout server ${silenceMs}ms`] : []),
+        ...timeoutLines(timeouts),
         ...(affinity ? [cookieLine(affinity)] : []),
         ...(trust?.names ? [namesLine(trust.names)] : []),
       ],
@@ -153,7 +193,20 @@ function waysOf(
 }
 
 const answerLine = (status: EdgeAnswer['status'], reason: string): string =>
-  `http-request return status ${status} content-type text/plain string "${words[status]}\\n" hdr x-troupe-edge ${reason}`;
+  refusal(status, reason, reason === 'closed' ? CLOSED_MESSAGE : MESSAGES[status]);
+
+/** HAProxy has one idle timeout for both directions, so the send timeout counts only without a read timeout. */
+function timeoutLines({ connectMs, readMs, sendMs, requestMs }: EdgeTimeouts): string[] {
+  const bounded = (ms: number) => Math.min(ms || TIMEOUT_MS_MAX, TIMEOUT_MS_MAX);
+  const idleMs = readMs ?? (sendMs === undefined ? undefined : Math.max(bounded(sendMs), SERVER_TIMEOUT_MS));
+  const limits = [idleMs, requestMs].filter((ms) => ms !== undefined).map(bounded);
+  const serverMs = Math.min(...limits);
+  return [
+    ...(connectMs === undefined ? [] : [`timeout connect ${bounded(connectMs)}ms`]),
+    ...(limits.length > 0 ? [`timeout server ${serverMs}ms`] : []),
+    ...(limits.length > 0 && serverMs > TUNNEL_TIMEOUT_MS ? [`timeout tunnel ${serverMs}ms`] : []),
+  ];
+}
 
 /** One that stops knows of no servers, though it has them. */
 const PLAIN_LINES = [`${answerLine(503, 'no-endpoints')} if { nbsrv eq 0 } !{ stopping }`];

@@ -17,19 +17,25 @@ export function certificateTexts({ certificates, listeners }: EdgeTable, own: st
     const authorities = authoritiesOf(name);
     if (authorities === undefined) continue;
     texts.set(clientsFile(authorities), authorities);
+    if (name.requested?.revoked) texts.set(revokedFile(authorities), name.requested.revoked);
     for (const file of plainFilesOf(name)) texts.set(askingFile(file, authorities), texts.get(file) ?? own);
   }
   return texts;
 }
 
-const authoritiesOf = ({ clients, invited }: EdgeServerName): string | undefined => clients ?? invited;
+/** The revocation lists are part of the text, so that the same CAs with other lists get other files. */
+const authoritiesOf = ({ clients, invited, requested }: EdgeServerName): string | undefined =>
+  clients ?? invited ?? (requested && `${requested.authorities}${requested.revoked ?? ''}`);
 
 /**
- * Whether bad certificates of clients are overlooked. HAProxy does that for a whole port, so never where one of its names demands a good one: there, the names that only invite
- * ask for none.
+ * Whether handshakes succeed with invalid client certificates. HAProxy can do that only for a whole port, so never if
+ * one of its names relies on the handshake alone. There, the names that only invite a certificate ask for none.
  */
 export const overlooksFlaws = ({ names }: EdgeTls): boolean =>
-  names.some(({ invited }) => invited !== undefined) && names.every(({ clients }) => clients === undefined);
+  names.some(({ invited, requested }) => (invited ?? requested) !== undefined) &&
+  names.every(({ clients }) => clients === undefined);
+
+const revokedFile = (authorities: string): string => `${clientsFile(authorities)}.crl`;
 
 const clientsFile = (authorities: string): string => `${hash('sha256', authorities).slice(0, 16)}.ca.pem`;
 
@@ -71,7 +77,9 @@ const uninvited = (name: EdgeServerName): EdgeServerName =>
 function askingOf(name: EdgeServerName): readonly string[] {
   const authorities = authoritiesOf(name);
   const verify = name.clients === undefined ? 'optional' : 'required';
-  return authorities === undefined ? [] : [`[verify ${verify} ca-file ${clientsFile(authorities)}]`];
+  if (authorities === undefined) return [];
+  const revoked = name.requested?.revoked ? ` crl-file ${revokedFile(authorities)}` : '';
+  return [`[verify ${verify} ca-file ${clientsFile(authorities)}${revoked}]`];
 }
 
 const plainFilesOf = ({ certificates = [] }: EdgeServerName): readonly string[] =>

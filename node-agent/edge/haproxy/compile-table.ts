@@ -7,11 +7,13 @@ import type {
   EdgeTable,
   EdgeTls,
 } from '../../../schemas/edge/edge-table.js';
-import { CLIENT, LOGGED_HEADERS } from '../requests/request-line.js';
+import { LOGGED_HEADERS } from '../requests/request-line.js';
 import { BackendBook } from './backend-book.js';
 import { BackendNames } from './backend-names.js';
 import { certificateList, certificateTexts, overlooksFlaws } from './certificate-files.js';
 import { placeText } from './config-text.js';
+import { SUBREQUEST_SOCKET } from './forward-auth-lines.js';
+import { closingLines, openingLines, proxyProtocolLines } from './frontend-lines.js';
 import { globalLines } from './global-lines.js';
 import {
   endedId,
@@ -23,9 +25,12 @@ import {
   passedTcp,
   passedTls,
 } from './passed-bytes.js';
+import { sources } from './lua/sources.mjs';
 import { scopeRules } from './misdirected.js';
+import { type PathGuards, pathGuards } from './path-guards.js';
 import type { ProxyFiles } from './proxy-files.js';
-import { ASKED_HOST, type RuleWay, requestRules, wayLines } from './request-rules.js';
+import type { ProxySettings } from './proxy-settings.js';
+import { type RuleWay, requestRules, wayLines, type RuleFlag } from './request-rules.js';
 
 /** Of one node. */
 export interface EdgePlace {
@@ -39,6 +44,9 @@ export interface EdgePlace {
   readonly taken?: ReadonlySet<string>;
   /** PEM with its key, for names that have none. */
   readonly ownCertificate: string;
+  readonly settings?: ProxySettings | undefined;
+  /** The node's DNS servers, for authentication servers outside the cluster. */
+  readonly nameservers?: readonly string[] | undefined;
   /** Whom HAProxy becomes once it has its ports; absent where it isn't started as root. */
   readonly user?: { readonly uid: number; readonly gid: number } | undefined;
 }
@@ -64,53 +72,77 @@ export function podPlacesOf(
 
 /** `names`: which backends pools have. Those of the last table, if HAProxy is to go on as it runs. */
 export function compileTable(table: EdgeTable, place: EdgePlace, names = new BackendNames()): ProxyFiles {
+  const { settings = {}, ownCertificate } = place;
   const portOf = (port: number) => place.ports?.[port] ?? port;
-  const book = new BackendBook(table.pools, portOf, names);
+  const book = new BackendBook(table.pools, portOf, names, place);
+  const guards = pathGuards(table.listeners);
   const lists = new Map<string, ReadonlyMap<string, readonly string[]>>();
   const maps = new Map<string, ReadonlyMap<string, string>>();
+  const indented = (lines: readonly string[]) => lines.map((line) => `  ${line}`);
   const frontends = table.listeners.flatMap((listener) => {
     const { id, serves } = listener;
     const places = [...placesOf(listener, place), ...podPlacesOf(listener, place)].filter(
       (one) => !place.taken?.has(one),
     );
-    if (places.length === 0) return [];
-    if (serves.protocol === 'TCP') return passedTcp(id, serves.targets, places, book);
+    const hasSubrequests = takesSubrequests(listener);
+    if (places.length === 0 && !hasSubrequests) return [];
+    const accepting = indented(proxyProtocolLines(settings));
+    if (serves.protocol === 'TCP') return passedTcp(id, serves.targets, places, book).toSpliced(1, 0, ...accepting);
     const bytes =
       serves.protocol === 'TLS' && goesByName(serves) ? bytesOf(id, serves, places, place, book) : undefined;
+    const outer = bytes?.lines.toSpliced(1, 0, ...accepting) ?? [];
     for (const [file, map] of bytes?.maps ?? []) maps.set(file, map);
     for (const [file, list] of bytes?.lists ?? []) lists.set(file, list);
-    if (bytes && serves.protocol === 'TLS' && !hasRequests(serves)) return bytes.lines;
+    if (bytes && serves.protocol === 'TLS' && !hasRequests(serves)) return outer;
     if (serves.protocol === 'TLS') lists.set(`${id}.list`, certificateList(withRequests(serves)));
     const scopes = serves.protocol === 'TLS' ? scopeRules(id, serves) : undefined;
     const isHostUsed = (scopes?.lines.length ?? 0) > 0;
-    const rules = requestRules(id, serves.hosts, isHostUsed, (rule, host) => wayOf(book, rule, host, portOf));
+    const rules = requestRules(id, serves.hosts, isHostUsed, (rule, host) => wayOf(book, rule, host, guards, portOf));
     for (const [file, map] of [...rules.maps, ...(scopes?.maps ?? [])]) maps.set(file, map);
+    const { hosts, protocol } = serves;
+    const frontend = { isTls: protocol === 'TLS', port: portOf(listener.port), hosts, settings, hasSubrequests };
+    const sockets = bytes ? [`${innerPlace(id, ownCertificate)} accept-proxy`] : places;
+    const subrequests = `bind ${innerPlace(SUBREQUEST_SOCKET, ownCertificate)} accept-proxy name ${SUBREQUEST_SOCKET}`;
     return [
-      ...(bytes?.lines ?? []),
+      ...outer,
       `frontend ${id}`,
-      ...[
-        ...openingLines(
-          listener,
-          serves,
-          bytes ? [`${innerPlace(id, place.ownCertificate)} accept-proxy`] : places,
-          portOf(listener.port),
-        ),
+      ...(bytes ? [] : accepting),
+      ...indented([
+        ...sockets.map((socket) => `bind ${socket}${tlsOptions(id, serves)}`),
+        ...(hasSubrequests ? [subrequests] : []),
+        'log global', // Backends have none, or the access log would report every endpoint that comes or goes.
+        'option accept-invalid-http-request', // See validationLines.
+        ...LOGGED_HEADERS.map((name) => `capture request header ${name} len 256`),
+        ...openingLines(frontend),
         ...rules.lines,
         ...(scopes?.lines ?? []),
-        ...leavingLines(serves, portOf),
+        ...closingLines(frontend, portOf),
         ...wayLines(rules.maps),
-      ].map((line) => `  ${line}`),
+      ]),
     ];
   });
-  const missing = book.answer({ status: 404, reason: 'no-route' });
+  const used = ['paths.lua', 'headers.lua', ...[...book.shared.scripts].sort()] as const;
+  const scripts = new Map([...used.map((file) => [file, sources[file]] as const), ...guards.scripts]);
+  const global = globalLines(place, {
+    missing: book.answer({ status: 404, reason: 'no-route' }),
+    asksClients: table.listeners.some(({ serves }) => asksClients(serves)),
+    headerBytes: Object.values(table.pools).reduce((most, pool) => Math.max(most, pool.headerBytesMax ?? 0), 0),
+    scripts: [...scripts.keys()],
+  });
   return {
-    lines: [...globalLines(place, missing, table.listeners.some(asksClients)), ...book.sections, ...frontends],
+    lines: [...global, ...book.shared.sectionLines, ...frontends],
     backends: book.all(),
-    maps: new Map([...maps, ...book.maps]),
-    certificates: new Map([...certificateTexts(table, place.ownCertificate), ...book.authorities]),
+    maps: new Map([...maps, ...book.shared.maps]),
+    certificates: new Map([...certificateTexts(table, ownCertificate), ...book.authorities]),
+    scripts,
     lists,
   };
 }
+
+/** An `auth-url` with a host that this proxy serves is routed by the plain HTTP listener of the Ingresses. */
+const takesSubrequests = ({ serves }: EdgeListener): boolean =>
+  serves.protocol === 'HTTP' &&
+  serves.hosts.some(({ rules }) => rules.some(({ filters }) => filters?.forwardAuth?.server.kind === 'local'));
 
 const withRequests = (serves: EdgeTls): EdgeTls => ({
   ...serves,
@@ -136,89 +168,34 @@ function bytesOf(
   };
 }
 
-const ACME_PATH = '/.well-known/acme-challenge/';
-
 function wayOf(
   book: BackendBook,
   rule: EdgeRule | undefined,
-  { name, otherwise }: EdgeHost,
+  host: EdgeHost,
+  guards: PathGuards,
   portOf: (port: number) => number,
 ): RuleWay | undefined {
-  if (rule) {
-    const { toHttps } = rule;
-    return {
-      ...book.wayOf(rule, rule.action),
-      ...(toHttps && { toHttps: `${toHttps.status}-${portOf(toHttps.port)}` }),
-    };
-  }
-  return otherwise && book.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
+  const { name, otherwise } = host;
+  if (!rule)
+    return otherwise && book.wayOf({ id: `otherwise.${name}`, path: { kind: 'prefix', value: '/' } }, otherwise);
+  const { toHttps, hasHsts, source } = rule;
+  const flags: RuleFlag[] = [];
+  if (source.startsWith('Ingress/')) flags.push('ingress');
+  if (hasHsts) flags.push('hsts');
+  if (guards.hosts.has(host)) flags.push('mixedGuards');
+  return { ...book.wayOf(rule, rule.action), flags, toHttps: toHttps && `${toHttps.status}-${portOf(toHttps.port)}` };
 }
 
-/** What a client claims of itself is replaced, and the path is compared without its detours, but forwarded as it came. */
-function openingLines(
-  { id }: EdgeListener,
-  serves: EdgeHttp | EdgeTls,
-  places: readonly string[],
-  port: number,
-): string[] {
-  const isTls = serves.protocol === 'TLS';
-  const tls = isTls
-    ? [
-        ` ssl crt-list ${id}.list alpn h2,http/1.1`,
-        ...(serves.otherNames === 'refuse' ? ['strict-sni'] : []),
-        ...(asksClients({ serves }) ? ['no-tls-tickets'] : []),
-        ...(overlooksFlaws(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
-      ].join(' ')
-    : '';
-  const scheme = isTls ? 'https' : 'http';
+function tlsOptions(listener: string, serves: EdgeHttp | EdgeTls): string {
+  if (serves.protocol !== 'TLS') return '';
   return [
-    ...places.map((one) => `bind ${one}${tls}`),
-    'log global', // Backends have none, as they would tell the access log of every pod that comes or goes.
-    `tcp-request session set-var-fmt(${CLIENT}) %[src]`,
-    ...LOGGED_HEADERS.map((name) => `capture request header ${name} len 256`),
-    ...(port === (isTls ? 443 : 80) || !hasRedirects(serves) ? [] : [`http-request set-var(txn.port) str(:${port})`]),
-    `http-request set-header X-Forwarded-For %[var(${CLIENT})]`,
-    `http-request set-header X-Real-IP %[var(${CLIENT})]`,
-    `http-request set-header X-Forwarded-Proto ${scheme}`,
-    'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
-    `http-request set-header X-Forwarded-Port ${port}`,
-    'http-request del-header Forwarded',
-    'http-request set-var(txn.path) path',
-    'http-request set-var(txn.came) pathq if { path -m sub // /. % }',
-    ...straightened.map((line) => `http-request ${line} if { var(txn.came) -m found }`),
-  ];
+    ` ssl crt-list ${listener}.list alpn h2,http/1.1`,
+    ...(serves.otherNames === 'refuse' ? ['strict-sni'] : []),
+    ...(asksClients(serves) ? ['no-tls-tickets'] : []),
+    ...(overlooksFlaws(serves) ? ['ca-ignore-err all crt-ignore-err all'] : []),
+  ].join(' ');
 }
 
-/** Whoever was let in for one name could go on with another, so such handshakes are never shortened. */
-const asksClients = ({ serves }: Pick<EdgeListener, 'serves'>): boolean =>
-  serves.protocol === 'TLS' && serves.names.some(({ clients }) => clients !== undefined);
-
-const hasRedirects = ({ hosts }: EdgeHttp | EdgeTls): boolean =>
-  hosts.some(({ rules, otherwise }) =>
-    [otherwise, ...rules.map(({ action }) => action)].some((one) => one?.kind === 'redirect'),
-  );
-
-/** Few paths have detours, so others are spared this. */
-const straightened = [
-  'normalize-uri percent-decode-unreserved',
-  'normalize-uri path-strip-dot',
-  'normalize-uri path-strip-dotdot full',
-  'normalize-uri path-merge-slashes',
-  'set-var(txn.path) path',
-  'set-pathq %[var(txn.came)]',
-];
-
-function leavingLines({ protocol, hosts }: EdgeHttp | EdgeTls, portOf: (port: number) => number): string[] {
-  const ways = hosts.flatMap(({ rules }) => rules.flatMap(({ toHttps }) => toHttps ?? []));
-  const distinct = new Map(
-    ways.map(({ status, port }) => [`${status}-${portOf(port)}`, { status, port: portOf(port) }]),
-  );
-  const redirects = [...distinct].map(([key, { status, port }]) => {
-    const shown = port === 443 ? '' : `:${port}`;
-    return `http-request redirect code ${status} location 'https://%[${ASKED_HOST}]${shown}%[pathq]' if { var(txn.hit),field(3,|) -m str ${key} } !{ var(txn.path) -m beg ${ACME_PATH} }`;
-  });
-  return [
-    ...(protocol === 'HTTP' ? redirects : []),
-    'http-request disable-l7-retry unless { method GET HEAD OPTIONS }', // Others may not be repeated.
-  ];
-}
+/** A client could resume a session of one server name with another, so such listeners resume none. */
+const asksClients = (serves: EdgeListener['serves']): boolean =>
+  serves.protocol === 'TLS' && serves.names.some(({ clients, requested }) => (clients ?? requested) !== undefined);

@@ -1,17 +1,27 @@
-/** Writes texts that come from users into HAProxy's configuration so that they mean themselves, and are never read as something of its own. */
+/** Writes users' texts into HAProxy's configuration so that they are never read as configuration. */
 
-/** One word, whatever is in it but for control characters. */
+/** One word with any content except control characters. */
 export const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-/** One word where HAProxy looks for `%[…]`. */
+/** Escapes text for a log format, where HAProxy would expand `%[…]`. */
 export const plainFormat = (text: string): string => text.replaceAll('%', '%%');
 
-/** As the converter `hex` writes it. A pattern in this form can't be taken for a flag or a bracket. */
+/** One word: a log format that yields exactly this text. */
+export const literalFormat = (text: string): string => quoted(plainFormat(text));
+
+/** As the converter `hex` writes it. A pattern in this form cannot be mistaken for a flag or a brace. */
 export const hexOf = (text: string): string => Buffer.from(text).toString('hex').toUpperCase();
 
-/** What HAProxy takes for the name of a backend or a server. */
+/** Valid as the name of a backend or a server. */
 export const isName = (text: string): boolean => /^[\w.:*-]+$/.test(text);
 
-/** As it stands in a configuration: IPv6 in brackets. */
+/** `address:port`, with IPv6 addresses in brackets. */
 export const placeText = (address: string, port: number): string =>
   `${address.includes(':') ? `[${address}]` : address}:${port}`;
+
+/** The condition that a transaction variable is set. */
+export const isSet = (variable: string): string => `{ var(txn.${variable}) -m found }`;
+
+/** A rule that answers the request with an error of the proxy. `reason` and `message` are never users' texts. */
+export const refusal = (status: number, reason: string, message: string): string =>
+  `http-request return status ${status} content-type text/plain string "${message}\\n" hdr x-troupe-edge ${reason}`;

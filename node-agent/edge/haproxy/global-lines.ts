@@ -1,6 +1,8 @@
 /** What holds for all that HAProxy serves. Pure. */
 import { REQUEST_LINE } from '../requests/request-line.js';
 import type { EdgePlace } from './compile-table.js';
+import { clientFormat } from './frontend-lines.js';
+import { DEFAULT_HEADER_BYTES, DEFAULT_HEADERS } from './proxy-settings.js';
 import { PIPE_NUMBER } from './request-pipe.js';
 
 /** Files are named from their own folder, as the path of a socket may have no more than 107 characters. */
@@ -9,15 +11,34 @@ const WORKER_SOCKET = 'worker.sock';
 /** So long connections of an older configuration may go on, such as WebSockets. Each configuration of that time keeps 10 MB. */
 const LEFT_CONNECTIONS = '1h';
 
-/** `asksClients`: for certificates, so that sessions of TLS aren't taken up again. */
-export const globalLines = ({ user }: EdgePlace, missing: string, asksClients: boolean): string[] => [
+/** The room in each buffer for headers that the proxy adds, such as a client certificate or a user's tokens. */
+const ADDED_HEADER_BYTES = 16 * 1_024;
+
+export interface GlobalNeeds {
+  /** The backend for requests that no rule takes. */
+  readonly missing: string;
+  /** Some clients are asked for a certificate, so TLS sessions must not be resumed. */
+  readonly asksClients: boolean;
+  /** The largest response headers that a pool has asked for. */
+  readonly headerBytes: number;
+  readonly scripts: readonly string[];
+}
+
+export const globalLines = (
+  { user, settings = {} }: EdgePlace,
+  { missing, asksClients, headerBytes, scripts }: GlobalNeeds,
+): string[] => [
   'global',
   `  stats socket unix@${WORKER_SOCKET} mode 600 level admin`,
   `  log fd@${PIPE_NUMBER} len 4096 format raw local0`,
   ...(user ? [`  uid ${user.uid}`, `  gid ${user.gid}`] : []),
   `  hard-stop-after ${LEFT_CONNECTIONS}`,
   '  noreuseport', // Else two programs could have one port, and each half of the requests.
-  '  expose-experimental-directives', // For normalize-uri.
+  `  tune.bufsize ${Math.max(settings.headerBytesMax ?? DEFAULT_HEADER_BYTES, headerBytes) + ADDED_HEADER_BYTES}`,
+  `  tune.maxrewrite ${ADDED_HEADER_BYTES}`,
+  `  tune.http.maxhdr ${settings.headersMax ?? DEFAULT_HEADERS}`,
+  // Never `lua-load`: it takes a global lock, and HAProxy 2.6 crashes when one request uses both kinds.
+  ...scripts.map((file) => `  lua-load-per-thread ${file}`),
   '  ssl-default-bind-options ssl-min-ver TLSv1.2',
   '  tune.ssl.default-dh-param 2048',
   ...(asksClients ? ['  tune.ssl.cachesize 0'] : []),
@@ -32,7 +53,7 @@ export const globalLines = ({ user }: EdgePlace, missing: string, asksClients: b
   'defaults',
   '  mode http',
   '  option dontlognull',
-  `  log-format '${REQUEST_LINE}'`,
+  `  log-format '${clientFormat(settings)} ${REQUEST_LINE}'`,
   '  timeout connect 5s',
   '  timeout client 60s',
   '  timeout server 60s',
@@ -41,7 +62,6 @@ export const globalLines = ({ user }: EdgePlace, missing: string, asksClients: b
   '  timeout queue 5s',
   '  timeout tunnel 1h',
   '  option idle-close-on-response', // Kept connections end with an answer, not with a reload.
-  '  option http-restrict-req-hdr-names delete', // X_Forwarded_For is the same as X-Forwarded-For to some servers.
   '  option redispatch 1',
   '  retries 3',
   '  retry-on conn-failure empty-response',

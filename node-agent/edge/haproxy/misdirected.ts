@@ -15,15 +15,17 @@ const UNSCOPED = '-';
 
 /** Stands behind the lines that find the host. Nothing where all belongs together. */
 export function scopeRules(listener: string, { names, hosts }: EdgeTls): ScopeRules {
-  const isGuarded = names.some(({ clients }) => clients !== undefined); // Nobody gets there by another name.
+  const isGuarded = names.some(({ clients, requested }) => (clients ?? requested) !== undefined); // Nobody gets there by another name.
   if (!isGuarded && new Set(hosts.flatMap(({ scope }) => scope ?? [])).size < 2) return { lines: [], maps: new Map() };
   const file = (name: string) => `${listener}.scope-${name}.map`;
   const [exact, below, any] = [new Map<string, string>(), new Map<string, string>(), new Map<string, string>()];
-  for (const { name, scope = UNSCOPED, clients } of names.toSorted((a, b) => b.name.length - a.name.length)) {
+  for (const { name, scope = UNSCOPED, clients, requested } of names.toSorted(
+    (a, b) => b.name.length - a.name.length,
+  )) {
     if (name === '') continue;
     if (!name.startsWith('*.')) exact.set(name, scope);
     // HAProxy asks for a certificate only where the wildcard stands for one label, so a deeper name must not get its scope.
-    else if (clients !== undefined) below.set(name.slice('*.'.length), scope);
+    else if ((clients ?? requested) !== undefined) below.set(name.slice('*.'.length), scope);
     else any.set(name.slice('*'.length), scope);
   }
   const ofHosts = new Map(hosts.flatMap((host) => (host.scope ? [[hostKey(host), host.scope] as const] : [])));

@@ -8,6 +8,8 @@ export interface ProxyFiles {
   readonly maps: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** By file: PEM, certificates first. */
   readonly certificates: ReadonlyMap<string, string>;
+  /** By file: Lua. The configuration names each, and the content under a name never changes while an agent runs. */
+  readonly scripts: ReadonlyMap<string, string>;
   /** By file: which certificates a listener has, and for which server names. */
   readonly lists: ReadonlyMap<string, ReadonlyMap<string, readonly string[]>>;
 }
@@ -36,6 +38,7 @@ export const CONFIG_FILE = 'haproxy.cfg';
 export function textsOf(files: ProxyFiles): Map<string, string> {
   return new Map([
     ...files.certificates,
+    ...files.scripts,
     ...[...files.lists].map(([file, list]) => [file, writtenOnce(list, () => [...list].map(listLine))] as const),
     ...[...files.maps].map(([file, map]) => [file, writtenOnce(map, () => mapLines(map))] as const),
     [CONFIG_FILE, configText(files)],

@@ -1,5 +1,6 @@
 /** What HAProxy has refused of a table, such as a rule with half a regular expression or a certificate with a weak key: the rest is served without it until it is mended. Pure. */
 import type { EdgeHost, EdgeRule, EdgeTable } from '../../../schemas/edge/edge-table.js';
+import { closedInstead } from '../../../schemas/edge/guarded-rules.js';
 import { CONFIG_FILE } from './proxy-files.js';
 
 interface Refused {
@@ -47,7 +48,7 @@ export class RefusedParts {
     if (this.#parts.size === 0) return table;
     const isLeft = (id: string) => !this.#parts.has(id);
     const left = (hosts: readonly EdgeHost[]) =>
-      hosts.map((host) => ({ ...host, rules: host.rules.filter(({ id }) => isLeft(id)) }));
+      hosts.map((host) => ({ ...host, rules: host.rules.flatMap((rule) => this.#served(rule)) }));
     const listeners = table.listeners.map((listener) => {
       const { serves } = listener;
       if (serves.protocol === 'TCP') return listener;
@@ -61,6 +62,11 @@ export class RefusedParts {
     });
     const certificates = Object.fromEntries(Object.entries(table.certificates).filter(([id]) => isLeft(id)));
     return { ...table, listeners, certificates };
+  }
+
+  /** The path of a refused rule may be the invalid part if it is a regular expression. */
+  #served(rule: EdgeRule): EdgeRule[] {
+    return this.#parts.has(rule.id) ? closedInstead(rule, rule.path.kind !== 'regex') : [rule];
   }
 }
 

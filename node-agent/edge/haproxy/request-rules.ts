@@ -9,7 +9,14 @@ export interface RuleWay {
   readonly toHttps?: string | undefined;
   /** Of several backends one is drawn. */
   readonly split?: Split | undefined;
+  readonly flags?: readonly RuleFlag[];
 }
+
+/** Properties of a rule that the frontend acts on, and their letters in the maps. */
+const FLAGS = { ingress: 'i', hsts: 's', mixedGuards: 'g' } as const;
+export type RuleFlag = keyof typeof FLAGS;
+
+export const hasFlag = (flag: RuleFlag): string => `{ var(txn.hit),field(4,|) -m sub ${FLAGS[flag]} }`;
 
 export interface RequestRules {
   readonly lines: readonly string[];
@@ -56,7 +63,6 @@ export function requestRules(
             pathLine(`${ASKED_HOST},map_str(${file('host')},-)`, file('path')),
             `${pathLine('str(-)', file('path'))} ${notFound('hit')} !{ req.hdr(host) -m found }`,
           ]),
-      ...(chain.length > 0 ? ['http-request set-var(txn.slashed) var(txn.path),concat(/)'] : []),
       ...chain,
       ...(drawn!.size > 0 ? drawLines(file('drawn')) : []),
     ],
@@ -78,14 +84,14 @@ function put(map: Map<string, string>, key: string, value: string): void {
 /** What `txn.host` is for its requests. */
 export const hostKey = ({ name, labels }: EdgeName): string => (labels === 'any' ? `*${name}` : name || '-');
 
-/** Without a port. */
-export const ASKED_HOST = 'req.hdr(host),host_only,lower';
+/** Without the port and a trailing dot. */
+export const ASKED_HOST = 'req.fhdr(host),host_only,lower,rtrim(.)';
 
 /** With it, `/foo` can't be the beginning of `/foobar/`. */
 const slashed = (path: string): string => (path.endsWith('/') ? path : `${path}/`);
 
-const hitText = (id: string, { backend, split, toHttps }: RuleWay): string =>
-  [id, split ? DRAWN : backend, ...(toHttps ? [toHttps] : [])].join('|');
+const hitText = (id: string, { backend, split, toHttps = '-', flags = [] }: RuleWay): string =>
+  [id, split ? DRAWN : backend, toHttps, flags.map((flag) => FLAGS[flag]).join('') || '-'].join('|');
 
 const asksForPathAlone = ({ path, method, headers, query, cookies }: EdgeRule): boolean =>
   path.kind !== 'regex' && !path.ignoresCase && !method && !headers?.length && !query?.length && !cookies?.length;

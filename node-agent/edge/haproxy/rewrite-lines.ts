@@ -1,51 +1,73 @@
-/** Other paths for what is forwarded, and where redirects lead. Pure. */
+/** Rewrites of the path, and redirects. Pure. */
 import type { EdgePathRewrite } from '../../../schemas/edge/edge-filters.js';
 import type { EdgePath, EdgeRedirect } from '../../../schemas/edge/edge-table.js';
-import { plainFormat, quoted } from './config-text.js';
+import { isSet, literalFormat, plainFormat, quoted, refusal } from './config-text.js';
 import { ASKED_HOST } from './request-rules.js';
+import { pathCondition } from './rule-conditions.js';
+import { templateFormat } from './template-format.js';
 
-/** `matched` is the path of the rule. The query stays. */
+/** Rewrites keep the client's escapes, such as `%2F`, if the rule matches that spelling too. */
+export const spellingLines = (matched: EdgePath): string[] => [
+  `http-request set-var(txn.path) var(txn.spelled) if ${pathCondition(matched, 'var(txn.spelled)')}`,
+];
+
+/** `matched` is the path of the rule. */
 export function rewriteLines(matched: EdgePath, { kind, value }: EdgePathRewrite): string[] {
-  // What the rule has matched, not the client's way to write it.
-  const start = 'http-request set-path %[var(txn.path)]';
-  if (kind === 'full') return [`http-request set-path ${quoted(plainFormat(value))}`];
-  if (kind === 'regex') {
-    const regex = `^(?:${matched.kind === 'regex' ? matched.value : escaped(matched.value)}).*`;
-    const flags = matched.ignoresCase ? '(?i)' : '';
-    return [start, `http-request replace-path ${quoted(`${flags}${regex}`)} ${quoted(replacement(value))}`];
-  }
+  if (kind === 'full') return [`http-request set-path ${literalFormat(value)}`];
+  if (kind === 'regex') return templateRewriteLines(value);
   const length = matched.value === '/' ? 0 : matched.value.length;
   const whole = value.replace(/\/$/, '');
   const rest = `%[var(txn.path),bytes(${length})]`;
   const isWhole = `{ var(txn.path),length eq ${length} }`;
   return [
-    `http-request set-path ${quoted(plainFormat(value || '/'))} if ${isWhole}`,
+    `http-request set-path ${literalFormat(value || '/')} if ${isWhole}`,
     `http-request set-path ${quoted(plainFormat(whole) + rest)} if !${isWhole}`,
   ];
 }
 
-const escaped = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
+function templateRewriteLines(template: string): string[] {
+  const keepsQuery = !template.endsWith('?');
+  const target = keepsQuery ? template : template.slice(0, -1);
+  return [
+    `http-request set-var-fmt(txn.target) ${templateFormat(target || '/')}`,
+    'http-request set-var-fmt(txn.target) /%[var(txn.target)] unless { var(txn.target) -m beg / }',
+    // A group can begin inside a segment: with `/app(.*)` and `/public/$1`, `/app../x` would leave `/public`.
+    `${refusal(400, 'bad-request', 'The rewritten path is not valid.')} if { var(txn.target) -m reg -i '^[^?]*(/|%2f)\\.\\.?(/|%2f|\\?|$)|[[:space:]]' }`,
+    ...(keepsQuery ? appendQueryLines() : []),
+    'http-request set-pathq %[var(txn.target)]',
+  ];
+}
 
-/** HAProxy writes groups as `\1`. */
-const replacement = (value: string): string =>
-  plainFormat(value)
-    .replaceAll('\\', '\\\\')
-    .replaceAll(/\$(\d)/g, '\\$1');
+const appendQueryLines = (): string[] => [
+  'http-request set-var-fmt(txn.query) &%[query] if { query,length gt 0 } { var(txn.target) -m sub ? }',
+  'http-request set-var-fmt(txn.query) ?%[query] if { query,length gt 0 } !{ var(txn.target) -m sub ? }',
+  `http-request set-var-fmt(txn.target) %[var(txn.target)]%[var(txn.query)] if ${isSet('query')}`,
+];
 
 const ownPorts = { http: 80, https: 443 } as const;
 
-/** A backend's lines. The frontend has said which scheme, name and port the client used. */
+/** A backend's lines. The frontend has recorded the scheme and port that the client used. */
 export function redirectLines(matched: EdgePath, redirect: EdgeRedirect, portOf: (port: number) => number): string[] {
-  const { status, scheme, host, port, path } = redirect;
+  const { status, location, keepsQuery, scheme, host, port, path } = redirect;
+  if (location !== undefined) return locationLines(status, location, keepsQuery);
   const at = (number: number) => (scheme && ownPorts[scheme] === number ? '' : `:${number}`);
   const shownPort = port !== undefined ? at(portOf(port)) : scheme ? at(portOf(ownPorts[scheme])) : '%[var(txn.port)]';
   const name = host === undefined ? `%[${ASKED_HOST}]` : plainFormat(host);
   const to = (shown: string) =>
-    `http-request redirect code ${status} location ${quoted(`${scheme ?? '%[ssl_fc,iif(https,http)]'}://${name}${shown}%[pathq]`)}`;
+    `http-request redirect code ${status} location ${quoted(`${scheme ?? '%[var(txn.scheme)]'}://${name}${shown}%[pathq]`)}`;
   const schemes = (['http', 'https'] as const).filter((one) => !scheme && port && ownPorts[one] === portOf(port));
   return [
-    ...(path ? rewriteLines(matched, path) : []),
-    ...schemes.map((one) => `${to('')} if ${one === 'https' ? '' : '!'}{ ssl_fc }`),
+    ...(path ? [...spellingLines(matched), ...rewriteLines(matched, path)] : []),
+    ...schemes.map((one) => `${to('')} if { var(txn.scheme) -m str ${one} }`),
     to(shownPort),
+  ];
+}
+
+function locationLines(status: number, location: string, keepsQuery = false): string[] {
+  const [address = '', fragment = ''] = location.split(/(#.*)/);
+  return [
+    `http-request set-var-fmt(txn.target) ${templateFormat(address)}`,
+    ...(keepsQuery ? appendQueryLines() : []),
+    `http-request return status ${status} hdr location %[var(txn.target)]${fragment && templateFormat(fragment)}`,
   ];
 }

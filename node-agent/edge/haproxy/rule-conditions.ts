@@ -11,26 +11,27 @@ export function ruleConditions({ path, method, headers = [], query = [], cookies
     pathCondition(path),
     ...(method === undefined ? [] : [/^[A-Z]+$/.test(method) ? `{ method ${method} }` : NEVER]),
     ...headers.map((match) => valueCondition('req.fhdr', match)),
-    ...query.map((match) => valueCondition('url_param', match, ',url_dec')),
+    ...query.map((match) => valueCondition('url_param', match, ',url_dec(1)')),
     ...cookies.map((match) => valueCondition('req.cook', match)),
   ].join(' ');
 }
 
-function pathCondition({ kind, value, ignoresCase }: EdgePath): string {
+/** `path`: the expression that yields the request's path. */
+export function pathCondition({ kind, value, ignoresCase }: EdgePath, path = 'var(txn.path)'): string {
   const flag = ignoresCase ? '-i ' : '';
-  if (kind === 'regex') return `{ var(txn.path) -m reg ${flag}-- ${quoted(`^(?:${value})`)} }`;
+  if (kind === 'regex') return `{ ${path} -m reg ${flag}-- ${quoted(`^(?:${value})`)} }`;
   const lower = ignoresCase ? ',lower' : '';
   const text = ignoresCase ? value.toLowerCase() : value;
-  if (kind === 'exact') return `{ var(txn.path)${lower},hex -m str ${hexOf(text)} }`;
-  return `{ var(txn.slashed)${lower},hex -m beg ${hexOf(text.endsWith('/') ? text : `${text}/`)} }`;
+  if (kind === 'exact') return `{ ${path}${lower},hex -m str ${hexOf(text)} }`;
+  return `{ ${path},concat(/)${lower},hex -m beg ${hexOf(text.endsWith('/') ? text : `${text}/`)} }`;
 }
 
-/** Requests lose headers of other names before they get here, and other parameters can't be named in HAProxy. */
-const isFetchable = (name: string): boolean => /^[\w.~-]+$/.test(name);
+/** Printable ASCII that needs no escape inside the double quotes of an argument. */
+const isFetchable = (name: string): boolean => /^[!#-[\]-~]+$/.test(name);
 
 function valueCondition(fetch: string, { name, kind, value }: EdgeValueMatch, converters = ''): string {
   if (!isFetchable(name)) return NEVER;
-  const found = `${fetch}(${name})${converters}`;
+  const found = quoted(`${fetch}("${name}")${converters}`);
   if (kind === 'regex') return `{ ${found} -m reg -- ${quoted(`(?:${value})`)} }`;
   return value === '' ? `{ ${found} -m len 0 }` : `{ ${found},hex -m str ${hexOf(value)} }`;
 }

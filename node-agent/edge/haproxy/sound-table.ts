@@ -1,8 +1,10 @@
 /** Leaves out of an edge table what could be read as something else in HAProxy's files. Whoever makes tables checks this, too; here nothing depends on it. Pure. */
 import { isIP } from 'node:net';
+import { routedPath } from '../../../schemas/edge/canonical-path.js';
 import type { EdgeHost, EdgeListener, EdgePath, EdgeRule, EdgeTable } from '../../../schemas/edge/edge-table.js';
 import type { EdgePool } from '../../../schemas/edge/edge-pool.js';
 import { isHostName, isLine, isToken } from '../../../schemas/edge/edge-texts.js';
+import { closedInstead } from '../../../schemas/edge/guarded-rules.js';
 import { isName } from './config-text.js';
 
 export interface SoundTable {
@@ -22,7 +24,11 @@ export function soundTable(table: EdgeTable): SoundTable {
   const hostsOf = (hosts: readonly EdgeHost[]): EdgeHost[] =>
     keep(hosts, isSoundHost, ({ name }) => name).map((host) => ({
       ...host,
-      rules: keep(host.rules, isSoundRule, ({ source, path }) => `${source} ${path.value}`),
+      rules: host.rules.flatMap((rule) => {
+        const [sound] = keep([rule], isSoundRule, ({ source, path }) => `${source} ${path.value}`);
+        if (sound) return [{ ...sound, path: routedPath(sound.path) }];
+        return isName(rule.id) ? closedInstead(rule, false) : [];
+      }),
     }));
   const listeners = keep(
     table.listeners,

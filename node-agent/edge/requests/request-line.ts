@@ -1,10 +1,7 @@
 /** A line of the edge's access log: the combined format of web servers, and behind it what only a proxy knows. Pure. */
 
-/** HAProxy's variable with the client's address. Writing an address as text costs a fiftieth of a request, so that is done once for a connection. */
-export const CLIENT = 'sess.client';
-
-/** In HAProxy's words. It writes control characters and quotes of clients as `#XX`. */
-export const REQUEST_LINE = `%[var(${CLIENT})] - - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta %[var(txn.hit),field(1,|)] %s %ts`;
+/** HAProxy's log format after the client's address. It writes control characters and quotes as `#XX`. */
+export const REQUEST_LINE = '- - [%trg] %{+Q}r %ST %B %{+Q}hrl %Ta %[var(txn.hit),field(1,|)] %s %ts';
 /** As `%hrl` has them. */
 export const LOGGED_HEADERS = ['Referer', 'User-Agent'];
 

@@ -15,10 +15,11 @@ export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
     if (!item) return;
     const classes = await whenThere(known.all(ingressClass.type), (all) => all);
     if (isServed(item, classes)) {
-      if (!item.annotations) return;
-      const { ingressSettings } = await import('../../../schemas/edge/ingress/annotations/ingress-settings.js');
-      for (const [name, why] of ingressSettings(item.annotations).flaws)
-        warnings.push(`annotation nginx.ingress.kubernetes.io/${name} ${why} (docs/ingress-nginx.md)`);
+      if (!item.annotations && !item.foreignAnnotations) return;
+      const { describeFlaw, ingressSettings } = await import(
+        '../../../schemas/edge/ingress/annotations/ingress-settings.js'
+      );
+      for (const flaw of ingressSettings(item).flaws) warnings.push(`${describeFlaw(flaw)} (docs/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(
         item.className

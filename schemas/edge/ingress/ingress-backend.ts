@@ -1,4 +1,4 @@
-/** Where the backend of an Ingress leads. What is wrong with one harms nobody else: its requests are answered 503, and an event says why. */
+/** Resolves the backend of an Ingress to a pool. Requests for an invalid backend get 503, and an event says why. */
 import { hash } from 'node:crypto';
 import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ServicePortItem } from '../../messages/service-feeds.js';
@@ -12,7 +12,8 @@ export function targetOf(
   draft: IngressDraft,
   ingress: OwnIngress,
   backend: IIngressBackend,
-  settings: PoolSettings = ingress.settings.pool,
+  settings: PoolSettings,
+  namespace = ingress.namespace,
 ): EdgeTarget {
   const weight = 1;
   const unserved = (reason: string, answer: string, message: string): EdgeTarget => {
@@ -22,7 +23,7 @@ export function targetOf(
   const { service: wanted, resource } = backend;
   if (!wanted)
     return unserved('UnservedBackend', 'resource', `nothing serves ${resource?.kind} ${resource?.name} here`);
-  const key = `${ingress.namespace}/${wanted.name}`;
+  const key = `${namespace}/${wanted.name}`;
   const service = draft.sources.services.get(key);
   if (!service) return unserved('ServiceNotFound', 'no-service', `there is no Service ${key}`);
   if (service.type === 'ExternalName') {
@@ -37,7 +38,7 @@ export function targetOf(
     const name = wanted.port?.name ?? wanted.port?.number;
     return unserved('ServicePortNotFound', 'no-port', `Service ${key} has no TCP port ${name}`);
   }
-  const id = `${ingress.namespace}.${wanted.name}.${port.port}${suffixOf(settings)}`;
+  const id = `${namespace}.${wanted.name}.${port.port}${suffixOf(settings)}`;
   draft.pools[id] ??= { source: `${key}:${port.port}`, ...settings, service: key, port: port.name };
   return { weight, pool: id };
 }

@@ -4,6 +4,7 @@ import type { EdgeAction, EdgeRule } from '../edge-table.js';
 import type { CanarySettings } from './annotations/canary-settings.js';
 
 export function withCanary(main: EdgeRule, canary: EdgeRule, settings: CanarySettings): readonly EdgeRule[] {
+  if (main.action.kind !== 'forward') return [main]; // A canary must not open a closed path.
   const { header, value, cookie, weight, total } = settings;
   const when = (name: string, match: Pick<EdgeRule, 'headers' | 'cookies'>, { action }: EdgeRule): EdgeRule => ({
     ...main,

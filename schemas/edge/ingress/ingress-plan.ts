@@ -1,5 +1,7 @@
 /** What Ingresses ask of the edge (docs/edge.md). Pure. */
 import type { EdgePlan } from '../edge-plan.js';
+import { describeFlaw } from './annotations/ingress-settings.js';
+import { HostPolicies } from './host-policies.js';
 import { hostsOf } from './ingress-hosts.js';
 import { IngressDraft, type IngressSources, ownIngresses } from './ingress-sources.js';
 import { tlsOf } from './ingress-tls.js';
@@ -9,10 +11,12 @@ export function ingressPlan(sources: IngressSources): EdgePlan {
   const ingresses = ownIngresses(sources);
   if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
   for (const ingress of ingresses)
-    for (const [name, why] of ingress.settings.flaws)
-      draft.warn(ingress, 'AnnotationIgnored', `annotation nginx.ingress.kubernetes.io/${name} ${why}`);
-  const hosts = hostsOf(draft, ingresses);
-  const { names, certificates } = tlsOf(draft, ingresses);
+    for (const flaw of ingress.settings.flaws)
+      draft.warn(ingress, flaw.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeFlaw(flaw));
+  const tls = tlsOf(draft, ingresses);
+  const policies = new HostPolicies(draft, ingresses, tls.securedHosts);
+  const hosts = hostsOf(draft, ingresses, policies);
+  const [names, certificates] = [policies.withClientCertificates(tls.names), tls.certificates];
   const { http, https } = sources.ports;
   return {
     listeners: [

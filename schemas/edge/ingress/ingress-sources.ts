@@ -4,8 +4,10 @@ import type { ServiceItem } from '../../messages/service-feeds.js';
 import type { ObjectKey } from '../../meta/object.js';
 import type { EdgeUsers } from '../edge-filters.js';
 import type { EdgeNote, PlannedPool } from '../edge-plan.js';
+import { isHostName } from '../edge-texts.js';
 import { type ReadCertificate, readCertificate } from '../read-certificate.js';
 import { byAge } from '../gateway/gateway-sources.js';
+import { type ReadClientTrust, readClientTrust } from '../read-client-trust.js';
 import { readUsers } from '../read-users.js';
 import { type IngressSettings, ingressSettings } from './annotations/ingress-settings.js';
 
@@ -18,12 +20,14 @@ export type EdgeService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'an
 export interface EdgeSecret {
   readonly certificate: ReadCertificate;
   readonly users: EdgeUsers['users'];
+  readonly clientTrust: ReadClientTrust;
 }
 
 /** `data` of a Secret, in base64. */
 export const edgeSecret = (data: Readonly<Record<string, string>> | undefined): EdgeSecret => ({
   certificate: readCertificate(data),
   users: readUsers(data),
+  clientTrust: readClientTrust(data),
 });
 
 export interface IngressSources {
@@ -46,8 +50,29 @@ export function ownIngresses({ ingresses, classes }: IngressSources): OwnIngress
   const own = Array.from(ingresses).filter(([, { className }]) => classes.has(className));
   return own.sort(byAge).map(([key, item]) => {
     const namespace = key.slice(0, key.indexOf('/'));
-    return { ...item, key, namespace, settings: ingressSettings(item.annotations) };
+    return { ...item, key, namespace, settings: ingressSettings(item) };
   });
+}
+
+/** The valid hosts of its rules; '' for a rule without a host. */
+export const hostNamesOf = ({ rules = [] }: OwnIngress): string[] =>
+  rules.map(({ host = '' }) => host).filter((host) => host === '' || isHostName(host));
+
+/** For `from-to-www-redirect`: pairs of the name that is redirected and its target. */
+export const wwwAliasesOf = (ingress: OwnIngress): (readonly [alias: string, host: string])[] =>
+  (ingress.settings.route.joinsWww ? hostNamesOf(ingress) : [])
+    .filter((host) => host !== '' && !host.startsWith('*'))
+    .map((host) => [host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`, host]);
+
+/** `reference` is `name` or `namespace/name`. An Ingress can use only Secrets of its own namespace. */
+export function secretOf(
+  { secrets }: IngressSources,
+  { namespace }: OwnIngress,
+  reference: string,
+): EdgeSecret | string {
+  const key = reference.includes('/') ? reference : `${namespace}/${reference}`;
+  if (!key.startsWith(`${namespace}/`)) return `Secret ${key} is not in the namespace of the Ingress`;
+  return secrets.get(key) ?? `Secret ${key} does not exist`;
 }
 
 export class IngressDraft {

@@ -1,39 +1,76 @@
-/** Which certificate a server name gets. For each, the oldest Ingress that has a good one decides. */
+/** Chooses the certificate of each host: that of the oldest Ingress with a valid one. */
 import type { EdgeCertificate, EdgeServerName } from '../edge-table.js';
 import { isHostName } from '../edge-texts.js';
 import { isFor, type ReadCertificate } from '../read-certificate.js';
+import { isGuarded } from './annotations/ingress-settings.js';
 import { targetOf } from './ingress-backend.js';
-import type { IngressDraft, OwnIngress } from './ingress-sources.js';
+import { hostNamesOf, type IngressDraft, type OwnIngress, wwwAliasesOf } from './ingress-sources.js';
 
 export interface IngressTls {
   readonly names: readonly EdgeServerName[];
   readonly certificates: Readonly<Record<string, EdgeCertificate>>;
+  /** The hosts for which any Ingress has provided a certificate. All their paths are redirected to HTTPS. */
+  readonly securedHosts: ReadonlySet<string>;
 }
 
+type Certificate = Exclude<ReadCertificate, { readonly flaw: string }>;
+
 const NAMES_SHOWN_MAX = 5;
+
+export const serverName = (name: string, rest: Omit<EdgeServerName, 'name'>): EdgeServerName => ({
+  name,
+  ...(name.startsWith('*') && { labels: 'one' }),
+  ...rest,
+});
+
+export const wildcardOf = (host: string): string => host.replace(/^[^.]+/, '*');
 
 export function tlsOf(draft: IngressDraft, ingresses: readonly OwnIngress[]): IngressTls {
   const names = new Map<string, EdgeServerName>();
   const certificates: Record<string, EdgeCertificate> = {};
-  for (const ingress of ingresses) {
-    if (ingress.settings.route.passesTls) passThrough(draft, names, ingress);
-    for (const { hosts, secretName } of ingress.tls ?? []) {
-      const read = secretName ? certificateOf(draft, ingress, secretName) : undefined;
-      if (!read || 'flaw' in read) continue;
-      const { id, chain, key } = read;
-      for (const name of hosts?.length ? hosts : hostsOf(ingress)) {
-        if (name && !isFor(read.names, name))
-          warnOfNames(draft, ingress, `${ingress.namespace}/${secretName}`, read.names, name);
-        if (names.has(name) || (name && !isHostName(name))) continue;
-        names.set(name, { name, ...(name.startsWith('*') && { labels: 'one' }), mode: 'http', certificates: [id] });
-        certificates[id] = { chain, key };
-      }
+  const assign = (name: string, { id, chain, key }: Certificate) => {
+    if (names.has(name) || (name && !isHostName(name))) return;
+    names.set(name, serverName(name, { mode: 'http', certificates: [id] }));
+    certificates[id] = { chain, key };
+  };
+  const owned = ingresses.map((ingress) => {
+    if (ingress.settings.route.passesTls && !isGuarded(ingress.settings)) passThrough(draft, names, ingress);
+    return { ingress, entries: assignListed(draft, ingress, assign) };
+  });
+  const securedHosts = new Set<string>();
+  for (const { ingress, entries } of owned) {
+    const listed = new Set(ingress.tls?.flatMap(({ hosts = [] }) => hosts));
+    for (const host of [...hostNamesOf(ingress), ...wwwAliasesOf(ingress).map(([alias]) => alias)]) {
+      // As in ingress-nginx, a certificate also serves the hosts of its Ingress that only the certificate lists.
+      const covering = entries.find((certificate) => isFor(certificate.names, host));
+      if (covering && !listed.has(wildcardOf(host))) assign(host, covering);
+      const wantsWildcard = listed.has(host) || listed.has(wildcardOf(host));
+      if (wantsWildcard && names.get(wildcardOf(host))?.certificates) securedHosts.add(host);
     }
   }
-  return { names: [...names.values()], certificates };
+  for (const { name, certificates: ids } of names.values()) if (ids) securedHosts.add(name);
+  return { names: [...names.values()], certificates, securedHosts };
 }
 
-/** It is shown all the same: a client may know it. */
+/** Assigns each certificate to the hosts of its `tls` entry, and returns the valid certificates. */
+function assignListed(
+  draft: IngressDraft,
+  ingress: OwnIngress,
+  assign: (name: string, certificate: Certificate) => void,
+): Certificate[] {
+  return (ingress.tls ?? []).flatMap(({ hosts, secretName }) => {
+    const read = secretName ? certificateOf(draft, ingress, secretName) : undefined;
+    if (!read || 'flaw' in read) return [];
+    for (const name of hosts?.length ? hosts : hostNamesOf(ingress)) {
+      if (name && !isFor(read.names, name))
+        warnOfNames(draft, ingress, `${ingress.namespace}/${secretName}`, read.names, name);
+      assign(name, read);
+    }
+    return [read];
+  });
+}
+
+/** The certificate is served anyway, since a client may pin it. */
 function warnOfNames(
   draft: IngressDraft,
   ingress: OwnIngress,
@@ -45,32 +82,21 @@ function warnOfNames(
   draft.warn(ingress, 'CertificateForOthers', `the certificate in Secret ${secret} is for ${shown}, not for ${host}`);
 }
 
-/** Connections for its hosts go to its ends as they are. */
+/** Connections for its hosts are forwarded without terminating TLS. */
 function passThrough(draft: IngressDraft, names: Map<string, EdgeServerName>, ingress: OwnIngress): void {
   for (const { host, http } of ingress.rules ?? []) {
     const [path] = http?.paths ?? [];
     if (!host || !path || names.has(host) || !isHostName(host)) continue;
     const targets = [targetOf(draft, ingress, path.backend, { protocol: 'tcp' })];
-    names.set(host, { name: host, ...(host.startsWith('*') && { labels: 'one' }), mode: 'passthrough', targets });
+    names.set(host, serverName(host, { mode: 'passthrough', targets }));
   }
 }
 
-/** Until there is one, the host has the node's own, and HTTP goes on. */
+/** Without a valid one, the host has the node's self-signed certificate and HTTP is not redirected. */
 function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): ReadCertificate | undefined {
   const key = `${ingress.namespace}/${name}`;
   const read = draft.sources.secrets.get(key)?.certificate;
   if (!read) draft.warn(ingress, 'CertificateNotFound', `there is no Secret ${key}`);
   else if ('flaw' in read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} ${read.flaw}`);
   return read;
-}
-
-const hostsOf = ({ rules = [] }: OwnIngress): string[] => rules.map(({ host = '' }) => host);
-
-/** Does the Ingress want TLS for a host of its own, and has it a good certificate for that? */
-export function hasCertificate({ sources }: IngressDraft, { namespace, tls = [] }: OwnIngress, host: string): boolean {
-  return tls.some(({ hosts = [], secretName }) => {
-    const read = secretName && sources.secrets.get(`${namespace}/${secretName}`)?.certificate;
-    const isMeant = hosts.length === 0 || hosts.includes(host) || hosts.includes(host.replace(/^[^.]*/, '*'));
-    return isMeant && read && !('flaw' in read);
-  });
 }

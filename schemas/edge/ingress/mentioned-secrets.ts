@@ -4,6 +4,7 @@ import type { ObjectKey } from '../../meta/object.js';
 
 export function mentionedSecrets(key: ObjectKey, { tls = [], annotations }: IngressItem): ObjectKey[] {
   const namespace = key.slice(0, key.indexOf('/'));
-  const login = annotations?.['auth-secret']?.trim().split('/').at(-1);
-  return [...tls.map(({ secretName }) => secretName), login].flatMap((name) => (name ? [`${namespace}/${name}`] : []));
+  const annotated = ['auth-secret', 'auth-tls-secret'].map((name) => annotations?.[name]?.trim().split('/').at(-1));
+  const names = [...tls.map(({ secretName }) => secretName), ...annotated];
+  return names.flatMap((name) => (name ? [`${namespace}/${name}`] : []));
 }

@@ -1,8 +1,13 @@
-/** The annotations of one Ingress, as texts, switches, numbers and times. What can't be read is noted in words, and counts as absent. */
-import { isToken } from '../../edge-texts.js';
+/** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and counts as absent. */
+import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../meta/ip-address.js';
+import { encodeNonAscii } from '../../canonical-path.js';
+import { isFieldName, isLine, isToken } from '../../edge-texts.js';
+import { readTemplate } from './template-variables.js';
+
+const SIZE_UNITS = { '': 1, k: 1_024, m: 1_024 ** 2, g: 1_024 ** 3 } as const;
 
 export class AnnotationValues {
-  /** Reasons, by annotation. */
+  /** By annotation: what is wrong with it, as the rest of a sentence. */
   readonly flaws = new Map<string, string>();
 
   constructor(private readonly values: Readonly<Record<string, string>> = {}) {}
@@ -15,42 +20,97 @@ export class AnnotationValues {
     this.flaws.set(name, why);
   }
 
-  /** Without blanks around it; undefined where it is empty. */
+  /** Records that those of `names` that are set do nothing unless the annotation `needed` is set too. */
+  requireFor(needed: string, names: readonly string[]): void {
+    if (this.text(needed) !== undefined) return;
+    for (const name of names) if (this.text(name) !== undefined) this.flaw(name, `has no effect without ${needed}`);
+  }
+
+  /** Trimmed; undefined if it is empty. */
   text(name: string): string | undefined {
     return this.values[name]?.trim() || undefined;
+  }
+
+  /** Printable ASCII. */
+  line(name: string): string | undefined {
+    const text = this.text(name);
+    return text === undefined || isLine(text) ? text : this.flaw(name, 'contains line breaks or non-ASCII characters');
   }
 
   /** One word of printable ASCII. */
   token(name: string): string | undefined {
     const text = this.text(name);
-    return text === undefined || isToken(text) ? text : this.flaw(name, 'has blanks or characters that are not ASCII');
+    return text === undefined || isToken(text) ? text : this.flaw(name, 'contains spaces or non-ASCII characters');
   }
 
-  tokens(name: string): readonly string[] | undefined {
-    const words = this.text(name)
-      ?.split(',')
-      .map((word) => word.trim())
+  /** Separated by commas or white space. */
+  list(name: string): readonly string[] | undefined {
+    return this.text(name)
+      ?.split(/[\s,]+/)
       .filter(Boolean);
-    return words?.every(isToken) === false ? this.flaw(name, 'has blanks or characters that are not ASCII') : words;
   }
 
-  flag(name: string): boolean | undefined {
-    const text = this.text(name)?.toLowerCase();
+  /** Names of headers or methods, or `*`. */
+  fieldNames(name: string): readonly string[] | undefined {
+    const names = this.list(name);
+    const wrong = names?.find((one) => !isFieldName(one));
+    return wrong === undefined
+      ? names
+      : this.flaw(name, `contains ${JSON.stringify(wrong)}, which is not a valid name`);
+  }
+
+  /** CIDRs or single addresses, as canonical CIDRs. */
+  ranges(name: string): readonly string[] | undefined {
+    const ranges = this.list(name)?.map((text) => ({ text, range: canonicalRange(text) }));
+    const wrong = ranges?.find(({ range }) => range === undefined);
+    if (wrong) return this.flaw(name, `contains ${JSON.stringify(wrong.text)}, which is not an IP address or CIDR`);
+    return ranges?.map(({ range }) => range!);
+  }
+
+  /** A URL, path or host with nginx variables, as a Token and Template. */
+  template(name: string): string | undefined {
+    const text = this.text(name);
     if (text === undefined) return undefined;
-    return text === 'true' || text === 'false' ? text === 'true' : this.flaw(name, 'is neither "true" nor "false"');
+    const encoded = encodeNonAscii(text);
+    const read = isToken(encoded) ? readTemplate(encoded) : { flaw: 'contains control characters' };
+    return typeof read === 'string' ? read : this.flaw(name, read.flaw);
   }
 
-  /** A whole number, of seconds for instance: `60` or `60s`. */
+  /** As Go's `strconv.ParseBool`, in any case. */
+  flag(name: string): boolean | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    if (/^(?:1|t|true)$/i.test(text)) return true;
+    return /^(?:0|f|false)$/i.test(text) ? false : this.flaw(name, 'must be "true" or "false"');
+  }
+
+  /** A whole number that is not negative. Larger ones than `most` count as `most`. Seconds may be written `60s`. */
   number(name: string, most: number): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
-    const value = /^\d{1,9}s?$/.test(text) ? Number.parseInt(text, 10) : Number.NaN;
-    return value <= most ? value : this.flaw(name, `is no whole number up to ${most}`);
+    if (!/^\+?\d+s?$/.test(text)) return this.flaw(name, 'must be a whole number, such as "60"');
+    return Math.min(Number.parseInt(text, 10), most);
+  }
+
+  /** In bytes. */
+  size(name: string): number | undefined {
+    const text = this.text(name)?.toLowerCase();
+    if (text === undefined) return undefined;
+    const [, count, unit = ''] = /^(\d+)([kmg]?)$/.exec(text) ?? [];
+    if (count === undefined) return this.flaw(name, 'must be a size such as "512k", "8m" or "1g"');
+    return Math.min(Number(count) * SIZE_UNITS[unit as keyof typeof SIZE_UNITS], Number.MAX_SAFE_INTEGER);
   }
 
   oneOf<Value extends string>(name: string, values: readonly Value[]): Value | undefined {
     const text = this.text(name)?.toLowerCase();
     if (text === undefined) return undefined;
-    return values.find((value) => value.toLowerCase() === text) ?? this.flaw(name, `is none of ${values.join(', ')}`);
+    const found = values.find((value) => value.toLowerCase() === text);
+    return found ?? this.flaw(name, `must be ${values.length > 1 ? 'one of ' : ''}${values.join(', ')}`);
   }
+}
+
+function canonicalRange(text: string): string | undefined {
+  const address = parseIp(text);
+  const range = parseIpRange(address ? `${ipText(address)}/${address.family === 'IPv4' ? 32 : 128}` : text);
+  return range && ipRangeText(range);
 }

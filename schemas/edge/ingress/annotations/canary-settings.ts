@@ -1,4 +1,4 @@
-/** An Ingress that takes a part of what another one serves. */
+/** An Ingress that receives a share of the requests for another one's paths. */
 import { isFieldName } from '../../edge-texts.js';
 import type { AnnotationValues } from './annotation-values.js';
 
@@ -22,9 +22,11 @@ export const canaryAnnotations = [
 ];
 
 export function canarySettings(values: AnnotationValues): CanarySettings | undefined {
+  values.requireFor('canary', canaryAnnotations);
   if (!values.flag('canary')) return undefined;
+  values.requireFor('canary-by-header', ['canary-by-header-value', 'canary-by-header-pattern']);
   const [header, cookie] = [nameOf(values, 'canary-by-header'), nameOf(values, 'canary-by-cookie')];
-  const [exact, regex] = [values.token('canary-by-header-value'), values.token('canary-by-header-pattern')];
+  const [exact, regex] = [values.line('canary-by-header-value'), values.line('canary-by-header-pattern')];
   const value = exact
     ? ({ kind: 'exact', value: exact } as const)
     : regex && ({ kind: 'regex', value: regex } as const);
@@ -39,5 +41,5 @@ export function canarySettings(values: AnnotationValues): CanarySettings | undef
 
 function nameOf(values: AnnotationValues, name: string): string | undefined {
   const text = values.token(name);
-  return text === undefined || isFieldName(text) ? text : values.flaw(name, 'is no name of a header or cookie');
+  return text === undefined || isFieldName(text) ? text : values.flaw(name, 'is not a valid header or cookie name');
 }

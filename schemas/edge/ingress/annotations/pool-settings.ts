@@ -1,15 +1,11 @@
-/** How the edge speaks to the ends of an Ingress: protocol, timeouts, and clients that stay with their end. */
+/** How the proxy talks to the endpoints of an Ingress: protocol, timeouts, header size and session affinity. */
 import type { EdgeAffinity, EdgePool } from '../../edge-pool.js';
+import { isFieldName } from '../../edge-texts.js';
 import type { AnnotationValues } from './annotation-values.js';
 
-export type PoolSettings = Pick<EdgePool, 'protocol' | 'timeouts' | 'affinity'>;
+export type PoolSettings = Pick<EdgePool, 'protocol' | 'timeouts' | 'affinity' | 'headerBytesMax'>;
 
-export const poolAnnotations = [
-  'backend-protocol',
-  'proxy-connect-timeout',
-  'proxy-read-timeout',
-  'proxy-send-timeout',
-  'affinity',
+const AFFINITY_DETAILS = [
   'affinity-mode',
   'session-cookie-name',
   'session-cookie-path',
@@ -20,32 +16,61 @@ export const poolAnnotations = [
   'session-cookie-samesite',
 ];
 
-const DAY_S = 86_400;
-const YEAR_S = 366 * DAY_S;
+export const poolAnnotations = [
+  'backend-protocol',
+  'proxy-connect-timeout',
+  'proxy-read-timeout',
+  'proxy-send-timeout',
+  'proxy-buffer-size',
+  'affinity',
+  ...AFFINITY_DETAILS,
+];
+
+const SECONDS_MAX = 2 ** 31 - 1;
+/** One Ingress raises the buffer size of all connections of a node, so its influence is limited. */
+const HEADER_BYTES_MAX = 128 * 1_024;
 const protocols = { HTTP: 'http', AUTO_HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'https' } as const;
 
 export function poolSettings(values: AnnotationValues): PoolSettings {
   const named = values.oneOf('backend-protocol', ['HTTP', 'AUTO_HTTP', 'HTTPS', 'GRPC', 'GRPCS']);
-  const [timeouts, affinity] = [timeoutsOf(values), affinityOf(values)];
-  return { protocol: protocols[named ?? 'HTTP'], ...(timeouts && { timeouts }), ...(affinity && { affinity }) };
+  const [timeouts, affinity, headerBytesMax] = [timeoutsOf(values), affinityOf(values), headerBytesOf(values)];
+  return {
+    protocol: protocols[named ?? 'HTTP'],
+    ...(timeouts && { timeouts }),
+    ...(affinity && { affinity }),
+    ...(headerBytesMax && { headerBytesMax }),
+  };
 }
 
 function timeoutsOf(values: AnnotationValues): EdgePool['timeouts'] {
-  const ms = (name: string) => (values.number(name, DAY_S) ?? 0) * 1_000;
-  const [connectMs, readMs, sendMs] = ['connect', 'read', 'send'].map((one) => ms(`proxy-${one}-timeout`));
-  if (!connectMs && !readMs && !sendMs) return undefined;
-  return { ...(connectMs && { connectMs }), ...(readMs && { readMs }), ...(sendMs && { sendMs }) };
+  const timeouts = (['connect', 'read', 'send'] as const).flatMap((phase) => {
+    const seconds = values.number(`proxy-${phase}-timeout`, SECONDS_MAX); // 0 means no timeout.
+    return seconds === undefined ? [] : [[`${phase}Ms`, seconds * 1_000] as const];
+  });
+  return timeouts.length > 0 ? Object.fromEntries(timeouts) : undefined;
+}
+
+function headerBytesOf(values: AnnotationValues): number | undefined {
+  const bytes = values.size('proxy-buffer-size');
+  if (bytes === undefined || bytes <= HEADER_BYTES_MAX) return bytes;
+  values.flaw('proxy-buffer-size', 'is limited to 128k; the flag --edge-max-header-size allows more');
+  return HEADER_BYTES_MAX;
 }
 
 function affinityOf(values: AnnotationValues): EdgeAffinity | undefined {
-  values.oneOf('affinity-mode', ['balanced', 'persistent']); // Clients stay in either.
+  values.requireFor('affinity', AFFINITY_DETAILS);
   if (!values.oneOf('affinity', ['cookie'])) return undefined;
-  const [path, domain] = [values.token('session-cookie-path'), values.token('session-cookie-domain')];
+  values.oneOf('affinity-mode', ['balanced', 'persistent']); // Clients keep their endpoint in both modes.
+  const read = (name: string, isValid: (text: string) => boolean): string | undefined => {
+    const text = values.token(name);
+    return text === undefined || isValid(text) ? text : values.flaw(name, 'is not valid in a cookie');
+  };
+  const [path, domain] = ['path', 'domain'].map((one) => read(`session-cookie-${one}`, (text) => !text.includes(';')));
   const maxAgeSeconds =
-    values.number('session-cookie-max-age', YEAR_S) ?? values.number('session-cookie-expires', YEAR_S);
+    values.number('session-cookie-max-age', SECONDS_MAX) ?? values.number('session-cookie-expires', SECONDS_MAX);
   const sameSite = values.oneOf('session-cookie-samesite', ['None', 'Lax', 'Strict']);
   return {
-    cookie: values.token('session-cookie-name') ?? 'INGRESSCOOKIE',
+    cookie: read('session-cookie-name', isFieldName) ?? 'INGRESSCOOKIE',
     ...(path && { path }),
     ...(domain && { domain }),
     ...(maxAgeSeconds !== undefined && { maxAgeSeconds }),

@@ -67,8 +67,8 @@ test('a new host is there once its rules are, and gone before them', (t) => {
   t.deepEqual(
     commands.map(({ text, payload }) => [text, payload]),
     [
-      ['add map http-80.path.map', 'b.example/ shop.web.1.0|pool.0\n'],
-      ['add map tls-443.path.map', 'b.example/ shop.web.1.0|pool.0\n'],
+      ['add map http-80.path.map', 'b.example/ shop.web.1.0|pool.0|-|i\n'],
+      ['add map tls-443.path.map', 'b.example/ shop.web.1.0|pool.0|-|i\n'],
       ['add map http-80.host.map', 'b.example b.example\n'],
       ['add map tls-443.host.map', 'b.example b.example\n'],
     ],
@@ -113,8 +113,8 @@ test('nothing is said where nothing has changed, and another Service has its pod
     'add server pool.1/10.1.0.1:4000 10.1.0.1:4000',
     'set server pool.1/10.1.0.1:4000 weight 1',
     'set server pool.1/10.1.0.1:4000 state ready',
-    'set map http-80.path.map a.example/ shop.web.0.0|pool.1',
-    'set map tls-443.path.map a.example/ shop.web.0.0|pool.1',
+    'set map http-80.path.map a.example/ shop.web.0.0|pool.1|-|i',
+    'set map tls-443.path.map a.example/ shop.web.0.0|pool.1|-|i',
     'set server pool.0/10.1.0.1:3000 state maint',
   ]);
   t.deepEqual(gone, ['pool.0/10.1.0.1:3000']);

@@ -83,7 +83,7 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
 });
 
 test('a path that would be more than one word in a file is refused with an event, and leads nobody astray', (t) => {
-  const bad = ['/a b', '/x\nb.example/ other', '/a\tb', '#', '/ä', `/${'a'.repeat(1_000)}`];
+  const bad = ['/a\0b', '/x\nb.example/ other', '/a\tb', '#', `/${'a'.repeat(1_000)}`];
   const rules = bad.map((at) => ruleFor('a.example', { at, pathType: 'ImplementationSpecific' }));
   const world: EdgeWorld = { ingresses: { 'shop/a': ingressOf(rules.join()) }, services };
   const table = edgeTable(world);
@@ -93,10 +93,7 @@ test('a path that would be more than one word in a file is refused with an event
     [[], []],
   );
   t.is(messagesOf(world).length, bad.length);
-  t.is(
-    messagesOf(world)[1],
-    String.raw`shop/a PathRefused: path "/x\nb.example/ other" has blanks or characters that a URL writes otherwise, such as %20`,
-  );
+  t.is(messagesOf(world)[1], String.raw`shop/a PathRefused: path "/x\nb.example/ other" contains control characters`);
 });
 
 test('a host that is no name is refused with an event, and the others of its Ingress are served', (t) => {
@@ -122,7 +119,7 @@ test('a host that is no name is refused with an event, and the others of its Ing
   t.deepEqual(serves.protocol === 'HTTP' && serves.hosts.map(({ name }) => name), ['', 'a.example']);
   t.deepEqual(
     messagesOf(world),
-    bad.map((host) => `shop/a HostRefused: ${JSON.stringify(host)} is no name of a host`),
+    bad.map((host) => `shop/a HostRefused: ${JSON.stringify(host)} is not a valid host name`),
   );
 });
 
@@ -153,7 +150,7 @@ test('an Ingress reaches nothing of another namespace, however it names that', (
   }
 });
 
-test('the default backend takes what no rule of its hosts does; the oldest takes all other hosts', (t) => {
+test('a default backend receives the unmatched requests of its own hosts and of unknown hosts, never those of another Ingress', (t) => {
   const backend = (name: string) => `defaultBackend: { service: { name: ${name}, port: { name: http } } }`;
   const ingresses = {
     'shop/a': ingressOf(ruleFor('a.example', { at: '/x' })),
@@ -161,9 +158,29 @@ test('the default backend takes what no rule of its hosts does; the oldest takes
     'shop/c': ingressOf(ruleFor('c.example', { at: '/x' }), backend('old')),
   };
   const table = edgeTable({ ingresses, services });
-  t.is(outcomeOf(table, { host: 'a.example' }), 'shop/old:8080');
+  t.is(outcomeOf(table, { host: 'a.example' }), '404 no-route');
   t.is(outcomeOf(table, { host: 'b.example' }), 'shop/web:8080');
   t.is(outcomeOf(table, { host: 'd.example' }), 'shop/old:8080');
+  const withoutRules = ingressOf('', backend('web'), { creationTimestamp: '2026-03-01T00:00:00Z' });
+  const preferred = edgeTable({ ingresses: { ...ingresses, 'shop/d': withoutRules }, services });
+  t.is(outcomeOf(preferred, { host: 'a.example' }), '404 no-route');
+  t.is(outcomeOf(preferred, { host: 'd.example' }), 'shop/web:8080');
+});
+
+test('a path with spaces or non-ASCII characters matches their percent-encoding', (t) => {
+  const table = edgeTable({ ingresses: { 'shop/a': ingressOf(ruleFor('a.example', { at: '/ä b' })) }, services });
+  t.deepEqual(flawsOf(table), []);
+  t.is(outcomeOf(table, { host: 'a.example', path: '/%c3%a4%20b/x' }), 'shop/web:8080');
+});
+
+test('a certificate serves the hosts of its Ingress that only the certificate lists', (t) => {
+  const rules = `${ruleFor('a.example')}, ${ruleFor('www.a.example')}, ${ruleFor('b.example')}`;
+  const ingresses = { 'shop/a': ingressOf(rules, 'tls: [{ hosts: [x.a.example], secretName: tls }]') };
+  const table = edgeTable({ ingresses, services, secrets: { 'shop/tls': tlsData('*.a.example') } });
+  t.deepEqual(
+    ['www.a.example', 'a.example', 'b.example'].map((host) => outcomeOf(table, { host })),
+    ['308 https', 'shop/web:8080', 'shop/web:8080'],
+  );
 });
 
 test('a host is sent to HTTPS once its certificate is there, but never what proves that the host is ours', (t) => {

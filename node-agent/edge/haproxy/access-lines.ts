@@ -1,0 +1,87 @@
+/** The checks that decide whether a client is admitted: certificate, address and login. Pure. */
+import type { EdgeClientCertificate, EdgeFilters, EdgeUsers } from '../../../schemas/edge/edge-filters.js';
+import { isWebServerHash } from '../../../schemas/edge/read-users.js';
+import { hexOf, isSet, quoted, refusal } from './config-text.js';
+import { authHeaderLines, authRefusalLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
+import type { SharedParts } from './shared-parts.js';
+import { templateFormat } from './template-format.js';
+
+const FORBIDDEN = refusal(403, 'forbidden', 'Access is denied.');
+
+export function clientCertificateLines({ mode, subject, errorPage, isForwarded }: EdgeClientCertificate): string[] {
+  const [isPresent, isValid] = ['{ ssl_c_used }', '{ ssl_c_verify 0 }'];
+  const refuse = errorPage
+    ? `http-request return status 302 hdr location ${templateFormat(errorPage)}`
+    : refusal(400, 'client-certificate', 'A valid client certificate is required.');
+  const name = (of: 's' | 'i') => `ssl_c_${of}_dn(,0,rfc2253)`;
+  const pem =
+    "-----BEGIN%%20CERTIFICATE-----%%0A%[ssl_c_der,base64,regsub('(.{1,64})','\\1 ',g),url_enc,regsub(%20,%0A,g)]-----END%%20CERTIFICATE-----%%0A";
+  return [
+    ...(mode === 'required' ? [`${refuse} unless ${isPresent}`] : []),
+    ...(mode === 'unverified' ? [] : [`${refuse} if ${isPresent} !${isValid}`]),
+    ...(subject ? [`${FORBIDDEN} unless { ${name('s')} -m reg -- ${quoted(`(?:${subject})`)} }`] : []),
+    'http-request del-header ssl-client- -m beg',
+    'http-request set-header ssl-client-verify NONE',
+    `http-request set-header ssl-client-verify FAILED:%[ssl_c_verify] if ${isPresent}`,
+    `http-request set-header ssl-client-verify SUCCESS if ${isPresent} ${isValid}`,
+    `http-request set-header ssl-client-subject-dn %[${name('s')}] if ${isPresent}`,
+    `http-request set-header ssl-client-issuer-dn %[${name('i')}] if ${isPresent}`,
+    ...(isForwarded ? [`http-request set-header ssl-client-cert ${quoted(pem)} if ${isPresent}`] : []),
+  ];
+}
+
+/** A denied address is refused even with `satisfiesAny`. */
+export function sourceLines(shared: SharedParts, name: string, filters: EdgeFilters): string[] {
+  const { allowedSources, deniedSources, satisfiesAny, users, forwardAuth } = filters;
+  const isAllowed = allowedSources && shared.isSourceIn(`${name}.allowed`, allowedSources);
+  const hasAlternative = satisfiesAny && (users ?? forwardAuth);
+  return [
+    ...(deniedSources ? [`${FORBIDDEN} if ${shared.isSourceIn(`${name}.denied`, deniedSources)}`] : []),
+    ...(isAllowed && hasAlternative ? [`http-request set-var(txn.admitted) bool(1) if ${isAllowed}`] : []),
+    ...(isAllowed && !hasAlternative ? [`${FORBIDDEN} unless ${isAllowed}`] : []),
+  ];
+}
+
+/** `authSocket`: where the server of `forwardAuth` is reached. txn.admitted is set only with `satisfiesAny`. */
+export function loginLines(shared: SharedParts, name: string, filters: EdgeFilters, authSocket: string): string[] {
+  const { users, forwardAuth, satisfiesAny } = filters;
+  const isPending = `!${isSet('admitted')}`;
+  const challenge = (condition: string) =>
+    users ? [`http-request auth realm ${quoted(users.realm)} if ${condition}`] : [];
+  const lines = users ? passwordLines(shared, name, users) : [];
+  if (users && satisfiesAny) lines.push(`http-request set-var(txn.admitted) bool(1) if ${isSet('logged_in')}`);
+  if (!satisfiesAny) lines.push(...challenge(`!${isSet('logged_in')}`));
+  const isRefused = forwardAuth ? `${isPending} !${IS_AUTHENTICATED}` : isPending;
+  if (forwardAuth) {
+    shared.scripts.add('forward-auth.lua');
+    lines.push(...subrequestLines(forwardAuth, authSocket, isPending));
+  }
+  if (satisfiesAny && !forwardAuth?.signIn) lines.push(...challenge(isRefused));
+  return [
+    ...lines,
+    ...(forwardAuth ? authRefusalLines(forwardAuth, isRefused) : []),
+    // The password is the proxy's. An application with its own login would reject it.
+    ...(users ? ['http-request del-header Authorization'] : []),
+    ...(forwardAuth ? authHeaderLines(forwardAuth) : []),
+  ];
+}
+
+/** Sets txn.logged_in. HAProxy verifies the hashes of crypt(3), and lua/passwords.lua the others. */
+function passwordLines(shared: SharedParts, name: string, { users }: EdgeUsers): string[] {
+  const { crypt = [], other = [] } = Object.groupBy(users, ({ hash }) => (isWebServerHash(hash) ? 'other' : 'crypt'));
+  const lines: string[] = [];
+  if (crypt.length > 0) {
+    const entries = crypt.map((user) => `user ${quoted(user.name)} password ${quoted(user.hash)}`);
+    shared.sections.set(`userlist ${name}`, entries);
+    lines.push(`http-request set-var(txn.logged_in) bool(1) if { http_auth(${name}) }`);
+  }
+  if (other.length > 0) {
+    shared.scripts.add('passwords.lua');
+    shared.maps.set(`${name}.users.map`, new Map(other.map((user) => [hexOf(user.name), user.hash])));
+    lines.push(
+      `http-request set-var(txn.password_hash) http_auth_user,hex,map_str(${name}.users.map)`,
+      `http-request lua.check_password if ${isSet('password_hash')}`,
+    );
+  }
+  return lines;
+}

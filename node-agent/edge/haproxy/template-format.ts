@@ -1,0 +1,58 @@
+/** Converts templates (edge-template.ts) to HAProxy's log formats. Pure. */
+import type { EdgePath } from '../../../schemas/edge/edge-table.js';
+import {
+  headerOfVariable,
+  isCapture,
+  isRequestVariable,
+  parseTemplate,
+  type RequestVariable,
+  variablesOf,
+} from '../../../schemas/edge/edge-template.js';
+import { plainFormat, quoted } from './config-text.js';
+import { ASKED_HOST } from './request-rules.js';
+
+/** They are evaluated before the request is rewritten. */
+const FORMATS: Readonly<Record<RequestVariable, string>> = {
+  args: '%[query]',
+  escaped_request_uri: '%[pathq,url_enc]',
+  host: `%[${ASKED_HOST}]`,
+  http_host: '%[req.fhdr(host)]',
+  is_args: "%[query,regsub('.+','?')]",
+  remote_addr: '%[src]',
+  request_id: '%[req.fhdr(x-request-id)]',
+  request_method: '%[method]',
+  request_uri: '%[pathq]',
+  scheme: '%[var(txn.scheme)]',
+  server_port: '%[req.fhdr(x-forwarded-port)]',
+  uri: '%[var(txn.path)]',
+};
+
+function formatOfVariable(name: string): string {
+  if (isRequestVariable(name)) return FORMATS[name];
+  if (isCapture(name)) return `%[var(txn.capture${name})]`;
+  const header = headerOfVariable(name);
+  return header === undefined ? '' : `%[req.fhdr(${header})]`;
+}
+
+/** One word. Capture groups need `captureLines` earlier in the same backend. */
+export const templateFormat = (template: string): string =>
+  quoted(
+    parseTemplate(template)
+      .map((part) => (typeof part === 'string' ? plainFormat(part) : formatOfVariable(part.variable)))
+      .join(''),
+  );
+
+/** HAProxy extracts groups only while it replaces a header. */
+const SCRATCH_HEADER = 'x-troupe-capture';
+
+/** Stores the groups of the rule's path that the templates use. */
+export function captureLines({ kind, value, ignoresCase }: EdgePath, templates: readonly string[]): string[] {
+  const groups = kind === 'regex' ? [...new Set(templates.flatMap(variablesOf).filter(isCapture))] : [];
+  const regex = quoted(`${ignoresCase ? '(?i)' : ''}^(?:${value}).*`);
+  return groups.flatMap((group) => [
+    `http-request set-header ${SCRATCH_HEADER} %[var(txn.path)]`,
+    `http-request replace-header ${SCRATCH_HEADER} ${regex} '=\\${group}'`,
+    `http-request set-var(txn.capture${group}) req.fhdr(${SCRATCH_HEADER}),bytes(1)`,
+    `http-request del-header ${SCRATCH_HEADER}`,
+  ]);
+}

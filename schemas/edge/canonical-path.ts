@@ -1,0 +1,36 @@
+/**
+ * The one spelling of a path that routing compares. The proxy computes the same for each request in `paths.lua`. Pure.
+ */
+import type { EdgePath } from './edge-table.js';
+
+/** Bytes that stay percent-encoded: all but the characters that RFC 3986 allows in a path. */
+const ENCODED = /[^\w!$&'()*+,./:;=@~-]/g;
+
+const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
+const utf8Bytes = (text: string): string => Buffer.from(text).toString('latin1');
+
+/** Decodes every escape, merges slashes, resolves dot segments and encodes what a path cannot hold. Idempotent. */
+export function canonicalPath(path: string): string {
+  const decoded = utf8Bytes(path).replaceAll(/%[\da-f]{2}/gi, (hex) =>
+    String.fromCharCode(Number.parseInt(hex.slice(1), 16)),
+  );
+  const segments: string[] = [];
+  for (const segment of decoded.split('/')) {
+    if (segment === '..') segments.pop();
+    else if (segment !== '' && segment !== '.') segments.push(segment);
+  }
+  if (/\/\.{0,2}$/.test(decoded)) segments.push('');
+  return `/${segments.join('/')}`.replaceAll(ENCODED, percentEncode);
+}
+
+/** The path of a rule in the form that matches canonical paths. In a regular expression, `\x20` becomes `%20`. */
+export function routedPath(path: EdgePath): EdgePath {
+  if (path.kind !== 'regex') return { ...path, value: canonicalPath(path.value) };
+  const value = path.value.replaceAll(/\\x(20|[89a-f][\da-f])/gi, (_, hex: string) => `%${hex.toUpperCase()}`);
+  return { ...path, value };
+}
+
+/** Percent-encodes spaces and non-ASCII characters only, so that regular expressions and URLs keep their syntax. */
+export const encodeNonAscii = (text: string): string => utf8Bytes(text).replaceAll(/[ \x80-\xff]/g, percentEncode);
+
+export const escapeRegex = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');

@@ -1,0 +1,31 @@
+/** Rules that restrict access. Dropping one would hand its requests to a shorter, open path, so it fails closed. Pure. */
+import { escapeRegex } from './canonical-path.js';
+import type { EdgeAction, EdgePath, EdgeRule } from './edge-table.js';
+
+export const CLOSED: EdgeAction = { kind: 'answer', status: 503, reason: 'closed' };
+
+export const isClosed = (action: EdgeAction): boolean => action.kind === 'answer' && action.reason === 'closed';
+
+/** Equal for rules that admit the same clients; undefined for a rule that admits everybody. */
+export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'action'>): string | undefined {
+  if (isClosed(action)) return 'closed';
+  const { allowedSources, deniedSources, users, forwardAuth, clientCertificate, satisfiesAny } = filters;
+  const checks = [allowedSources, deniedSources, users, forwardAuth, clientCertificate];
+  return checks.some(Boolean) ? JSON.stringify([checks, satisfiesAny]) : undefined;
+}
+
+/** What replaces a rule that cannot be served: nothing if it was open, else a rule that refuses at least its paths. */
+export function closedInstead(rule: EdgeRule, isPathValid: boolean): EdgeRule[] {
+  if (guardOf(rule) === undefined) return [];
+  const { id, source, path } = rule;
+  return [{ id, source, path: isPathValid ? path : literalStart(path), action: CLOSED }];
+}
+
+const LITERAL_CHARS_MAX = 200;
+
+/** Matches every path that begins with the literal text at the start of an invalid path or regular expression. */
+function literalStart({ value }: EdgePath): EdgePath {
+  const literal = /^\/[\w/-]*(?![*?{])/.exec(value.slice(0, LITERAL_CHARS_MAX))?.[0];
+  const hasAlternatives = value.replaceAll(/\([^()]*\)/g, '').includes('|');
+  return { kind: 'regex', value: escapeRegex(literal && !hasAlternatives ? literal : '/'), ignoresCase: true };
+}

@@ -1,0 +1,53 @@
+/** Judges the ingress-nginx annotations that Troupe does not implement. Pure. */
+import type { AnnotationValues } from './annotation-values.js';
+import { deniesClients } from './snippets.js';
+
+const OFF = /^(?:0|f|false|off)$/i;
+
+/** Values that ask for what Troupe does anyway. They need no warning. */
+const ALREADY_TRUE: Readonly<Record<string, RegExp>> = {
+  'enable-access-log': /^(?:1|t|true)$/i,
+  'enable-global-auth': OFF,
+  'enable-modsecurity': OFF,
+  'enable-opentelemetry': OFF,
+  'enable-opentracing': OFF,
+  'enable-owasp-core-rules': OFF,
+  'enable-rewrite-log': OFF,
+  'http2-push-preload': OFF,
+  'limit-connections': OFF,
+  'limit-rate': OFF,
+  'load-balance': /^round_robin$/,
+  'preserve-trailing-slash': /^(?:1|t|true)$/i,
+  'proxy-buffering': OFF,
+  'proxy-http-version': /^1\.1$/,
+  'proxy-max-temp-file-size': OFF,
+  'proxy-request-buffering': OFF,
+  'proxy-ssl-verify': OFF,
+  'service-upstream': OFF,
+  'session-cookie-change-on-failure': OFF,
+  'session-cookie-conditional-samesite-none': OFF,
+};
+
+export function flagUnsupported(values: AnnotationValues, supported: ReadonlySet<string>): void {
+  for (const name of values.names.filter((one) => !supported.has(one))) {
+    const text = values.text(name);
+    const isHarmless = text === undefined || (Object.hasOwn(ALREADY_TRUE, name) && ALREADY_TRUE[name]!.test(text));
+    if (!isHarmless) values.flaw(name, 'is not supported');
+  }
+}
+
+/** This also matches misspelt names. */
+const ACCESS_NAME = /^(?:allow|white|deny|black|block)-?list|^auth|^satisfy$|^enable-global-auth$/;
+const FIREWALL_NAME = /^(?:enable-modsecurity|enable-owasp-core-rules|modsecurity-snippet)$/;
+/** Ignoring these admits nobody who would otherwise be refused, except for longer certificate chains. */
+const TUNING_NAME = /^auth-(?:cache-|keepalive|tls-verify-depth$)/;
+
+/** What has to be closed because this annotation is invalid or unsupported. */
+export function scopeToClose(values: AnnotationValues, name: string, why: string): 'ingress' | 'host' | undefined {
+  if (why.startsWith('has no effect') || TUNING_NAME.test(name)) return undefined;
+  if (name === 'server-snippet') return deniesClients(values.text(name) ?? '') ? 'host' : undefined;
+  if (name === 'configuration-snippet') return deniesClients(values.text(name) ?? '') ? 'ingress' : undefined;
+  if (FIREWALL_NAME.test(name)) return OFF.test(values.text('enable-modsecurity') ?? '') ? undefined : 'ingress';
+  if (name.startsWith('auth-tls-')) return 'host';
+  return ACCESS_NAME.test(name) ? 'ingress' : undefined;
+}
