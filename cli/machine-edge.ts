@@ -6,6 +6,7 @@ import { LateEdge } from '../node-agent/edge/late-edge.js';
 import type { LogPlace } from '../node-agent/edge/requests/request-log.js';
 import { writeFileAtomicSync } from '../runtime/process/atomic-file.js';
 import type { Clock } from '../runtime/process/clock.js';
+import { isWildcardHost } from '../schemas/network/listen-address.js';
 import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from './commands/edge-flags.js';
 import type { MachineParts } from './machine.js';
 import { machineAddress } from './machine-address.js';
@@ -25,7 +26,6 @@ export const edgeFolder = 'edge';
 
 const LOG_LIMITS = { bytesMax: 16 * 1024 * 1024, oldFilesMax: 3, daysMax: 0 };
 const LOOPBACK = '127.0.0.1';
-const ANY = '0.0.0.0';
 
 /** What the flag leaves open is as at the last start. */
 export function openEdge(
@@ -50,7 +50,7 @@ export function openEdge(
       logger,
       folder,
       addresses: [address],
-      reachedAt: [address === ANY ? own : address],
+      reachedAt: [isWildcardHost(address) ? own : address],
       ports: http && https ? { 80: http, 443: https } : undefined,
       settings: proxySettingsOf(flags),
       requestLog: requestLogIn(dataFolder, clock),

@@ -30,7 +30,7 @@ proxyTest('no spelling of a guarded path is served by the open rule', async (t) 
   const ambiguous = String.raw`/ADMIN/page /admin;x/page /x/..;/admin /;/admin /admin\page /x%5c..%5cadmin /%2561dmin
     /admin/../x /admin//../page /x%2Fy/../admin /admin./page /admin%20/page /metrics/ /metrics%09 /metrics%a0
     //host/admin /admin%3Fx /admin#x /../admin /%zz /admin%00 admin/page *`;
-  for (const path of ambiguous.split(/\s+/)) t.is(await status(path), 400, path);
+  for (const path of [...ambiguous.split(/\s+/), '/\x7f']) t.is(await status(path), 400, path);
   for (const path of ['/', '/administrator', '/Wiki/Page', '/a;b=c', '/a%2Fb', '/x/../y', '/metrics/x', '/?q=/admin'])
     t.is(await status(path), 200, path);
 });

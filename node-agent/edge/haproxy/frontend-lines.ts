@@ -48,7 +48,7 @@ export const openingLines = (frontend: Frontend): string[] => [
  * lets through, and host names that HAProxy and a backend could read differently.
  */
 const validationLines = (): string[] => [
-  `${BAD_REQUEST} unless { req.ver -m str 1.1 2.0 1.0 } { url -m reg -i '^(https?://[^/?#@]+)?/[^#]*$' }`,
+  `${BAD_REQUEST} unless { req.ver -m str 1.1 2.0 1.0 } { url -m reg -i '^(https?://[^/?#@]+)?/[^#[:cntrl:] ]*$' }`,
   `http-request set-header Host %[url,field(3,/)] if ${IS_ABSOLUTE}`, // RFC 9112, section 3.2.2.
   `${BAD_REQUEST} unless { req.fhdr(host) -m reg -i '^([a-z0-9_-]++(\\.[a-z0-9_-]++)*+\\.?|\\[[0-9a-f:.]+\\])(:[0-9]{1,5})?$' } || { req.ver -m str 1.0 } !{ req.fhdr(host) -m found }`,
   `http-request set-uri %[pathq] if ${IS_ABSOLUTE}`,
