@@ -14,8 +14,8 @@ export class MalformedMessageError extends Error {
 
 // These msgpackr extensions would let a peer construct values other than plain data: errors, sets, regular expressions,
 // typed arrays, references, bundles and bigints.
-const refusedExtensions = [0x42, 0x62, 0x65, 0x69, 0x70, 0x73, 0x74, 0x78];
-for (const type of refusedExtensions) {
+const disallowedExtensions = [0x42, 0x62, 0x65, 0x69, 0x70, 0x73, 0x74, 0x78];
+for (const type of disallowedExtensions) {
   const refuse = () => {
     throw new MalformedMessageError(`the message holds what is no plain data (extension ${type})`);
   };

@@ -63,7 +63,7 @@ const tagOfPrototype = new Map<object, string>(
 );
 const messageCharactersMax = 64 * 1024;
 
-export function errorRecord(error: unknown): ErrorRecord {
+export function encodeError(error: unknown): ErrorRecord {
   if (error instanceof StatusError) {
     const tag = tagOfPrototype.get(Object.getPrototypeOf(error) as object) ?? 'Status';
     return [tag, error.message, error.code, error.reason, error.details];
@@ -74,18 +74,18 @@ export function errorRecord(error: unknown): ErrorRecord {
 }
 
 /** Rebuilds an error from its record. Throws MalformedMessageError. */
-export function errorOf(record: unknown): Error {
+export function decodeError(record: unknown): Error {
   if (!Array.isArray(record)) throw new MalformedMessageError('an error is no list');
   const [tag, message, code, reason, details] = record as unknown[];
   if (typeof tag !== 'string' || typeof message !== 'string')
     throw new MalformedMessageError('an error has no class or no message');
   const statusClass = statusClasses.get(tag);
-  if (statusClass) return statusError(statusClass.prototype, message, code, reason, details);
+  if (statusClass) return restoreStatusError(statusClass.prototype, message, code, reason, details);
   const BusError = busClasses.get(tag);
   return BusError ? new BusError(message) : new Error(message);
 }
 
-function statusError(
+function restoreStatusError(
   prototype: StatusError,
   message: string,
   code: unknown,

@@ -26,15 +26,15 @@ export class LateBus implements Bus {
   }
 
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
-    return this.#bus?.ask(subject, ask, options) ?? away();
+    return this.#bus?.ask(subject, ask, options) ?? rejectDisconnected();
   }
 
   serve(subject: string, handler: AskHandler): Subscription {
-    return this.#join((bus) => bus.serve(subject, handler));
+    return this.#subscribeWhenAttached((bus) => bus.serve(subject, handler));
   }
 
   serveQueue(subject: string, handler: AskHandler): Subscription {
-    return this.#join((bus) => bus.serveQueue(subject, handler));
+    return this.#subscribeWhenAttached((bus) => bus.serveQueue(subject, handler));
   }
 
   gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
@@ -42,7 +42,7 @@ export class LateBus implements Bus {
   }
 
   serveGather(subject: string, handler: AskHandler): Subscription {
-    return this.#join((bus) => bus.serveGather(subject, handler));
+    return this.#subscribeWhenAttached((bus) => bus.serveGather(subject, handler));
   }
 
   publish(subject: string, message: unknown, smaller?: () => unknown): void {
@@ -50,15 +50,15 @@ export class LateBus implements Bus {
   }
 
   subscribe(subject: string, handler: EventHandler): Subscription {
-    return this.#join((bus) => bus.subscribe(subject, handler));
+    return this.#subscribeWhenAttached((bus) => bus.subscribe(subject, handler));
   }
 
   openStream(subject: string, open: unknown): Promise<BusStream> {
-    return this.#bus?.openStream(subject, open) ?? away();
+    return this.#bus?.openStream(subject, open) ?? rejectDisconnected();
   }
 
   serveStreams(subject: string, handler: (open: unknown, stream: BusStream) => void): Subscription {
-    return this.#join((bus) => bus.serveStreams(subject, handler));
+    return this.#subscribeWhenAttached((bus) => bus.serveStreams(subject, handler));
   }
 
   isConnected(): boolean {
@@ -67,7 +67,7 @@ export class LateBus implements Bus {
 
   onConnection(listener: (isConnected: boolean) => void): Subscription {
     const isLate = this.#bus === undefined;
-    return this.#join((bus) => {
+    return this.#subscribeWhenAttached((bus) => {
       const subscription = bus.onConnection(listener);
       if (isLate && bus.isConnected()) listener(true);
       return subscription;
@@ -75,28 +75,28 @@ export class LateBus implements Bus {
   }
 
   onGap(listener: () => void): Subscription {
-    return this.#join((bus) => bus.onGap(listener));
+    return this.#subscribeWhenAttached((bus) => bus.onGap(listener));
   }
 
   roundTrip(budgetMs: number): Promise<void> {
-    return this.#bus?.roundTrip(budgetMs) ?? away();
+    return this.#bus?.roundTrip(budgetMs) ?? rejectDisconnected();
   }
 
-  #join(begin: (bus: Bus) => Subscription): Subscription {
-    if (this.#bus) return begin(this.#bus);
-    let begun: Subscription | undefined;
+  #subscribeWhenAttached(subscribe: (bus: Bus) => Subscription): Subscription {
+    if (this.#bus) return subscribe(this.#bus);
+    let subscription: Subscription | undefined;
     const join = (bus: Bus) => {
-      begun = begin(bus);
+      subscription = subscribe(bus);
     };
     this.#waiting.add(join);
     return {
       end: () => {
         this.#waiting.delete(join);
-        begun?.end();
+        subscription?.end();
       },
-      isRefused: () => begun?.isRefused?.() ?? false,
+      isRefused: () => subscription?.isRefused?.() ?? false,
     };
   }
 }
 
-const away = () => Promise.reject(new NoResponderError('the bus has not been reached yet'));
+const rejectDisconnected = () => Promise.reject(new NoResponderError('the bus has not been reached yet'));

@@ -14,24 +14,24 @@ export function gatherFrom(
 ): Promise<readonly Gathered[]> {
   return new Promise((resolve) => {
     const gathered: Gathered[] = [];
-    const asked = [...handlers];
-    const wanted = Math.min(expect, asked.length);
+    const targets = [...handlers];
+    const wanted = Math.min(expect, targets.length);
     if (wanted === 0) return resolve(gathered);
     const timer = clock?.after(ask.budgetMs, () => resolve(gathered));
-    const add = (said: Gathered) => {
+    const add = (reply: Gathered) => {
       if (gathered.length >= wanted) return;
-      gathered.push(said);
+      gathered.push(reply);
       if (gathered.length === wanted) {
         timer?.cancel();
         resolve(gathered);
       }
     };
-    for (const handler of asked) void settled(handler, ask).then(add);
+    for (const handler of targets) void callHandler(handler, ask).then(add);
   });
 }
 
 /** Calls the handler and returns its result or its error, whether that was thrown or rejected. */
-export function settled(handler: AskHandler, ask: Ask): Promise<Gathered> {
+export function callHandler(handler: AskHandler, ask: Ask): Promise<Gathered> {
   return new Promise<unknown>((resolve) => resolve(handler(ask))).then(
     (answer): Gathered => ({ kind: 'answer', answer }),
     (error: Error): Gathered => ({ kind: 'refusal', error }),

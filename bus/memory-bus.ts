@@ -31,10 +31,10 @@ export class MemoryBus implements Bus {
     const handler = this.#servers.get(subject);
     if (!handler) return Promise.reject(new NoResponderError(`nobody serves ${subject}`));
     const answer = handler(ask);
-    return this.clock ? this.#within(this.clock, answer, ask, options?.waitMs) : answer;
+    return this.clock ? this.#withTimeout(this.clock, answer, ask, options?.waitMs) : answer;
   }
 
-  handlerOf(subject: string): AskHandler | undefined {
+  getHandler(subject: string): AskHandler | undefined {
     return this.#servers.get(subject);
   }
 
@@ -104,10 +104,10 @@ export class MemoryBus implements Bus {
     return Promise.resolve();
   }
 
-  #within(clock: BusClock, answer: Promise<unknown>, ask: Ask, waitMs = ask.budgetMs): Promise<unknown> {
+  #withTimeout(clock: BusClock, answer: Promise<unknown>, ask: Ask, waitMs = ask.budgetMs): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`));
-      const timer = clock.after(Math.min(waitMs, ask.budgetMs), late);
+      const onTimeout = () => reject(new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`));
+      const timer = clock.after(Math.min(waitMs, ask.budgetMs), onTimeout);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });
   }

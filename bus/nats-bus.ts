@@ -16,15 +16,15 @@ import {
 import { LocalEvents } from './local-events.js';
 import { gatherFrom } from './local-gather.js';
 import { MemoryBus } from './memory-bus.js';
-import { Answerer } from './nats/answerer.js';
-import { Asker } from './nats/asker.js';
+import { Responder } from './nats/responder.js';
+import { Requester } from './nats/requester.js';
 import { type ConnectOptions, connectNats } from './nats/connect.js';
 import { Connection } from './nats/connection.js';
 import { natsLimits } from './nats/limits.js';
 import { Receiver } from './nats/receiver.js';
-import { nobodyServes, WireServers } from './nats/servers.js';
+import { notServedHandler, WireServers } from './nats/servers.js';
 import { NatsStreams, type StreamHandler } from './nats/streams.js';
-import { answersOf, envelope, kinds } from './nats/wire.js';
+import { parseAnswers, encodeEnvelope, kinds } from './nats/wire.js';
 import { type BusIdentity, selfToken, WireSubjects } from './nats/wire-subjects.js';
 import { WireEvents } from './nats/wire-events.js';
 import type { BusClock, BusRandom, BusTurn } from './ports.js';
@@ -43,8 +43,8 @@ export interface NatsBusOptions extends Omit<ConnectOptions, 'name'> {
   readonly trouble?: ((message: string) => void) | undefined;
 }
 
-export interface NatsBusFigures {
-  readonly asksUnderWay: number;
+export interface NatsBusStats {
+  readonly pendingAsks: number;
   /** The number of messages not sent because NATS was unavailable or too slow. */
   readonly dropped: number;
   /** The number of received messages that were malformed or whose handler threw. */
@@ -58,91 +58,97 @@ export async function connectNatsBus(options: NatsBusOptions): Promise<NatsBus> 
   const ping = identity.role === 'agent' ? natsLimits.agentPingIntervalMs : natsLimits.pingIntervalMs;
   const name = `troupe.${cluster}.${selfToken(identity)}`;
   const nats = await connectNats({ pingIntervalMs: ping, ...options, name }, random);
-  const trouble = options.trouble ?? (() => {});
-  return new NatsBus(new Connection(nats, options.clock, trouble), subjects, { ...options, trouble });
+  const onProblem = options.trouble ?? (() => {});
+  return new NatsBus(new Connection(nats, options.clock, onProblem), subjects, { ...options, onProblem });
 }
 
-type Parts = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & { readonly trouble: (message: string) => void };
+type NatsBusDependencies = Pick<NatsBusOptions, 'clock' | 'random' | 'turn'> & {
+  readonly onProblem: (message: string) => void;
+};
 
 export class NatsBus implements Bus {
   /** Delivers requests to this process's own handlers. */
-  readonly #own: MemoryBus;
-  readonly #ownEvents = new LocalEvents();
+  readonly #local: MemoryBus;
+  readonly #localEvents = new LocalEvents();
   readonly #receiver: Receiver;
-  readonly #asker: Asker;
+  readonly #requester: Requester;
   readonly #servers: WireServers;
   readonly #events: WireEvents;
   readonly #streams: NatsStreams;
-  readonly #heard = new Set<string>();
+  readonly #replyPatterns = new Set<string>();
   #transfers = 0;
 
   /** Use `connectNatsBus` to create an instance. */
   constructor(
     private readonly connection: Connection,
     private readonly subjects: WireSubjects,
-    private readonly parts: Parts,
+    private readonly dependencies: NatsBusDependencies,
   ) {
-    const { clock, random, turn, trouble } = parts;
-    const transfer = () => `${subjects.life}.${++this.#transfers}`;
-    const receiver = new Receiver(connection, clock, trouble);
-    const hear = (pattern: string) => this.#hearAnswers(pattern);
-    this.#own = new MemoryBus(clock);
+    const { clock, random, turn, onProblem } = dependencies;
+    const nextTransferId = () => `${subjects.instanceId}.${++this.#transfers}`;
+    const receiver = new Receiver(connection, clock, onProblem);
+    const subscribeToReplies = (pattern: string) => this.#subscribeToReplies(pattern);
+    this.#local = new MemoryBus(clock);
     this.#receiver = receiver;
-    this.#asker = new Asker({ connection, subjects, clock, turn, transfer, hear });
+    this.#requester = new Requester({ connection, subjects, clock, turn, nextTransferId, subscribeToReplies });
     const home = subjects.role === 'host' ? subjects.home() : undefined;
-    const answerer = new Answerer({ connection, subjects, turn, transfer, trouble, home });
-    this.#servers = new WireServers(receiver, subjects, answerer);
-    if (home) this.#servers.serveHome(home, (subject) => this.#shardHandler(subject) ?? nobodyServes(subject));
-    this.#events = new WireEvents(receiver, subjects, this.#ownEvents);
+    const responder = new Responder({ connection, subjects, turn, nextTransferId, onProblem, home });
+    this.#servers = new WireServers(receiver, subjects, responder);
+    if (home) this.#servers.serveHome(home, (subject) => this.#shardHandler(subject) ?? notServedHandler(subject));
+    this.#events = new WireEvents(receiver, subjects, this.#localEvents);
     this.#streams = new NatsStreams({ connection, subjects, clock, random, receiver });
   }
 
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
-    return this.#own.serves(subject) ? this.#own.ask(subject, ask, options) : this.#asker.ask(subject, ask, options);
+    return this.#local.serves(subject)
+      ? this.#local.ask(subject, ask, options)
+      : this.#requester.ask(subject, ask, options);
   }
 
   serve(subject: string, handler: AskHandler): Subscription {
-    return both(this.#own.serve(subject, handler), this.#servers.serve(subject, handler));
+    return combine(this.#local.serve(subject, handler), this.#servers.serve(subject, handler));
   }
 
   serveQueue(subject: string, handler: AskHandler): Subscription {
-    return both(this.#own.serve(subject, handler), this.#servers.serve(subject, handler, 'members'));
+    return combine(this.#local.serve(subject, handler), this.#servers.serve(subject, handler, 'members'));
   }
 
   async gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
-    const own = this.#own.gatherers(subject);
+    const own = this.#local.gatherers(subject);
     const others: Gathered[] = [];
     const [ours] = await Promise.all([
-      gatherFrom(own, ask, expect, this.parts.clock),
-      this.#asker.gather(subject, ask, expect - own.length, (said) => others.push(said)),
+      gatherFrom(own, ask, expect, this.dependencies.clock),
+      this.#requester.gather(subject, ask, expect - own.length, (reply) => others.push(reply)),
     ]);
     return [...ours, ...others];
   }
 
   serveGather(subject: string, handler: AskHandler): Subscription {
-    return both(this.#own.serveGather(subject, handler), this.#servers.serveGather(subject, handler));
+    return combine(this.#local.serveGather(subject, handler), this.#servers.serveGather(subject, handler));
   }
 
   publish(subject: string, message: unknown, smaller?: () => unknown): void {
     const bytesMax = this.connection.payloadBytesMax;
-    let bytes = envelope(kinds.event, message);
-    if (bytes.length > bytesMax && smaller) bytes = envelope(kinds.event, smaller());
+    let bytes = encodeEnvelope(kinds.event, message);
+    if (bytes.length > bytesMax && smaller) bytes = encodeEnvelope(kinds.event, smaller());
     if (bytes.length > bytesMax)
       throw new MessageTooLargeError(`an event of ${bytes.length} bytes on ${subject}: NATS carries ${bytesMax}`);
-    this.#ownEvents.publish(subject, message);
+    this.#localEvents.publish(subject, message);
     this.connection.publish(this.subjects.toWire(subject), bytes);
   }
 
   subscribe(subject: string, handler: EventHandler): Subscription {
-    return both(this.#ownEvents.subscribe(subject, handler), this.#events.subscribe(subject));
+    return combine(this.#localEvents.subscribe(subject, handler), this.#events.subscribe(subject));
   }
 
   openStream(subject: string, open: unknown): Promise<BusStream> {
-    return this.#own.servesStreams(subject) ? this.#own.openStream(subject, open) : this.#streams.open(subject, open);
+    return this.#local.servesStreams(subject)
+      ? this.#local.openStream(subject, open)
+      : this.#streams.open(subject, open);
   }
 
   serveStreams(subject: string, handler: StreamHandler): Subscription {
-    return both(this.#own.serveStreams(subject, handler), this.#streams.serve(subject, handler));
+    return combine(this.#local.serveStreams(subject, handler), this.#streams.serve(subject, handler));
   }
 
   isConnected(): boolean {
@@ -161,37 +167,37 @@ export class NatsBus implements Bus {
     return this.connection.roundTrip(budgetMs);
   }
 
-  figures(): NatsBusFigures {
+  stats(): NatsBusStats {
     const { dropped } = this.connection;
-    return { asksUnderWay: this.#asker.underWay, dropped, failures: this.#receiver.failures };
+    return { pendingAsks: this.#requester.pendingCount, dropped, failures: this.#receiver.failures };
   }
 
   /** Closes all streams, fails pending requests and flushes published messages. Idempotent. */
   async close(): Promise<void> {
-    this.#streams.end();
-    this.#asker.end();
+    this.#streams.close();
+    this.#requester.close();
     await this.connection.close();
   }
 
   /** Only shard subjects are reachable through the home subject, because other subjects have their own permissions. */
   #shardHandler(subject: string): AskHandler | undefined {
-    return subject.startsWith('ask.') ? this.#own.handlerOf(subject) : undefined;
+    return subject.startsWith('ask.') ? this.#local.getHandler(subject) : undefined;
   }
 
-  #hearAnswers(pattern: string): void {
-    if (this.#heard.has(pattern)) return;
-    this.#heard.add(pattern);
-    this.#receiver.hear(
+  #subscribeToReplies(pattern: string): void {
+    if (this.#replyPatterns.has(pattern)) return;
+    this.#replyPatterns.add(pattern);
+    this.#receiver.subscribe(
       pattern,
       ({ kind, fields }) => {
-        if (kind === kinds.answers) this.#asker.answered(answersOf(fields), fields[1]);
+        if (kind === kinds.answers) this.#requester.handleReplies(parseAnswers(fields), fields[1]);
       },
-      { noResponder: (wire) => this.#asker.nobodyHears(wire) },
+      { noResponder: (wire) => this.#requester.handleNoResponders(wire) },
     );
   }
 }
 
-function both(one: Subscription, other: Subscription): Subscription {
+function combine(one: Subscription, other: Subscription): Subscription {
   return {
     end: () => {
       one.end();

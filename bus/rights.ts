@@ -11,7 +11,7 @@ export interface BusRights {
   readonly subscribe: { readonly allow: readonly string[]; readonly deny?: readonly string[] };
 }
 
-export interface RightsOptions {
+export interface PermissionOptions {
   /** Whether the cluster record in the store allows fault injection. */
   readonly allowChaos?: boolean;
 }
@@ -20,13 +20,13 @@ export interface RightsOptions {
 export function rightsOf(
   cluster: string,
   identity: BusIdentity,
-  { allowChaos = false }: RightsOptions = {},
+  { allowChaos = false }: PermissionOptions = {},
 ): BusRights {
   const within = (subjects: readonly string[]) => subjects.map((subject) => `${cluster}.${subject}`);
   const self = selfToken(identity);
   const name = nodeToken(identity.name);
   const chaos = [chaosSubject, `${chaosSubject}.>`];
-  const heard = allowChaos ? chaos : [];
+  const allowedChaos = allowChaos ? chaos : [];
   switch (identity.role) {
     case 'agent':
       // An agent receives messages for its own node and for all nodes. Fault injection also uses its own subjects.
@@ -51,13 +51,13 @@ export function rightsOf(
             'admin.>',
             `reply.${self}.>`,
             `up.*.stream.${self}.*`,
-            ...heard,
+            ...allowedChaos,
           ]),
         },
       };
     case 'operator':
       return {
-        publish: { allow: within(['admin.>', ...heard]) },
+        publish: { allow: within(['admin.>', ...allowedChaos]) },
         subscribe: { allow: within([`reply.${self}.>`]) },
       };
   }

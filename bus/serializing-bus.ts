@@ -4,49 +4,49 @@
  */
 import type { Ask, AskHandler, AskOptions, EventHandler, Gathered, Subscription } from './bus.js';
 import { decode, encode } from './codec.js';
-import { errorOf, errorRecord } from './error-record.js';
+import { decodeError, encodeError } from './error-record.js';
 import { ForwardingBus } from './forwarding-bus.js';
 import type { BusStream } from './stream.js';
 
 export class SerializingBus extends ForwardingBus {
   override ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
-    return this.bus.ask(subject, copied(ask), options);
+    return this.bus.ask(subject, reencode(ask), options);
   }
 
   override serve(subject: string, handler: AskHandler): Subscription {
-    return this.bus.serve(subject, copying(handler));
+    return this.bus.serve(subject, reencodeReplies(handler));
   }
 
   override serveQueue(subject: string, handler: AskHandler): Subscription {
-    return this.bus.serveQueue(subject, copying(handler));
+    return this.bus.serveQueue(subject, reencodeReplies(handler));
   }
 
   override gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
-    return this.bus.gather(subject, copied(ask), expect);
+    return this.bus.gather(subject, reencode(ask), expect);
   }
 
   override serveGather(subject: string, handler: AskHandler): Subscription {
-    return this.bus.serveGather(subject, copying(handler));
+    return this.bus.serveGather(subject, reencodeReplies(handler));
   }
 
   override publish(subject: string, message: unknown, smaller?: () => unknown): void {
-    this.bus.publish(subject, copied(message), smaller && (() => copied(smaller())));
+    this.bus.publish(subject, reencode(message), smaller && (() => reencode(smaller())));
   }
 
   override subscribe(subject: string, handler: EventHandler): Subscription {
-    return this.bus.subscribe(subject, (message, at) => handler(copied(message), at));
+    return this.bus.subscribe(subject, (message, at) => handler(reencode(message), at));
   }
 
   override openStream(subject: string, open: unknown): Promise<BusStream> {
-    return this.bus.openStream(subject, copied(open));
+    return this.bus.openStream(subject, reencode(open));
   }
 }
 
-const copied = <T>(value: T): T => decode(encode(value)) as T;
+const reencode = <T>(value: T): T => decode(encode(value)) as T;
 
-const copying =
+const reencodeReplies =
   (handler: AskHandler): AskHandler =>
   (ask) =>
-    new Promise<unknown>((resolve) => resolve(handler(ask))).then(copied, (error: unknown) => {
-      throw errorOf(copied(errorRecord(error)));
+    new Promise<unknown>((resolve) => resolve(handler(ask))).then(reencode, (error: unknown) => {
+      throw decodeError(reencode(encodeError(error)));
     });

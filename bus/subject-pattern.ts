@@ -8,10 +8,10 @@ export function matchesSubject(pattern: string, subject: string): boolean {
   if (!isPattern(pattern)) return pattern === subject;
   const wanted = pattern.split('.');
   const tokens = subject.split('.');
-  if (wanted.at(-1) !== '>') return wanted.length === tokens.length && begins(wanted, tokens);
+  if (wanted.at(-1) !== '>') return wanted.length === tokens.length && matchesPrefix(wanted, tokens);
   wanted.pop();
-  return tokens.length > wanted.length && begins(wanted, tokens);
+  return tokens.length > wanted.length && matchesPrefix(wanted, tokens);
 }
 
-const begins = (wanted: readonly string[], tokens: readonly string[]): boolean =>
+const matchesPrefix = (wanted: readonly string[], tokens: readonly string[]): boolean =>
   wanted.every((token, i) => token === '*' || token === tokens[i]);

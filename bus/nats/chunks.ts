@@ -6,10 +6,10 @@ import { MessageTooLargeError } from '../bus.js';
 import { MalformedMessageError } from '../codec.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import { natsLimits } from './limits.js';
-import { type Chunk, envelope, kinds } from './wire.js';
+import { type Chunk, encodeEnvelope, kinds } from './wire.js';
 
 /** Returns the chunks, or the message itself if it fits. Throws MessageTooLargeError above `messageBytesMax`. */
-export function chunked(message: Buffer, payloadBytesMax: number, transfer: () => string): Buffer[] {
+export function splitIntoChunks(message: Buffer, payloadBytesMax: number, nextTransferId: () => string): Buffer[] {
   if (message.length <= payloadBytesMax) return [message];
   if (message.length > natsLimits.messageBytesMax)
     throw new MessageTooLargeError(
@@ -17,9 +17,9 @@ export function chunked(message: Buffer, payloadBytesMax: number, transfer: () =
     );
   const size = payloadBytesMax - natsLimits.envelopeBytes;
   const count = Math.ceil(message.length / size);
-  const id = transfer();
+  const id = nextTransferId();
   return Array.from({ length: count }, (_, index) =>
-    envelope(kinds.chunk, id, index, count, message.subarray(index * size, (index + 1) * size)),
+    encodeEnvelope(kinds.chunk, id, index, count, message.subarray(index * size, (index + 1) * size)),
   );
 }
 
@@ -34,7 +34,7 @@ interface Assembly {
 export interface Assembled {
   readonly message: Uint8Array;
   /** The time since the first chunk arrived. */
-  readonly agedMs: number;
+  readonly elapsedMs: number;
 }
 
 export class ChunkAssembler {
@@ -68,11 +68,11 @@ export class ChunkAssembler {
       throw new MalformedMessageError('a message in chunks is larger than any');
     }
     if (assembly.parts.length < assembly.count) {
-      this.#makeRoom(key);
+      this.#evictOldest(key);
       return undefined;
     }
     this.#drop(key);
-    return { message: Buffer.concat(assembly.parts), agedMs: this.clock.monotonic() - assembly.startedMs };
+    return { message: Buffer.concat(assembly.parts), elapsedMs: this.clock.monotonic() - assembly.startedMs };
   }
 
   clear(): void {
@@ -88,10 +88,10 @@ export class ChunkAssembler {
   }
 
   /** Enforces the limits by dropping the oldest transfers, which are the most likely to have lost a chunk. */
-  #makeRoom(but: string): void {
+  #evictOldest(exceptKey: string): void {
     for (const key of this.#assemblies.keys()) {
       if (this.#bytes <= natsLimits.assemblyBytesMax && this.#assemblies.size <= natsLimits.assembliesMax) return;
-      if (key !== but) this.#drop(key);
+      if (key !== exceptKey) this.#drop(key);
     }
   }
 

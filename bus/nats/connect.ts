@@ -55,15 +55,15 @@ interface Server {
 
 /** Connects, waiting at most the connect timeout for each server. Rejects with BusUnusableError. */
 export async function connectNats(options: ConnectOptions, random: BusRandom): Promise<NatsConnection> {
-  const servers = options.servers.map(serverOf);
+  const servers = options.servers.map(parseServer);
   const credentials = options.credentials ?? servers.find((server) => server.credentials)?.credentials;
   const where = servers.map(({ address }) => address).join(', ');
   const secure = options.tls !== undefined || servers.some(({ isTls }) => isTls);
   const nats = await connect({
     servers: servers.map(({ address }) => address),
     name: options.name,
-    ...authentication(credentials),
-    ...(secure ? { tls: withIdentity(options.tls) } : {}),
+    ...authOptions(credentials),
+    ...(secure ? { tls: withServerIdentityCheck(options.tls) } : {}),
     // A list of several servers is assumed to be complete. The addresses that servers advertise may be unreachable,
     // such as those of Docker's interfaces.
     ignoreClusterUpdates: servers.length > 1,
@@ -76,9 +76,9 @@ export async function connectNats(options: ConnectOptions, random: BusRandom): P
     ignoreAuthErrorAbort: true, // Keep reconnecting, because passwords are rotated while processes run.
     noAsyncTraces: true,
   }).catch((error: Error) => {
-    throw whyUnusable(error, where);
+    throw toUnusableError(error, where);
   });
-  return withRoom(nats, where);
+  return checkServerLimits(nats, where);
 }
 
 interface TlsConnection {
@@ -90,7 +90,7 @@ interface TlsConnection {
  * Verifies the server's certificate against its IP address if the URL has no host name. The NATS client passes no host
  * to Node in that case, and Node would check for `localhost` instead.
  */
-function withIdentity(tls: BusTls = {}): BusTls {
+function withServerIdentityCheck(tls: BusTls = {}): BusTls {
   const ours = {
     ...tls,
     checkServerIdentity(this: TlsConnection, host: string, certificate: PeerCertificate) {
@@ -102,10 +102,13 @@ function withIdentity(tls: BusTls = {}): BusTls {
 }
 
 /** Throws BusUnusableError if the text is not a NATS URL. */
-function serverOf(text: string): Server {
+function parseServer(text: string): Server {
   const url = URL.parse(text.includes('://') ? text : `nats://${text}`);
   if (!url?.hostname || !['nats:', 'tls:'].includes(url.protocol))
-    throw new BusUnusableError(`${shown(text)} is no url of NATS: write nats://HOST:PORT or tls://HOST:PORT`, false);
+    throw new BusUnusableError(
+      `${redactUrl(text)} is no url of NATS: write nats://HOST:PORT or tls://HOST:PORT`,
+      false,
+    );
   const [user, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
   return {
     address: `${url.hostname}:${url.port || 4222}`,
@@ -116,9 +119,9 @@ function serverOf(text: string): Server {
 }
 
 /** Quotes a URL for a message, with its credentials masked. */
-const shown = (text: string): string => JSON.stringify(text.replace(/\/\/[^@/]*@/, '//***@'));
+const redactUrl = (text: string): string => JSON.stringify(text.replace(/\/\/[^@/]*@/, '//***@'));
 
-function authentication(
+function authOptions(
   credentials?: BusCredentials,
 ): { authenticator: Authenticator } | { user: string; pass: string } | object {
   const utf8 = (text: string) => new TextEncoder().encode(text);
@@ -136,23 +139,23 @@ function authentication(
   }
 }
 
-function whyUnusable(error: Error, where: string): BusUnusableError {
+function toUnusableError(error: Error, where: string): BusUnusableError {
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
-  const say = (text: string, mayComeLater: boolean) => new BusUnusableError(text, mayComeLater, error);
+  const unusable = (text: string, mayComeLater: boolean) => new BusUnusableError(text, mayComeLater, error);
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
-    return say(`NATS at ${where} refused these credentials: check the user and the password, token or key`, false);
+    return unusable(`NATS at ${where} refused these credentials: check the user and the password, token or key`, false);
   if (/tls|ssl|certificate|self.signed|altname|UNABLE_TO|CERT_/i.test(cause))
-    return say(
+    return unusable(
       `NATS at ${where} and this process don't agree on TLS (${error.message || error.name}): check the CA, the certificate and tls:// in the url`,
       false,
     );
   if (/unexpected response/i.test(cause))
-    return say(`what answers at ${where} is no NATS server: check host and port`, false);
+    return unusable(`what answers at ${where} is no NATS server: check host and port`, false);
   const reason = /timeout/i.test(cause) ? 'it does not answer' : error.message || 'the connection was closed';
-  return say(`NATS at ${where} can't be reached (${reason}): start it, or check host and port`, true);
+  return unusable(`NATS at ${where} can't be reached (${reason}): start it, or check host and port`, true);
 }
 
-async function withRoom(nats: NatsConnection, where: string): Promise<NatsConnection> {
+async function checkServerLimits(nats: NatsConnection, where: string): Promise<NatsConnection> {
   const { max_payload: payloadBytesMax = 0, headers } = nats.info ?? {};
   const why =
     payloadBytesMax < natsLimits.payloadBytesMin

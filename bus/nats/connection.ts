@@ -6,8 +6,8 @@ import type { Msg, NatsConnection } from '@nats-io/nats-core';
 import { AskTimeoutError, NoResponderError, type Subscription } from '../bus.js';
 import type { BusClock } from '../ports.js';
 import { natsLimits } from './limits.js';
-import { RefusedSubscriptions } from './refused-subscriptions.js';
-import { type WantedParts, WantedSubscription } from './wanted-subscription.js';
+import { DeniedSubscriptions } from './denied-subscriptions.js';
+import { type RetryingSubscriptionDependencies, RetryingSubscription } from './retrying-subscription.js';
 
 export type WireHandler = (bytes: Uint8Array, wire: string, reply: string) => void;
 
@@ -17,35 +17,35 @@ export interface WireSubscription extends Subscription {
 }
 
 /** Receives reports of background problems, which have no caller to fail. */
-export type TroubleListener = (message: string) => void;
+export type ProblemListener = (message: string) => void;
 
 export class Connection {
   #isConnected = true;
   #isClosed = false;
   #sentBytes = 0;
-  #takenBytes = 0;
+  #flushedBytes = 0;
   #isProbing = false;
   #dropped = 0;
   #payloadBytesMax: number;
   readonly #onConnection = new Set<(isConnected: boolean) => void>();
   readonly #onGap = new Set<() => void>();
-  readonly #onRefused = new Set<(wire: string) => void>();
-  readonly #refused: RefusedSubscriptions;
-  readonly #wanted: WantedParts;
+  readonly #onPublishDenied = new Set<(wire: string) => void>();
+  readonly #denied: DeniedSubscriptions;
+  readonly #subscriptionDependencies: RetryingSubscriptionDependencies;
 
   constructor(
     private readonly nats: NatsConnection,
     private readonly clock: BusClock,
-    private readonly trouble: TroubleListener,
+    private readonly onProblem: ProblemListener,
   ) {
     this.#payloadBytesMax = nats.info?.max_payload ?? natsLimits.payloadBytesMin;
-    this.#refused = new RefusedSubscriptions({
+    this.#denied = new DeniedSubscriptions({
       clock,
       roundTrip: () => this.roundTrip(natsLimits.connectTimeoutMs),
-      onAllowed: (wires) => this.#allowed(wires),
+      onAllowed: (wires) => this.#handleAllowed(wires),
     });
-    this.#wanted = { nats, refused: this.#refused, trouble };
-    void this.#follow();
+    this.#subscriptionDependencies = { nats, denied: this.#denied, onProblem };
+    void this.#watchStatus();
   }
 
   get isConnected(): boolean {
@@ -65,13 +65,13 @@ export class Connection {
 
   /** Returns false and sends nothing if the server is unavailable or the backlog is full. */
   publish(wire: string, bytes: Uint8Array, reply?: string): boolean {
-    if (!this.isConnected || this.#sentBytes - this.#takenBytes > natsLimits.backlogBytesMax) {
+    if (!this.isConnected || this.#sentBytes - this.#flushedBytes > natsLimits.backlogBytesMax) {
       this.#dropped++;
       return false;
     }
     this.nats.publish(wire, bytes, reply === undefined ? undefined : { reply });
     this.#sentBytes += bytes.length;
-    if (!this.#isProbing && this.#sentBytes - this.#takenBytes > natsLimits.backlogProbeBytes) this.#probe();
+    if (!this.#isProbing && this.#sentBytes - this.#flushedBytes > natsLimits.backlogProbeBytes) this.#probe();
     return true;
   }
 
@@ -85,20 +85,25 @@ export class Connection {
     options: { queue?: string; noResponder?: (wire: string) => void } = {},
   ): WireSubscription {
     const { queue, noResponder } = options;
-    return new WantedSubscription(wire, queue, (message) => this.#handle(message, handler, noResponder), this.#wanted);
+    return new RetryingSubscription(
+      wire,
+      queue,
+      (message) => this.#handle(message, handler, noResponder),
+      this.#subscriptionDependencies,
+    );
   }
 
   onConnection(listener: (isConnected: boolean) => void): Subscription {
-    return added(this.#onConnection, listener);
+    return addListener(this.#onConnection, listener);
   }
 
   onGap(listener: () => void): Subscription {
-    return added(this.#onGap, listener);
+    return addListener(this.#onGap, listener);
   }
 
   /** Calls `listener` when the server denies publishing to a subject. */
-  onRefused(listener: (wire: string) => void): Subscription {
-    return added(this.#onRefused, listener);
+  onPublishDenied(listener: (wire: string) => void): Subscription {
+    return addListener(this.#onPublishDenied, listener);
   }
 
   /** Makes a round trip to the server. Rejects with NoResponderError if disconnected, or AskTimeoutError on timeout. */
@@ -118,7 +123,7 @@ export class Connection {
     if (this.#isClosed) return;
     if (this.isConnected) await this.roundTrip(natsLimits.drainMs).catch(() => undefined);
     this.#isClosed = true;
-    this.#refused.end();
+    this.#denied.cancelRetry();
     await this.nats.close();
   }
 
@@ -132,48 +137,48 @@ export class Connection {
     const sent = this.#sentBytes;
     const done = () => {
       this.#isProbing = false;
-      this.#takenBytes = Math.max(this.#takenBytes, sent);
+      this.#flushedBytes = Math.max(this.#flushedBytes, sent);
     };
     this.nats.flush().then(done, done); // A lost connection has no backlog either.
   }
 
-  async #follow(): Promise<void> {
+  async #watchStatus(): Promise<void> {
     for await (const status of this.nats.status()) {
-      if (status.type === 'disconnect') this.#turn(false);
-      else if (status.type === 'reconnect') this.#turn(true);
+      if (status.type === 'disconnect') this.#setConnected(false);
+      else if (status.type === 'reconnect') this.#setConnected(true);
       else if (status.type === 'staleConnection') destroySocket(this.nats);
-      else if (status.type === 'error') this.#failed(status.error);
-      else if (status.type === 'ldm') this.trouble(`the NATS server ${status.server} is about to stop`);
+      else if (status.type === 'error') this.#handleError(status.error);
+      else if (status.type === 'ldm') this.onProblem(`the NATS server ${status.server} is about to stop`);
     }
-    this.#turn(false);
+    this.#setConnected(false);
   }
 
-  #turn(isConnected: boolean): void {
+  #setConnected(isConnected: boolean): void {
     if (this.#isConnected === isConnected) return;
     this.#isConnected = isConnected;
-    this.#takenBytes = this.#sentBytes;
-    if (!this.#isClosed) this.trouble(isConnected ? 'NATS is back' : 'the connection to NATS ended; reconnecting');
+    this.#flushedBytes = this.#sentBytes;
+    if (!this.#isClosed) this.onProblem(isConnected ? 'NATS is back' : 'the connection to NATS ended; reconnecting');
     for (const listener of this.#onConnection) listener(isConnected);
     if (!isConnected) return;
-    this.#refused.tryAgain();
+    this.#denied.retry();
     // Messages published during the outage are lost, as are those in flight to a slow consumer.
     for (const listener of this.#onGap) listener();
   }
 
-  #allowed(wires: readonly string[]): void {
-    this.trouble(`NATS allows the subscription to ${wires.join(', ')} now`);
+  #handleAllowed(wires: readonly string[]): void {
+    this.onProblem(`NATS allows the subscription to ${wires.join(', ')} now`);
     for (const listener of this.#onGap) listener();
   }
 
-  #failed(error: Error): void {
+  #handleError(error: Error): void {
     const { operation, subject } = error as { operation?: string; subject?: string };
     if (operation === 'subscription') return; // The subscription reports this itself.
-    this.trouble(`NATS: ${error.message}`);
-    if (operation === 'publish' && subject) for (const listener of this.#onRefused) listener(subject);
+    this.onProblem(`NATS: ${error.message}`);
+    if (operation === 'publish' && subject) for (const listener of this.#onPublishDenied) listener(subject);
   }
 }
 
-function added<T>(listeners: Set<T>, listener: T): Subscription {
+function addListener<T>(listeners: Set<T>, listener: T): Subscription {
   listeners.add(listener);
   return { end: () => void listeners.delete(listener) };
 }

@@ -2,11 +2,11 @@
  * One side of a stream over NATS. Sequence numbers detect lost frames, credits provide flow control, and keep-alive
  * pings detect a dead peer.
  */
-import { errorOf, errorRecord } from '../error-record.js';
+import { decodeError, encodeError } from '../error-record.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import type { BusStream, StreamFrame } from '../stream.js';
 import { natsLimits } from './limits.js';
-import { type Envelope, envelope, isNumber, kinds } from './wire.js';
+import { type Envelope, encodeEnvelope, isNumber, kinds } from './wire.js';
 
 export interface StreamWire {
   readonly clock: BusClock;
@@ -25,20 +25,20 @@ export class NatsStream implements BusStream {
   #writers: (() => void)[] = [];
   #incoming: StreamFrame[] = [];
   #incomingBytes = 0;
-  #takenBytes = 0;
+  #consumedBytes = 0;
   #reader: (() => void) | undefined;
   #sent = 0;
   #received = 0;
-  #heardMs: number;
-  #saidMs: number;
+  #lastReceivedMs: number;
+  #lastSentMs: number;
   #timer: BusTimer | undefined;
 
   constructor(private readonly wire: StreamWire) {
     this.closed = new Promise((resolve) => {
       this.#resolveClosed = resolve;
     });
-    this.#heardMs = this.#saidMs = wire.clock.monotonic();
-    this.#watch();
+    this.#lastReceivedMs = this.#lastSentMs = wire.clock.monotonic();
+    this.#scheduleKeepAlive();
   }
 
   async write(channel: number, data: Uint8Array): Promise<void> {
@@ -47,14 +47,14 @@ export class NatsStream implements BusStream {
       if (this.#isClosed) throw this.#error ?? new Error('the stream is closed');
       const part = data.subarray(at, at + size);
       this.#credit -= part.length;
-      this.#say(kinds.data, channel, part);
+      this.#send(kinds.data, channel, part);
       if (this.#credit <= 0) await new Promise<void>((resolve) => this.#writers.push(resolve));
     }
     if (this.#isClosed && this.#error) throw this.#error;
   }
 
   end(channel: number): void {
-    if (!this.#isClosed) this.#say(kinds.data, channel, new Uint8Array());
+    if (!this.#isClosed) this.#send(kinds.data, channel, new Uint8Array());
   }
 
   get frames(): AsyncIterable<StreamFrame> {
@@ -68,24 +68,24 @@ export class NatsStream implements BusStream {
 
   close(error?: Error): void {
     if (this.#isClosed) return;
-    this.#say(kinds.close, error ? errorRecord(error) : undefined);
+    this.#send(kinds.close, error ? encodeError(error) : undefined);
     this.fail(error);
   }
 
   /** Notifies the opener that the stream was accepted. */
   accept(): void {
-    this.#say(kinds.accept);
+    this.#send(kinds.accept);
   }
 
   /** Handles a frame from the peer. Throws MalformedMessageError. */
-  heard({ kind, fields: [number, first, second] }: Envelope): void {
+  receive({ kind, fields: [number, first, second] }: Envelope): void {
     if (this.#isClosed) return;
-    this.#heardMs = this.wire.clock.monotonic();
+    this.#lastReceivedMs = this.wire.clock.monotonic();
     if (number !== this.#received) return this.close(new Error('frames of the stream were lost on the bus'));
     this.#received++;
-    if (kind === kinds.data && isNumber(first) && second instanceof Uint8Array) this.#take(first, second);
-    else if (kind === kinds.credit && isNumber(first)) this.#gain(first);
-    else if (kind === kinds.close) this.fail(first === undefined || first === null ? undefined : errorOf(first));
+    if (kind === kinds.data && isNumber(first) && second instanceof Uint8Array) this.#enqueue(first, second);
+    else if (kind === kinds.credit && isNumber(first)) this.#addCredit(first);
+    else if (kind === kinds.close) this.fail(first === undefined || first === null ? undefined : decodeError(first));
   }
 
   /** Closes this side without notifying the peer. */
@@ -100,12 +100,12 @@ export class NatsStream implements BusStream {
     this.#resolveClosed(error);
   }
 
-  #say(kind: number, ...fields: readonly unknown[]): void {
-    this.#saidMs = this.wire.clock.monotonic();
-    if (!this.wire.send(envelope(kind, this.#sent++, ...fields))) this.fail(new Error('the bus is away'));
+  #send(kind: number, ...fields: readonly unknown[]): void {
+    this.#lastSentMs = this.wire.clock.monotonic();
+    if (!this.wire.send(encodeEnvelope(kind, this.#sent++, ...fields))) this.fail(new Error('the bus is away'));
   }
 
-  #take(channel: number, data: Uint8Array): void {
+  #enqueue(channel: number, data: Uint8Array): void {
     // Copy, because the frame may be queued for long and a view would retain the whole receive buffer.
     this.#incoming.push({ channel, data: Buffer.from(data) });
     this.#incomingBytes += data.length;
@@ -114,7 +114,7 @@ export class NatsStream implements BusStream {
     this.#reader?.();
   }
 
-  #gain(bytes: number): void {
+  #addCredit(bytes: number): void {
     this.#credit += bytes;
     if (this.#credit > 0) this.#releaseWriters();
   }
@@ -129,10 +129,10 @@ export class NatsStream implements BusStream {
     }
     const frame = this.#incoming.shift()!;
     this.#incomingBytes -= frame.data.length;
-    this.#takenBytes += frame.data.length;
-    if (!this.#isClosed && this.#takenBytes >= natsLimits.windowBytes / 4) {
-      this.#say(kinds.credit, this.#takenBytes);
-      this.#takenBytes = 0;
+    this.#consumedBytes += frame.data.length;
+    if (!this.#isClosed && this.#consumedBytes >= natsLimits.windowBytes / 4) {
+      this.#send(kinds.credit, this.#consumedBytes);
+      this.#consumedBytes = 0;
     }
     return { done: false, value: frame };
   }
@@ -143,13 +143,13 @@ export class NatsStream implements BusStream {
     for (const writer of writers) writer();
   }
 
-  #watch(): void {
+  #scheduleKeepAlive(): void {
     this.#timer = this.wire.clock.after(natsLimits.keepAliveMs, () => {
       const nowMs = this.wire.clock.monotonic();
-      if (nowMs - this.#heardMs > 3 * natsLimits.keepAliveMs)
+      if (nowMs - this.#lastReceivedMs > 3 * natsLimits.keepAliveMs)
         return this.close(new Error('the other end of the stream is gone'));
-      if (nowMs - this.#saidMs >= natsLimits.keepAliveMs / 2) this.#say(kinds.ping);
-      if (!this.#isClosed) this.#watch();
+      if (nowMs - this.#lastSentMs >= natsLimits.keepAliveMs / 2) this.#send(kinds.ping);
+      if (!this.#isClosed) this.#scheduleKeepAlive();
     });
   }
 }

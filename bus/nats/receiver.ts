@@ -5,27 +5,27 @@
 import type { BusClock } from '../ports.js';
 import { ChunkAssembler } from './chunks.js';
 import type { Connection, WireSubscription } from './connection.js';
-import { chunkOf, type Envelope, kinds, openEnvelope } from './wire.js';
+import { parseChunk, type Envelope, kinds, decodeEnvelope } from './wire.js';
 
-export type EnvelopeHandler = (message: Envelope, wire: string, reply: string, agedMs: number) => void;
+export type EnvelopeHandler = (message: Envelope, wire: string, reply: string, elapsedMs: number) => void;
 
-export interface HearOptions {
+export interface SubscribeOptions {
   readonly queue?: string;
   /** Called when a message that named this subject for replies had no subscribers. */
   readonly noResponder?: (wire: string) => void;
 }
 
-const troubleEveryMs = 1_000;
+const reportIntervalMs = 1_000;
 
 export class Receiver {
   readonly #assembler: ChunkAssembler;
   #failures = 0;
-  #toldMs = Number.NEGATIVE_INFINITY;
+  #lastReportMs = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly connection: Connection,
     private readonly clock: BusClock,
-    private readonly trouble: (message: string) => void,
+    private readonly onProblem: (message: string) => void,
   ) {
     this.#assembler = new ChunkAssembler(clock);
     connection.onConnection(() => this.#assembler.clear());
@@ -36,14 +36,14 @@ export class Receiver {
     return this.#failures;
   }
 
-  hear(pattern: string, handler: EnvelopeHandler, options: HearOptions = {}): WireSubscription {
+  subscribe(pattern: string, handler: EnvelopeHandler, options: SubscribeOptions = {}): WireSubscription {
     return this.connection.subscribe(
       pattern,
       (bytes, wire, reply) => {
         try {
           this.#open(bytes, wire, reply, handler);
         } catch (error) {
-          this.#failed(wire, error as Error);
+          this.#handleFailure(wire, error as Error);
         }
       },
       options,
@@ -51,17 +51,17 @@ export class Receiver {
   }
 
   #open(bytes: Uint8Array, wire: string, reply: string, handler: EnvelopeHandler): void {
-    const message = openEnvelope(bytes);
+    const message = decodeEnvelope(bytes);
     if (message.kind !== kinds.chunk) return handler(message, wire, reply, 0);
-    const whole = this.#assembler.add(`${wire} ${reply}`, chunkOf(message.fields));
-    if (whole) handler(openEnvelope(whole.message), wire, reply, whole.agedMs);
+    const whole = this.#assembler.add(`${wire} ${reply}`, parseChunk(message.fields));
+    if (whole) handler(decodeEnvelope(whole.message), wire, reply, whole.elapsedMs);
   }
 
-  #failed(wire: string, error: Error): void {
+  #handleFailure(wire: string, error: Error): void {
     this.#failures++;
     const nowMs = this.clock.monotonic();
-    if (nowMs - this.#toldMs < troubleEveryMs) return;
-    this.#toldMs = nowMs;
-    this.trouble(`a message on ${wire} was dropped (${this.#failures} so far): ${error.message}`);
+    if (nowMs - this.#lastReportMs < reportIntervalMs) return;
+    this.#lastReportMs = nowMs;
+    this.onProblem(`a message on ${wire} was dropped (${this.#failures} so far): ${error.message}`);
   }
 }

@@ -3,7 +3,7 @@
  * place when its handler is replaced.
  */
 import { type AskHandler, NotServedHereError, type Subscription } from '../bus.js';
-import type { Answerer } from './answerer.js';
+import type { Responder } from './responder.js';
 import type { WireSubscription } from './connection.js';
 import type { Receiver } from './receiver.js';
 import { kinds } from './wire.js';
@@ -20,41 +20,41 @@ export class WireServers {
   constructor(
     private readonly receiver: Receiver,
     private readonly subjects: WireSubjects,
-    private readonly answerer: Answerer,
+    private readonly responder: Responder,
   ) {}
 
   /** Registers the subject's handler, replacing any previous one. */
   serve(subject: string, handler: AskHandler, queue?: string): Subscription {
-    const served = this.#served.get(subject) ?? this.#begin(subject, queue);
+    const served = this.#served.get(subject) ?? this.#subscribe(subject, queue);
     served.handlers = [handler];
-    return { end: () => this.#end(subject, served, handler) };
+    return { end: () => this.#removeHandler(subject, served, handler) };
   }
 
   /** Adds a handler to the subject. Every handler replies to each request. */
   serveGather(subject: string, handler: AskHandler): Subscription {
-    const served = this.#served.get(subject) ?? this.#begin(subject);
+    const served = this.#served.get(subject) ?? this.#subscribe(subject);
     const own: AskHandler = (ask) => handler(ask);
     served.handlers = [...served.handlers, own];
-    return { end: () => this.#end(subject, served, own) };
+    return { end: () => this.#removeHandler(subject, served, own) };
   }
 
   /** Serves this process's home subject, on which each request in a batch names its own shard subject. */
   serveHome(home: string, handlerOf: (subject: string) => AskHandler): void {
-    this.receiver.hear(this.subjects.toWire(home), ({ kind, fields: [records, of] }, wire, reply, agedMs) => {
+    this.receiver.subscribe(this.subjects.toWire(home), ({ kind, fields: [records, of] }, wire, reply, elapsedMs) => {
       if (kind !== kinds.asks) return;
       const subjects = Array.isArray(of) ? (of as unknown[]) : [];
-      this.answerer.asked((index) => handlerOf(String(subjects[index])), records, wire, reply, agedMs);
+      this.responder.handleRequests((index) => handlerOf(String(subjects[index])), records, wire, reply, elapsedMs);
     });
   }
 
-  #begin(subject: string, queue?: string): Served {
-    const subscription = this.receiver.hear(
+  #subscribe(subject: string, queue?: string): Served {
+    const subscription = this.receiver.subscribe(
       this.subjects.toWire(subject),
-      ({ kind, fields }, wire, reply, agedMs) => {
+      ({ kind, fields }, wire, reply, elapsedMs) => {
         if (kind !== kinds.asks) return;
         // Requests that were in flight when the last handler was removed get an error that makes them retry.
-        const handlers = served.handlers.length > 0 ? served.handlers : [nobodyServes(subject)];
-        for (const handler of handlers) this.answerer.asked(() => handler, fields[0], wire, reply, agedMs);
+        const handlers = served.handlers.length > 0 ? served.handlers : [notServedHandler(subject)];
+        for (const handler of handlers) this.responder.handleRequests(() => handler, fields[0], wire, reply, elapsedMs);
       },
       queue ? { queue } : {},
     );
@@ -63,7 +63,7 @@ export class WireServers {
     return served;
   }
 
-  #end(subject: string, served: Served, handler: AskHandler): void {
+  #removeHandler(subject: string, served: Served, handler: AskHandler): void {
     if (!served.handlers.includes(handler)) return;
     served.handlers = served.handlers.filter((other) => other !== handler);
     if (served.handlers.length > 0) return;
@@ -72,7 +72,7 @@ export class WireServers {
   }
 }
 
-export const nobodyServes =
+export const notServedHandler =
   (subject: string): AskHandler =>
   () =>
     Promise.reject(new NotServedHereError(`nobody serves ${subject} any more`));

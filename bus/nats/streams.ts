@@ -9,12 +9,12 @@ import type { Connection, WireSubscription } from './connection.js';
 import { natsLimits } from './limits.js';
 import { NatsStream } from './nats-stream.js';
 import type { Receiver } from './receiver.js';
-import { type Envelope, envelope, kinds } from './wire.js';
+import { type Envelope, encodeEnvelope, kinds } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
 
 export type StreamHandler = (open: unknown, stream: BusStream) => void;
 
-export interface StreamsParts {
+export interface NatsStreamsDependencies {
   readonly connection: Connection;
   readonly subjects: WireSubjects;
   readonly clock: BusClock;
@@ -24,40 +24,40 @@ export interface StreamsParts {
 
 interface Opening {
   readonly stream: NatsStream;
-  settled(error?: Error): void;
+  settle(error?: Error): void;
 }
 
 export class NatsStreams {
   /** Keyed by the subject on which this side receives. */
   readonly #streams = new Map<string, NatsStream>();
   readonly #openings = new Map<string, Opening>();
-  readonly #heard = new Set<string>();
+  readonly #subscribedPatterns = new Set<string>();
 
-  constructor(private readonly parts: StreamsParts) {
-    parts.connection.onConnection((isConnected) => isConnected || this.#failAll('the connection to NATS ended'));
+  constructor(private readonly dependencies: NatsStreamsDependencies) {
+    dependencies.connection.onConnection((isConnected) => isConnected || this.#failAll('the connection to NATS ended'));
   }
 
   open(subject: string, open: unknown): Promise<BusStream> {
-    const { connection, subjects, clock, random } = this.parts;
+    const { connection, subjects, clock, random } = this.dependencies;
     if (!connection.isConnected || this.#streams.size >= natsLimits.streamsMax)
       return Promise.reject(new NoResponderError('NATS is away, or too many streams are open'));
-    this.#hearBack(subjects.streamBackPattern(subject));
+    this.#subscribeOnce(subjects.streamOpenerPattern(subject));
     const id = Buffer.from(random.bytes(16)).toString('hex');
-    const [there, back] = [subjects.streamThere(subject, id), subjects.streamBack(subject, id)];
-    const stream = this.#stream(there, back);
+    const [outbound, inbound] = [subjects.streamToServer(subject, id), subjects.streamToOpener(subject, id)];
+    const stream = this.#createStream(outbound, inbound);
     return new Promise((resolve, reject) => {
       const timer = clock.after(natsLimits.streamOpenMs, () =>
         stream.close(new AskTimeoutError(`${subject} did not take the stream`)),
       );
-      const settled = (error?: Error) => {
+      const settle = (error?: Error) => {
         timer.cancel();
-        this.#openings.delete(back);
+        this.#openings.delete(inbound);
         if (error) reject(error);
         else resolve(stream);
       };
-      this.#openings.set(back, { stream, settled });
-      void stream.closed.then((error) => settled(error ?? new NoResponderError(`${subject} closed the stream`)));
-      if (!connection.publish(there, envelope(kinds.open, open), back))
+      this.#openings.set(inbound, { stream, settle });
+      void stream.closed.then((error) => settle(error ?? new NoResponderError(`${subject} closed the stream`)));
+      if (!connection.publish(outbound, encodeEnvelope(kinds.open, open), inbound))
         stream.fail(new NoResponderError('NATS is away'));
     });
   }
@@ -65,74 +65,74 @@ export class NatsStreams {
   /** Accepts streams on a subject. Unsubscribing rejects new streams and leaves existing ones open. */
   serve(subject: string, handler: StreamHandler): Subscription {
     const served = { isOver: false, open: 0 };
-    const drained = () => served.isOver && served.open === 0 && subscription.drain();
-    const subscription: WireSubscription = this.parts.receiver.hear(
-      this.parts.subjects.streamServerPattern(subject),
+    const drainIfIdle = () => served.isOver && served.open === 0 && subscription.drain();
+    const subscription: WireSubscription = this.dependencies.receiver.subscribe(
+      this.dependencies.subjects.streamServerPattern(subject),
       (message, wire) => {
-        if (message.kind !== kinds.open) return this.#frame(wire, message);
-        const stream = this.#opened(subject, wire);
+        if (message.kind !== kinds.open) return this.#handleFrame(wire, message);
+        const stream = this.#acceptStream(subject, wire);
         if (!stream) return;
         if (served.isOver) return stream.close(new NoResponderError(`nobody serves ${subject} any more`));
         served.open++;
         void stream.closed.then(() => {
           served.open--;
-          drained();
+          drainIfIdle();
         });
         stream.accept();
         handler(message.fields[0], stream);
       },
-      { noResponder: (wire) => this.#gone(wire) },
+      { noResponder: (wire) => this.#handleNoResponders(wire) },
     );
     return {
       end: () => {
         served.isOver = true;
-        drained();
+        drainIfIdle();
       },
     };
   }
 
-  end(): void {
+  close(): void {
     for (const stream of this.#streams.values()) stream.close(new Error('the bus was closed'));
   }
 
-  #opened(subject: string, wire: string): NatsStream | undefined {
+  #acceptStream(subject: string, wire: string): NatsStream | undefined {
     if (this.#streams.has(wire) || this.#streams.size >= natsLimits.streamsMax) return undefined;
-    return this.#stream(this.parts.subjects.streamAnswer(subject, wire), wire);
+    return this.#createStream(this.dependencies.subjects.streamReply(subject, wire), wire);
   }
 
-  #frame(wire: string, message: Envelope): void {
+  #handleFrame(wire: string, message: Envelope): void {
     const stream = this.#streams.get(wire);
-    if (message.kind === kinds.accept) this.#openings.get(wire)?.settled();
-    stream?.heard(message);
+    if (message.kind === kinds.accept) this.#openings.get(wire)?.settle();
+    stream?.receive(message);
   }
 
   /**
    * The inbound subject is also the reply subject of outgoing frames, so that NATS reports here when the peer is no
    * longer subscribed.
    */
-  #stream(says: string, hears: string): NatsStream {
-    const { connection, clock } = this.parts;
+  #createStream(outbound: string, inbound: string): NatsStream {
+    const { connection, clock } = this.dependencies;
     const stream = new NatsStream({
       clock,
-      send: (bytes) => connection.publish(says, bytes, hears),
+      send: (bytes) => connection.publish(outbound, bytes, inbound),
       frameBytesMax: () => connection.payloadBytesMax - natsLimits.envelopeBytes,
-      onClosed: () => this.#streams.delete(hears),
+      onClosed: () => this.#streams.delete(inbound),
     });
-    this.#streams.set(hears, stream);
+    this.#streams.set(inbound, stream);
     return stream;
   }
 
-  #gone(wire: string): void {
+  #handleNoResponders(wire: string): void {
     const stream = this.#streams.get(wire);
     if (this.#openings.has(wire)) stream?.fail(new NoResponderError('nobody serves these streams'));
     else stream?.fail(new Error('the other end of the stream is gone'));
   }
 
-  #hearBack(pattern: string): void {
-    if (this.#heard.has(pattern)) return;
-    this.#heard.add(pattern);
-    this.parts.receiver.hear(pattern, (message, wire) => this.#frame(wire, message), {
-      noResponder: (wire) => this.#gone(wire),
+  #subscribeOnce(pattern: string): void {
+    if (this.#subscribedPatterns.has(pattern)) return;
+    this.#subscribedPatterns.add(pattern);
+    this.dependencies.receiver.subscribe(pattern, (message, wire) => this.#handleFrame(wire, message), {
+      noResponder: (wire) => this.#handleNoResponders(wire),
     });
   }
 

@@ -7,14 +7,14 @@ export class TurnBatches<T> {
   constructor(
     private readonly turn: BusTurn,
     private readonly batchMax: number,
-    private readonly send: (place: string, batch: readonly T[]) => void,
+    private readonly send: (destination: string, batch: readonly T[]) => void,
   ) {}
 
-  add(place: string, item: T): void {
+  add(destination: string, item: T): void {
     if (this.#batches.size === 0) this.turn.afterThisTurn(() => this.#flush());
-    const batch = this.#batches.get(place);
+    const batch = this.#batches.get(destination);
     if (batch) batch.push(item);
-    else this.#batches.set(place, [item]);
+    else this.#batches.set(destination, [item]);
   }
 
   /** Discards all queued items. */
@@ -25,8 +25,9 @@ export class TurnBatches<T> {
   #flush(): void {
     const batches = this.#batches;
     this.#batches = new Map();
-    for (const [place, items] of batches) {
-      for (let at = 0; at < items.length; at += this.batchMax) this.send(place, items.slice(at, at + this.batchMax));
+    for (const [destination, items] of batches) {
+      for (let at = 0; at < items.length; at += this.batchMax)
+        this.send(destination, items.slice(at, at + this.batchMax));
     }
   }
 }
@@ -35,7 +36,7 @@ export class TurnBatches<T> {
  * Encodes items into messages of at most `bytesMax`, halving any batch that is too large. A single item is returned
  * whatever its size.
  */
-export function packed<T>(
+export function packMessages<T>(
   items: readonly T[],
   bytesMax: number,
   encode: (items: readonly T[]) => Buffer,
@@ -44,5 +45,8 @@ export function packed<T>(
   const bytes = encode(items);
   if (items.length === 1 || bytes.length <= bytesMax) return [{ items, bytes }];
   const half = items.length >> 1;
-  return [...packed(items.slice(0, half), bytesMax, encode), ...packed(items.slice(half), bytesMax, encode)];
+  return [
+    ...packMessages(items.slice(0, half), bytesMax, encode),
+    ...packMessages(items.slice(half), bytesMax, encode),
+  ];
 }

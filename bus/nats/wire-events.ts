@@ -16,13 +16,13 @@ export class WireEvents {
   ) {}
 
   subscribe(subject: string): Subscription {
-    const subscribed = this.#subscriptions.get(subject) ?? this.#begin(subject);
+    const subscribed = this.#subscriptions.get(subject) ?? this.#subscribe(subject);
     subscribed.listeners++;
-    let isOver = false;
+    let isUnsubscribed = false;
     return {
       end: () => {
-        if (isOver) return;
-        isOver = true;
+        if (isUnsubscribed) return;
+        isUnsubscribed = true;
         if (--subscribed.listeners > 0) return;
         this.#subscriptions.delete(subject);
         subscribed.subscription.end();
@@ -31,8 +31,8 @@ export class WireEvents {
     };
   }
 
-  #begin(subject: string): { listeners: number; readonly subscription: WireSubscription } {
-    const subscription = this.receiver.hear(this.subjects.toWire(subject), ({ kind, fields }, wire) => {
+  #subscribe(subject: string): { listeners: number; readonly subscription: WireSubscription } {
+    const subscription = this.receiver.subscribe(this.subjects.toWire(subject), ({ kind, fields }, wire) => {
       if (kind === kinds.event) this.listeners.deliver(subject, fields[0], this.subjects.fromWire(wire));
     });
     const subscribed = { listeners: 0, subscription };

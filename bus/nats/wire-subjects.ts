@@ -23,13 +23,13 @@ export class WireSubjects {
   readonly #replies: string;
 
   /**
-   * `life` distinguishes this run of the process from earlier ones. Throws if the cluster name is not a valid subject
-   * token.
+   * `instanceId` distinguishes this run of the process from earlier ones. Throws if the cluster name is not a valid
+   * subject token.
    */
   constructor(
     cluster: string,
     private readonly identity: BusIdentity,
-    readonly life: string,
+    readonly instanceId: string,
   ) {
     if (!clusterName.test(cluster))
       throw new Error(
@@ -37,7 +37,7 @@ export class WireSubjects {
       );
     this.#prefix = `${cluster}.`;
     this.#self = selfToken(identity);
-    this.#replies = `${this.#prefix}reply.${this.#self}.${life}.*`;
+    this.#replies = `${this.#prefix}reply.${this.#self}.${instanceId}.*`;
   }
 
   get role(): BusRole {
@@ -54,7 +54,7 @@ export class WireSubjects {
 
   /** The subject on which this process accepts batches of requests for any of its shards. */
   home(): string {
-    return `ask.home.${this.#self}.${this.life}`;
+    return `ask.home.${this.#self}.${this.instanceId}`;
   }
 
   /**
@@ -62,22 +62,22 @@ export class WireSubjects {
    */
   replyBase(subject: string): string {
     const [first, node] = subject.split('.');
-    if (first === 'up') return `${this.#prefix}down.${node}.reply.${this.#self}.${this.life}`;
-    if (first === 'down') return `${this.#prefix}up.${node}.reply.${this.#self}.${this.life}`;
-    return `${this.#prefix}reply.${this.#self}.${this.life}`;
+    if (first === 'up') return `${this.#prefix}down.${node}.reply.${this.#self}.${this.instanceId}`;
+    if (first === 'down') return `${this.#prefix}up.${node}.reply.${this.#self}.${this.instanceId}`;
+    return `${this.#prefix}reply.${this.#self}.${this.instanceId}`;
   }
 
   /** The pattern that matches all replies to requests on subjects of this kind. */
   replyPattern(subject: string): string {
     const mayBeOfNode = subject.startsWith('up') || subject.startsWith('down');
-    return mayBeOfNode ? this.#everyNode(this.replyBase(subject), subject, '*') : this.#replies;
+    return mayBeOfNode ? this.#withNodeWildcard(this.replyBase(subject), subject, '*') : this.#replies;
   }
 
   /**
    * Whether a request received on `wire` may be answered on `reply`. This stops a sender from making this process
    * publish on a subject that the sender itself may not use.
    */
-  mayAnswer(wire: string, reply: string): boolean {
+  mayReply(wire: string, reply: string): boolean {
     const [first, node] = this.fromWire(wire).split('.');
     if (first === 'up') return reply.startsWith(`${this.#prefix}down.${node}.reply.`);
     if (first === 'down') return reply.startsWith(`${this.#prefix}up.${node}.reply.`);
@@ -85,18 +85,18 @@ export class WireSubjects {
   }
 
   /** The subject for frames from a stream's opener to its server. */
-  streamThere(subject: string, id: string): string {
+  streamToServer(subject: string, id: string): string {
     return `${this.#prefix}${subject}.${this.#self}.${id}`;
   }
 
   /** The subject for frames back to the opener. Streams go only to agents, so `subject` must be under `down.<node>`. */
-  streamBack(subject: string, id: string): string {
+  streamToOpener(subject: string, id: string): string {
     return `${this.#prefix}${backSubject(subject)}.${this.#self}.${id}`;
   }
 
   /** The pattern that matches all returning frames of streams on subjects of this kind. */
-  streamBackPattern(subject: string): string {
-    return this.#everyNode(this.streamBack(subject, '*'), subject);
+  streamOpenerPattern(subject: string): string {
+    return this.#withNodeWildcard(this.streamToOpener(subject, '*'), subject);
   }
 
   /** The pattern to which a stream server subscribes. */
@@ -106,11 +106,11 @@ export class WireSubjects {
   }
 
   /** The subject on which a stream server responds to a frame received on `wire`. */
-  streamAnswer(subject: string, wire: string): string {
+  streamReply(subject: string, wire: string): string {
     return `${this.#prefix}${backSubject(subject)}${wire.slice(this.#prefix.length + subject.length)}`;
   }
 
-  #everyNode(wire: string, subject: string, last?: string): string {
+  #withNodeWildcard(wire: string, subject: string, last?: string): string {
     const tokens = wire.split('.');
     const first = subject.split('.')[0];
     // An agent may subscribe only under its own node, so it gets no wildcard.

@@ -28,9 +28,9 @@ export const kinds = {
  * reply. The message is sent as JSON text if possible, because V8 parses API objects twice as fast as msgpackr.
  */
 export type AskRecord = readonly [number, string, string, string, unknown, number, 0 | 1, 0 | 1];
-/** Encodes a batch of requests. A batch for a home subject also lists each request's shard subject (homes.ts). */
-export const asksEnvelope = (records: readonly AskRecord[], subjects?: readonly string[]): Buffer =>
-  subjects ? envelope(kinds.asks, records, subjects) : envelope(kinds.asks, records);
+/** Encodes a request batch. One for a home subject also lists each request's shard subject (home-cache.ts). */
+export const encodeAsks = (records: readonly AskRecord[], subjects?: readonly string[]): Buffer =>
+  subjects ? encodeEnvelope(kinds.asks, records, subjects) : encodeEnvelope(kinds.asks, records);
 
 /** `[number, 0, answer]` or `[number, 1, error]`. */
 export type AnswerRecord = readonly [number, 0, unknown] | readonly [number, 1, ErrorRecord];
@@ -48,10 +48,11 @@ export interface Envelope {
   readonly fields: readonly unknown[];
 }
 
-export const envelope = (kind: number, ...fields: readonly unknown[]): Buffer => encode([version, kind, ...fields]);
+export const encodeEnvelope = (kind: number, ...fields: readonly unknown[]): Buffer =>
+  encode([version, kind, ...fields]);
 
 /** Throws MalformedMessageError if the message is malformed or has an unknown version. */
-export function openEnvelope(bytes: Uint8Array): Envelope {
+export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const value = decode(bytes);
   if (!Array.isArray(value) || typeof value[1] !== 'number')
     throw new MalformedMessageError('the message is no envelope');
@@ -60,17 +61,17 @@ export function openEnvelope(bytes: Uint8Array): Envelope {
   return { kind: value[1], fields: value.slice(2) };
 }
 
-export function askRecord(number: number, ask: Ask, budgetMs: number): AskRecord {
+export function toAskRecord(number: number, ask: Ask, budgetMs: number): AskRecord {
   const json = ask.message === undefined ? undefined : exactJsonBytes(ask.message);
   const from = ask.from === 'user' ? 1 : 0;
   return [number, ask.id, ask.address, ask.method, json ?? ask.message, Math.max(0, budgetMs), from, json ? 1 : 0];
 }
 
 /**
- * Decodes a request and subtracts `agedMs`, the time since its first chunk arrived, from its budget. Throws
+ * Decodes a request and subtracts `elapsedMs`, the time since its first chunk arrived, from its budget. Throws
  * MalformedMessageError.
  */
-export function askOf(record: unknown, agedMs: number): { number: number; ask: Ask } {
+export function parseAsk(record: unknown, elapsedMs: number): { number: number; ask: Ask } {
   if (!Array.isArray(record)) throw new MalformedMessageError('an ask is no list');
   const [number, id, address, method, sent, budgetMs, from, isJson] = record as unknown[];
   if (
@@ -82,12 +83,12 @@ export function askOf(record: unknown, agedMs: number): { number: number; ask: A
     (from !== 0 && from !== 1)
   )
     throw new MalformedMessageError('an ask has odd fields');
-  const left = Math.max(0, budgetMs - agedMs);
-  const message = isJson === 1 ? parsed(sent) : sent;
+  const left = Math.max(0, budgetMs - elapsedMs);
+  const message = isJson === 1 ? parseJsonMessage(sent) : sent;
   return { number, ask: { id, address, method, message, budgetMs: left, from: from === 1 ? 'user' : 'system' } };
 }
 
-function parsed(bytes: unknown): unknown {
+function parseJsonMessage(bytes: unknown): unknown {
   try {
     return parseWritten(Buffer.from(bytes as Uint8Array).toString());
   } catch {
@@ -96,7 +97,7 @@ function parsed(bytes: unknown): unknown {
 }
 
 /** Throws MalformedMessageError. */
-export function answersOf(fields: readonly unknown[]): readonly AnswerRecord[] {
+export function parseAnswers(fields: readonly unknown[]): readonly AnswerRecord[] {
   const [records] = fields;
   const isAnswer = (record: unknown) =>
     Array.isArray(record) && isNumber(record[0]) && (record[1] === 0 || record[1] === 1);
@@ -105,7 +106,7 @@ export function answersOf(fields: readonly unknown[]): readonly AnswerRecord[] {
 }
 
 /** Throws MalformedMessageError. */
-export function chunkOf([transfer, index, count, bytes]: readonly unknown[]): Chunk {
+export function parseChunk([transfer, index, count, bytes]: readonly unknown[]): Chunk {
   if (
     typeof transfer !== 'string' ||
     transfer.length > 64 ||

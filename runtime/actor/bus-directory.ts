@@ -69,15 +69,17 @@ export class BusDirectory extends Directory {
    */
   ask(parameters: AskParameters): Promise<unknown> {
     const subject = this.#subjectOf(parameters.type, parameters.name);
-    const ask = this.#message(parameters);
+    const ask = this.#createAsk(parameters);
     const { isOver } = parameters;
-    if (isOver?.()) return unanswered();
+    if (isOver?.()) return neverSettle();
     if (ask.id === '')
-      return this.bus.ask(subject, ask).catch((error: unknown) => new Attempts(this, subject, ask, isOver).goOn(error));
+      return this.bus
+        .ask(subject, ask)
+        .catch((error: unknown) => new Attempts(this, subject, ask, isOver).retry(error));
     return new Attempts(this, subject, ask, isOver).begin();
   }
 
-  #message({ type, name, method, message, from, budgetMs, id }: AskParameters): Ask {
+  #createAsk({ type, name, method, message, from, budgetMs, id }: AskParameters): Ask {
     const address = `${type}/${name}`;
     return {
       id: id ?? this.options.newId?.() ?? '',
@@ -115,78 +117,78 @@ export class BusDirectory extends Directory {
 }
 
 /** A promise that never settles. Nothing references it, so it is garbage-collected along with whatever awaits it. */
-const unanswered = (): Promise<never> => new Promise(() => {});
+const neverSettle = (): Promise<never> => new Promise(() => {});
 
 /** The retry loop of one request. */
 class Attempts {
   readonly #deadlineMs: number;
-  readonly #begunMs: number;
+  readonly #startedMs: number;
   #pauseMs = firstPauseMs;
   #waitMs: number | undefined;
   /** An attempt was sent, and its reply timed out or was lost. */
   #isUncertain = false;
   /** A host that does not own the shard rejected an attempt. The real owner may also have received and executed it. */
-  #isPerhapsDone = false;
+  #mayHaveExecuted = false;
 
   constructor(
     private readonly directory: BusDirectory,
     private readonly subject: string,
     private readonly ask: Ask,
-    private readonly isOver: AskParameters['isOver'],
+    private readonly isSuperseded: AskParameters['isOver'],
   ) {
-    this.#begunMs = directory.monotonic();
-    this.#deadlineMs = this.#begunMs + ask.budgetMs;
+    this.#startedMs = directory.monotonic();
+    this.#deadlineMs = this.#startedMs + ask.budgetMs;
     // A request may be resent before its reply arrives only if it has an id for deduplication.
     this.#waitMs = ask.id === '' ? undefined : limits.tryFirstMs;
   }
 
   async begin(): Promise<unknown> {
     try {
-      return await this.#try();
+      return await this.#attempt();
     } catch (error) {
-      return this.goOn(error);
+      return this.retry(error);
     }
   }
 
-  async goOn(error: unknown): Promise<unknown> {
+  async retry(error: unknown): Promise<unknown> {
     for (let failure = error; ; ) {
-      await this.#judge(failure);
-      if (this.isOver?.()) return unanswered();
+      await this.#waitOrThrow(failure);
+      if (this.isSuperseded?.()) return neverSettle();
       try {
-        return await this.#try();
+        return await this.#attempt();
       } catch (next) {
         failure = next;
       }
     }
   }
 
-  #try(): Promise<unknown> {
+  #attempt(): Promise<unknown> {
     const budgetMs = this.#deadlineMs - this.directory.monotonic();
     return this.directory.send(this.subject, { ...this.ask, budgetMs }, this.#waitMs);
   }
 
   /** Waits until the request may be retried, or throws the final error. */
-  async #judge(failure: unknown): Promise<void> {
+  async #waitOrThrow(failure: unknown): Promise<void> {
     const { directory, ask } = this;
     // These rejections occur before the actor sees the request, so an earlier attempt's outcome is still unknown.
-    const isUnseen = failure instanceof StatusError && [429, 503].includes(failure.code);
-    if (isUnseen && (this.#isUncertain || this.#isPerhapsDone)) throw unknownOutcome(ask);
+    const isRejectedEarly = failure instanceof StatusError && [429, 503].includes(failure.code);
+    if (isRejectedEarly && (this.#isUncertain || this.#mayHaveExecuted)) throw unknownOutcome(ask);
     const isLost = failure instanceof AskTimeoutError || failure instanceof AnswerLostError;
     if (!isLost && !(failure instanceof NoResponderError)) throw failure;
     this.#isUncertain ||= isLost;
-    this.#isPerhapsDone ||= failure instanceof NotServedHereError && ask.id !== '';
+    this.#mayHaveExecuted ||= failure instanceof NotServedHereError && ask.id !== '';
     if (isLost && ask.id === '') throw unknownOutcome(ask);
     const nowMs = directory.monotonic();
     // There has been no owner for longer than a takeover lasts. Fail now, while the caller is still waiting.
-    const isHopeless = !this.#isUncertain && nowMs - this.#begunMs >= limits.nobodyMs;
-    if (isHopeless || nowMs + this.#pauseMs >= this.#deadlineMs)
-      throw this.#isUncertain || this.#isPerhapsDone
+    const hasNoOwner = !this.#isUncertain && nowMs - this.#startedMs >= limits.nobodyMs;
+    if (hasNoOwner || nowMs + this.#pauseMs >= this.#deadlineMs)
+      throw this.#isUncertain || this.#mayHaveExecuted
         ? unknownOutcome(ask)
         : new ServiceUnavailableError(`nobody serves ${ask.address} now`);
     await directory.pause(this.#pauseMs);
     this.#pauseMs = Math.min(pauseMaxMs, this.#pauseMs * 2);
     // Any takeover has finished by now, so the owner is probably overloaded. Wait longer for each reply.
-    const isBusy = isLost && nowMs - this.#begunMs >= limits.nobodyMs;
+    const isBusy = isLost && nowMs - this.#startedMs >= limits.nobodyMs;
     if (isBusy && this.#waitMs !== undefined) this.#waitMs = Math.min(limits.tryMaxMs, this.#waitMs * 2);
   }
 }

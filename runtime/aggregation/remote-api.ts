@@ -3,7 +3,7 @@ import type { IAPIServiceSpec, IAPIServiceStatus } from 'kubernetes-models/apire
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import type { ServicePlace } from '../services/endpoints.js';
+import type { ServiceReference } from '../services/endpoints.js';
 
 export const API_SERVICES = 'apiservices.apiregistration.k8s.io';
 
@@ -14,11 +14,11 @@ export interface RemoteApi {
   readonly version: string;
   /** For example `metrics.k8s.io/v1beta1`. */
   readonly apiVersion: string;
-  readonly service: ServicePlace;
+  readonly service: ServiceReference;
   /** The CA bundle. If absent, the system's root CAs are used. */
   readonly caPem: string | undefined;
   /** If true, the server's certificate is not verified (`insecureSkipTLSVerify`). */
-  readonly isUnchecked: boolean;
+  readonly skipsTlsVerify: boolean;
   /** The APIService's `Available` condition, as of the last check. */
   readonly isAvailable: boolean;
   /** Clients prefer groups, and versions within a group, that have a higher priority. */
@@ -36,7 +36,7 @@ export function remoteApiOf({ spec, status }: ApiService): RemoteApi | undefined
     apiVersion: apiVersionOf({ group, version }),
     service: { namespace: service.namespace ?? '', name: service.name ?? '', port: service.port ?? 443 },
     caPem: Buffer.from(caBundle, 'base64').toString().trim() || undefined,
-    isUnchecked: spec.insecureSkipTLSVerify ?? false,
+    skipsTlsVerify: spec.insecureSkipTLSVerify ?? false,
     isAvailable: conditionOf(status?.conditions, 'Available')?.status === 'True',
     groupPriority: spec.groupPriorityMinimum,
     versionPriority: spec.versionPriority,

@@ -16,7 +16,7 @@ export class RemoteApis {
    * unavailable.
    */
   start(): Promise<void> {
-    this.#started ??= this.#follow().catch((error: unknown) => {
+    this.#started ??= this.#watch().catch((error: unknown) => {
       this.#started = undefined;
       throw error;
     });
@@ -40,16 +40,16 @@ export class RemoteApis {
     this.#listeners.add(listener);
   }
 
-  async #follow(): Promise<void> {
+  async #watch(): Promise<void> {
     const cache = await this.caches.of(API_SERVICES);
     cache.subscribe((changes) => {
       for (const { key, kind, entry } of changes)
-        if (kind !== 'marker') this.#learn(key, kind === 'deleted' ? undefined : entry?.object);
+        if (kind !== 'marker') this.#update(key, kind === 'deleted' ? undefined : entry?.object);
     });
-    for (const { key, object } of cache.list()) this.#learn(key, object);
+    for (const { key, object } of cache.list()) this.#update(key, object);
   }
 
-  #learn(name: ObjectKey, object: KubeObject | undefined): void {
+  #update(name: ObjectKey, object: KubeObject | undefined): void {
     const [before, api] = [this.#byName.get(name), object && remoteApiOf(object)];
     if (!before && !api) return;
     if (before) this.#byVersion.delete(before.apiVersion);

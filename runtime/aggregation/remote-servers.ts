@@ -2,7 +2,7 @@
 import type { Bus } from '../../bus/bus.js';
 import type { Random } from '../process/random.js';
 import type { Destination } from '../services/destination.js';
-import { wayTo } from '../services/endpoints.js';
+import { resolveEndpoint } from '../services/endpoints.js';
 import { type HttpsAnswer, httpsCall, type TlsIdentity } from '../services/https-call.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import { type RemoteApi, serverNameOf } from './remote-api.js';
@@ -20,7 +20,7 @@ export interface FrontProxy {
   certificates(): Promise<FrontProxyCertificates>;
 }
 
-export interface RemoteServerParts {
+export interface RemoteServersDependencies {
   readonly bus: Pick<Bus, 'openStream'>;
   readonly caches: ResourceCaches;
   readonly random: Random;
@@ -32,17 +32,17 @@ export interface RemoteServer {
   readonly tls: TlsIdentity & { readonly servername: string };
 }
 
-const ASK_MS = 5_000;
+const REQUEST_TIMEOUT_MS = 5_000;
 
 export class RemoteServers {
-  constructor(private readonly parts: RemoteServerParts) {}
+  constructor(private readonly dependencies: RemoteServersDependencies) {}
 
   /** Picks a ready endpoint of the API's Service. Throws an Error that says what is missing. */
   async serverOf(api: RemoteApi): Promise<RemoteServer> {
-    const { caches, random, frontProxy } = this.parts;
-    const to = await wayTo(api.service, caches, random);
+    const { caches, random, frontProxy } = this.dependencies;
+    const to = await resolveEndpoint(api.service, caches, random);
     const { certificatePem: cert, keyPem: key } = await frontProxy.certificates();
-    const trust = api.isUnchecked ? { rejectUnauthorized: false } : { ca: api.caPem };
+    const trust = api.skipsTlsVerify ? { rejectUnauthorized: false } : { ca: api.caPem };
     return { to, tls: { cert, key, servername: serverNameOf(api), ...trust } };
   }
 
@@ -52,11 +52,11 @@ export class RemoteServers {
     path: string,
     user: RemoteUser,
     method: 'GET' | 'DELETE' = 'GET',
-    timeoutMs = ASK_MS,
+    timeoutMs = REQUEST_TIMEOUT_MS,
   ): Promise<HttpsAnswer> {
     const { to, tls } = await this.serverOf(api);
     const url = `https://${serverNameOf(api)}:${api.service.port}${path}`;
     const headers = { ...userHeaders(user), accept: 'application/json' };
-    return httpsCall(this.parts.bus, { method, url, to, tls, headers, timeoutMs });
+    return httpsCall(this.dependencies.bus, { method, url, to, tls, headers, timeoutMs });
   }
 }

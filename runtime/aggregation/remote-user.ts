@@ -20,22 +20,22 @@ export const controllerUser = (name: string): RemoteUser => ({
 });
 
 /** Encodes a header value as UTF-8. Node writes each character as one byte, but other servers read UTF-8. */
-const inHeader = (text: string): string => Buffer.from(text).toString('latin1');
+const encodeHeaderValue = (text: string): string => Buffer.from(text).toString('latin1');
 
 /** Percent-encodes the characters that a header name cannot contain, and `%` itself. */
-const inHeaderName = (key: string): string =>
-  key.replace(/[^!#$&'*+.^_`|~\w-]/gu, (sign) =>
-    [...Buffer.from(sign)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`).join(''),
+const encodeHeaderName = (key: string): string =>
+  key.replace(/[^!#$&'*+.^_`|~\w-]/gu, (character) =>
+    [...Buffer.from(character)].map((byte) => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`).join(''),
   );
 
 export function userHeaders({ name, uid, groups, extra = {} }: RemoteUser): Record<string, string | string[]> {
   const extras = Object.entries(extra).map(([key, values]) => {
-    return [`x-remote-extra-${inHeaderName(key)}`, values.map(inHeader)] as const;
+    return [`x-remote-extra-${encodeHeaderName(key)}`, values.map(encodeHeaderValue)] as const;
   });
   return {
-    'x-remote-user': inHeader(name),
-    ...(uid ? { 'x-remote-uid': inHeader(uid) } : {}),
-    'x-remote-group': groups.map(inHeader),
+    'x-remote-user': encodeHeaderValue(name),
+    ...(uid ? { 'x-remote-uid': encodeHeaderValue(uid) } : {}),
+    'x-remote-group': groups.map(encodeHeaderValue),
     ...Object.fromEntries(extras),
   };
 }

@@ -28,7 +28,7 @@ import {
 import { AskRecords } from './ask-records.js';
 import { MovedError } from './live-resource-context.js';
 
-interface Living {
+interface Activation {
   readonly context: ActorContext;
   readonly started: Promise<Actor>;
   actor: Actor | undefined;
@@ -39,7 +39,7 @@ interface Living {
 }
 
 /** The status of an active actor, for admin reports. */
-export interface LivingActor {
+export interface ActorStatus {
   readonly address: string;
   /** The number of messages being handled. */
   readonly pending: number;
@@ -51,15 +51,15 @@ interface ActorShard {
   readonly definition: ActorDefinition;
   readonly slot: number;
   readonly token: OwnerToken;
-  readonly living: Map<string, Living>;
+  readonly activations: Map<string, Activation>;
   readonly records: AskRecords;
   subscription: Subscription | undefined;
-  isOurs: boolean;
+  isOwned: boolean;
   pending: number;
   onIdle: (() => void) | undefined;
 }
 
-export interface ActorHostParts {
+export interface ActorHostDependencies {
   readonly bus: Bus;
   readonly shards: OwnedShards;
   readonly clock: Clock;
@@ -69,15 +69,15 @@ export interface ActorHostParts {
 }
 
 /** Creates the context of the actor with this type, name and fencing token. */
-export type ContextOf = (type: string, name: string, token: string) => ActorContext;
+export type ContextFactory = (type: string, name: string, token: string) => ActorContext;
 
 export class ActorHost implements ShardServer {
   readonly #definitions = new Map<string, ActorDefinition>();
   readonly #shards = new Map<string, ActorShard>();
 
   constructor(
-    private readonly parts: ActorHostParts,
-    private readonly contextOf: ContextOf,
+    private readonly dependencies: ActorHostDependencies,
+    private readonly createContext: ContextFactory,
   ) {}
 
   get types(): readonly string[] {
@@ -97,7 +97,7 @@ export class ActorHost implements ShardServer {
     this.define(definition);
     const tokens = new Map<number, OwnerToken>();
     for (let slot = 0; slot < slotsOf(definition.type); slot++) {
-      const token = this.parts.shards.token(definition.type, slot);
+      const token = this.dependencies.shards.token(definition.type, slot);
       if (token) tokens.set(slot, token);
     }
     await Promise.all(this.#open(definition, tokens));
@@ -122,28 +122,28 @@ export class ActorHost implements ShardServer {
       definition,
       slot,
       token,
-      living: new Map(),
-      records: new AskRecords(this.parts.clock),
+      activations: new Map(),
+      records: new AskRecords(this.dependencies.clock),
       subscription: undefined,
-      isOurs: true,
+      isOwned: true,
       pending: 0,
       onIdle: undefined,
     };
     this.#shards.set(`${type}#${slot}`, shard);
-    shard.subscription = this.parts.bus.serve(askSubject(type, slot), (ask) => this.#admit(shard, ask));
+    shard.subscription = this.dependencies.bus.serve(askSubject(type, slot), (ask) => this.#admit(shard, ask));
   }
 
   /** Returns the names of the type's actors on this host. */
   names(type: string): string[] {
-    return [...this.#shards.values()].flatMap(({ definition, living }) =>
-      definition.type === type ? [...living.keys()] : [],
+    return [...this.#shards.values()].flatMap(({ definition, activations }) =>
+      definition.type === type ? [...activations.keys()] : [],
     );
   }
 
   /** Returns the status of each actor in one shard. */
-  living(type: string, slot: number): LivingActor[] {
-    const { living } = this.#shards.get(`${type}#${slot}`) ?? {};
-    return [...(living ?? [])].map(([name, { pending, crashes, lastError }]) => ({
+  statuses(type: string, slot: number): ActorStatus[] {
+    const { activations } = this.#shards.get(`${type}#${slot}`) ?? {};
+    return [...(activations ?? [])].map(([name, { pending, crashes, lastError }]) => ({
       address: `${type}/${name}`,
       pending,
       crashes,
@@ -157,9 +157,9 @@ export class ActorHost implements ShardServer {
    */
   crash(type: string, name: string, error: Error): boolean {
     const shard = this.#shardOf(type, name);
-    const living = shard?.living.get(name);
-    if (!shard || !living?.actor || living.notBeforeMs > 0) return false;
-    this.#crashed(shard, `${type}/${name}`, living, error);
+    const activation = shard?.activations.get(name);
+    if (!shard || !activation?.actor || activation.notBeforeMs > 0) return false;
+    this.#handleCrash(shard, `${type}/${name}`, activation, error);
     return true;
   }
 
@@ -167,9 +167,9 @@ export class ActorHost implements ShardServer {
     const shard = this.#shards.get(`${type}#${slot}`);
     if (!shard) return;
     this.#shards.delete(`${type}#${slot}`);
-    shard.isOurs = false;
+    shard.isOwned = false;
     shard.subscription?.end();
-    for (const living of shard.living.values()) end(living);
+    for (const activation of shard.activations.values()) stopActivation(activation);
   }
 
   drain(type: string, slot: number): Promise<void> {
@@ -193,7 +193,7 @@ export class ActorHost implements ShardServer {
     if (!this.#mayAnswer(shard)) return Promise.reject(new MovedError(ask.address));
     const answer = (ask.id ? shard.records.answer(ask.id) : undefined) ?? this.#begin(shard, ask);
     return answer.finally(() => {
-      if (!this.#mayAnswer(shard)) throw lost(ask);
+      if (!this.#mayAnswer(shard)) throw answerLostError(ask);
     });
   }
 
@@ -204,46 +204,46 @@ export class ActorHost implements ShardServer {
   }
 
   #mayAnswer(shard: ActorShard): boolean {
-    return shard.isOurs && (this.parts.mayAct?.() ?? true);
+    return shard.isOwned && (this.dependencies.mayAct?.() ?? true);
   }
 
   async #deliver(shard: ActorShard, ask: Ask): Promise<unknown> {
-    const living = this.#activate(shard, ask.address.slice(shard.definition.type.length + 1));
-    if (living.pending >= limits.pendingMax)
+    const activation = this.#activate(shard, ask.address.slice(shard.definition.type.length + 1));
+    if (activation.pending >= limits.pendingMax)
       throw new TooManyRequestsError(`too many messages wait for ${ask.address}`);
-    living.pending++;
+    activation.pending++;
     shard.pending++;
     try {
-      return await this.#handle(shard, living, ask);
+      return await this.#handle(shard, activation, ask);
     } finally {
-      living.pending--;
+      activation.pending--;
       if (--shard.pending === 0) shard.onIdle?.();
     }
   }
 
-  async #handle(shard: ActorShard, living: Living, ask: Ask): Promise<unknown> {
+  async #handle(shard: ActorShard, activation: Activation, ask: Ask): Promise<unknown> {
     try {
-      const actor = (living.actor ??= await living.started);
+      const actor = (activation.actor ??= await activation.started);
       const handler = (actor as Record<string, unknown>)[ask.method];
       if (typeof handler !== 'function')
         throw new InternalError(`${shard.definition.type} has no method ${ask.method}`);
       return await (handler as (message: unknown) => unknown).call(actor, ask.message);
     } catch (error) {
-      const told = ofTheWorld(error);
-      if (told) throw told;
-      this.#crashed(shard, ask.address, living, error as Error);
+      const statusError = toStatusError(error);
+      if (statusError) throw statusError;
+      this.#handleCrash(shard, ask.address, activation, error as Error);
       throw new InternalError((error as Error).message);
     }
   }
 
-  #activate(shard: ActorShard, name: string): Living {
+  #activate(shard: ActorShard, name: string): Activation {
     const address = `${shard.definition.type}/${name}`;
-    const known = shard.living.get(name);
+    const known = shard.activations.get(name);
     if (known?.notBeforeMs === 0) return known;
-    if (known && known.notBeforeMs > this.parts.clock.monotonic())
+    if (known && known.notBeforeMs > this.dependencies.clock.monotonic())
       throw new ServiceUnavailableError(`${address} is restarting after a failure`);
-    const context = this.contextOf(shard.definition.type, name, formatToken(shard.token));
-    const living: Living = {
+    const context = this.createContext(shard.definition.type, name, formatToken(shard.token));
+    const activation: Activation = {
       context,
       started: this.#start(shard.definition, context),
       actor: undefined,
@@ -252,18 +252,18 @@ export class ActorHost implements ShardServer {
       notBeforeMs: 0,
       lastError: known?.lastError,
     };
-    shard.living.set(name, living);
-    living.started.then(
+    shard.activations.set(name, activation);
+    activation.started.then(
       (actor) => {
-        living.actor = actor;
-        if (!shard.isOurs) actor.stop?.();
+        activation.actor = actor;
+        if (!shard.isOwned) actor.stop?.();
       },
       (error: Error) =>
-        ofTheWorld(error)
-          ? this.#couldNotStart(shard, address, living, error)
-          : this.#crashed(shard, address, living, error),
+        toStatusError(error)
+          ? this.#handleStartFailure(shard, address, activation, error)
+          : this.#handleCrash(shard, address, activation, error),
     );
-    return living;
+    return activation;
   }
 
   async #start(definition: ActorDefinition, context: ActorContext): Promise<Actor> {
@@ -276,41 +276,42 @@ export class ActorHost implements ShardServer {
    * Handles a failed invariant by discarding the instance. After an exponential backoff, the next message creates a new
    * one. A resident restarts without waiting for a message.
    */
-  #crashed(shard: ActorShard, address: string, living: Living, error: Error): void {
+  #handleCrash(shard: ActorShard, address: string, activation: Activation, error: Error): void {
     // The shard was lost, or this crash was already handled: every message that awaited the actor fails with it.
-    if (!shard.isOurs || living.notBeforeMs > 0) return;
-    this.parts.logger.error({ address, error: error.stack }, 'an actor failed and will be started anew');
-    end(living);
-    living.crashes++;
-    this.#again(shard, address, living, error, limits.restartFirstMs * 2 ** (living.crashes - 1));
+    if (!shard.isOwned || activation.notBeforeMs > 0) return;
+    this.dependencies.logger.error({ address, error: error.stack }, 'an actor failed and will be started anew');
+    stopActivation(activation);
+    activation.crashes++;
+    this.#scheduleRestart(shard, address, activation, error, limits.restartFirstMs * 2 ** (activation.crashes - 1));
   }
 
   /**
    * Handles a start that failed because the store or another actor is unavailable. The retry delay is fixed, so that
    * the actor starts soon after they recover.
    */
-  #couldNotStart(shard: ActorShard, address: string, living: Living, error: Error): void {
-    if (!shard.isOurs || living.notBeforeMs > 0) return;
-    this.parts.logger.warn({ address, error: error.message }, 'an actor could not start yet');
-    end(living);
-    this.#again(shard, address, living, error, limits.startAgainMs);
+  #handleStartFailure(shard: ActorShard, address: string, activation: Activation, error: Error): void {
+    if (!shard.isOwned || activation.notBeforeMs > 0) return;
+    this.dependencies.logger.warn({ address, error: error.message }, 'an actor could not start yet');
+    stopActivation(activation);
+    this.#scheduleRestart(shard, address, activation, error, limits.startAgainMs);
   }
 
-  #again(shard: ActorShard, address: string, living: Living, error: Error, wantedMs: number): void {
-    living.lastError = error.message;
+  #scheduleRestart(shard: ActorShard, address: string, activation: Activation, error: Error, wantedMs: number): void {
+    activation.lastError = error.message;
     const pauseMs = Math.min(limits.restartMaxMs, wantedMs);
-    living.notBeforeMs = this.parts.clock.monotonic() + pauseMs;
+    activation.notBeforeMs = this.dependencies.clock.monotonic() + pauseMs;
     const name = address.slice(shard.definition.type.length + 1);
     if (!shard.definition.resident?.includes(name)) return;
-    this.parts.clock.after(pauseMs, () => {
+    this.dependencies.clock.after(pauseMs, () => {
       // Timers can fire a fraction of a millisecond early.
-      living.notBeforeMs = Math.min(living.notBeforeMs, this.parts.clock.monotonic());
-      if (shard.isOurs && shard.living.get(name) === living) this.#activate(shard, name).started.catch(() => {});
+      activation.notBeforeMs = Math.min(activation.notBeforeMs, this.dependencies.clock.monotonic());
+      if (shard.isOwned && shard.activations.get(name) === activation)
+        this.#activate(shard, name).started.catch(() => {});
     });
   }
 }
 
-function end({ actor, context }: Living): void {
+function stopActivation({ actor, context }: Activation): void {
   actor?.stop?.();
   context.end?.();
 }
@@ -319,7 +320,7 @@ function end({ actor, context }: Living): void {
  * Maps an expected error, such as an unavailable store, to the StatusError for the caller. Returns undefined for any
  * other error, which counts as a failed invariant.
  */
-function ofTheWorld(error: unknown): StatusError | undefined {
+function toStatusError(error: unknown): StatusError | undefined {
   if (error instanceof StatusError) return error;
   if (error instanceof UnknownOutcomeError) return new TimeoutError(error.message);
   if (error instanceof StoreAwayError || error instanceof RaiseNeededError)
@@ -328,4 +329,4 @@ function ofTheWorld(error: unknown): StatusError | undefined {
 }
 
 /** The actor had started handling the request, so the caller must retry with the next owner to learn the outcome. */
-const lost = (ask: Ask): AnswerLostError => new AnswerLostError(`${ask.address} has moved meanwhile`);
+const answerLostError = (ask: Ask): AnswerLostError => new AnswerLostError(`${ask.address} has moved meanwhile`);

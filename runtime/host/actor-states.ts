@@ -18,13 +18,13 @@ export interface ActorStates {
   entries(): Iterable<CacheEntry>;
 
   /** Applies commits in revision order. Returns the entry for each commit; for a delete, that is the deleted object. */
-  fold(commits: readonly Committed[]): readonly (CacheEntry | undefined)[];
+  applyCommits(commits: readonly Committed[]): readonly (CacheEntry | undefined)[];
 
   /**
    * Reads a single key that has not been loaded yet. Returns undefined if `get` is already accurate for the key. Absent
    * if all objects are always in memory.
    */
-  missing?(key: ObjectKey): Promise<void> | undefined;
+  loadIfMissing?(key: ObjectKey): Promise<void> | undefined;
 
   /** Rereads a key whose state in memory no longer matches the store. */
   reload?(key: ObjectKey): Promise<void>;

@@ -6,7 +6,7 @@ import type { Done } from '../../schemas/messages/chaos.js';
 import { slotOf } from '../shards/slots.js';
 import { AdminReports, type ReportedHost } from './admin-reports.js';
 
-class FaultOnPurposeError extends Error {
+class InjectedFaultError extends Error {
   override readonly name = 'FaultOnPurposeError';
 
   constructor() {
@@ -32,8 +32,8 @@ export class AdminFaults {
     const [kind, name] = [address.slice(0, slash), address.slice(slash + 1)];
     if (slash < 1 || !this.host.shards.token(kind, slotOf(kind, name))) return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
-      return this.#done(this.host.actors.crash(kind, name, new FaultOnPurposeError()), address, 'killed');
-    const isThere = await this.host.resources.crash(kind, slotOf(kind, name), name, new FaultOnPurposeError());
+      return this.#done(this.host.actors.crash(kind, name, new InjectedFaultError()), address, 'killed');
+    const isThere = await this.host.resources.crash(kind, slotOf(kind, name), name, new InjectedFaultError());
     return this.#done(isThere, address, 'killed, and its state read anew');
   }
 
@@ -41,7 +41,7 @@ export class AdminFaults {
   killShard(type: string, slot: number): Done {
     const { shards } = this.host;
     const token = shards.token(type, slot);
-    if (token) shards.lost(type, slot, token, 'unknown');
+    if (token) shards.markLost(type, slot, token, 'unknown');
     return this.#done(token !== undefined, `${type}#${slot}`, `dropped at epoch ${token?.epoch}`);
   }
 

@@ -14,7 +14,7 @@ import type { RunningHost } from './start-host.js';
 export type ReportedHost = Pick<RunningHost, 'shards' | 'membership' | 'resources' | 'actors' | 'controllers'>;
 
 /** The maximum number of active actors listed in one host's report. */
-const livingMax = 200;
+const listedActorsMax = 200;
 
 export class AdminReports {
   constructor(
@@ -25,18 +25,20 @@ export class AdminReports {
 
   types(): TypeReport[] {
     const { actors, controllers } = this.host;
-    let room = livingMax;
+    let remaining = listedActorsMax;
     const limited = (living: readonly LivingReport[]) => {
-      const shown = [...living].sort((a, b) => b.waiting - a.waiting).slice(0, room);
-      room -= shown.length;
+      const shown = [...living].sort((a, b) => b.waiting - a.waiting).slice(0, remaining);
+      remaining -= shown.length;
       return shown;
     };
     const failures = this.#failuresByShard();
     return [
       ...actors.types.map((type) =>
-        this.#type(type, 'interleaving', (slot) => shardOf(this.#living(type, slot), limited)),
+        this.#type(type, 'interleaving', (slot) => summarizeShard(this.#activeActors(type, slot), limited)),
       ),
-      ...controllers.types.map((type) => this.#type(type, 'controller', () => shardOf(this.#workers(type), limited))),
+      ...controllers.types.map((type) =>
+        this.#type(type, 'controller', () => summarizeShard(this.#workers(type), limited)),
+      ),
       ...this.resourceTypes().map((type) =>
         this.#type(type, 'resource', (slot) => this.#resources(type, slot, failures.get(`${type}#${slot}`) ?? 0)),
       ),
@@ -66,20 +68,20 @@ export class AdminReports {
     const { controllers } = this.host;
     const own = controllerType(name);
     if (controllers.types.includes(own)) return own;
-    return controllers.types.find((type) => controllers.figures(type).some((one) => one.name === name));
+    return controllers.types.find((type) => controllers.stats(type).some((one) => one.name === name));
   }
 
-  #type(type: string, kind: TypeReport['kind'], figures: (slot: number) => ShardFigures): TypeReport {
+  #type(type: string, kind: TypeReport['kind'], getStats: (slot: number) => ShardStats): TypeReport {
     const shards: ShardReport[] = [];
     const slots = slotsOf(type);
     for (let slot = 0; slot < slots; slot++) {
       const token = this.host.shards.token(type, slot);
-      if (token) shards.push({ slot, ...numbersOf(token), ...figures(slot) });
+      if (token) shards.push({ slot, ...tokenFields(token), ...getStats(slot) });
     }
     return { type, kind, slots, shards };
   }
 
-  #resources(type: string, slot: number, restarts: number): ShardFigures {
+  #resources(type: string, slot: number, restarts: number): ShardStats {
     const { resources } = this.host;
     const states = resources.states(type, slot);
     const waiting = [...resources.mailboxes(type, slot).values()].reduce((sum, depth) => sum + depth, 0);
@@ -97,9 +99,9 @@ export class AdminReports {
     return counts;
   }
 
-  #living(type: string, slot: number): LivingReport[] {
+  #activeActors(type: string, slot: number): LivingReport[] {
     return this.host.actors
-      .living(type, slot)
+      .statuses(type, slot)
       .map(({ address, pending, crashes, lastError }) => ({ address, waiting: pending, restarts: crashes, lastError }));
   }
 
@@ -107,7 +109,7 @@ export class AdminReports {
     const { controllers } = this.host;
     const restarts = controllers.restarts(type);
     return controllers
-      .figures(type)
+      .stats(type)
       .map(({ name, depth, lastError }) => ({ address: name, waiting: depth, restarts, lastError }));
   }
 
@@ -118,12 +120,12 @@ export class AdminReports {
     if (!token) return { kind: 'elsewhere' };
     const name = address.replace(/^controller-/, '');
     const worker = this.#workers(type).find((one) => one.address === name);
-    return { kind: 'controller', ...this.#owned(name, type, 0, token), ...livingFacts(worker) };
+    return { kind: 'controller', ...this.#owned(name, type, 0, token), ...actorStatusFields(worker) };
   }
 
   #interleaving(address: string, type: string, slot: number, token: OwnerToken): OwnedActorReport {
-    const living = this.#living(type, slot).find((one) => one.address === address);
-    return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...livingFacts(living) };
+    const living = this.#activeActors(type, slot).find((one) => one.address === address);
+    return { kind: 'interleaving', ...this.#owned(address, type, slot, token), ...actorStatusFields(living) };
   }
 
   #resource(address: string, type: string, slot: number, token: OwnerToken, key: string): OwnedActorReport {
@@ -152,16 +154,16 @@ export class AdminReports {
   }
 
   #owned(address: string, type: string, slot: number, token: OwnerToken) {
-    return { address, host: this.host.membership.host, shard: `${type}#${slot}`, ...numbersOf(token) };
+    return { address, host: this.host.membership.host, shard: `${type}#${slot}`, ...tokenFields(token) };
   }
 }
 
-type ShardFigures = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;
+type ShardStats = Pick<ShardReport, 'actors' | 'waiting' | 'restarts' | 'living'>;
 
-function shardOf(
+function summarizeShard(
   living: readonly LivingReport[],
   limited: (living: readonly LivingReport[]) => LivingReport[],
-): ShardFigures {
+): ShardStats {
   const sum = (of: (one: LivingReport) => number) => living.reduce((total, one) => total + of(one), 0);
   return {
     actors: living.length,
@@ -171,9 +173,9 @@ function shardOf(
   };
 }
 
-const numbersOf = ({ storeGeneration, epoch }: OwnerToken) => ({ storeGeneration, epoch });
+const tokenFields = ({ storeGeneration, epoch }: OwnerToken) => ({ storeGeneration, epoch });
 
-const livingFacts = (living: LivingReport | undefined) => ({
+const actorStatusFields = (living: LivingReport | undefined) => ({
   isLiving: living !== undefined,
   waiting: living?.waiting ?? 0,
   restarts: living?.restarts ?? 0,

@@ -7,7 +7,7 @@ import type { Clock, Timer } from '../process/clock.js';
 import { AdminReports } from './admin-reports.js';
 import type { RunningHost } from './start-host.js';
 
-export interface AdminParts {
+export interface HostAdminDependencies {
   readonly bus: Bus;
   readonly clock: Clock;
   readonly host: Omit<RunningHost, 'leave'>;
@@ -31,13 +31,13 @@ export class HostAdmin {
   readonly #subscriptions: Subscription[] = [];
   #timer: Timer | undefined;
 
-  constructor(private readonly parts: AdminParts) {
-    this.reports = new AdminReports(parts.host, parts.resourceTypes);
-    this.#startedMs = parts.clock.monotonic();
+  constructor(private readonly dependencies: HostAdminDependencies) {
+    this.reports = new AdminReports(dependencies.host, dependencies.resourceTypes);
+    this.#startedMs = dependencies.clock.monotonic();
   }
 
   start(): void {
-    const { bus, host } = this.parts;
+    const { bus, host } = this.dependencies;
     const handler = (ask: Ask) => this.#answer(ask);
     this.#subscriptions.push(
       bus.serveGather(adminSubject, handler),
@@ -52,16 +52,16 @@ export class HostAdmin {
   }
 
   report(): HostReport {
-    const { membership, commits, resources, claims } = this.parts.host;
+    const { membership, commits, resources, claims } = this.dependencies.host;
     return {
       host: membership.host,
       incarnation: membership.incarnation,
-      pid: this.parts.pid,
-      upMs: Math.round(this.parts.clock.monotonic() - this.#startedMs),
+      pid: this.dependencies.pid,
+      upMs: Math.round(this.dependencies.clock.monotonic() - this.#startedMs),
       mayAct: membership.mayAct(),
       isLeaving: membership.isLeaving,
       leasesLost: membership.leasesLost,
-      living: membership.ranked().sort(),
+      living: membership.eligibleHosts().sort(),
       commits: commits.commits,
       commitsPerSecond: this.#rate(),
       pending: resources.pending,
@@ -72,12 +72,12 @@ export class HostAdmin {
 
   async #answer({ method, message }: Ask): Promise<unknown> {
     if (method === 'report') return this.report();
-    if (method === 'actor') return this.reports.actor(addressIn(message));
+    if (method === 'actor') return this.reports.actor(parseAddress(message));
     throw new BadRequestError(`a host has no method ${method} for operators`);
   }
 
   #sample(): void {
-    const { clock, host } = this.parts;
+    const { clock, host } = this.dependencies;
     this.#samples.push({ atMs: clock.monotonic(), commits: host.commits.commits });
     if (this.#samples.length > samplesMax) this.#samples.shift();
     this.#timer = clock.after(sampleEveryMs, () => this.#sample());
@@ -85,14 +85,14 @@ export class HostAdmin {
 
   #rate(): number {
     const [first] = this.#samples;
-    const { clock, host } = this.parts;
+    const { clock, host } = this.dependencies;
     if (!first) return 0;
     const seconds = Math.max(1, (clock.monotonic() - first.atMs) / 1_000);
     return Math.round(((host.commits.commits - first.commits) / seconds) * 10) / 10;
   }
 }
 
-function addressIn(message: unknown): string {
+function parseAddress(message: unknown): string {
   const address = (message as { address?: unknown } | undefined)?.address;
   if (typeof address !== 'string' || address.length > 1_000) throw new BadRequestError('an address is missing');
   return address;

@@ -8,19 +8,19 @@ import { InternalError, StatusError } from '../../schemas/errors.js';
 import type { Clock } from '../process/clock.js';
 import type { AskRecord } from '../snapshots/snapshot-store.js';
 
-const keptMs = 60_000;
+const retentionMs = 60_000;
 /**
  * How long a rejection is remembered. It must exceed the delay of a duplicate message, but not by much: controllers
  * derive their ids deterministically, and a rejected request may have become valid.
  */
-const refusalsKeptMs = 5_000;
+const rejectionRetentionMs = 5_000;
 
 /** The deduplication records of one shard, for the duration of one claim. */
 export class AskRecords {
   /** By request id: the reply, or the revision that the request committed. */
-  readonly #known = new Expiring<Promise<unknown> | number>(keptMs);
+  readonly #known = new ExpiringMap<Promise<unknown> | number>(retentionMs);
   /** By request id: the revision written so far by a request that is still in progress. */
-  readonly #wrote = new Map<string, number>();
+  readonly #writtenRevisions = new Map<string, number>();
   readonly #committed = new Map<string, AskRecord>();
   readonly #committedUntilMs: number;
 
@@ -30,7 +30,7 @@ export class AskRecords {
     committed: readonly AskRecord[] = [],
   ) {
     for (const record of committed) this.#committed.set(record.askId, record);
-    this.#committedUntilMs = clock.monotonic() + keptMs;
+    this.#committedUntilMs = clock.monotonic() + retentionMs;
   }
 
   answer(id: string): Promise<unknown> | undefined {
@@ -45,8 +45,8 @@ export class AskRecords {
   }
 
   /** Records that a request in progress has committed `revision`. */
-  wrote(id: string, revision: number): void {
-    this.#wrote.set(id, revision);
+  recordWrite(id: string, revision: number): void {
+    this.#writtenRevisions.set(id, revision);
   }
 
   /** Records a new request. The record is removed if the request fails; RefusedAsks remembers rejections. */
@@ -55,10 +55,10 @@ export class AskRecords {
     if (nowMs > this.#committedUntilMs) this.#committed.clear();
     this.#known.set(id, answer, nowMs);
     answer.then(
-      () => this.#answered(id),
+      () => this.#replaceWithRevision(id),
       () => {
         this.#known.delete(id);
-        this.#wrote.delete(id);
+        this.#writtenRevisions.delete(id);
       },
     );
   }
@@ -66,10 +66,10 @@ export class AskRecords {
   /**
    * Replaces the reply with its revision. Replies hold whole objects, and a minute of them would dominate memory use.
    */
-  #answered(id: string): void {
-    const revision = this.#wrote.get(id);
+  #replaceWithRevision(id: string): void {
+    const revision = this.#writtenRevisions.get(id);
     if (revision === undefined) return;
-    this.#wrote.delete(id);
+    this.#writtenRevisions.delete(id);
     this.#known.replace(id, revision);
   }
 }
@@ -80,8 +80,8 @@ export class AskRecords {
  * delivered for as long as it may be retried.
  */
 export class RefusedAsks {
-  readonly #recent = new Expiring<StatusError>(refusalsKeptMs);
-  readonly #poisonous = new Expiring<StatusError>(keptMs);
+  readonly #recent = new ExpiringMap<StatusError>(rejectionRetentionMs);
+  readonly #crashing = new ExpiringMap<StatusError>(retentionMs);
 
   constructor(private readonly clock: Clock) {}
 
@@ -96,22 +96,22 @@ export class RefusedAsks {
       this.#recent.delete(id);
       this.#recent.set(id, recent, nowMs);
     }
-    return this.#poisonous.get(id, nowMs) ?? recent;
+    return this.#crashing.get(id, nowMs) ?? recent;
   }
 
   /** Records the error that the caller received, unless it leaves the outcome unknown. */
   note(id: string, error: unknown): void {
     if (!(error instanceof StatusError) || error.code === 504) return;
-    const kept = error instanceof InternalError ? this.#poisonous : this.#recent;
+    const kept = error instanceof InternalError ? this.#crashing : this.#recent;
     kept.set(id, error, this.clock.monotonic());
   }
 }
 
 /** A map whose entries all have the same time to live, so that they expire in insertion order. */
-class Expiring<T> {
+class ExpiringMap<T> {
   readonly #entries = new Map<string, { value: T; readonly untilMs: number }>();
 
-  constructor(private readonly keptMs: number) {}
+  constructor(private readonly retentionMs: number) {}
 
   get(id: string, nowMs = Number.NEGATIVE_INFINITY): T | undefined {
     const entry = this.#entries.get(id);
@@ -123,7 +123,7 @@ class Expiring<T> {
       if (untilMs > nowMs) break;
       this.#entries.delete(other);
     }
-    this.#entries.set(id, { value, untilMs: nowMs + this.keptMs });
+    this.#entries.set(id, { value, untilMs: nowMs + this.retentionMs });
   }
 
   /** Replaces a value without extending its lifetime. */

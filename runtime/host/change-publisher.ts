@@ -16,15 +16,16 @@ export class ChangePublisher implements CommitListener {
     private readonly bus: Pick<Bus, 'publish'>,
     private readonly logger: Logger,
     /** This process's change feeds, if it has caches. */
-    private readonly own?: Pick<ChangeFeeds, 'offer'>,
+    private readonly localFeeds?: Pick<ChangeFeeds, 'offer'>,
   ) {}
 
   /** Never throws, because a reader that misses an event finds the commit in the change log. */
   committed(type: string, commits: readonly PublishedCommit[]): void {
     // Update the local caches first, while the objects are still parsed. The copy from the bus is then a duplicate.
-    if (this.own)
-      for (const run of byGeneration(commits)) this.own.offer(type, run[0]!.storeGeneration, run.map(folded));
-    for (const message of messagesOf(type, commits)) {
+    if (this.localFeeds)
+      for (const run of splitByGeneration(commits))
+        this.localFeeds.offer(type, run[0]!.storeGeneration, run.map(toCommitted));
+    for (const message of splitIntoMessages(type, commits)) {
       try {
         this.bus.publish(changesSubject(type), message, () => withoutBytes(message));
       } catch (error) {
@@ -35,33 +36,33 @@ export class ChangePublisher implements CommitListener {
 }
 
 /** Splits commits into messages by store generation and by size, so that each fits the usual payload limit. */
-function messagesOf(type: string, commits: readonly PublishedCommit[]): ChangesMessage[] {
+function splitIntoMessages(type: string, commits: readonly PublishedCommit[]): ChangesMessage[] {
   const messages: ChangesMessage[] = [];
-  for (const run of byGeneration(commits)) {
+  for (const run of splitByGeneration(commits)) {
     let part: PublishedCommit[] = [];
     let bytes = 0;
     for (const commit of run) {
       const size = bytesOf(commit)?.length ?? 0;
       if (part.length > 0 && bytes + size > limits.messageBytesMax) {
-        messages.push(messageOf(type, part));
+        messages.push(toMessage(type, part));
         part = [];
         bytes = 0;
       }
       part.push(commit);
       bytes += size;
     }
-    messages.push(messageOf(type, part));
+    messages.push(toMessage(type, part));
   }
   return messages;
 }
 
-function messageOf(type: string, commits: readonly PublishedCommit[]): ChangesMessage {
+function toMessage(type: string, commits: readonly PublishedCommit[]): ChangesMessage {
   const [first, last] = [commits[0]!, commits.at(-1)!];
   const { storeGeneration } = first;
-  return { type, storeGeneration, first: first.revision, last: last.revision, entries: commits.map(entryOf) };
+  return { type, storeGeneration, first: first.revision, last: last.revision, entries: commits.map(toChangeEntry) };
 }
 
-function entryOf(commit: PublishedCommit): ChangeEntry {
+function toChangeEntry(commit: PublishedCommit): ChangeEntry {
   const { key, expected, selectables } = commit.entry;
   const { revision } = commit;
   return {
@@ -75,7 +76,7 @@ function entryOf(commit: PublishedCommit): ChangeEntry {
   };
 }
 
-function folded(commit: PublishedCommit): Committed {
+function toCommitted(commit: PublishedCommit): Committed {
   const { entry, storeGeneration, revision, object } = commit;
   const { key, selectables } = entry;
   const uid = object?.metadata.uid;
@@ -97,7 +98,7 @@ const withoutBytes = ({ entries, ...message }: ChangesMessage): ChangesMessage =
 /**
  * Splits commits into runs of one store generation. One batch has a single generation, but a turn's batches may differ.
  */
-function byGeneration(commits: readonly PublishedCommit[]): PublishedCommit[][] {
+function splitByGeneration(commits: readonly PublishedCommit[]): PublishedCommit[][] {
   const runs: PublishedCommit[][] = [];
   for (const commit of commits) {
     const run = runs.at(-1);

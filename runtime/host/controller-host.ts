@@ -15,10 +15,10 @@ export interface RunningController {
   start(): Promise<void>;
   stop(): void;
   /** Returns statistics for admin reports. */
-  figures?(): readonly ControllerFigures[];
+  figures?(): readonly ControllerStats[];
 }
 
-export interface ControllerFigures {
+export interface ControllerStats {
   readonly name: string;
   /** The number of keys in the work queue. */
   readonly depth: number;
@@ -26,7 +26,7 @@ export interface ControllerFigures {
   readonly lastError: string | undefined;
 }
 
-export interface ControllerHostParts {
+export interface ControllerHostDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /** All controller shards in the cluster. */
@@ -43,8 +43,8 @@ export class ControllerHost implements ShardServer {
   readonly #running = new Map<string, RunningController>();
   readonly #restarts = new Map<string, number>();
 
-  constructor(private readonly parts: ControllerHostParts) {
-    this.#shards = new Map(parts.shards.map((shard) => [controllerType(shard.name), shard]));
+  constructor(private readonly dependencies: ControllerHostDependencies) {
+    this.#shards = new Map(dependencies.shards.map((shard) => [controllerType(shard.name), shard]));
     this.types = [...this.#shards.keys()];
   }
 
@@ -54,7 +54,7 @@ export class ControllerHost implements ShardServer {
   }
 
   /** Returns statistics for the controllers of one shard, or none if this host does not own it. */
-  figures(type: string): readonly ControllerFigures[] {
+  stats(type: string): readonly ControllerStats[] {
     return this.#running.get(type)?.figures?.() ?? [];
   }
 
@@ -79,17 +79,20 @@ export class ControllerHost implements ShardServer {
 
   async #start(type: string): Promise<void> {
     const { name, create } = this.#shards.get(type)!;
-    const controller = this.parts.run(create());
+    const controller = this.dependencies.run(create());
     this.#running.set(type, controller);
     try {
       await controller.start();
       if (this.#running.get(type) !== controller) controller.stop(); // The shard was dropped during the start.
     } catch (error) {
       if (this.#running.get(type) !== controller) return;
-      this.parts.logger.warn({ controller: name, error: (error as Error).message }, 'a controller could not start');
+      this.dependencies.logger.warn(
+        { controller: name, error: (error as Error).message },
+        'a controller could not start',
+      );
       controller.stop();
       this.#restarts.set(type, this.restarts(type) + 1);
-      this.parts.clock.after(restartMs, () => {
+      this.dependencies.clock.after(restartMs, () => {
         if (this.#running.get(type) === controller) void this.#start(type);
       });
     }

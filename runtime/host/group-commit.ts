@@ -85,15 +85,15 @@ export class GroupCommit {
   }
 
   async #flush(): Promise<void> {
-    const batches = this.#take();
+    const batches = this.#takeBatches();
     if (batches.size === 0) return;
     this.#flushes++;
     try {
       const entries = new Map([...batches].map(([type, pending]) => [type, pending.map(({ entry }) => entry)]));
       const outcomes = await this.store.commitAll(entries);
-      for (const [type, pending] of batches) this.#answer(pending, outcomes.get(type));
+      for (const [type, pending] of batches) this.#settle(pending, outcomes.get(type));
     } catch (error) {
-      for (const pending of batches.values()) this.#answer(pending, error as Error);
+      for (const pending of batches.values()) this.#settle(pending, error as Error);
     } finally {
       this.#flushes--;
       if (this.#waiting.size > 0) this.#schedule();
@@ -101,35 +101,35 @@ export class GroupCommit {
   }
 
   /** Takes one batch per type from the front of the queues. */
-  #take(): Map<string, Pending[]> {
+  #takeBatches(): Map<string, Pending[]> {
     const batches = new Map<string, Pending[]>();
     for (const [type, waiting] of this.#waiting) {
-      const count = countOfBatch(waiting);
+      const count = countFitting(waiting);
       batches.set(type, waiting.splice(0, count));
       if (waiting.length === 0) this.#waiting.delete(type);
     }
     return batches;
   }
 
-  #answer(pending: readonly Pending[], outcomes: readonly CommitOutcome[] | Error | undefined): void {
+  #settle(pending: readonly Pending[], outcomes: readonly CommitOutcome[] | Error | undefined): void {
     if (!outcomes || outcomes instanceof Error) {
       const error = outcomes ?? new UnknownOutcomeError('the store did not answer');
       for (const { reject } of pending) reject(error);
       return;
     }
-    const entries = fold(pending, outcomes);
+    const entries = applyBatch(pending, outcomes);
     this.#commits += entries.size;
     if (this.listener && entries.size > 0)
       this.listener.committed(
         pending[0]!.states.type,
-        [...entries.keys()].map((i) => published(pending[i]!, outcomes[i]!)),
+        [...entries.keys()].map((i) => toPublished(pending[i]!, outcomes[i]!)),
       );
     pending.forEach(({ resolve }, i) => resolve({ outcome: outcomes[i]!, entry: entries.get(i) }));
   }
 }
 
 /** Returns how many queued commits fit into a batch. That is at least one, whatever its size. */
-function countOfBatch(waiting: readonly Pending[]): number {
+function countFitting(waiting: readonly Pending[]): number {
   let bytes = 0;
   for (const [i, { entry }] of waiting.entries()) {
     bytes += sizeOf(entry);
@@ -141,7 +141,10 @@ function countOfBatch(waiting: readonly Pending[]): number {
 /**
  * Applies a batch's commits to their states. Returns the resulting entries by index in the batch, in revision order.
  */
-function fold(pending: readonly Pending[], outcomes: readonly CommitOutcome[]): Map<number, CacheEntry | undefined> {
+function applyBatch(
+  pending: readonly Pending[],
+  outcomes: readonly CommitOutcome[],
+): Map<number, CacheEntry | undefined> {
   const groups = new Map<ActorStates, { commits: Committed[]; indices: number[] }>();
   const entries = new Map<number, CacheEntry | undefined>();
   outcomes.forEach((outcome, i) => {
@@ -154,7 +157,7 @@ function fold(pending: readonly Pending[], outcomes: readonly CommitOutcome[]): 
     entries.set(i, undefined);
   });
   for (const [states, { commits, indices }] of groups)
-    states.fold(commits).forEach((entry, i) => entries.set(indices[i]!, entry));
+    states.applyCommits(commits).forEach((entry, i) => entries.set(indices[i]!, entry));
   return entries;
 }
 
@@ -167,7 +170,7 @@ function committed(
   return { kind: write.kind as Committed['kind'], storeGeneration, revision, key, bytes, object };
 }
 
-function published({ entry, object }: Pending, outcome: CommitOutcome): PublishedCommit {
+function toPublished({ entry, object }: Pending, outcome: CommitOutcome): PublishedCommit {
   const { storeGeneration, revision } = outcome as CommitOutcome & { kind: 'committed' };
   return { entry, storeGeneration, revision, object };
 }

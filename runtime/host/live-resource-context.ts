@@ -12,7 +12,7 @@ import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import { STORE_LIMITS } from '../snapshots/store-limits.js';
 import type { CacheEntry } from '../views/resource-cache.js';
 import { fieldsOf } from '../views/type-cache.js';
-import type { ResourceContext, ResourceHostParts, ServedShard } from './resource-host.js';
+import type { ResourceContext, ResourceHostDependencies, ServedShard } from './resource-host.js';
 
 /** This host does not own the address. The caller must find the owner and retry with the same id. */
 export class MovedError extends NotServedHereError {
@@ -37,7 +37,7 @@ export class LiveResourceContext implements ResourceContext {
   readonly current: CacheEntry | undefined;
 
   constructor(
-    private readonly parts: Pick<ResourceHostParts, 'commits' | 'behaviour' | 'shards' | 'store'>,
+    private readonly dependencies: Pick<ResourceHostDependencies, 'commits' | 'behaviour' | 'shards' | 'store'>,
     private readonly shard: ServedShard,
     private readonly ask: Ask,
   ) {
@@ -64,7 +64,7 @@ export class LiveResourceContext implements ResourceContext {
   }
 
   isOutdated(): Promise<boolean> | undefined {
-    return this.parts.store.isOutdated?.(this.shard.states.type, this.key);
+    return this.dependencies.store.isOutdated?.(this.shard.states.type, this.key);
   }
 
   async #commit(
@@ -72,17 +72,17 @@ export class LiveResourceContext implements ResourceContext {
     object: KubeObject | undefined,
     guards?: readonly Guard[],
   ): Promise<CacheEntry | undefined> {
-    const { current, key, parts, shard, ask } = this;
+    const { current, key, dependencies, shard, ask } = this;
     const { slot, token, states } = shard;
-    if (!shard.isOurs) throw new MovedError(ask.address);
-    const why = write.kind === 'check' ? undefined : parts.store.whyUnwritable?.(states.type);
+    if (!shard.isOwned) throw new MovedError(ask.address);
+    const why = write.kind === 'check' ? undefined : dependencies.store.writeBlocker?.(states.type);
     if (why !== undefined) throw new InternalError(why);
-    const { outcome, entry } = await parts.commits.commit(
+    const { outcome, entry } = await dependencies.commits.commit(
       states,
       {
         slot,
         token,
-        key: current?.key ?? ownText(key),
+        key: current?.key ?? copyString(key),
         expected: current?.revision ?? 0,
         guards,
         write,
@@ -94,15 +94,15 @@ export class LiveResourceContext implements ResourceContext {
     );
     switch (outcome.kind) {
       case 'committed':
-        if (write.kind !== 'check' && ask.id) shard.records.wrote(ask.id, outcome.revision);
+        if (write.kind !== 'check' && ask.id) shard.records.recordWrite(ask.id, outcome.revision);
         return entry;
       case 'guard-failed':
-        throw parts.behaviour.guardError(outcome.guard, this);
+        throw dependencies.behaviour.guardError(outcome.guard, this);
       case 'full':
         throw new ServiceUnavailableError('the store is full: delete objects or free disk space', 10);
       case 'not-owner':
       case 'generation':
-        parts.shards.lost(states.type, slot, token, outcome.kind);
+        dependencies.shards.markLost(states.type, slot, token, outcome.kind);
         throw new MovedError(ask.address);
       case 'conflict':
         throw new StaleStateError(
@@ -117,4 +117,4 @@ const tooLarge = (bytes: number) =>
   new RequestEntityTooLargeError(`as stored, the object has ${bytes} bytes, the limit is ${OBJECT_BYTES_MAX}`);
 
 /** Copies a string. A V8 slice of the address would retain the whole address for as long as the object exists. */
-const ownText = (text: string): string => [text.slice(0, 1), text.slice(1)].join('');
+const copyString = (text: string): string => [text.slice(0, 1), text.slice(1)].join('');

@@ -30,16 +30,16 @@ export class Markers {
    */
   start(known: Iterable<MarkedType> = []): void {
     for (const { type, revision } of known) this.#marked.set(type, revision);
-    this.#next();
+    this.#scheduleTick();
   }
 
   stop(): void {
     this.#timer?.cancel();
   }
 
-  #next(): void {
+  #scheduleTick(): void {
     this.#timer = this.clock.after(limits.markerIntervalMs, () => {
-      this.#next();
+      this.#scheduleTick();
       void this.#tick();
     });
   }
@@ -66,7 +66,7 @@ export class Markers {
       });
       if (outcome.kind === 'committed') this.#marked.set(states.type, outcome.revision);
       else if (outcome.kind === 'not-owner' || outcome.kind === 'generation')
-        this.shards.lost(states.type, 0, token, outcome.kind);
+        this.shards.markLost(states.type, 0, token, outcome.kind);
     } catch {
       // An unknown outcome is harmless, because the next tick commits another marker.
     }

@@ -23,6 +23,6 @@ export async function newestTypes(
       revision: newest.get(definition.type)!.revision,
       get: () => undefined,
       entries: () => [],
-      fold: (commits) => commits.map(() => undefined),
+      applyCommits: (commits) => commits.map(() => undefined),
     }));
 }

@@ -51,7 +51,8 @@ export class OwnedEntry implements CacheEntry {
     this.storeGeneration = state.storeGeneration;
     this.revision = state.revision;
     this.#stored = state.bytes;
-    if (object) this.#keep({ ...object, metadata: { ...object.metadata, resourceVersion: this.resourceVersion } });
+    if (object)
+      this.#cacheParsed({ ...object, metadata: { ...object.metadata, resourceVersion: this.resourceVersion } });
   }
 
   get resourceVersion(): string {
@@ -87,7 +88,7 @@ export class OwnedEntry implements CacheEntry {
   }
 
   get object(): KubeObject {
-    return this.#object ?? this.#keep(parseCanonical(this.bytes));
+    return this.#object ?? this.#cacheParsed(parseCanonical(this.bytes));
   }
 
   /** Frees the parsed object. It is parsed again on the next access. */
@@ -95,7 +96,7 @@ export class OwnedEntry implements CacheEntry {
     this.#object = undefined;
   }
 
-  #keep(object: KubeObject): KubeObject {
+  #cacheParsed(object: KubeObject): KubeObject {
     this.#object = object;
     this.parsed.remember(this);
     return object;

@@ -11,7 +11,7 @@ import type { Committed } from '../views/type-cache.js';
 import type { ActorStates } from './actor-states.js';
 import { OwnedEntry, type OwnedState, type RecentlyParsed } from './owned-entry.js';
 
-export interface StatesParts {
+export interface OwnedStatesDependencies {
   readonly store: SnapshotStore;
   readonly parsed: RecentlyParsed;
   /** Returns this process's cache of the type, if there is one. Its entries are shared to avoid a second copy. */
@@ -26,7 +26,7 @@ export class OwnedStates implements ActorStates {
 
   constructor(
     public definition: KindDefinition,
-    private readonly parts: StatesParts,
+    private readonly dependencies: OwnedStatesDependencies,
   ) {
     this.type = definition.type;
   }
@@ -47,7 +47,7 @@ export class OwnedStates implements ActorStates {
     for (const entry of this.#entries.values()) if (entry) yield entry;
   }
 
-  missing(key: ObjectKey): Promise<void> | undefined {
+  loadIfMissing(key: ObjectKey): Promise<void> | undefined {
     return this.#isLoaded || this.#entries.has(key) ? undefined : this.#read(key);
   }
 
@@ -57,30 +57,30 @@ export class OwnedStates implements ActorStates {
   }
 
   async #read(key: ObjectKey): Promise<void> {
-    const snapshot = await this.parts.store.get(this.type, key);
+    const snapshot = await this.dependencies.store.get(this.type, key);
     if (this.#entries.has(key)) return; // The shard load delivered the key first.
-    if (snapshot) this.admit(snapshot);
+    if (snapshot) this.addLoaded(snapshot);
     else if (!this.#isLoaded) this.#entries.set(key, null);
   }
 
   /** Adds a loaded snapshot, unless its key is already known. */
-  admit(snapshot: StoredSnapshot): void {
+  addLoaded(snapshot: StoredSnapshot): void {
     if (this.#entries.has(snapshot.key)) return;
-    this.#entries.set(snapshot.key, this.#shared(snapshot) ?? this.#entry(snapshot));
+    this.#entries.set(snapshot.key, this.#findShared(snapshot) ?? this.#entry(snapshot));
   }
 
   /** Marks the shard as fully loaded. */
-  loaded(): void {
+  markLoaded(): void {
     this.#isLoaded = true;
     for (const [key, entry] of this.#entries) if (entry === null) this.#entries.delete(key);
   }
 
   /** Replaces the held entry with the cache's if both are the same revision, so that the bytes are kept only once. */
   share(entry: CacheEntry): void {
-    if (isSame(this.#entries.get(entry.key) ?? undefined, entry)) this.#entries.set(entry.key, entry);
+    if (isSameRevision(this.#entries.get(entry.key) ?? undefined, entry)) this.#entries.set(entry.key, entry);
   }
 
-  fold(commits: readonly Committed[]): readonly (CacheEntry | undefined)[] {
+  applyCommits(commits: readonly Committed[]): readonly (CacheEntry | undefined)[] {
     return commits.map((commit) => {
       if (commit.kind === 'marker') return undefined;
       const { storeGeneration, revision, object } = commit;
@@ -92,17 +92,17 @@ export class OwnedStates implements ActorStates {
     });
   }
 
-  #shared({ key, storeGeneration, revision }: StoredSnapshot): CacheEntry | undefined {
-    const held = this.parts.view(this.type)?.get(key);
-    return isSame(held, { storeGeneration, revision }) ? held : undefined;
+  #findShared({ key, storeGeneration, revision }: StoredSnapshot): CacheEntry | undefined {
+    const held = this.dependencies.view(this.type)?.get(key);
+    return isSameRevision(held, { storeGeneration, revision }) ? held : undefined;
   }
 
   #entry(state: OwnedState, object?: Committed['object']): OwnedEntry {
-    return new OwnedEntry(state, this.definition, this.parts.parsed, object);
+    return new OwnedEntry(state, this.definition, this.dependencies.parsed, object);
   }
 }
 
-function isSame(
+function isSameRevision(
   a: CacheEntry | undefined,
   b: { readonly storeGeneration: number; readonly revision: number },
 ): a is CacheEntry {
@@ -116,6 +116,6 @@ export async function loadShards(
   store: SnapshotStore,
 ): Promise<void> {
   for await (const page of store.load(type, [...shards.keys()]))
-    for (const snapshot of page) shards.get(snapshot.slot)?.admit(snapshot);
-  for (const states of shards.values()) states.loaded();
+    for (const snapshot of page) shards.get(snapshot.slot)?.addLoaded(snapshot);
+  for (const states of shards.values()) states.markLoaded();
 }

@@ -80,9 +80,9 @@ export interface RepeatedCommit {
   readonly revision: number;
 }
 
-interface Cell {
+interface Mailbox {
   readonly queue: (() => void)[];
-  users: number;
+  userMessages: number;
 }
 
 /** A shard that this host serves, for the duration of one claim. */
@@ -91,15 +91,15 @@ export interface ServedShard {
   readonly token: OwnerToken;
   readonly states: ActorStates;
   readonly records: AskRecords;
-  readonly cells: Map<string, Cell>;
+  readonly mailboxes: Map<string, Mailbox>;
   subscription: Subscription | undefined;
   /** False once the shard is lost. It then accepts no requests and makes no commits. */
-  isOurs: boolean;
+  isOwned: boolean;
   /** Called when the shard has no messages left. */
   onIdle: (() => void) | undefined;
 }
 
-export interface ResourceHostParts {
+export interface ResourceHostDependencies {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly commits: GroupCommit;
@@ -124,13 +124,13 @@ const reloadsMax = 3;
 export class ResourceHost {
   /** Shards by type, indexed by slot. */
   readonly #served = new Map<string, (ServedShard | undefined)[]>();
-  readonly #refused: RefusedAsks;
+  readonly #rejected: RefusedAsks;
   /** Failed invariants by address. The oldest entries are evicted. */
   readonly #failures = new Map<string, ActorFailures>();
   #pending = 0;
 
-  constructor(private readonly parts: ResourceHostParts) {
-    this.#refused = new RefusedAsks(parts.clock);
+  constructor(private readonly dependencies: ResourceHostDependencies) {
+    this.#rejected = new RefusedAsks(dependencies.clock);
   }
 
   /** The number of requests being handled. */
@@ -141,7 +141,7 @@ export class ResourceHost {
   /** Serves all shards of a type that this process owns. They share `states`. */
   serve(states: ActorStates): void {
     for (let slot = 0; slot < slotsOf(states.type); slot++) {
-      const token = this.parts.shards.token(states.type, slot);
+      const token = this.dependencies.shards.token(states.type, slot);
       if (token) this.open(states, slot, token);
     }
   }
@@ -149,21 +149,21 @@ export class ResourceHost {
   /** Starts serving a shard. `committed` lists the requests that its earlier owners committed. */
   open(states: ActorStates, slot: number, token: OwnerToken, committed: readonly AskRecord[] = []): void {
     this.drop(states.type, slot);
-    const records = new AskRecords(this.parts.clock, committed);
+    const records = new AskRecords(this.dependencies.clock, committed);
     const shard: ServedShard = {
       slot,
       token,
       states,
       records,
-      cells: new Map(),
+      mailboxes: new Map(),
       subscription: undefined,
-      isOurs: true,
+      isOwned: true,
       onIdle: undefined,
     };
     let served = this.#served.get(states.type);
     if (!served) this.#served.set(states.type, (served = []));
     served[slot] = shard;
-    shard.subscription = this.parts.bus.serve(askSubject(states.type, slot), (ask) => this.#admit(shard, ask));
+    shard.subscription = this.dependencies.bus.serve(askSubject(states.type, slot), (ask) => this.#admit(shard, ask));
   }
 
   /** Returns the states of a shard, if this host serves it. */
@@ -179,8 +179,8 @@ export class ResourceHost {
 
   /** Returns the number of queued and running messages of each actor in a shard, by address. */
   mailboxes(type: string, slot: number): Map<string, number> {
-    const cells = this.#served.get(type)?.[slot]?.cells ?? new Map<string, Cell>();
-    return new Map([...cells].map(([address, { queue }]) => [address, queue.length + 1]));
+    const mailboxes = this.#served.get(type)?.[slot]?.mailboxes ?? new Map<string, Mailbox>();
+    return new Map([...mailboxes].map(([address, { queue }]) => [address, queue.length + 1]));
   }
 
   /** Actor failures since this process started, by address. */
@@ -195,7 +195,7 @@ export class ResourceHost {
   async crash(type: string, slot: number, key: ObjectKey, error: Error): Promise<boolean> {
     const states = this.states(type, slot);
     if (!states) return false;
-    this.#failed(`${type}/${key}`, error);
+    this.#recordFailure(`${type}/${key}`, error);
     await states.reload?.(key);
     return true;
   }
@@ -204,7 +204,7 @@ export class ResourceHost {
   drop(type: string, slot: number): void {
     const shard = this.#served.get(type)?.[slot];
     if (!shard) return;
-    shard.isOurs = false;
+    shard.isOwned = false;
     shard.subscription?.end();
     this.#served.get(type)![slot] = undefined;
   }
@@ -217,7 +217,7 @@ export class ResourceHost {
   drain(type: string, slot: number): Promise<void> {
     const shard = this.#served.get(type)?.[slot];
     shard?.subscription?.end();
-    if (!shard || shard.cells.size === 0) return Promise.resolve();
+    if (!shard || shard.mailboxes.size === 0) return Promise.resolve();
     return new Promise((resolve) => {
       shard.onIdle = resolve;
     });
@@ -229,9 +229,9 @@ export class ResourceHost {
   }
 
   #admit(shard: ServedShard, ask: Ask): Promise<unknown> {
-    const { mayAct } = this.parts;
-    if (!shard.isOurs || (mayAct && !mayAct())) return Promise.reject(new MovedError(ask.address));
-    const answer = (ask.id ? this.#repeated(shard, ask) : undefined) ?? this.#begin(shard, ask);
+    const { mayAct } = this.dependencies;
+    if (!shard.isOwned || (mayAct && !mayAct())) return Promise.reject(new MovedError(ask.address));
+    const answer = (ask.id ? this.#replayIfRetry(shard, ask) : undefined) ?? this.#begin(shard, ask);
     // Withhold the reply if the process was paused for longer than its lease. It stays recorded for a retry.
     return mayAct ? answer.finally(() => assertMayAct(ask, mayAct)) : answer;
   }
@@ -242,18 +242,18 @@ export class ResourceHost {
     const answer = this.#enqueue(shard, ask);
     if (ask.id) {
       shard.records.begin(ask.id, answer);
-      answer.catch((error: unknown) => this.#refused.note(ask.id, error));
+      answer.catch((error: unknown) => this.#rejected.note(ask.id, error));
     }
     return answer;
   }
 
-  #repeated(shard: ServedShard, ask: Ask): Promise<unknown> | undefined {
+  #replayIfRetry(shard: ServedShard, ask: Ask): Promise<unknown> | undefined {
     const answer = shard.records.answer(ask.id);
     if (answer) return answer;
     const revision = shard.records.committed(ask.id);
     if (revision !== undefined) return this.#answerFromLog(shard, ask, revision);
-    const refusal = this.#refused.refusal(ask.id);
-    return refusal && Promise.reject(refusal);
+    const rejection = this.#rejected.refusal(ask.id);
+    return rejection && Promise.reject(rejection);
   }
 
   /**
@@ -262,7 +262,7 @@ export class ResourceHost {
    */
   async #answerFromLog(shard: ServedShard, ask: Ask, revision: number): Promise<unknown> {
     const { type } = shard.states;
-    const read = await this.parts.store.readLog(type, revision - 1, 1).catch((error: Error) => {
+    const read = await this.dependencies.store.readLog(type, revision - 1, 1).catch((error: Error) => {
       throw new AnswerLostError(`${ask.address}: ${error.message}`);
     });
     const entry = read.kind === 'entries' ? read.entries[0] : undefined;
@@ -272,73 +272,76 @@ export class ResourceHost {
     if (entry?.revision !== revision || !entry.bytes) throw unknownOutcome(ask);
     const { kind, previousRevision, bytes, storeGeneration } = entry;
     const commit = { kind, previousRevision, bytes, storeGeneration, revision };
-    return this.parts.behaviour.repeated(ask.method, commit);
+    return this.dependencies.behaviour.repeated(ask.method, commit);
   }
 
   #enqueue(shard: ServedShard, ask: Ask): Promise<unknown> {
-    const cell = shard.cells.get(ask.address);
-    if (!cell) {
-      const fresh: Cell = { queue: [], users: 0 };
-      shard.cells.set(ask.address, fresh);
+    const mailbox = shard.mailboxes.get(ask.address);
+    if (!mailbox) {
+      const fresh: Mailbox = { queue: [], userMessages: 0 };
+      shard.mailboxes.set(ask.address, fresh);
       return this.#run(shard, ask, fresh);
     }
-    if (cell.queue.length >= limits.messagesMax || (ask.from === 'user' && cell.users >= limits.userMessagesMax))
+    if (
+      mailbox.queue.length >= limits.messagesMax ||
+      (ask.from === 'user' && mailbox.userMessages >= limits.userMessagesMax)
+    )
       return Promise.reject(
         new TooManyRequestsError(`too many requests wait for ${ask.address}, please try again later`),
       );
-    if (ask.from === 'user') cell.users++;
+    if (ask.from === 'user') mailbox.userMessages++;
     return new Promise((resolve, reject) => {
-      cell.queue.push(() => {
-        if (ask.from === 'user') cell.users--;
-        this.#run(shard, ask, cell).then(resolve, reject);
+      mailbox.queue.push(() => {
+        if (ask.from === 'user') mailbox.userMessages--;
+        this.#run(shard, ask, mailbox).then(resolve, reject);
       });
     });
   }
 
-  async #run(shard: ServedShard, ask: Ask, cell: Cell): Promise<unknown> {
+  async #run(shard: ServedShard, ask: Ask, mailbox: Mailbox): Promise<unknown> {
     this.#pending++;
     try {
       return await this.#deliver(shard, ask);
     } finally {
       this.#pending--;
-      const next = cell.queue.shift();
+      const next = mailbox.queue.shift();
       if (next) next();
       else this.#evict(shard, ask.address);
     }
   }
 
   #evict(shard: ServedShard, address: string): void {
-    shard.cells.delete(address);
-    if (shard.cells.size === 0) shard.onIdle?.();
+    shard.mailboxes.delete(address);
+    if (shard.mailboxes.size === 0) shard.onIdle?.();
   }
 
   async #deliver(shard: ServedShard, ask: Ask): Promise<unknown> {
     const { states } = shard;
     for (let reloads = 0; ; reloads++) {
       try {
-        if (!shard.isOurs) throw new MovedError(ask.address);
-        const missing = states.missing?.(keyOfAsk(states, ask));
+        if (!shard.isOwned) throw new MovedError(ask.address);
+        const missing = states.loadIfMissing?.(keyOfAsk(states, ask));
         if (missing) await missing;
-        return await this.parts.behaviour.handle(
+        return await this.dependencies.behaviour.handle(
           ask.method,
           ask.message,
-          new LiveResourceContext(this.parts, shard, ask),
+          new LiveResourceContext(this.dependencies, shard, ask),
         );
       } catch (error) {
         if (!(error instanceof StaleStateError) || !states.reload || reloads >= reloadsMax)
-          throw this.#refusal(shard, ask, error as Error);
+          throw this.#toCallerError(shard, ask, error as Error);
         await states.reload(keyOfAsk(states, ask)).catch((failure: Error) => {
-          throw this.#refusal(shard, ask, failure);
+          throw this.#toCallerError(shard, ask, failure);
         });
       }
     }
   }
 
   /** Maps a handler's error to the error for the caller, and gives up the shard if the error requires it. */
-  #refusal(shard: ServedShard, ask: Ask, error: Error): Error {
+  #toCallerError(shard: ServedShard, ask: Ask, error: Error): Error {
     if (error instanceof StatusError || error instanceof NoResponderError) return error;
     if (error instanceof UnknownOutcomeError) {
-      this.#lost(shard, 'unknown');
+      this.#giveUpShard(shard, 'unknown');
       // A request with an id is retried. The next claim fences off any write still in flight and reads its outcome.
       return ask.id ? new AnswerLostError(`${ask.address}: the store did not answer`) : unknownOutcome(ask);
     }
@@ -348,26 +351,26 @@ export class ResourceHost {
         ? new NoResponderError(`${ask.address}: the store is away`)
         : new ServiceUnavailableError('the store does not answer now');
     if (error instanceof RaiseNeededError) {
-      this.#lost(shard, 'generation');
+      this.#giveUpShard(shard, 'generation');
       return new MovedError(ask.address);
     }
     // A failed invariant. The state is still that of the last commit, so nothing needs to be rolled back. Retries of
     // the message are rejected too.
     const { address, method } = ask;
-    this.#failed(address, error);
-    this.parts.logger.error({ address, method, error: error.stack }, 'a resource actor failed');
+    this.#recordFailure(address, error);
+    this.dependencies.logger.error({ address, method, error: error.stack }, 'a resource actor failed');
     return new InternalError(error.message);
   }
 
-  #failed(address: string, { message }: Error): void {
+  #recordFailure(address: string, { message }: Error): void {
     const count = (this.#failures.get(address)?.count ?? 0) + 1;
     this.#failures.delete(address);
     this.#failures.set(address, { count, lastError: message });
     dropOldest(this.#failures, failuresKeptMax);
   }
 
-  #lost({ states, slot, token }: ServedShard, reason: LossReason): void {
-    this.parts.shards.lost(states.type, slot, token, reason);
+  #giveUpShard({ states, slot, token }: ServedShard, reason: LossReason): void {
+    this.dependencies.shards.markLost(states.type, slot, token, reason);
   }
 }
 

@@ -11,10 +11,10 @@ import { slotOf, slotsOf } from '../shards/slots.js';
 import type { OwnerToken, SnapshotStore } from '../snapshots/snapshot-store.js';
 import type { ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 import { RecentlyParsed } from './owned-entry.js';
-import { loadShards, OwnedStates, type StatesParts } from './owned-states.js';
+import { loadShards, OwnedStates, type OwnedStatesDependencies } from './owned-states.js';
 import type { ResourceHost } from './resource-host.js';
 
-export interface ResourceShardsParts {
+export interface ResourceShardsDependencies {
   readonly store: SnapshotStore;
   readonly shards: OwnedShards;
   readonly host: ResourceHost;
@@ -25,39 +25,39 @@ export interface ResourceShardsParts {
 }
 
 export class ResourceShards implements ShardServer {
-  readonly #states: StatesParts;
+  readonly #states: OwnedStatesDependencies;
   readonly #sharing = new WeakSet<ResourceCache>();
 
-  constructor(private readonly parts: ResourceShardsParts) {
+  constructor(private readonly dependencies: ResourceShardsDependencies) {
     const parsed = new RecentlyParsed(limits.parsedObjectsMax);
-    this.#states = { store: parts.store, parsed, view: (type) => this.#view(type) };
-    parts.kinds.onChange((type) => this.#redefined(type));
+    this.#states = { store: dependencies.store, parsed, view: (type) => this.#view(type) };
+    dependencies.kinds.onChange((type) => this.#updateDefinition(type));
   }
 
   /** The stored types. The list changes as CRDs are created and deleted. */
   get types(): readonly string[] {
-    return this.parts.kinds.stored.map(({ type }) => type);
+    return this.dependencies.kinds.stored.map(({ type }) => type);
   }
 
-  #redefined(type: string): void {
-    const definition = this.parts.kinds.byType(type);
+  #updateDefinition(type: string): void {
+    const definition = this.dependencies.kinds.byType(type);
     if (!definition) return;
     for (let slot = 0; slot < slotsOf(type); slot++) {
-      const states = this.parts.host.states(type, slot);
+      const states = this.dependencies.host.states(type, slot);
       if (states instanceof OwnedStates) states.definition = definition;
     }
   }
 
   async open(type: string, tokens: ReadonlyMap<number, OwnerToken>): Promise<void> {
-    const { store, host } = this.parts;
+    const { store, host } = this.dependencies;
     const slots = [...tokens.keys()];
     const asks = Map.groupBy(await store.asks(type, slots), ({ slot }) => slot);
-    const definition = this.parts.kinds.byType(type);
+    const definition = this.dependencies.kinds.byType(type);
     if (!definition) throw new Error(`${type} is no longer defined`);
     const loading = new Map<number, OwnedStates>();
     for (const [slot, token] of tokens) {
       // The shard was lost while the records were being read.
-      if (this.parts.shards.token(type, slot) !== token) continue;
+      if (this.dependencies.shards.token(type, slot) !== token) continue;
       const states = new OwnedStates(definition, this.#states);
       loading.set(slot, states);
       host.open(states, slot, token, asks.get(slot));
@@ -66,11 +66,11 @@ export class ResourceShards implements ShardServer {
   }
 
   drop(type: string, slot: number): void {
-    this.parts.host.drop(type, slot);
+    this.dependencies.host.drop(type, slot);
   }
 
   drain(type: string, slot: number): Promise<void> {
-    return this.parts.host.drain(type, slot);
+    return this.dependencies.host.drain(type, slot);
   }
 
   async #load(
@@ -79,16 +79,19 @@ export class ResourceShards implements ShardServer {
     tokens: ReadonlyMap<number, OwnerToken>,
   ): Promise<void> {
     try {
-      await loadShards(type, loading, this.parts.store);
+      await loadShards(type, loading, this.dependencies.store);
     } catch (error) {
-      this.parts.logger.warn({ type, error: (error as Error).message }, 'shards could not be loaded: claimed again');
-      for (const slot of loading.keys()) this.parts.shards.lost(type, slot, tokens.get(slot)!, 'unknown');
+      this.dependencies.logger.warn(
+        { type, error: (error as Error).message },
+        'shards could not be loaded: claimed again',
+      );
+      for (const slot of loading.keys()) this.dependencies.shards.markLost(type, slot, tokens.get(slot)!, 'unknown');
     }
   }
 
   /** Returns the type's cache if it is loaded. From the first call on, the actors' states share its entries. */
   #view(type: string): ResourceCache | undefined {
-    const view = this.parts.caches?.loaded(type);
+    const view = this.dependencies.caches?.loaded(type);
     if (view && !this.#sharing.has(view)) {
       this.#sharing.add(view);
       view.subscribe((changes) => {
@@ -100,7 +103,7 @@ export class ResourceShards implements ShardServer {
   }
 
   #statesOf(type: string, key: string): OwnedStates | undefined {
-    const states = this.parts.host.states(type, slotOf(type, key));
+    const states = this.dependencies.host.states(type, slotOf(type, key));
     return states instanceof OwnedStates ? states : undefined;
   }
 }

@@ -16,13 +16,13 @@ import type { ResourceCaches } from '../views/resource-cache.js';
 import type { ActorHost } from './actor-host.js';
 import type { ControllerHost } from './controller-host.js';
 import type { GroupCommit } from './group-commit.js';
-import { Heads } from './heads.js';
+import { HeadPublisher } from './head-publisher.js';
 import type { Markers } from './markers.js';
 import type { ResourceHost } from './resource-host.js';
 import { ResourceShards } from './resource-shards.js';
 
 /** The components that serve a host's shards. Admin reports read them too. */
-interface HostParts {
+interface HostComponents {
   readonly membership: HostMembership;
   readonly shards: OwnedShards;
   readonly commits: GroupCommit;
@@ -33,7 +33,7 @@ interface HostParts {
   readonly homes: Homes;
 }
 
-export interface StartedWith extends HostParts {
+export interface StartHostDependencies extends HostComponents {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly clock: Clock;
@@ -44,7 +44,7 @@ export interface StartedWith extends HostParts {
   readonly markers: Markers;
 }
 
-export interface RunningHost extends HostParts {
+export interface RunningHost extends HostComponents {
   readonly claims: ShardClaims;
   /** Hands all shards over to other hosts, then releases the lease. No request is lost. */
   leave(): Promise<void>;
@@ -54,24 +54,24 @@ export interface RunningHost extends HostParts {
  * Resolves once the host is running, which may be before it owns any shard. Rejects only for errors that a retry cannot
  * fix.
  */
-export async function startHost(parts: StartedWith): Promise<RunningHost> {
-  const { membership, shards, commits, resources, actors, controllers, homes } = parts;
-  const { bus, store, clock, logger, kinds, caches, markers } = parts;
+export async function startHost(dependencies: StartHostDependencies): Promise<RunningHost> {
+  const { membership, shards, commits, resources, actors, controllers, homes } = dependencies;
+  const { bus, store, clock, logger, kinds, caches, markers } = dependencies;
   const resourceShards = new ResourceShards({ store, shards, host: resources, logger, kinds, caches });
   const servers: readonly ShardServer[] = [resourceShards, actors, controllers];
   const claims = new ShardClaims({ store, bus, clock, logger, membership, shards, servers, homes });
-  kinds.onChange(() => claims.round());
+  kinds.onChange(() => claims.requestRound());
   const ownedTypes = () => resourceShards.types.filter((type) => shards.token(type, 0) !== undefined);
-  const heads = new Heads({ clock, store, bus, ownedTypes, onRaiseDue: () => claims.raise() });
+  const heads = new HeadPublisher({ clock, store, bus, ownedTypes, onRaiseDue: () => claims.raise() });
   claims.onServed((type, slots) => {
-    if (slots.includes(0) && resourceShards.types.includes(type)) void heads.claimed([type]);
+    if (slots.includes(0) && resourceShards.types.includes(type)) void heads.publishNow([type]);
   });
   await membership.start();
-  for (const part of [claims, heads, markers]) part.start();
+  for (const component of [claims, heads, markers]) component.start();
   const leave = async () => {
-    for (const part of [heads, markers]) part.stop();
+    for (const component of [heads, markers]) component.stop();
     await claims.leave();
-    for (const part of [actors, controllers]) part.stop();
+    for (const component of [actors, controllers]) component.stop();
     await membership.stop();
   };
   return { membership, shards, commits, resources, actors, controllers, homes, claims, leave };

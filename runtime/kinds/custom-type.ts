@@ -7,7 +7,7 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 export interface CustomType {
   /** The CRD. Its name is also the type's name. */
   readonly definition: CustomResourceDefinition;
-  /** One definition per version. The same instances are reused until `shape` changes. */
+  /** One definition per version. The same instances are reused until `fingerprint` changes. */
   readonly versions: readonly KindDefinition[];
   /** The storage version, which need not be served. */
   readonly stored: KindDefinition;
@@ -15,7 +15,7 @@ export interface CustomType {
   readonly served: readonly KindDefinition[];
   readonly isTerminating: boolean;
   /** A fingerprint of the CRD that changes whenever `versions` must be rebuilt. */
-  readonly shape: string;
+  readonly fingerprint: string;
 }
 
 /**
@@ -25,13 +25,20 @@ export interface CustomType {
 export function customTypeOf(definition: CustomResourceDefinition, before?: CustomType): CustomType {
   const { metadata, spec, status } = definition;
   const names = status?.acceptedNames?.kind ? status.acceptedNames : spec.names;
-  const shape = JSON.stringify([metadata.uid, metadata.generation, names]);
-  const versions = before?.shape === shape ? before.versions : customKinds(definition);
+  const fingerprint = JSON.stringify([metadata.uid, metadata.generation, names]);
+  const versions = before?.fingerprint === fingerprint ? before.versions : customKinds(definition);
   const isTerminating = metadata.deletionTimestamp !== undefined;
   const served = isEstablished(status) ? versions.filter((kind) => isServed(definition, kind.version)) : [];
   const isSame = versions === before?.versions && isTerminating === before.isTerminating;
   if (isSame && served.length === before.served.length) return before;
-  return { definition, versions, stored: versions.find((kind) => !kind.conversion)!, served, isTerminating, shape };
+  return {
+    definition,
+    versions,
+    stored: versions.find((kind) => !kind.conversion)!,
+    served,
+    isTerminating,
+    fingerprint,
+  };
 }
 
 const isServed = ({ spec }: CustomResourceDefinition, name: string): boolean =>

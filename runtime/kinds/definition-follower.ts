@@ -10,7 +10,7 @@ import type { KindCatalog } from './kind-catalog.js';
 
 const retryMs = 1_000;
 
-export interface FollowerParts {
+export interface CrdWatcherDependencies {
   readonly caches: ResourceCaches;
   readonly catalog: KindCatalog;
   readonly clock: Clock;
@@ -21,24 +21,24 @@ export class DefinitionFollower {
   #started: Promise<void> | undefined;
   #isStopped = false;
 
-  constructor(private readonly parts: FollowerParts) {}
+  constructor(private readonly dependencies: CrdWatcherDependencies) {}
 
   /** Resolves once the catalog has all existing custom types, retrying while the store is unavailable. Idempotent. */
   start(): Promise<void> {
-    this.#started ??= this.#follow();
+    this.#started ??= this.#watch();
     return this.#started;
   }
 
-  async #follow(): Promise<void> {
-    const { caches, clock } = this.parts;
+  async #watch(): Promise<void> {
+    const { caches, clock } = this.dependencies;
     for (; !this.#isStopped; await sleep(clock, retryMs)) {
       const cache = await caches.of(customResourceDefinition.type).catch(() => undefined);
       if (!cache) continue;
       cache.subscribe((changes) => {
         for (const { key, kind, entry } of changes)
-          if (kind !== 'marker') this.#learn(key, kind === 'deleted' ? undefined : entry?.object);
+          if (kind !== 'marker') this.#update(key, kind === 'deleted' ? undefined : entry?.object);
       });
-      for (const { key, object } of cache.list()) this.#learn(key, object);
+      for (const { key, object } of cache.list()) this.#update(key, object);
       return;
     }
   }
@@ -48,8 +48,8 @@ export class DefinitionFollower {
     this.#isStopped = true;
   }
 
-  #learn(type: string, definition: KubeObject | undefined): void {
-    const { catalog, logger } = this.parts;
+  #update(type: string, definition: KubeObject | undefined): void {
+    const { catalog, logger } = this.dependencies;
     try {
       catalog.learn(type, definition && customTypeOf(definition as CustomResourceDefinition, catalog.customType(type)));
     } catch (error) {

@@ -21,7 +21,7 @@ export type KindListener = (type: string, before: CustomType | undefined) => voi
 export class KindCatalog {
   readonly #custom = new Map<string, CustomType>();
   readonly #listeners = new Set<KindListener>();
-  readonly #ownTypes: ReadonlySet<string>;
+  readonly #builtInTypes: ReadonlySet<string>;
   #index: CatalogIndex | undefined;
   #groupVersions: readonly GroupVersion[] | undefined;
   #offered: (defined: ReadonlyMap<string, CustomType>) => readonly KindDefinition[] = () => [];
@@ -31,23 +31,23 @@ export class KindCatalog {
     private readonly builtIn: readonly KindDefinition[],
     private readonly hidden: readonly KindDefinition[] = [],
   ) {
-    this.#ownTypes = new Set([...builtIn, ...hidden].map(({ type }) => type));
+    this.#builtInTypes = new Set([...builtIn, ...hidden].map(({ type }) => type));
   }
 
   /** All served kinds, one per version: the built-in ones first, then the others by group and version preference. */
   get kinds(): readonly KindDefinition[] {
-    return this.#found.kinds;
+    return this.#currentIndex.kinds;
   }
 
   /** One kind for each type in the store. */
   get stored(): readonly KindDefinition[] {
-    return this.#found.stored;
+    return this.#currentIndex.stored;
   }
 
   /** The group versions that discovery lists, including those added by `offer`. */
   get groupVersions(): readonly GroupVersion[] {
-    const { kinds } = this.#found;
-    this.#groupVersions ??= versionsIn([...kinds, ...this.#offered(this.#custom)]);
+    const { kinds } = this.#currentIndex;
+    this.#groupVersions ??= groupByVersion([...kinds, ...this.#offered(this.#custom)]);
     return this.#groupVersions;
   }
 
@@ -58,22 +58,22 @@ export class KindCatalog {
 
   /** Returns the storage version of a type. */
   byType(type: string): KindDefinition | undefined {
-    return this.#found.byType.get(type);
+    return this.#currentIndex.byType.get(type);
   }
 
   /** Returns the storage version of a kind. Used to resolve owner references, which may name any version. */
   byGroupAndKind(group: string, kind: string): KindDefinition | undefined {
-    return this.#found.byKind.get(`${group}/${kind}`);
+    return this.#currentIndex.byKind.get(`${group}/${kind}`);
   }
 
   /** Returns all served versions of a type; none for a hidden type. */
   versionsOf(type: string): readonly KindDefinition[] {
-    return this.#found.kinds.filter((kind) => kind.type === type);
+    return this.#currentIndex.kinds.filter((kind) => kind.type === type);
   }
 
   /** Looks up a kind by the group, version and plural name in a URL. */
   byResource(group: string, version: string, plural: string): KindDefinition | undefined {
-    return this.#found.byPlural.get(apiVersionOf({ group, version }))?.get(plural);
+    return this.#currentIndex.byPlural.get(apiVersionOf({ group, version }))?.get(plural);
   }
 
   get customTypes(): ReadonlyMap<string, CustomType> {
@@ -87,7 +87,7 @@ export class KindCatalog {
   /** Adds or replaces a custom type, or removes it if `custom` is undefined. Built-in types cannot be replaced. */
   learn(type: string, custom: CustomType | undefined): void {
     const before = this.#custom.get(type);
-    if (this.#ownTypes.has(type) || before === custom) return;
+    if (this.#builtInTypes.has(type) || before === custom) return;
     if (custom) this.#custom.set(type, custom);
     else this.#custom.delete(type);
     this.#index = undefined;
@@ -102,8 +102,8 @@ export class KindCatalog {
   }
 
   /** The index is rebuilt lazily, because many CRDs may arrive at once. */
-  get #found(): CatalogIndex {
-    this.#index ??= indexOf(this.builtIn, this.hidden, [...this.#custom.values()]);
+  get #currentIndex(): CatalogIndex {
+    this.#index ??= buildIndex(this.builtIn, this.hidden, [...this.#custom.values()]);
     return this.#index;
   }
 }
@@ -118,24 +118,24 @@ interface CatalogIndex {
   readonly byPlural: ReadonlyMap<string, ReadonlyMap<string, KindDefinition>>;
 }
 
-const versionsIn = (kinds: readonly KindDefinition[]): readonly GroupVersion[] =>
+const groupByVersion = (kinds: readonly KindDefinition[]): readonly GroupVersion[] =>
   Array.from(Map.groupBy(kinds, apiVersionOf).values(), (all) => ({
     group: all[0]!.group,
     version: all[0]!.version,
     kinds: all,
   }));
 
-function indexOf(
+function buildIndex(
   builtIn: readonly KindDefinition[],
   hidden: readonly KindDefinition[],
   custom: readonly CustomType[],
 ): CatalogIndex {
-  const served = custom.flatMap((type) => type.served).sort(inOrder);
+  const served = custom.flatMap((type) => type.served).sort(compareKinds);
   const kinds = [...builtIn, ...served];
   const stored = [
     ...builtIn.filter((kind) => kind.stored && !kind.conversion),
     ...hidden,
-    ...custom.map((type) => type.stored).sort(inOrder),
+    ...custom.map((type) => type.stored).sort(compareKinds),
   ];
   const groups = Map.groupBy(kinds, apiVersionOf);
   const byType = new Map([...builtIn.filter((kind) => !kind.conversion), ...stored].map((kind) => [kind.type, kind]));
@@ -148,7 +148,7 @@ function indexOf(
   };
 }
 
-const inOrder = (a: KindDefinition, b: KindDefinition): number =>
+const compareKinds = (a: KindDefinition, b: KindDefinition): number =>
   compare(a.group, b.group) || byPreference(a.version, b.version) || compare(a.plural, b.plural);
 
 const compare = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

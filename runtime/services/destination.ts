@@ -38,13 +38,13 @@ export async function connectTo(bus: Pick<Bus, 'openStream'>, to: Destination): 
 function dial(host: string, port: number): Promise<Socket> {
   return new Promise((resolve, reject) => {
     const socket = connect({ host, port });
-    const late = AbortSignal.timeout(CONNECT_MS);
-    const giveUp = () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`));
-    late.addEventListener('abort', giveUp);
+    const timeout = AbortSignal.timeout(CONNECT_MS);
+    const onTimeout = () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`));
+    timeout.addEventListener('abort', onTimeout);
     socket.once('error', reject);
-    socket.once('close', () => late.removeEventListener('abort', giveUp));
+    socket.once('close', () => timeout.removeEventListener('abort', onTimeout));
     socket.once('connect', () => {
-      late.removeEventListener('abort', giveUp);
+      timeout.removeEventListener('abort', onTimeout);
       socket.off('error', reject);
       resolve(socket);
     });

@@ -18,7 +18,7 @@ export interface Endpoint {
   readonly pod: CacheEntry | undefined;
 }
 
-export interface ServicePlace {
+export interface ServiceReference {
   readonly namespace: string;
   readonly name: string;
   readonly port: number;
@@ -44,7 +44,7 @@ export async function endpointsOf(service: Service, port: ServicePort, cacheOf: 
   const { namespace = '', name } = service.metadata;
   const [pods, all] = [await cacheOf('pods'), await cacheOf(SLICES)];
   const slices = all.list(namespace).filter(({ labels }) => labels?.['kubernetes.io/service-name'] === name);
-  if (slices.length === 0) return selectedBy(service, port, pods);
+  if (slices.length === 0) return selectPodEndpoints(service, port, pods);
   return slices.flatMap(({ object }) => {
     const { endpoints = [], ports } = object as EndpointSlice;
     const number = ports?.find((candidate) => (candidate.name ?? '') === (port.name ?? ''))?.port;
@@ -57,7 +57,7 @@ export async function endpointsOf(service: Service, port: ServicePort, cacheOf: 
   });
 }
 
-function selectedBy({ metadata, spec }: Service, port: ServicePort, pods: ResourceCache): Endpoint[] {
+function selectPodEndpoints({ metadata, spec }: Service, port: ServicePort, pods: ResourceCache): Endpoint[] {
   const selector = Object.entries(spec?.selector ?? {});
   if (selector.length === 0) return [];
   return pods.list(metadata.namespace).flatMap((pod) => {
@@ -77,13 +77,14 @@ export function podPort({ object, namespace = '', name, uid }: CacheEntry, port:
 }
 
 /** Resolves a Service to one randomly chosen endpoint. Throws an Error that says what is missing. */
-export const wayTo = async (...asked: Parameters<typeof waysTo>): Promise<Destination> => (await waysTo(...asked))[0];
+export const resolveEndpoint = async (...args: Parameters<typeof waysTo>): Promise<Destination> =>
+  (await waysTo(...args))[0];
 
 /**
  * Resolves a Service to all its ready endpoints, starting at a random one. Throws an Error that says what is missing.
  */
 export async function waysTo(
-  { namespace, name, port }: ServicePlace,
+  { namespace, name, port }: ServiceReference,
   caches: ResourceCaches,
   random: Pick<Random, 'next'>,
 ): Promise<readonly [Destination, ...Destination[]]> {
@@ -94,9 +95,9 @@ export async function waysTo(
   const served = spec?.ports?.find((one) => one.port === port);
   if (!served) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
   const endpoints = await endpointsOf(service, served, (type) => caches.of(type));
-  const ways = endpoints.flatMap((one) => (one.pod ? (podPort(one.pod, one.port) ?? []) : one));
-  const chosen = Math.floor(random.next() * ways.length);
-  const [way, ...others] = [...ways.slice(chosen), ...ways.slice(0, chosen)];
-  if (!way) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
-  return [way, ...others];
+  const destinations = endpoints.flatMap((one) => (one.pod ? (podPort(one.pod, one.port) ?? []) : one));
+  const chosen = Math.floor(random.next() * destinations.length);
+  const [first, ...others] = [...destinations.slice(chosen), ...destinations.slice(0, chosen)];
+  if (!first) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
+  return [first, ...others];
 }

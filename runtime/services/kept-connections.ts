@@ -9,11 +9,11 @@ import { webhookConnections as limits } from '../../schemas/limits.js';
 interface Idle {
   readonly socket: Socket;
   /** Removes the connection from the pool without closing it. */
-  readonly leave: () => void;
+  readonly remove: () => void;
 }
 
 /** Any of these events on an idle connection means that the server is closing it or is misbehaving. */
-const ENDS = ['data', 'end', 'error', 'close'];
+const CLOSING_EVENTS = ['data', 'end', 'error', 'close'];
 
 export class KeptConnections {
   readonly #idle = new Map<string, Idle[]>();
@@ -21,7 +21,7 @@ export class KeptConnections {
   /** Takes the most recently used connection, which the server is least likely to be closing. */
   take(key: string): Duplex | undefined {
     const idle = this.#idle.get(key)?.at(-1);
-    idle?.leave();
+    idle?.remove();
     return idle?.socket;
   }
 
@@ -29,21 +29,21 @@ export class KeptConnections {
   keep(key: string, socket: Duplex): void {
     const all = this.#idle.get(key) ?? [];
     if (!(socket instanceof Socket) || !socket.writable || all.length >= limits.idleMax) return void socket.destroy();
-    const late = AbortSignal.timeout(limits.idleMs);
-    const leave = () => {
-      late.removeEventListener('abort', close);
-      for (const event of ENDS) socket.off(event, close);
+    const idleTimeout = AbortSignal.timeout(limits.idleMs);
+    const remove = () => {
+      idleTimeout.removeEventListener('abort', close);
+      for (const event of CLOSING_EVENTS) socket.off(event, close);
       socket.ref();
       all.splice(all.indexOf(idle), 1);
       if (all.length === 0) this.#idle.delete(key);
     };
     const close = () => {
-      leave();
+      remove();
       socket.destroy();
     };
-    const idle = { socket, leave };
-    late.addEventListener('abort', close);
-    for (const event of ENDS) socket.on(event, close);
+    const idle = { socket, remove };
+    idleTimeout.addEventListener('abort', close);
+    for (const event of CLOSING_EVENTS) socket.on(event, close);
     socket.unref();
     all.push(idle);
     this.#idle.set(key, all);

@@ -4,28 +4,28 @@
  */
 export interface HostLeases {
   /** Creates the lease of a new incarnation. Rejects if the incarnation was used before. */
-  begin(incarnation: string, ttlMs: number): Promise<void>;
+  acquire(incarnation: string, ttlMs: number): Promise<void>;
 
   /** Extends the lease. Returns false if it has expired, which is permanent. Rejects if the store does not reply. */
   renew(incarnation: string, ttlMs: number): Promise<boolean>;
 
   /** Releases the lease before it expires. Idempotent. */
-  end(incarnation: string): Promise<void>;
+  release(incarnation: string): Promise<void>;
 
   /** Returns the incarnations that hold a lease, in no particular order. */
-  living(): Promise<readonly string[]>;
+  listLive(): Promise<readonly string[]>;
 
   /**
    * Records for `forMs` that this host is cut off from the bus; the store is its only way to inform the other hosts.
    * The host repeats the call while that lasts.
    */
-  noteDeaf(incarnation: string, forMs: number): Promise<void>;
+  markDisconnected(incarnation: string, forMs: number): Promise<void>;
 
   /**
    * Returns the incarnations recorded as cut off from the bus, in no particular order, whether or not they hold a
    * lease.
    */
-  deaf(): Promise<readonly string[]>;
+  listDisconnected(): Promise<readonly string[]>;
 }
 
 /**

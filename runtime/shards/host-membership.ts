@@ -13,10 +13,10 @@ import type { Announced, HostMessage } from '../../schemas/messages/hosts.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
-import { BusEcho } from './bus-echo.js';
+import { BusProbe } from './bus-probe.js';
 import { type HostLeases, hostOf, incarnationOf } from './host-leases.js';
 
-export interface MembershipParts {
+export interface HostMembershipDependencies {
   readonly leases: HostLeases;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -31,24 +31,24 @@ export class HostMembership {
   /** When the last successful renewal was sent, by the local monotonic clock. */
   #renewedMs = Number.NEGATIVE_INFINITY;
   #incarnations: readonly string[] = [];
-  #living: ReadonlySet<string> = new Set();
+  #liveHosts: ReadonlySet<string> = new Set();
   /** By host: when its lease or its announcement was last seen. */
   readonly #seenMs = new Map<string, number>();
   readonly #announced = new Map<string, Announced & { readonly atMs: number }>();
-  readonly #onEnded: (() => void)[] = [];
+  readonly #onLeaseLost: (() => void)[] = [];
   readonly #onRound: (() => void)[] = [];
-  readonly #onStoreBack: (() => void)[] = [];
+  readonly #onStoreRecovered: (() => void)[] = [];
   #isBusy = false;
   #isLeaving = false;
   #isStopped = false;
   #timer: Timer | undefined;
-  #look: Timer | undefined;
+  #pollTimer: Timer | undefined;
   #subscription: Subscription | undefined;
-  #lost = 0;
+  #leasesLost = 0;
   #storeFailed = false;
-  readonly #echo: BusEcho;
+  readonly #busProbe: BusProbe;
   /** The number of consecutive renewals at which the bus was unreachable. */
-  #deafRenewals = 0;
+  #disconnectedRenewals = 0;
   /** The lease was released because the bus is unreachable. A new one is acquired after reconnecting. */
   #isWithdrawn = false;
   /** The number of shards that this host is waiting to take over from live owners. It is announced to the others. */
@@ -56,12 +56,12 @@ export class HostMembership {
   /** The highest store generation that this host has seen, directly or in another host's announcement. */
   seenGeneration = 0;
 
-  constructor(private readonly parts: MembershipParts) {
-    this.#echo = new BusEcho(parts.bus, parts.clock);
+  constructor(private readonly dependencies: HostMembershipDependencies) {
+    this.#busProbe = new BusProbe(dependencies.bus, dependencies.clock);
   }
 
   get host(): string {
-    return this.parts.host;
+    return this.dependencies.host;
   }
 
   /** The current incarnation. It changes after a lease is lost, and is empty while there is no lease. */
@@ -71,7 +71,7 @@ export class HostMembership {
 
   /** How many times the lease expired while this process was running. */
   get leasesLost(): number {
-    return this.#lost;
+    return this.#leasesLost;
   }
 
   get isLeaving(): boolean {
@@ -80,31 +80,31 @@ export class HostMembership {
 
   /** Whether the lease is certainly still valid. If not, the host must neither send nor answer requests. */
   mayAct(): boolean {
-    return this.parts.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;
+    return this.dependencies.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;
   }
 
   /** Returns the hosts that are eligible for shards: those that hold a lease and are not leaving. */
-  ranked(): string[] {
-    return [...this.#living].filter((host) => !this.#leaves(host));
+  eligibleHosts(): string[] {
+    return [...this.#liveHosts].filter((host) => !this.#isHostLeaving(host));
   }
 
   /** Returns the hosts that were alive in the last minute and are not leaving. */
-  seen(): string[] {
-    const sinceMs = this.parts.clock.monotonic() - limits.seenMs;
+  recentHosts(): string[] {
+    const sinceMs = this.dependencies.clock.monotonic() - limits.seenMs;
     for (const [host, atMs] of this.#seenMs) if (atMs < sinceMs) this.#seenMs.delete(host);
-    return [...this.#seenMs.keys()].filter((host) => !this.#leaves(host));
+    return [...this.#seenMs.keys()].filter((host) => !this.#isHostLeaving(host));
   }
 
   /** Returns the other hosts that last announced that they are waiting for shard handovers. */
-  movers(): string[] {
+  hostsAwaitingShards(): string[] {
     return [...this.#announced.values()]
-      .filter(({ host, moving }) => moving > 0 && host !== this.host && this.#living.has(host))
+      .filter(({ host, moving }) => moving > 0 && host !== this.host && this.#liveHosts.has(host))
       .map(({ host }) => host);
   }
 
   /** Calls `listener` when the lease is lost or withdrawn, before the next incarnation starts. */
-  onEnded(listener: () => void): void {
-    this.#onEnded.push(listener);
+  onLeaseLost(listener: () => void): void {
+    this.#onLeaseLost.push(listener);
   }
 
   /** Calls `listener` after each renewal attempt, and when another host's lease is found to have expired. */
@@ -113,13 +113,15 @@ export class HostMembership {
   }
 
   /** Calls `listener` when the store becomes available again after a failure. */
-  onStoreBack(listener: () => void): void {
-    this.#onStoreBack.push(listener);
+  onStoreRecovered(listener: () => void): void {
+    this.#onStoreRecovered.push(listener);
   }
 
   /** Resolves after the first attempt to acquire a lease. A failed attempt is retried in the background. */
   async start(): Promise<void> {
-    this.#subscription = this.parts.bus.subscribe(hostsSubject, (message) => this.#hear(message as HostMessage));
+    this.#subscription = this.dependencies.bus.subscribe(hostsSubject, (message) =>
+      this.#handleMessage(message as HostMessage),
+    );
     await this.#tick();
   }
 
@@ -133,20 +135,20 @@ export class HostMembership {
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#timer?.cancel();
-    this.#look?.cancel();
+    this.#pollTimer?.cancel();
     this.#subscription?.end();
     this.#renewedMs = Number.NEGATIVE_INFINITY;
     // If this fails, the lease expires anyway.
-    if (this.#incarnation !== '') await this.parts.leases.end(this.#incarnation).catch(() => {});
+    if (this.#incarnation !== '') await this.dependencies.leases.release(this.#incarnation).catch(() => {});
   }
 
-  #leaves(host: string): boolean {
+  #isHostLeaving(host: string): boolean {
     return host === this.host ? this.#isLeaving : (this.#announced.get(host)?.isLeaving ?? false);
   }
 
-  #hear(message: HostMessage): void {
+  #handleMessage(message: HostMessage): void {
     if (message.kind !== 'announced' || message.host === this.host) return;
-    const atMs = this.parts.clock.monotonic();
+    const atMs = this.dependencies.clock.monotonic();
     this.#announced.set(message.host, { ...message, atMs });
     this.seenGeneration = Math.max(this.seenGeneration, message.storeGeneration);
     if (!message.isLeaving) this.#seenMs.set(message.host, atMs);
@@ -154,138 +156,145 @@ export class HostMembership {
 
   async #tick(): Promise<void> {
     if (this.#isStopped) return;
-    this.#tickIn(limits.renewIntervalMs);
-    void this.#echo.listen();
-    if (this.#isBusy) return void this.#prolong();
+    this.#scheduleTick(limits.renewIntervalMs);
+    void this.#busProbe.probe();
+    if (this.#isBusy) return void this.#renewWhileBusy();
     this.#isBusy = true;
     try {
       if (this.#incarnation !== '') await this.#renew();
-      else if (!this.#isWithdrawn || !this.#echo.isDeaf) await this.#begin();
-      this.#note(await this.parts.leases.living());
-      await this.#judgeHearing();
-      if (this.#storeFailed) for (const listener of this.#onStoreBack) listener();
+      else if (!this.#isWithdrawn || !this.#busProbe.isDisconnected) await this.#acquireLease();
+      this.#recordLeases(await this.dependencies.leases.listLive());
+      await this.#checkBusConnectivity();
+      if (this.#storeFailed) for (const listener of this.#onStoreRecovered) listener();
       this.#storeFailed = false;
     } catch (error) {
       if (!this.#storeFailed)
-        this.parts.logger.warn({ host: this.host, error: (error as Error).message }, 'the host lease is not renewed');
+        this.dependencies.logger.warn(
+          { host: this.host, error: (error as Error).message },
+          'the host lease is not renewed',
+        );
       this.#storeFailed = true;
-      this.#tickIn(limits.lookIntervalMs);
+      this.#scheduleTick(limits.lookIntervalMs);
     } finally {
       this.#isBusy = false;
     }
     if (this.#isStopped) return;
     this.announce();
     for (const listener of this.#onRound) listener();
-    this.#lookOut();
+    this.#schedulePoll();
   }
 
-  #tickIn(ms: number): void {
+  #scheduleTick(ms: number): void {
     this.#timer?.cancel();
-    if (!this.#isStopped) this.#timer = this.parts.clock.after(ms, () => void this.#tick());
+    if (!this.#isStopped) this.#timer = this.dependencies.clock.after(ms, () => void this.#tick());
   }
 
   /**
    * Sends an extra renewal while the previous tick is still waiting for the store, so that load alone does not cost
    * this host its shards.
    */
-  async #prolong(): Promise<void> {
+  async #renewWhileBusy(): Promise<void> {
     const incarnation = this.#incarnation;
     if (incarnation === '') return;
-    const sentMs = this.parts.clock.monotonic();
-    const isOurs = await this.parts.leases.renew(incarnation, limits.leaseTtlMs).catch(() => false);
-    if (isOurs && incarnation === this.#incarnation) this.#renewedMs = Math.max(this.#renewedMs, sentMs);
+    const sentMs = this.dependencies.clock.monotonic();
+    const isRenewed = await this.dependencies.leases.renew(incarnation, limits.leaseTtlMs).catch(() => false);
+    if (isRenewed && incarnation === this.#incarnation) this.#renewedMs = Math.max(this.#renewedMs, sentMs);
   }
 
   /**
    * Polls the leases while a host has stopped announcing itself and may have died, so that its shards can be claimed
    * before this host's next renewal.
    */
-  #lookOut(): void {
-    this.#look?.cancel();
+  #schedulePoll(): void {
+    this.#pollTimer?.cancel();
     if (this.#isStopped || !this.#incarnations.some((incarnation) => this.#isSilent(incarnation))) return;
-    this.#look = this.parts.clock.after(limits.lookIntervalMs, () => void this.#lookAgain());
+    this.#pollTimer = this.dependencies.clock.after(limits.lookIntervalMs, () => void this.#pollLeases());
   }
 
   #isSilent(incarnation: string): boolean {
     if (incarnation === this.#incarnation) return false;
     const announced = this.#announced.get(hostOf(incarnation));
-    const isHeard = announced?.incarnation === incarnation;
-    return !isHeard || this.parts.clock.monotonic() - announced.atMs > limits.renewIntervalMs + limits.lookIntervalMs;
+    const hasAnnounced = announced?.incarnation === incarnation;
+    return (
+      !hasAnnounced ||
+      this.dependencies.clock.monotonic() - announced.atMs > limits.renewIntervalMs + limits.lookIntervalMs
+    );
   }
 
-  async #lookAgain(): Promise<void> {
+  async #pollLeases(): Promise<void> {
     if (this.#isBusy || !this.mayAct()) return; // The next renewal checks the leases.
-    const living = await this.parts.leases.living().catch(() => undefined);
+    const living = await this.dependencies.leases.listLive().catch(() => undefined);
     if (this.#isStopped || living === undefined) return;
-    const hasEnded = this.#incarnations.some((incarnation) => !living.includes(incarnation));
-    this.#note(living);
-    if (hasEnded) for (const listener of this.#onRound) listener();
-    this.#lookOut();
+    const hasExpired = this.#incarnations.some((incarnation) => !living.includes(incarnation));
+    this.#recordLeases(living);
+    if (hasExpired) for (const listener of this.#onRound) listener();
+    this.#schedulePoll();
   }
 
-  async #begin(): Promise<void> {
-    const incarnation = incarnationOf(this.host, Buffer.from(this.parts.random.bytes(8)).toString('hex'));
-    const sentMs = this.parts.clock.monotonic();
-    await this.parts.leases.begin(incarnation, limits.leaseTtlMs);
+  async #acquireLease(): Promise<void> {
+    const incarnation = incarnationOf(this.host, Buffer.from(this.dependencies.random.bytes(8)).toString('hex'));
+    const sentMs = this.dependencies.clock.monotonic();
+    await this.dependencies.leases.acquire(incarnation, limits.leaseTtlMs);
     if (this.#isStopped) {
-      await this.parts.leases.end(incarnation);
+      await this.dependencies.leases.release(incarnation);
       return;
     }
     this.#incarnation = incarnation;
     this.#renewedMs = sentMs;
     this.#isWithdrawn = false;
-    this.#deafRenewals = 0;
+    this.#disconnectedRenewals = 0;
   }
 
   /** Records in the store that this host is cut off from the bus, and withdraws it if another host is not. */
-  async #judgeHearing(): Promise<void> {
-    if (!this.#echo.isDeaf || this.#incarnation === '' || this.#isLeaving) {
-      this.#deafRenewals = 0;
+  async #checkBusConnectivity(): Promise<void> {
+    if (!this.#busProbe.isDisconnected || this.#incarnation === '' || this.#isLeaving) {
+      this.#disconnectedRenewals = 0;
       return;
     }
-    const { leases } = this.parts;
-    await leases.noteDeaf(this.#incarnation, 2 * limits.leaseTtlMs);
-    if (++this.#deafRenewals < limits.deafRenewals) return;
-    const deaf = await leases.deaf();
-    const isHearing = (incarnation: string) => incarnation !== this.#incarnation && !deaf.includes(incarnation);
-    if (this.#echo.isDeaf && this.#incarnations.some(isHearing)) await this.#withdraw();
+    const { leases } = this.dependencies;
+    await leases.markDisconnected(this.#incarnation, 2 * limits.leaseTtlMs);
+    if (++this.#disconnectedRenewals < limits.deafRenewals) return;
+    const disconnected = await leases.listDisconnected();
+    const isConnectedPeer = (incarnation: string) =>
+      incarnation !== this.#incarnation && !disconnected.includes(incarnation);
+    if (this.#busProbe.isDisconnected && this.#incarnations.some(isConnectedPeer)) await this.#withdraw();
   }
 
   async #withdraw(): Promise<void> {
     const incarnation = this.#incarnation;
     this.#isWithdrawn = true;
-    this.parts.logger.warn(
+    this.dependencies.logger.warn(
       { host: this.host },
       'the host lease is given up, since the bus is out of reach for us alone',
     );
     this.#drop();
-    await this.parts.leases.end(incarnation).catch(() => {}); // If this fails, the lease expires anyway.
+    await this.dependencies.leases.release(incarnation).catch(() => {}); // If this fails, the lease expires anyway.
   }
 
   #drop(): void {
     this.#incarnation = '';
     this.#renewedMs = Number.NEGATIVE_INFINITY;
-    for (const listener of this.#onEnded) listener();
+    for (const listener of this.#onLeaseLost) listener();
   }
 
   async #renew(): Promise<void> {
-    const sentMs = this.parts.clock.monotonic();
-    if (await this.parts.leases.renew(this.#incarnation, limits.leaseTtlMs)) {
+    const sentMs = this.dependencies.clock.monotonic();
+    if (await this.dependencies.leases.renew(this.#incarnation, limits.leaseTtlMs)) {
       this.#renewedMs = Math.max(this.#renewedMs, sentMs);
       return;
     }
     if (this.#isStopped) return;
-    this.#lost++;
-    this.parts.logger.warn({ host: this.host }, 'the host lease has ended: all shards are dropped');
+    this.#leasesLost++;
+    this.dependencies.logger.warn({ host: this.host }, 'the host lease has ended: all shards are dropped');
     this.#drop();
-    await this.#begin();
+    await this.#acquireLease();
   }
 
-  #note(incarnations: readonly string[]): void {
-    const nowMs = this.parts.clock.monotonic();
+  #recordLeases(incarnations: readonly string[]): void {
+    const nowMs = this.dependencies.clock.monotonic();
     this.#incarnations = incarnations;
-    this.#living = new Set(incarnations.map(hostOf));
-    for (const host of this.#living) this.#seenMs.set(host, nowMs);
+    this.#liveHosts = new Set(incarnations.map(hostOf));
+    for (const host of this.#liveHosts) this.#seenMs.set(host, nowMs);
     // Expire old announcements. Otherwise a host that left and came back could stay marked as leaving forever.
     for (const [host, { atMs }] of this.#announced) if (nowMs - atMs > limits.leaseTtlMs) this.#announced.delete(host);
   }
@@ -302,6 +311,6 @@ export class HostMembership {
       moving,
       storeGeneration,
     };
-    this.parts.bus.publish(hostsSubject, message);
+    this.dependencies.bus.publish(hostsSubject, message);
   }
 }

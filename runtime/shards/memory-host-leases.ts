@@ -7,41 +7,41 @@ import type { HostLeases } from './host-leases.js';
 
 export class MemoryHostLeases implements HostLeases {
   /** Expiry times by incarnation. Expired entries are kept, so that an incarnation cannot be reused. */
-  readonly #endsMs = new Map<string, number>();
+  readonly #expiresMs = new Map<string, number>();
 
-  readonly #deafUntilMs = new Map<string, number>();
+  readonly #disconnectedUntilMs = new Map<string, number>();
 
   constructor(private readonly clock: Clock) {}
 
-  async begin(incarnation: string, ttlMs: number): Promise<void> {
-    if (this.#endsMs.has(incarnation)) throw new Error(`the incarnation ${incarnation} has been used`);
-    this.#endsMs.set(incarnation, this.clock.monotonic() + ttlMs);
+  async acquire(incarnation: string, ttlMs: number): Promise<void> {
+    if (this.#expiresMs.has(incarnation)) throw new Error(`the incarnation ${incarnation} has been used`);
+    this.#expiresMs.set(incarnation, this.clock.monotonic() + ttlMs);
   }
 
   async renew(incarnation: string, ttlMs: number): Promise<boolean> {
     if (!this.isLiving(incarnation)) return false;
-    this.#endsMs.set(incarnation, this.clock.monotonic() + ttlMs);
+    this.#expiresMs.set(incarnation, this.clock.monotonic() + ttlMs);
     return true;
   }
 
-  async end(incarnation: string): Promise<void> {
-    this.#endsMs.set(incarnation, Number.NEGATIVE_INFINITY);
+  async release(incarnation: string): Promise<void> {
+    this.#expiresMs.set(incarnation, Number.NEGATIVE_INFINITY);
   }
 
-  async living(): Promise<readonly string[]> {
-    return [...this.#endsMs.keys()].filter((incarnation) => this.isLiving(incarnation));
+  async listLive(): Promise<readonly string[]> {
+    return [...this.#expiresMs.keys()].filter((incarnation) => this.isLiving(incarnation));
   }
 
-  async noteDeaf(incarnation: string, forMs: number): Promise<void> {
-    this.#deafUntilMs.set(incarnation, this.clock.monotonic() + forMs);
+  async markDisconnected(incarnation: string, forMs: number): Promise<void> {
+    this.#disconnectedUntilMs.set(incarnation, this.clock.monotonic() + forMs);
   }
 
-  async deaf(): Promise<readonly string[]> {
+  async listDisconnected(): Promise<readonly string[]> {
     const nowMs = this.clock.monotonic();
-    return [...this.#deafUntilMs].filter(([, untilMs]) => untilMs > nowMs).map(([incarnation]) => incarnation);
+    return [...this.#disconnectedUntilMs].filter(([, untilMs]) => untilMs > nowMs).map(([incarnation]) => incarnation);
   }
 
   isLiving(incarnation: string): boolean {
-    return (this.#endsMs.get(incarnation) ?? Number.NEGATIVE_INFINITY) > this.clock.monotonic();
+    return (this.#expiresMs.get(incarnation) ?? Number.NEGATIVE_INFINITY) > this.clock.monotonic();
   }
 }

@@ -39,10 +39,10 @@ export class OwnedShards {
 
   async #claim(type: string): Promise<void> {
     const slots = Array.from({ length: slotsOf(type) }, (_, slot) => slot);
-    for (const [slot, token] of await this.store.claim(type, slots, this.incarnation)) this.granted(type, slot, token);
+    for (const [slot, token] of await this.store.claim(type, slots, this.incarnation)) this.add(type, slot, token);
   }
 
-  granted(type: string, slot: number, token: OwnerToken): void {
+  add(type: string, slot: number, token: OwnerToken): void {
     let tokens = this.#tokens.get(type);
     if (!tokens) this.#tokens.set(type, (tokens = []));
     tokens[slot] = token;
@@ -56,19 +56,19 @@ export class OwnedShards {
    * Reports that `token` is or may be invalid, so that later requests for the shard must find its owner again. Has no
    * effect if the shard was claimed again with a newer token.
    */
-  lost(type: string, slot: number, token: OwnerToken, reason: LossReason): void {
+  markLost(type: string, slot: number, token: OwnerToken, reason: LossReason): void {
     if (!sameToken(this.token(type, slot), token)) return;
     this.#tokens.get(type)![slot] = undefined;
     for (const listener of this.#listeners) listener(type, slot, reason);
   }
 
   /** Reports every shard as lost, for example because the lease expired. */
-  lostAll(reason: LossReason): void {
-    for (const [type, slot, token] of this.all()) this.lost(type, slot, token, reason);
+  markAllLost(reason: LossReason): void {
+    for (const [type, slot, token] of this.all()) this.markLost(type, slot, token, reason);
   }
 
   /** Forgets a shard that was released deliberately, without notifying listeners. */
-  released(type: string, slot: number): void {
+  remove(type: string, slot: number): void {
     const tokens = this.#tokens.get(type);
     if (tokens) tokens[slot] = undefined;
   }

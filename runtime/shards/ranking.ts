@@ -14,7 +14,7 @@ export const podsHome = 'followers of pods';
 /** Maps a shard (`type#slot`) to its home, if it has one. Shards with the same home are placed on the same host. */
 export type Homes = ReadonlyMap<string, string>;
 
-interface Housed {
+interface HomeDeclaration {
   readonly type: string;
   /** Homes by actor name. */
   readonly homes?: Readonly<Record<string, string>>;
@@ -22,7 +22,7 @@ interface Housed {
 
 /** Collects the homes that actors and controllers declare. */
 export function homesOf(
-  actors: Iterable<Housed>,
+  actors: Iterable<HomeDeclaration>,
   controllers: Iterable<{ readonly name: string; readonly home?: string | undefined }>,
 ): Homes {
   const homes = new Map<string, string>();

@@ -22,7 +22,7 @@ const REMEMBERED_MS = 600_000;
  * KEYS[1]: the cluster's tag. ARGV: incarnation, TTL, how long used incarnations are remembered (ms). Returns 0 if the
  * incarnation was used before.
  */
-const BEGIN = redisScript(
+const ACQUIRE = redisScript(
   'begin-lease',
   'frees',
   `
@@ -40,7 +40,7 @@ return 1
 );
 
 /** KEYS[1]: the cluster's tag. ARGV: a key prefix. Returns the incarnations that have a key with that prefix. */
-const THOSE_WITH = redisScript(
+const HOSTS_WITH_KEY = redisScript(
   'hosts-with',
   'reads',
   `
@@ -53,7 +53,7 @@ return found
 );
 
 /** KEYS[1]: the cluster's tag. ARGV: incarnation, TTL (ms). Allowed above maxmemory, because the key expires. */
-const NOTE_DEAF = redisScript(
+const MARK_DISCONNECTED = redisScript(
   'note-deaf',
   'frees',
   `
@@ -79,28 +79,28 @@ export class RedisHostLeases implements HostLeases {
     const link = await RedisLink.open({
       answerMaxMs: ANSWER_MAX_MS,
       ...options,
-      scripts: [BEGIN, THOSE_WITH, NOTE_DEAF],
+      scripts: [ACQUIRE, HOSTS_WITH_KEY, MARK_DISCONNECTED],
       name,
     });
     return new RedisHostLeases(link, options.cluster, options.clock);
   }
 
-  async begin(incarnation: string, ttlMs: number): Promise<void> {
-    const [begun] = await this.link.run(BEGIN, clusterTag(this.cluster), [incarnation, ttlMs, REMEMBERED_MS]);
-    if (begun !== 1) throw new Error(`the incarnation ${incarnation} has been used`);
+  async acquire(incarnation: string, ttlMs: number): Promise<void> {
+    const [acquired] = await this.link.run(ACQUIRE, clusterTag(this.cluster), [incarnation, ttlMs, REMEMBERED_MS]);
+    if (acquired !== 1) throw new Error(`the incarnation ${incarnation} has been used`);
     this.#leaseMaxMs = Math.max(this.#leaseMaxMs, 2 * ttlMs);
   }
 
   async renew(incarnation: string, ttlMs: number): Promise<boolean> {
-    return (await this.link.promptly('PEXPIRE', leaseKey(this.cluster, incarnation), ttlMs)) === 1;
+    return (await this.link.callWithFailoverCheck('PEXPIRE', leaseKey(this.cluster, incarnation), ttlMs)) === 1;
   }
 
-  async end(incarnation: string): Promise<void> {
+  async release(incarnation: string): Promise<void> {
     await this.link.call('DEL', leaseKey(this.cluster, incarnation));
   }
 
-  async living(): Promise<readonly string[]> {
-    const living = await this.#thoseWith(':lease:');
+  async listLive(): Promise<readonly string[]> {
+    const living = await this.#listHostsWithKey(':lease:');
     this.#capLeases(living);
     return living;
   }
@@ -118,16 +118,16 @@ export class RedisHostLeases implements HostLeases {
       this.link.call('PEXPIRE', leaseKey(this.cluster, incarnation), this.#leaseMaxMs, 'LT').catch(() => {});
   }
 
-  async noteDeaf(incarnation: string, forMs: number): Promise<void> {
-    await this.link.run(NOTE_DEAF, clusterTag(this.cluster), [incarnation, forMs]);
+  async markDisconnected(incarnation: string, forMs: number): Promise<void> {
+    await this.link.run(MARK_DISCONNECTED, clusterTag(this.cluster), [incarnation, forMs]);
   }
 
-  async deaf(): Promise<readonly string[]> {
-    return this.#thoseWith(':deaf:');
+  async listDisconnected(): Promise<readonly string[]> {
+    return this.#listHostsWithKey(':deaf:');
   }
 
-  async #thoseWith(prefix: string): Promise<readonly string[]> {
-    const found = (await this.link.read(THOSE_WITH, clusterTag(this.cluster), [prefix])) as Buffer[];
+  async #listHostsWithKey(prefix: string): Promise<readonly string[]> {
+    const found = (await this.link.read(HOSTS_WITH_KEY, clusterTag(this.cluster), [prefix])) as Buffer[];
     return found.map(String);
   }
 

@@ -26,7 +26,7 @@ import type { HostMembership } from './host-membership.js';
 import { hostOf } from './host-leases.js';
 import type { LossReason, OwnedShards } from './owned-shards.js';
 import { firstRanked, type Homes } from './ranking.js';
-import { ShardMoves } from './shard-moves.js';
+import { ShardHandovers } from './shard-handovers.js';
 import type { ShardServer } from './shard-server.js';
 import { slotsOf } from './slots.js';
 
@@ -35,7 +35,7 @@ const roundPauseMs = 10;
 /** Enough to verify a thousand shards within a few seconds, at negligible cost to the store. */
 const verifiedPerRound = 64;
 
-export interface ClaimsParts {
+export interface ShardClaimsDependencies {
   readonly store: SnapshotStore;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -48,28 +48,28 @@ export interface ClaimsParts {
 
 export class ShardClaims {
   #servers: ReadonlyMap<string, ShardServer>;
-  readonly #moves: ShardMoves;
+  readonly #handovers: ShardHandovers;
   readonly #subscriptions: Subscription[] = [];
   readonly #onServed: ((type: string, slots: readonly number[]) => void)[] = [];
-  #waitUntilMs = 0;
+  #graceUntilMs = 0;
   /** Timers for the round after the grace period, and for the retry after a failure. */
-  #waited: Timer | undefined;
-  #again: Timer | undefined;
+  #graceTimer: Timer | undefined;
+  #retryTimer: Timer | undefined;
   #raiseDue = false;
   /** The store has just recovered and may be a different server. This is checked first, to avoid many failed claims. */
-  #isStoreBack = false;
+  #hasStoreRecovered = false;
   #startedMs = 0;
   #raisedMs = Number.NEGATIVE_INFINITY;
   /** The position in the list of owned shards at which verification continues. */
-  #verified = 0;
+  #verifyCursor = 0;
   #isRunning = false;
   #isDue = false;
   #isStopped = false;
   #claimed = 0;
 
-  constructor(private readonly parts: ClaimsParts) {
-    this.#servers = byType(parts.servers);
-    this.#moves = new ShardMoves(parts, (type) => this.#servers.get(type)!);
+  constructor(private readonly dependencies: ShardClaimsDependencies) {
+    this.#servers = byType(dependencies.servers);
+    this.#handovers = new ShardHandovers(dependencies, (type) => this.#servers.get(type)!);
   }
 
   /** The number of shards claimed so far, for metrics. */
@@ -83,34 +83,34 @@ export class ShardClaims {
   }
 
   start(): void {
-    const { membership, shards, bus } = this.parts;
-    this.#wait(limits.leaseTtlMs);
-    this.#startedMs = this.parts.clock.monotonic();
-    shards.onLost((type, slot, reason) => this.#lost(type, slot, reason));
-    membership.onEnded(() => shards.lostAll('lease'));
-    membership.onStoreBack(() => {
-      this.#isStoreBack = true;
-      this.#wait();
+    const { membership, shards, bus } = this.dependencies;
+    this.#startGracePeriod(limits.leaseTtlMs);
+    this.#startedMs = this.dependencies.clock.monotonic();
+    shards.onLost((type, slot, reason) => this.#handleLost(type, slot, reason));
+    membership.onLeaseLost(() => shards.markAllLost('lease'));
+    membership.onStoreRecovered(() => {
+      this.#hasStoreRecovered = true;
+      this.#startGracePeriod();
     });
-    membership.onRound(() => this.round());
+    membership.onRound(() => this.requestRound());
     this.#subscriptions.push(
-      bus.subscribe(hostsSubject, (message) => this.#hear(message as HostMessage)),
-      bus.subscribe(raiseSubject, (message) => this.#asked(message as RaiseMessage)),
+      bus.subscribe(hostsSubject, (message) => this.#handleMessage(message as HostMessage)),
+      bus.subscribe(raiseSubject, (message) => this.#handleRaiseRequest(message as RaiseMessage)),
     );
-    this.round();
+    this.requestRound();
   }
 
   /** Hands all shards over to other hosts and stops claiming. */
   async leave(): Promise<void> {
-    this.parts.membership.leave();
-    await this.#moves.releaseAll();
+    this.dependencies.membership.leave();
+    await this.#handovers.releaseAll();
     this.stop();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#waited?.cancel();
-    this.#again?.cancel();
+    this.#graceTimer?.cancel();
+    this.#retryTimer?.cancel();
     for (const subscription of this.#subscriptions.splice(0)) subscription.end();
   }
 
@@ -118,11 +118,11 @@ export class ShardClaims {
   raise(): void {
     this.#raiseDue = true;
     // If a bump has just run without helping, wait for the next renewal.
-    if (this.parts.clock.monotonic() - this.#raisedMs >= limits.renewIntervalMs) this.round();
+    if (this.dependencies.clock.monotonic() - this.#raisedMs >= limits.renewIntervalMs) this.requestRound();
   }
 
   /** Schedules a round. Calls during a round are coalesced into one more. */
-  round(): void {
+  requestRound(): void {
     this.#isDue = true;
     if (!this.#isRunning) void this.#run();
   }
@@ -132,8 +132,8 @@ export class ShardClaims {
     try {
       while (this.#isDue && !this.#isStopped) {
         this.#isDue = false;
-        await this.#claimAll().catch((error: Error) => this.#failed(error));
-        await sleep(this.parts.clock, roundPauseMs);
+        await this.#claimAll().catch((error: Error) => this.#handleFailure(error));
+        await sleep(this.dependencies.clock, roundPauseMs);
       }
     } finally {
       this.#isRunning = false;
@@ -141,62 +141,62 @@ export class ShardClaims {
   }
 
   /** Retries a failed round soon, or immediately if it only lacked a generation bump. */
-  #failed(error: Error): void {
+  #handleFailure(error: Error): void {
     const isRaiseMissing = error instanceof RaiseNeededError && !this.#raiseDue;
     this.#raiseDue ||= error instanceof RaiseNeededError;
     this.#isDue = isRaiseMissing && this.#mayRaise();
     if (isRaiseMissing) return;
-    this.parts.logger.warn({ error: error.message }, 'shards could not be claimed, will be tried again');
-    this.#wait();
-    this.#again?.cancel();
-    this.#again = this.parts.clock.after(limits.lookIntervalMs, () => this.round());
+    this.dependencies.logger.warn({ error: error.message }, 'shards could not be claimed, will be tried again');
+    this.#startGracePeriod();
+    this.#retryTimer?.cancel();
+    this.#retryTimer = this.dependencies.clock.after(limits.lookIntervalMs, () => this.requestRound());
   }
 
   /** Starts a grace period, during which shards that other hosts may reclaim are left to them. */
-  #wait(ms: number = limits.backWithinMs): void {
-    this.#waitUntilMs = this.parts.clock.monotonic() + ms;
-    this.#waited?.cancel();
-    this.#waited = this.parts.clock.after(ms, () => this.round());
+  #startGracePeriod(ms: number = limits.backWithinMs): void {
+    this.#graceUntilMs = this.dependencies.clock.monotonic() + ms;
+    this.#graceTimer?.cancel();
+    this.#graceTimer = this.dependencies.clock.after(ms, () => this.requestRound());
   }
 
   async #claimAll(): Promise<void> {
-    const { membership } = this.parts;
-    this.#renewTypes();
+    const { membership } = this.dependencies;
+    this.#refreshTypes();
     if (!membership.mayAct() || membership.isLeaving) return;
-    if (this.#isStoreBack) await this.#meetStore();
+    if (this.#hasStoreRecovered) await this.#checkStoreIdentity();
     if (this.#raiseDue && this.#mayRaise()) await this.#raise();
     await this.#verify();
-    const life = membership.incarnation;
-    const wanted = this.#wanted();
+    const incarnation = membership.incarnation;
+    const wanted = this.#findWantedSlots();
     const moving: ShardName[] = [];
     // Claim in the order of the servers, so that pending writes do not wait for controllers to start.
-    for (const { types } of this.parts.servers) {
+    for (const { types } of this.dependencies.servers) {
       const claims = types.flatMap((type) => {
         const slots = wanted.get(type);
-        return slots ? [this.#claimType(type, slots, life)] : [];
+        return slots ? [this.#claimType(type, slots, incarnation)] : [];
       });
       moving.push(...(await Promise.all(claims)).flat());
     }
-    this.#moves.ask(moving);
+    this.#handovers.request(moving);
   }
 
-  async #meetStore(): Promise<void> {
-    const newest = await this.parts.store.newest([...this.#servers.keys()]);
+  async #checkStoreIdentity(): Promise<void> {
+    const newest = await this.dependencies.store.newest([...this.#servers.keys()]);
     this.#raiseDue ||= [...newest.values()].some(({ raiseDue }) => raiseDue);
-    this.#isStoreBack = false;
+    this.#hasStoreRecovered = false;
   }
 
   /**
    * Refreshes the list of types, and drops the shards of deleted custom types. Their claims may stay in the store: if
    * the type returns, its first-ranked host requests a handover.
    */
-  #renewTypes(): void {
-    const { shards, servers } = this.parts;
+  #refreshTypes(): void {
+    const { shards, servers } = this.dependencies;
     const before = this.#servers;
     this.#servers = byType(servers);
     for (const [type, slot] of shards.all()) {
       if (this.#servers.has(type)) continue;
-      shards.released(type, slot);
+      shards.remove(type, slot);
       before.get(type)?.drop(type, slot);
     }
   }
@@ -207,15 +207,15 @@ export class ShardClaims {
    * shards and actors that commit nothing need this check.
    */
   async #verify(): Promise<void> {
-    const { shards } = this.parts;
+    const { shards } = this.dependencies;
     const owned = shards.all();
-    const from = this.#verified < owned.length ? this.#verified : 0;
+    const from = this.#verifyCursor < owned.length ? this.#verifyCursor : 0;
     const part = owned.slice(from, from + verifiedPerRound);
-    this.#verified = from + part.length;
+    this.#verifyCursor = from + part.length;
     const recorded = await Promise.all(part.map(([type, slot]) => this.#ownerOf(type, slot)));
     part.forEach(([type, slot, token], i) => {
       const owner = recorded[i];
-      if (owner && !sameToken(owner.token, token)) shards.lost(type, slot, token, 'not-owner');
+      if (owner && !sameToken(owner.token, token)) shards.markLost(type, slot, token, 'not-owner');
     });
   }
 
@@ -226,7 +226,7 @@ export class ShardClaims {
    */
   async #ownerOf(type: string, slot: number): Promise<RecordedOwner | undefined> {
     try {
-      return await this.parts.store.owner(type, slot);
+      return await this.dependencies.store.owner(type, slot);
     } catch (error) {
       if (error instanceof StoreAwayError || error instanceof UnknownOutcomeError) return undefined;
       throw error;
@@ -234,9 +234,9 @@ export class ShardClaims {
   }
 
   /** Returns the slots, by type, for which this host ranks first but which it does not own. */
-  #wanted(): Map<string, number[]> {
-    const { membership, shards, homes } = this.parts;
-    const ranked = membership.ranked();
+  #findWantedSlots(): Map<string, number[]> {
+    const { membership, shards, homes } = this.dependencies;
+    const ranked = membership.eligibleHosts();
     const wanted = new Map<string, number[]>();
     for (const type of this.#servers.keys()) {
       const slots: number[] = [];
@@ -248,23 +248,23 @@ export class ShardClaims {
   }
 
   /** Claims the free shards, and returns those that a live owner holds. */
-  async #claimType(type: string, slots: readonly number[], life: string): Promise<ShardName[]> {
-    const { store, membership } = this.parts;
+  async #claimType(type: string, slots: readonly number[], incarnation: string): Promise<ShardName[]> {
+    const { store, membership } = this.dependencies;
     const owners = await Promise.all(slots.map((slot) => this.#ownerOf(type, slot)));
     const seen = new Map<number, OwnerToken | undefined>();
     const moving: ShardName[] = [];
     slots.forEach((slot, i) => {
       const owner = owners[i];
       if (!owner) return;
-      if (!isFree(owner, life)) moving.push({ type, slot });
+      if (!isFree(owner, incarnation)) moving.push({ type, slot });
       else if (this.#mayClaim(type, slot, owner)) seen.set(slot, owner.token);
     });
-    if (seen.size === 0 || membership.incarnation !== life || !membership.mayAct()) return moving;
-    const granted = await store.claim(type, [...seen.keys()], life, seen, membership.seenGeneration);
+    if (seen.size === 0 || membership.incarnation !== incarnation || !membership.mayAct()) return moving;
+    const granted = await store.claim(type, [...seen.keys()], incarnation, seen, membership.seenGeneration);
     // The store grants nothing if it is not the recorded server process.
     if (granted.size === 0) this.raise();
     // If the incarnation changed meanwhile, its lease is gone and any host may replace these tokens.
-    if (membership.incarnation === life && granted.size > 0) await this.#open(type, granted);
+    if (membership.incarnation === incarnation && granted.size > 0) await this.#open(type, granted);
     return moving;
   }
 
@@ -273,33 +273,33 @@ export class ShardClaims {
    * shard, because no other host is expected to want it.
    */
   #mayClaim(type: string, slot: number, { last }: RecordedOwner): boolean {
-    const { membership, clock } = this.parts;
-    if (clock.monotonic() >= this.#waitUntilMs) return true;
+    const { membership, clock } = this.dependencies;
+    if (clock.monotonic() >= this.#graceUntilMs) return true;
     if (last !== undefined && hostOf(last) === membership.host) return true;
-    return firstRanked(membership.seen(), type, slot, this.parts.homes) === membership.host;
+    return firstRanked(membership.recentHosts(), type, slot, this.dependencies.homes) === membership.host;
   }
 
   async #open(type: string, granted: ReadonlyMap<number, OwnerToken>): Promise<void> {
-    const { shards } = this.parts;
+    const { shards } = this.dependencies;
     this.#claimed += granted.size;
     for (const [slot, token] of granted) {
-      this.#saw(token.storeGeneration);
-      shards.granted(type, slot, token);
+      this.#recordGeneration(token.storeGeneration);
+      shards.add(type, slot, token);
     }
     try {
       await this.#servers.get(type)!.open(type, granted);
     } catch (error) {
-      for (const [slot, token] of granted) shards.lost(type, slot, token, 'unknown');
+      for (const [slot, token] of granted) shards.markLost(type, slot, token, 'unknown');
       throw error;
     }
-    this.parts.logger.debug({ type, slots: granted.size }, 'shards are claimed, and served');
+    this.dependencies.logger.debug({ type, slots: granted.size }, 'shards are claimed, and served');
     for (const listener of this.#onServed) listener(type, [...granted.keys()]);
   }
 
-  #lost(type: string, slot: number, reason: LossReason): void {
+  #handleLost(type: string, slot: number, reason: LossReason): void {
     this.#servers.get(type)?.drop(type, slot);
     if (reason === 'generation') this.#raiseDue = true;
-    if (reason !== 'lease') this.round();
+    if (reason !== 'lease') this.requestRound();
   }
 
   /**
@@ -307,44 +307,44 @@ export class ShardClaims {
    * waits for the others to announce the highest one.
    */
   #mayRaise(): boolean {
-    const { membership, clock } = this.parts;
-    const isAlone = membership.ranked().every((host) => host === membership.host);
+    const { membership, clock } = this.dependencies;
+    const isAlone = membership.eligibleHosts().every((host) => host === membership.host);
     return isAlone || clock.monotonic() - this.#startedMs >= 2 * limits.renewIntervalMs;
   }
 
   /** Bumps the store generation, which voids all earlier claims, and drops the shards that this affects. */
   async #raise(): Promise<void> {
-    const { store, shards, membership } = this.parts;
+    const { store, shards, membership } = this.dependencies;
     const types = [...this.#servers.keys()];
     await store.raise(types, membership.seenGeneration);
-    this.parts.logger.debug({ host: membership.host }, 'the store generation of all types is raised');
+    this.dependencies.logger.debug({ host: membership.host }, 'the store generation of all types is raised');
     this.#raiseDue = false;
-    this.#raisedMs = this.parts.clock.monotonic();
+    this.#raisedMs = this.dependencies.clock.monotonic();
     const newest = await store.newest(types);
-    for (const { storeGeneration } of newest.values()) this.#saw(storeGeneration);
+    for (const { storeGeneration } of newest.values()) this.#recordGeneration(storeGeneration);
     membership.announce();
     const isVoid = ([type, , token]: [string, number, OwnerToken]) =>
       newest.get(type)?.storeGeneration !== token.storeGeneration;
     const gone = shards.all().filter(isVoid);
-    for (const [type, slot, token] of gone) shards.lost(type, slot, token, 'not-owner');
-    if (gone.length > 0) this.#wait();
+    for (const [type, slot, token] of gone) shards.markLost(type, slot, token, 'not-owner');
+    if (gone.length > 0) this.#startGracePeriod();
   }
 
-  #saw(storeGeneration: number): void {
-    const { membership } = this.parts;
+  #recordGeneration(storeGeneration: number): void {
+    const { membership } = this.dependencies;
     membership.seenGeneration = Math.max(membership.seenGeneration, storeGeneration);
   }
 
   /** Handles a reader's request for a generation bump. The reader may have seen a generation that no host remembers. */
-  #asked({ storeGeneration }: RaiseMessage): void {
-    this.#saw(storeGeneration);
+  #handleRaiseRequest({ storeGeneration }: RaiseMessage): void {
+    this.#recordGeneration(storeGeneration);
     this.raise();
   }
 
-  #hear(message: HostMessage): void {
-    const { membership } = this.parts;
-    if (message.kind === 'released' && message.host !== membership.host) this.round();
-    if (message.kind === 'wanted' && message.host !== membership.host) void this.#moves.give(message);
+  #handleMessage(message: HostMessage): void {
+    const { membership } = this.dependencies;
+    if (message.kind === 'released' && message.host !== membership.host) this.requestRound();
+    if (message.kind === 'wanted' && message.host !== membership.host) void this.#handovers.handleRequest(message);
   }
 }
 
@@ -356,6 +356,6 @@ function byType(servers: readonly ShardServer[]): ReadonlyMap<string, ShardServe
  * Whether the shard has no live owner, or is recorded for this incarnation already. In the latter case the reply to an
  * earlier claim or commit was lost, and only a new epoch fences off what may still be in flight.
  */
-function isFree({ token, leaseEnded }: RecordedOwner, life: string): boolean {
-  return token === undefined || leaseEnded || token.incarnation === life;
+function isFree({ token, leaseEnded }: RecordedOwner, incarnation: string): boolean {
+  return token === undefined || leaseEnded || token.incarnation === incarnation;
 }

@@ -11,7 +11,7 @@ const controllerPrefix = 'controller-';
 export const controllerType = (name: string): string => controllerPrefix + name;
 
 export function slotsOf(type: string): number {
-  if (type.startsWith(controllerPrefix) || isForeign(type)) return 1;
+  if (type.startsWith(controllerPrefix) || isThirdPartyType(type)) return 1;
   return busyTypes.has(type) ? manySlots : fewSlots;
 }
 
@@ -19,7 +19,7 @@ export function slotsOf(type: string): number {
  * Whether the type's API group is not one of Kubernetes' own. There may be hundreds of such types, most with few
  * objects, so each has a single shard and the types as a whole are spread over the hosts.
  */
-function isForeign(type: string): boolean {
+function isThirdPartyType(type: string): boolean {
   const group = type.slice(type.indexOf('.') + 1);
   return group.length < type.length && group.includes('.') && !group.endsWith('.k8s.io');
 }
@@ -27,11 +27,11 @@ function isForeign(type: string): boolean {
 export const slotOf = (type: string, key: string): number => slotOfHash(type, hashOf(key));
 
 /**
- * FNV-1a over UTF-16 code units, which equal the bytes for Kubernetes names. Pass the hash of a prefix as `begun` to
- * continue from it.
+ * FNV-1a over UTF-16 code units, which equal the bytes for Kubernetes names. Pass the hash of a prefix as `prefixHash`
+ * to continue from it.
  */
-export function hashOf(text: string, begun = 0x811c9dc5): number {
-  let hash = begun;
+export function hashOf(text: string, prefixHash = 0x811c9dc5): number {
+  let hash = prefixHash;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return hash;
 }

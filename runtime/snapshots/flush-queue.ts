@@ -12,7 +12,7 @@ interface Pending {
 export class FlushQueue {
   #pending: Pending[] = [];
   readonly #timers = new Set<Timer>();
-  #life = 0;
+  #epoch = 0;
 
   constructor(
     private readonly clock: Clock,
@@ -22,20 +22,20 @@ export class FlushQueue {
   /** Calls `flushed` once this write and all earlier ones are durable, unless a crash occurs first. */
   add(afterMs: number, flushed: () => void): void {
     this.#pending.push({ dueMs: this.clock.monotonic() + afterMs, flushed });
-    const life = this.#life;
+    const epoch = this.#epoch;
     if (afterMs <= 0) {
-      this.turn.afterThisTurn(() => this.#drain(life));
+      this.turn.afterThisTurn(() => this.#drain(epoch));
       return;
     }
     const timer = this.clock.after(afterMs, () => {
       this.#timers.delete(timer);
-      this.#drain(life);
+      this.#drain(epoch);
     });
     this.#timers.add(timer);
   }
 
-  #drain(life: number): void {
-    if (life !== this.#life) return;
+  #drain(epoch: number): void {
+    if (epoch !== this.#epoch) return;
     const nowMs = this.clock.monotonic();
     while (this.#pending[0] && this.#pending[0].dueMs <= nowMs) this.#pending.shift()?.flushed();
   }
@@ -43,19 +43,19 @@ export class FlushQueue {
   /** Makes all pending writes durable immediately, as in a clean shutdown. */
   flushNow(): void {
     const pending = this.#pending;
-    this.#forget();
+    this.#reset();
     for (const { flushed } of pending) flushed();
   }
 
   /** Discards the pending writes without calling their callbacks, and returns how many there were. */
   crash(): number {
     const lost = this.#pending.length;
-    this.#forget();
+    this.#reset();
     return lost;
   }
 
-  #forget(): void {
-    this.#life++;
+  #reset(): void {
+    this.#epoch++;
     this.#pending = [];
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();

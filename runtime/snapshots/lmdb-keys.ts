@@ -6,7 +6,7 @@
 /** The smallest key, so that a Troupe file can be recognized from its leftmost leaf. */
 export const FORMAT_KEY = Buffer.from([0]);
 
-const LIFE = 1;
+const INCARNATION = 1;
 const RECORD = 2;
 const TYPE = 3;
 const CLAIMS = 4;
@@ -52,7 +52,7 @@ const allOfType = (kind: number, typeId: number): KeyRange => ({
   end: typed(kind, typeId + 1, 0),
 });
 
-export const lifeKey = (incarnation: string) => named(LIFE, incarnation);
+export const lifeKey = (incarnation: string) => named(INCARNATION, incarnation);
 export const recordKey = (name: string) => named(RECORD, name);
 export const typeKey = (typeId: number) => typed(TYPE, typeId, 0);
 export const claimsKey = (typeId: number) => typed(CLAIMS, typeId, 0);
@@ -61,7 +61,7 @@ export const snapshotKey = (typeId: number, key: string) => typedNamed(SNAPSHOT,
 export const logKey = (typeId: number, firstRevision: number) => typedRevision(LOG, typeId, firstRevision);
 export const asksKey = (typeId: number, firstRevision: number) => typedRevision(ASKS, typeId, firstRevision);
 
-export const LIVES = all(LIFE);
+export const LIVES = all(INCARNATION);
 export const RECORDS = all(RECORD);
 export const TYPES = all(TYPE);
 export const ALL_GUARDS = all(GUARD);

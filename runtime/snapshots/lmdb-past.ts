@@ -22,26 +22,26 @@ export class LmdbPast {
    * Saves the replaced states of objects that had not changed for `settledAfterMs`. Call it inside the transaction that
    * replaces them. `oldest` is the first revision in the log.
    */
-  keep(accepted: readonly Accepted[], atMs: number, oldest: number): void {
-    this.ages.note((accepted.at(-1) as Accepted).log.revision, atMs);
+  saveReplaced(accepted: readonly Accepted[], atMs: number, oldest: number): void {
+    this.ages.record((accepted.at(-1) as Accepted).log.revision, atMs);
     const settled = this.ages.newestAt(atMs - this.settledAfterMs);
     for (const { log } of accepted) {
       // A state that was already trimmed from the log is in the snapshot row.
       if (log.previousRevision < oldest || log.previousRevision > settled) continue;
-      const { key, slot, revision, storeGeneration, bytes } = this.#inLog(log.previousRevision) as StoredSnapshot;
+      const { key, slot, revision, storeGeneration, bytes } = this.#readFromLog(log.previousRevision) as StoredSnapshot;
       void this.db.put(snapshotKey(this.typeId, key), encodeSnapshot({ slot, revision, storeGeneration }, bytes));
     }
   }
 
   /** Returns the object as written at `revision`, which has since been replaced, or undefined if that state is gone. */
   state(key: string, revision: number, oldest: number): StoredSnapshot | undefined {
-    if (revision >= oldest) return this.#inLog(revision);
+    if (revision >= oldest) return this.#readFromLog(revision);
     const row = this.db.get(snapshotKey(this.typeId, key));
     const snapshot = row && snapshotOf(key, row);
     return snapshot?.revision === revision ? snapshot : undefined;
   }
 
-  #inLog(revision: number): StoredSnapshot | undefined {
+  #readFromLog(revision: number): StoredSnapshot | undefined {
     const before = { start: logKey(this.typeId, revision), end: logOf(this.typeId).start, reverse: true, limit: 1 };
     for (const { value: row } of this.db.getRange(before)) {
       const { key, slot, bodyStart, bodyEnd } = rowEntry(row, revision);

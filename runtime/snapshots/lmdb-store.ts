@@ -5,7 +5,7 @@
  */
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
-import { DiskRoom } from './disk-room.js';
+import { DiskSpace } from './disk-space.js';
 import { claimsKey, guardKey, RECORDS, recordKey, typeKey } from './lmdb-keys.js';
 import { type OpenedFile, type OpenOptions, openFile } from './lmdb-open.js';
 import { LmdbType } from './lmdb-type.js';
@@ -63,10 +63,10 @@ export class LmdbStore implements SnapshotStore {
   readonly #file: OpenedFile;
   readonly #writer: LmdbWriter;
   readonly #types: Map<StoreType, LmdbType>;
-  readonly #room: DiskRoom;
+  readonly #space: DiskSpace;
   readonly #buffers = new RowBuffers();
   /** The `keepRecord` calls in progress, by record name. */
-  readonly #keeping = new Map<string, Promise<Uint8Array>>();
+  readonly #pendingRecords = new Map<string, Promise<Uint8Array>>();
   #waiting: Waiting[] = [];
   #scheduled = false;
   #closed = false;
@@ -83,8 +83,8 @@ export class LmdbStore implements SnapshotStore {
     this.#limits = { ...STORE_LIMITS, ...options.limits };
     this.#file = file;
     this.#types = file.types;
-    this.#room = new DiskRoom(file.path, file.db, options.clock);
-    const onFatal = options.onFatal ?? throwOutside;
+    this.#space = new DiskSpace(file.path, file.db, options.clock);
+    const onFatal = options.onFatal ?? throwUncaught;
     this.#writer = new LmdbWriter(file.db, file.lifeKey, !options.noFlushWait, onFatal);
     this.#sweep = this.#clock.after(SWEEP_EVERY_MS, () => this.#sweepAll());
   }
@@ -154,8 +154,8 @@ export class LmdbStore implements SnapshotStore {
       known.loadHeads();
       const typeRows = rows.get(type) ?? [];
       const row = openRow(typeRows);
-      const refusal = this.#room.refusal(this.#limits);
-      const { outcomes, accepted } = known.ledger.decide(entries, refusal, row.accepted[0]?.log.revision);
+      const lacksSpace = this.#space.createSpaceCheck(this.#limits);
+      const { outcomes, accepted } = known.ledger.decide(entries, lacksSpace, row.accepted[0]?.log.revision);
       if (accepted.length === 0) return outcomes;
       addTo(row, accepted);
       if (!typeRows.includes(row)) typeRows.push(row);
@@ -193,21 +193,21 @@ export class LmdbStore implements SnapshotStore {
     );
   }
 
-  #written(fill: () => (() => void) | void): Promise<void> {
+  #writeAndWait(fill: () => (() => void) | void): Promise<void> {
     if (this.#closed) return Promise.reject(new UnknownOutcomeError('the store is closed'));
     return new Promise((resolve, reject) => this.#write(() => fill() ?? (() => {}), resolve, reject));
   }
 
   #trim(types: Iterable<StoreType>): void {
     if (this.#closed) return;
-    void this.#room.reserve();
+    void this.#space.reserve();
     const nowMs = this.#clock.now();
-    const isTight = this.#room.isTight(this.#limits);
+    const isSpaceLow = this.#space.isLow(this.#limits);
     for (const name of types) {
       const type = this.#typeOf(name);
-      if (!type.mustTrim(nowMs, isTight)) continue;
+      if (!type.mustTrim(nowMs, isSpaceLow)) continue;
       this.#write(
-        () => type.trimStep(nowMs, isTight),
+        () => type.trimStep(nowMs, isSpaceLow),
         () => this.#trim([name]),
         () => {},
       );
@@ -250,10 +250,10 @@ export class LmdbStore implements SnapshotStore {
   ): Promise<ReadonlyMap<number, OwnerToken>> {
     const type = this.#typeOf(name);
     const { ledger } = type;
-    if (!this.#file.isFirstLife) ledger.beginLate(...this.#file.raised);
+    if (!this.#file.isFirstLife) ledger.raiseIfNew(...this.#file.raised);
     const granted = ledger.claims.claim(slots, incarnation, ledger.storeGeneration, seen);
     const marker = ledger.revision === 0 ? [ledger.marker()] : undefined;
-    await this.#written(() => {
+    await this.#writeAndWait(() => {
       void this.#file.db.put(typeKey(type.id), type.record());
       void this.#file.db.put(claimsKey(type.id), type.claimsRecord());
       return marker && type.append(marker, this.#clock.now(), this.#buffers);
@@ -265,14 +265,14 @@ export class LmdbStore implements SnapshotStore {
     const type = this.#types.get(name);
     if (!type) return;
     type.ledger.claims.release(slots, incarnation);
-    await this.#written(() => void this.#file.db.put(claimsKey(type.id), type.claimsRecord()));
+    await this.#writeAndWait(() => void this.#file.db.put(claimsKey(type.id), type.claimsRecord()));
   }
 
   async setGuards(name: StoreType, guards: ReadonlyMap<string, string | null>): Promise<void> {
     const type = this.#typeOf(name);
     const { db } = this.#file;
     for (const [guard, value] of guards) type.ledger.setGuard({ name: guard, value });
-    await this.#written(() => {
+    await this.#writeAndWait(() => {
       void db.put(typeKey(type.id), type.record());
       for (const [guard, value] of guards) {
         void (value === null
@@ -312,14 +312,14 @@ export class LmdbStore implements SnapshotStore {
 
   survey(type: StoreType, visit: (snapshot: StoredSnapshot) => void): boolean {
     const known = this.#types.get(type);
-    if (!known || known.isSurveyed) return false;
-    known.survey(visit);
+    if (!known || known.isScanned) return false;
+    known.scan(visit);
     return true;
   }
 
   near(type: StoreType, key: string): readonly StoredSnapshot[] {
     if (this.#closed) return []; // A caller that is still running then fails as if its object had changed.
-    return this.#types.get(type)?.near(key) ?? [];
+    return this.#types.get(type)?.readWithNeighbours(key) ?? [];
   }
 
   async *load(name: StoreType, slots?: readonly number[]): AsyncIterable<readonly StoredSnapshot[]> {
@@ -331,11 +331,11 @@ export class LmdbStore implements SnapshotStore {
       page.push(snapshot);
       bytes += snapshot.bytes.byteLength;
       if (page.length < this.#limits.pageEntriesMax && bytes < this.#limits.pageBytesMax) continue;
-      await this.#durable(type, page);
+      await this.#waitUntilDurable(type, page);
       yield page;
       [page, bytes] = [[], 0];
     }
-    await this.#durable(type, page);
+    await this.#waitUntilDurable(type, page);
     if (page.length > 0) yield page;
   }
 
@@ -350,7 +350,7 @@ export class LmdbStore implements SnapshotStore {
     return snapshot;
   }
 
-  async #durable(type: LmdbType, page: readonly StoredSnapshot[]): Promise<void> {
+  async #waitUntilDurable(type: LmdbType, page: readonly StoredSnapshot[]): Promise<void> {
     if (page.some(({ revision }) => revision > type.flushedRevision)) await this.#writer.settled();
   }
 
@@ -395,15 +395,15 @@ export class LmdbStore implements SnapshotStore {
   }
 
   putRecord(name: string, bytes: Uint8Array): Promise<void> {
-    return this.#written(() => void this.#file.db.put(recordKey(name), Buffer.from(bytes)));
+    return this.#writeAndWait(() => void this.#file.db.put(recordKey(name), Buffer.from(bytes)));
   }
 
   /** Concurrent calls for the same name share the result of the first. */
   keepRecord(name: string, bytes: Uint8Array): Promise<Uint8Array> {
-    let kept = this.#keeping.get(name);
+    let kept = this.#pendingRecords.get(name);
     if (!kept) {
-      kept = this.#keep(name, bytes).finally(() => this.#keeping.delete(name));
-      this.#keeping.set(name, kept);
+      kept = this.#keep(name, bytes).finally(() => this.#pendingRecords.delete(name));
+      this.#pendingRecords.set(name, kept);
     }
     return kept;
   }
@@ -444,7 +444,7 @@ function addTo(row: PendingRow, accepted: readonly Accepted[]): void {
 const allFailed = (batches: Batches, error: Error): Outcomes =>
   new Map([...batches.keys()].map((type) => [type, error]));
 
-function throwOutside(error: Error): void {
+function throwUncaught(error: Error): void {
   queueMicrotask(() => {
     throw error;
   });

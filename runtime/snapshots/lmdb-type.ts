@@ -3,7 +3,7 @@
  * and no read transaction outlives a call.
  */
 import type { Claim } from './claims.js';
-import { firstRead, peek } from './first-read.js';
+import { scanType, peek } from './initial-scan.js';
 import { asksKey, asksOf, logKey, logOf, snapshotKey } from './lmdb-keys.js';
 import { LmdbPast } from './lmdb-past.js';
 import type { Database } from './lmdb-writer.js';
@@ -53,12 +53,12 @@ const TRIM_STEP_ENTRIES = 256;
 /** Limits the disk space that one trim step needs, because current objects are copied before their row is removed. */
 const TRIM_STEP_BYTES = 4 * 1_048_576;
 /** The log's retention on a nearly full disk, so that deletes free space soon. */
-const TIGHT_LOG_AGE_MS = 60_000;
+const LOW_SPACE_LOG_AGE_MS = 60_000;
 /**
  * The fraction by which trimming goes below the log's limits. Without it, every commit to a full log would be followed
  * by a trim transaction.
  */
-const TRIM_ROOM = 1 / 256;
+const TRIM_HEADROOM = 1 / 256;
 
 export class LmdbType {
   readonly ledger: TypeLedger;
@@ -69,7 +69,7 @@ export class LmdbType {
   #oldestAtMs = 0;
   #logBytes = 0;
   /** Whether the initial scan has built the index of objects. */
-  isSurveyed = false;
+  isScanned = false;
   /** Rows that are being written and may not be readable from LMDB yet, by first revision. */
   readonly #rowsInFlight = new Map<number, Buffer>();
   readonly #past: LmdbPast;
@@ -111,13 +111,13 @@ export class LmdbType {
 
   /** Builds the index of objects if that has not been done. Required before the first write. */
   loadHeads(): void {
-    if (!this.isSurveyed) this.survey(() => {});
+    if (!this.isScanned) this.scan(() => {});
   }
 
   /** Runs the initial scan, calling `visit` once per object. The `bytes` are valid only during the call. */
-  survey(visit: (snapshot: StoredSnapshot) => void): void {
-    const { heads, oldestRow, logBytes } = firstRead(this.id, this.db, visit, this.#past.ages);
-    this.isSurveyed = true;
+  scan(visit: (snapshot: StoredSnapshot) => void): void {
+    const { heads, oldestRow, logBytes } = scanType(this.id, this.db, visit, this.#past.ages);
+    this.isScanned = true;
     this.ledger.heads = heads;
     this.#logBytes = logBytes;
     if (oldestRow) [this.#oldest, this.#oldestAtMs] = [oldestRow.first, oldestRow.atMs];
@@ -127,7 +127,7 @@ export class LmdbType {
    * Returns an object's latest accepted state, with the other current objects in the same row, which cost nothing extra
    * to read. The `bytes` are valid until the next read.
    */
-  near(key: string): readonly StoredSnapshot[] {
+  readWithNeighbours(key: string): readonly StoredSnapshot[] {
     const head = this.ledger.heads.get(key);
     const row =
       head && head.batch > 0 && (this.#rowsInFlight.get(head.batch) ?? peek(this.db, logKey(this.id, head.batch)));
@@ -159,11 +159,11 @@ export class LmdbType {
     this.#logBytes += row.length;
     this.#rowsInFlight.set(first, row);
     void this.db.put(logKey(this.id, first), row);
-    this.#past.keep(accepted, atMs, this.#oldest);
+    this.#past.saveReplaced(accepted, atMs, this.#oldest);
     return () => {
       this.flushedRevision = last;
       this.#rowsInFlight.delete(first);
-      buffers.giveBack(row);
+      buffers.release(row);
     };
   }
 
@@ -284,17 +284,17 @@ export class LmdbType {
   }
 
   /** Whether the log exceeds its limits and can be trimmed. The newest row is always kept. */
-  mustTrim(nowMs: number, isTight: boolean): boolean {
-    if (!this.isSurveyed || this.#trimming || this.#oldest >= this.flushedRevision) return false;
+  mustTrim(nowMs: number, isSpaceLow: boolean): boolean {
+    if (!this.isScanned || this.#trimming || this.#oldest >= this.flushedRevision) return false;
     if (this.#newestRowEnd === this.flushedRevision) return false;
-    return this.#isOver(nowMs, isTight);
+    return this.#exceedsLimits(nowMs, isSpaceLow);
   }
 
-  /** Whether the log exceeds its limits, each reduced by the fraction `room`. */
-  #isOver(nowMs: number, isTight: boolean, room = 0): boolean {
+  /** Whether the log exceeds its limits, each reduced by the fraction `headroom`. */
+  #exceedsLimits(nowMs: number, isSpaceLow: boolean, headroom = 0): boolean {
     const { logEntriesMax, logBytesMax } = this.limits;
-    const logAgeMaxMs = isTight ? Math.min(TIGHT_LOG_AGE_MS, this.limits.logAgeMaxMs) : this.limits.logAgeMaxMs;
-    const most = (limit: number) => limit - Math.floor(limit * room);
+    const logAgeMaxMs = isSpaceLow ? Math.min(LOW_SPACE_LOG_AGE_MS, this.limits.logAgeMaxMs) : this.limits.logAgeMaxMs;
+    const most = (limit: number) => limit - Math.floor(limit * headroom);
     const entries = this.ledger.revision - this.#oldest + 1;
     return (
       entries > most(logEntriesMax) ||
@@ -307,7 +307,7 @@ export class LmdbType {
    * Removes a bounded number of the oldest log rows, saving the objects that are still current as snapshots. Call it
    * inside a transaction. Returns a callback to run after the flush.
    */
-  trimStep(nowMs: number, isTight: boolean): () => void {
+  trimStep(nowMs: number, isSpaceLow: boolean): () => void {
     this.#trimming = true;
     const moved: [string, Head][] = [];
     let [entries, bytes] = [0, 0];
@@ -318,9 +318,9 @@ export class LmdbType {
       const isNewest = first + count > this.flushedRevision;
       if (isNewest) this.#newestRowEnd = this.flushedRevision;
       const isEnough = entries >= TRIM_STEP_ENTRIES || bytes >= TRIM_STEP_BYTES;
-      if (isNewest || isEnough || !this.#isOver(nowMs, isTight, TRIM_ROOM)) break;
-      this.#moveOut(value, moved);
-      this.#keepAsks(value, nowMs);
+      if (isNewest || isEnough || !this.#exceedsLimits(nowMs, isSpaceLow, TRIM_HEADROOM)) break;
+      this.#saveSnapshots(value, moved);
+      this.#saveAsks(value, nowMs);
       void this.db.remove(key);
       this.#oldest = first + count;
       this.#logBytes -= value.length;
@@ -334,7 +334,7 @@ export class LmdbType {
     };
   }
 
-  #moveOut(row: Buffer, moved: [string, Head][]): void {
+  #saveSnapshots(row: Buffer, moved: [string, Head][]): void {
     for (const entry of rowEntries(row)) {
       const { key, revision, kind } = entry;
       if (key === undefined) continue;
@@ -350,7 +350,7 @@ export class LmdbType {
    * Saves the recent request ids of a trimmed row. They must be kept for a fixed time, but the log is also trimmed by
    * size.
    */
-  #keepAsks(row: Buffer, nowMs: number): void {
+  #saveAsks(row: Buffer, nowMs: number): void {
     const { atMs, first } = rowHeader(row);
     if (atMs < nowMs - this.limits.asksAgeMaxMs) return;
     const asks = asksOfRow(row);

@@ -22,7 +22,7 @@ export class LmdbWriter {
 
   constructor(
     readonly db: Database,
-    private readonly lifeKey: Buffer,
+    private readonly incarnationKey: Buffer,
     private readonly waitForFlush: boolean,
     private readonly onFatal: (error: Error) => void,
   ) {}
@@ -42,16 +42,16 @@ export class LmdbWriter {
     }
     const transaction: InFlight = { flushed: false, waiters: [], done, failed };
     this.#inFlight.push(transaction);
-    const committed = this.db.ifVersion(this.lifeKey, IF_EXISTS, fill);
+    const committed = this.db.ifVersion(this.incarnationKey, IF_EXISTS, fill);
     const flushed = this.waitForFlush ? this.db.flushed : committed;
     Promise.all([committed, flushed]).then(
       ([held]) =>
-        held ? this.#flushed(transaction) : this.#end(new Error('another process has opened the data folder')),
-      async (error: Error) => this.#end(await causeOf(error)),
+        held ? this.#handleFlushed(transaction) : this.#fail(new Error('another process has opened the data folder')),
+      async (error: Error) => this.#fail(await causeOf(error)),
     );
   }
 
-  #flushed(transaction: InFlight): void {
+  #handleFlushed(transaction: InFlight): void {
     transaction.flushed = true;
     if (!this.#inFlight[0]?.flushed) return;
     this.db.resetReadTxn();
@@ -62,7 +62,7 @@ export class LmdbWriter {
     }
   }
 
-  #end(error: Error): void {
+  #fail(error: Error): void {
     if (this.#fatal) return;
     this.#fatal = error;
     const unknown = new UnknownOutcomeError(`the store's disk failed: ${error.message}`);

@@ -50,11 +50,12 @@ const metaOf = ({ log: { previous, selectables }, askId }: Accepted): string =>
 /** Encodes a row into a buffer from `take`, which may be larger than requested. Returns the used part. */
 export function encodeRow(accepted: readonly Accepted[], atMs: number, take: (bytes: number) => Buffer): Buffer {
   const metas = accepted.map(metaOf);
-  let most = ROW_HEADER;
+  let bytesMax = ROW_HEADER;
   for (const [i, { log }] of accepted.entries()) {
-    most += ENTRY_HEADER + 3 * ((log.key?.length ?? 0) + (metas[i] as string).length) + (log.bytes?.byteLength ?? 0);
+    bytesMax +=
+      ENTRY_HEADER + 3 * ((log.key?.length ?? 0) + (metas[i] as string).length) + (log.bytes?.byteLength ?? 0);
   }
-  const row = take(most);
+  const row = take(bytesMax);
   const first = accepted[0]?.log;
   assert(first, 'a row has entries');
   row.writeUInt32LE(VERSION, 0);

@@ -59,7 +59,7 @@ export class MemoryStore implements SnapshotStore {
   /** The types that may be written since the last restart, because their generation was bumped or they are new. */
   #raised = new Set<StoreType>();
   #fresh = true;
-  #life = 0;
+  #crashes = 0;
 
   constructor({ clock, turn, incarnation, faults, limits, isLiving, onDurable }: MemoryStoreOptions) {
     this.#clock = clock;
@@ -73,7 +73,7 @@ export class MemoryStore implements SnapshotStore {
 
   /** Simulates a machine crash: unflushed writes are lost and never answered. Returns how many were lost. */
   crash(): number {
-    this.#life++;
+    this.#crashes++;
     return this.#queue.crash();
   }
 
@@ -117,9 +117,9 @@ export class MemoryStore implements SnapshotStore {
   }
 
   async #commitUnanswered(batches: Batches, fate: BatchFate & { kind: 'unknown' }): Promise<Outcomes> {
-    const life = this.#life;
+    const crashes = this.#crashes;
     const takeEffect = () => {
-      if (life === this.#life) this.#decide(batches, false, 0, () => {});
+      if (crashes === this.#crashes) this.#decide(batches, false, 0, () => {});
     };
     if (fate.effect === 'now') this.#decide(batches, false, fate.effectAfterMs, () => {});
     if (fate.effect === 'late') this.#clock.after(fate.effectAfterMs, takeEffect);
@@ -177,7 +177,7 @@ export class MemoryStore implements SnapshotStore {
   ): Promise<ReadonlyMap<number, OwnerToken>> {
     if (!this.#mayWrite(type)) return new Map();
     const ledger = this.#ledgerOf(type);
-    if (!this.#fresh) ledger.beginLate(seenGeneration, this.#clock.now());
+    if (!this.#fresh) ledger.raiseIfNew(seenGeneration, this.#clock.now());
     const granted = ledger.claims.claim(slots, incarnation, ledger.storeGeneration, seen);
     const durable = this.#durableOf(type);
     const marker = ledger.revision === 0 ? [ledger.marker()] : [];

@@ -29,21 +29,21 @@ export function fileSystemOf(path: string, mountinfo: string): string {
   return best.type;
 }
 
-const isWithin = (path: string, folder: string) =>
-  folder === '/' || path === folder || (folder !== '' && path.startsWith(`${folder}/`));
+const isWithin = (path: string, directory: string) =>
+  directory === '/' || path === directory || (directory !== '' && path.startsWith(`${directory}/`));
 
 /** Throws StoreUnusableError if the directory is on such a file system. Does nothing if /proc is unavailable. */
-export function refuseUnsafeFileSystem(folder: string): void {
+export function refuseUnsafeFileSystem(directory: string): void {
   let mountinfo = '';
   try {
     mountinfo = readFileSync('/proc/self/mountinfo', 'utf8');
   } catch {
     return;
   }
-  const name = UNSAFE.get(fileSystemOf(folder, mountinfo));
+  const name = UNSAFE.get(fileSystemOf(directory, mountinfo));
   if (name) {
     throw new StoreUnusableError(
-      `${folder} is on ${name}, which can't hold the data safely: choose a folder on a local disk with --data`,
+      `${directory} is on ${name}, which can't hold the data safely: choose a folder on a local disk with --data`,
     );
   }
 }

@@ -18,22 +18,22 @@ import { BUCKETS, bucketKey, clusterTag, typeTag } from './redis/redis-keys.js';
 import type { LinkEvent, RedisLink } from './redis/redis-link.js';
 import { RedisLinks } from './redis/redis-links.js';
 import { type OpenedRedis, openRedis, type RedisStoreOptions } from './redis/redis-open.js';
-import { pagesOf } from './redis/redis-pages.js';
+import { readPages } from './redis/redis-pages.js';
 import {
-  asksOf,
+  decodeAsks,
   type CommitAnswer,
-  claimOf,
+  parseClaim,
   decodeOutcomes,
   encodeBatch,
   type LogRow,
-  logEntryOf,
+  decodeLogEntry,
   type PastAnswer,
-  pastReadOf,
-  snapshotOf,
+  decodePastRead,
+  decodeSnapshot,
 } from './redis/redis-rows.js';
 import type { RedisScript } from './redis/redis-script.js';
 import { Replicas } from './redis/replicas.js';
-import type { ServerFacts } from './redis/server-facts.js';
+import type { ServerInfo } from './redis/server-info.js';
 import {
   type AskRecord,
   type CommitEntry,
@@ -100,8 +100,8 @@ export class RedisStore implements SnapshotStore {
     this.onConnection(({ kind }) => {
       if (kind === 'run-id-changed') this.#listed = new Set();
     });
-    const { facts } = this.#links.main;
-    if (facts) this.#judge(facts);
+    const { info } = this.#links.main;
+    if (info) this.#applyServerInfo(info);
     this.#repeat(PROBE_EVERY_MS, () => this.#probe());
     if (this.#links.writes) this.#repeat(SWEEP_EVERY_MS, () => this.#sweep());
   }
@@ -141,8 +141,8 @@ export class RedisStore implements SnapshotStore {
     const answer = await this.#runCommit(type, entries);
     if (answer[0] === 1) return entries.map(() => ({ kind: 'generation' }));
     const outcomes = decodeOutcomes(entries, answer);
-    this.#shares.tell(type, answer[3]);
-    if (outcomes.some(({ kind }) => kind === 'full')) this.#memory.refused(type);
+    this.#shares.recordSize(type, answer[3]);
+    if (outcomes.some(({ kind }) => kind === 'full')) this.#memory.logRejection(type);
     return outcomes;
   }
 
@@ -153,12 +153,12 @@ export class RedisStore implements SnapshotStore {
       const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, asksAgeMaxMs, settledAfterMs];
       return this.#write(script, this.#tag(type), [tight ? 1 : 0, ...bounds, mixed ? 1 : 0, ...args]);
     };
-    if (this.#memory.tight) return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
+    if (this.#memory.isLow) return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
     try {
       return (await run(COMMIT, false)) as CommitAnswer;
     } catch (error) {
       if (!(error as Error).message.startsWith('OOM')) throw error;
-      this.#memory.full(); // Redis rejected the script before running it, so it is safe to retry.
+      this.#memory.markLow(); // Redis rejected the script before running it, so it is safe to retry.
       return (await run(COMMIT_ABOVE_LIMIT, true)) as CommitAnswer;
     }
   }
@@ -166,20 +166,20 @@ export class RedisStore implements SnapshotStore {
   /** Runs a write script with the run id as its first argument. Resolves when the write is as durable as configured. */
   async #write(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
     const link = await this.#writer();
-    return this.#copied(link, script, tag, [link.runId, ...args]);
+    return this.#runReplicated(link, script, tag, [link.runId, ...args]);
   }
 
-  async #copied(link: RedisLink, script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
-    const [answer, copies] = await link.run(script, tag, args, () => this.#replicas.copies());
-    this.#replicas.confirm(copies);
+  async #runReplicated(link: RedisLink, script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
+    const [answer, copies] = await link.run(script, tag, args, () => this.#replicas.waitForReplication());
+    this.#replicas.assertConfirmed(copies);
     return answer;
   }
 
   /** Returns the write connection. Throws StoreAwayError while writes are not possible. */
   async #writer(): Promise<RedisLink> {
     const link = await this.#links.writer();
-    this.#memory.admit();
-    this.#replicas.admit();
+    this.#memory.assertWritable();
+    this.#replicas.assertWritable();
     return link;
   }
 
@@ -199,17 +199,17 @@ export class RedisStore implements SnapshotStore {
     seen?: ReadonlyMap<number, OwnerToken | undefined>,
     seenGeneration = 0,
   ): Promise<ReadonlyMap<number, OwnerToken>> {
-    await this.#list(type);
+    await this.#registerType(type);
     const seenTexts = slots.flatMap((slot) => {
       const token = seen?.get(slot);
       return [slot, token ? formatToken(token) : ''];
     });
-    const args = [incarnation, this.#links.reborn, seen ? 1 : 0, seenGeneration, ...seenTexts];
+    const args = [incarnation, this.#links.serverChangedFlag, seen ? 1 : 0, seenGeneration, ...seenTexts];
     const [refused, ...granted] = (await this.#write(CLAIM, this.#tag(type), args)) as [number, ...string[]];
     const tokens = new Map<number, OwnerToken>();
     if (refused) return tokens;
     for (let i = 0; i < granted.length; i += 2) {
-      const claim = claimOf(granted[i + 1] as string);
+      const claim = parseClaim(granted[i + 1] as string);
       if (claim) tokens.set(Number(granted[i]), claim.token);
     }
     return tokens;
@@ -219,14 +219,14 @@ export class RedisStore implements SnapshotStore {
    * Adds a type to the cluster's type list. The list has a different hash tag, so this cannot be atomic with the claim.
    * It runs first: a listed type may be unclaimed, but a claimed type is always listed.
    */
-  async #list(type: StoreType): Promise<void> {
+  async #registerType(type: StoreType): Promise<void> {
     if (this.#listed.has(type)) return;
     await (await this.#writer()).run(ADD_TYPE, clusterTag(this.#cluster), [type]);
     this.#listed.add(type);
   }
 
   async release(type: StoreType, slots: readonly number[], incarnation: string): Promise<void> {
-    await this.#copied(await this.#writer(), RELEASE, this.#tag(type), [incarnation, ...slots]);
+    await this.#runReplicated(await this.#writer(), RELEASE, this.#tag(type), [incarnation, ...slots]);
   }
 
   /** Throws RaiseNeededError. */
@@ -269,7 +269,7 @@ export class RedisStore implements SnapshotStore {
     const tag = this.#tag(type);
     const wanted = slots && new Set(slots);
     const buckets = wanted ? await this.#bucketsOf(type, tag, wanted) : ALL_BUCKETS;
-    if (buckets.length > 0) yield* pagesOf(await this.#links.reader(), tag, buckets, wanted, this.#limits);
+    if (buckets.length > 0) yield* readPages(await this.#links.reader(), tag, buckets, wanted, this.#limits);
   }
 
   /**
@@ -285,7 +285,7 @@ export class RedisStore implements SnapshotStore {
     const reader = await this.#links.reader();
     const bucket = this.#tag(type) + bucketKey(key);
     const [bytes, head] = (await reader.callBuffer('HMGET', bucket, key, HEAD_MARK + key)) as (Buffer | null)[];
-    return bytes && head ? snapshotOf(key, bytes, head) : undefined;
+    return bytes && head ? decodeSnapshot(key, bytes, head) : undefined;
   }
 
   async readLog(type: StoreType, from: number, entriesMax: number): Promise<LogRead> {
@@ -294,12 +294,12 @@ export class RedisStore implements SnapshotStore {
       await this.#links.reader()
     ).read(READ_LOG, this.#tag(type), bounds)) as [number, number, ...LogRow[]];
     if (behind) return { kind: 'behind', oldest: revision };
-    return { kind: 'entries', entries: rows.map(logEntryOf), newest: revision };
+    return { kind: 'entries', entries: rows.map(decodeLogEntry), newest: revision };
   }
 
   async readPast(type: StoreType, at: number, from: number, entriesMax: number): Promise<PastRead> {
     const bounds = [at, from, entriesMax, LOG_READ_BYTES_MAX];
-    return pastReadOf((await (await this.#links.reader()).read(READ_PAST, this.#tag(type), bounds)) as PastAnswer);
+    return decodePastRead((await (await this.#links.reader()).read(READ_PAST, this.#tag(type), bounds)) as PastAnswer);
   }
 
   async asks(type: StoreType, slots: readonly number[]): Promise<readonly AskRecord[]> {
@@ -314,7 +314,7 @@ export class RedisStore implements SnapshotStore {
       ][];
       for (const [id, [, asks, , revisions]] of batches) {
         after = id.toString();
-        found.push(...asksOf(asks, revisions).filter(({ slot }) => wanted.has(slot)));
+        found.push(...decodeAsks(asks, revisions).filter(({ slot }) => wanted.has(slot)));
       }
       if (batches.length < ASK_BATCHES_PER_READ) return found;
     }
@@ -329,7 +329,7 @@ export class RedisStore implements SnapshotStore {
   }
 
   async raise(types: readonly StoreType[], seenGeneration: number): Promise<void> {
-    const args = [seenGeneration, this.#limits.generationsMax, this.#links.reborn];
+    const args = [seenGeneration, this.#limits.generationsMax, this.#links.serverChangedFlag];
     await Promise.all(types.map((type) => this.#write(RAISE, this.#tag(type), args)));
   }
 
@@ -357,7 +357,7 @@ export class RedisStore implements SnapshotStore {
 
   async #putRecord(script: RedisScript, name: string, bytes: Uint8Array): Promise<void> {
     const args = [name, Buffer.from(bytes)];
-    await this.#copied(await this.#writer(), script, clusterTag(this.#cluster), args);
+    await this.#runReplicated(await this.#writer(), script, clusterTag(this.#cluster), args);
   }
 
   /** Closes the connections after pending commands are answered. */
@@ -371,15 +371,15 @@ export class RedisStore implements SnapshotStore {
 
   async #probe(): Promise<void> {
     const { main, reads } = this.#links;
-    const facts = main.probe();
+    const info = main.probe();
     // Probe both connections together, so that both detect a failover at the same time.
-    await Promise.all([facts, main === reads ? undefined : reads.probe()]);
-    this.#judge(await facts);
+    await Promise.all([info, main === reads ? undefined : reads.probe()]);
+    this.#applyServerInfo(await info);
   }
 
-  #judge(facts: ServerFacts): void {
-    this.#memory.tell(facts);
-    this.#shares.maxMemoryBytes = facts.maxBytes;
+  #applyServerInfo(info: ServerInfo): void {
+    this.#memory.update(info);
+    this.#shares.maxMemoryBytes = info.maxBytes;
   }
 
   /**
@@ -392,7 +392,7 @@ export class RedisStore implements SnapshotStore {
     for (const type of await this.types()) {
       const bounds = [logEntriesMax, this.#shares.bytesMax(), logAgeMaxMs, asksAgeMaxMs];
       const [bytes] = await link.run(TRIM, this.#tag(type), [link.runId, ...bounds]);
-      if ((bytes as number) >= 0) this.#shares.tell(type, bytes as number);
+      if ((bytes as number) >= 0) this.#shares.recordSize(type, bytes as number);
     }
   }
 

@@ -14,7 +14,7 @@ export class RevisionAges {
   #newestAtMs = 0;
 
   /** Records that `revision` became the latest at `atMs`. Calls must be in revision order. */
-  note(revision: number, atMs: number): void {
+  record(revision: number, atMs: number): void {
     if (this.#newest > 0 && atMs - this.#markedMs >= STEP_MS) {
       this.#marks.push({ revision: this.#newest, atMs: this.#newestAtMs });
       this.#markedMs = atMs;
@@ -23,8 +23,8 @@ export class RevisionAges {
     this.#newestAtMs = atMs;
   }
 
-  /** Like `note`, for a log that is read backwards. Call it only before the first `note`. */
-  noteOlder(revision: number, atMs: number): void {
+  /** Like `record`, for a log that is read backwards. Call it only before the first `record`. */
+  recordOlder(revision: number, atMs: number): void {
     const [oldest] = this.#marks;
     if (oldest && oldest.atMs - atMs < STEP_MS) return;
     this.#marks.unshift({ revision, atMs });

@@ -19,7 +19,7 @@ export class RowBuffers {
   }
 
   /** Returns a row's buffer to the pool. No views of it may remain in use. */
-  giveBack(row: Buffer): void {
+  release(row: Buffer): void {
     if (this.#free.length >= KEPT_MAX || row.buffer.byteLength > KEPT_BYTES_MAX) return;
     this.#free.push(Buffer.from(row.buffer as ArrayBuffer));
   }

@@ -278,7 +278,7 @@ export interface SnapshotStore {
    * Returns why objects of the type cannot be written although the store is available, or undefined if they can. Absent
    * without encryption.
    */
-  whyUnwritable?(type: StoreType): string | undefined;
+  writeBlocker?(type: StoreType): string | undefined;
 
   /**
    * Describes the current problem with the KMS plugin, or returns undefined if there is none. Absent without

@@ -29,7 +29,7 @@ export interface Decision {
 }
 
 /** Returns true if the store must reject an entry for lack of space. */
-export type Refusal = (entry: CommitEntry) => boolean;
+export type SpaceCheck = (entry: CommitEntry) => boolean;
 
 const MINUTES_ZERO_MS = Date.UTC(2026, 0, 1);
 
@@ -50,15 +50,15 @@ export class TypeLedger {
   constructor(readonly limits: StoreLimits = STORE_LIMITS) {}
 
   /** Checks all entries, then applies those that passed. A batch that exceeds the limits fails an assertion. */
-  decide(entries: readonly CommitEntry[], refuses: Refusal, batch = this.revision + 1): Decision {
+  decide(entries: readonly CommitEntry[], lacksSpace: SpaceCheck, batch = this.revision + 1): Decision {
     assertWithinLimits(entries, this.limits);
-    const refusals = entries.map((entry) => this.#whyRefused(entry, refuses));
+    const rejections = entries.map((entry) => this.#checkEntry(entry, lacksSpace));
     const begun = this.revision;
     let deleted: Map<string, number> | undefined;
     const accepted: Accepted[] = [];
     const outcomes = entries.map((entry, i): CommitOutcome => {
       const { key, write } = entry;
-      if (refusals[i]) return refusals[i];
+      if (rejections[i]) return rejections[i];
       if (write.kind === 'check') return this.#committed(-1);
       const previous = key === undefined ? undefined : this.heads.get(key);
       // A second write to the same object in one batch conflicts with the first. Earlier puts show in the heads, so
@@ -81,7 +81,7 @@ export class TypeLedger {
     return outcome.kind === 'committed' && outcome.revision < 0 ? this.#committed(this.revision) : outcome;
   }
 
-  #whyRefused(entry: CommitEntry, refuses: Refusal): CommitOutcome | undefined {
+  #checkEntry(entry: CommitEntry, lacksSpace: SpaceCheck): CommitOutcome | undefined {
     if (!sameToken(entry.token, this.claims.owner(entry.slot))) return { kind: 'not-owner' };
     for (const guard of entry.guards ?? []) {
       const found = this.guards.get(guard.name) ?? null;
@@ -91,7 +91,7 @@ export class TypeLedger {
       const found = this.heads.get(entry.key)?.revision ?? 0;
       if (found !== entry.expected) return { kind: 'conflict', found };
     }
-    return refuses(entry) ? { kind: 'full' } : undefined;
+    return lacksSpace(entry) ? { kind: 'full' } : undefined;
   }
 
   #write({ key, slot, write, previous, selectables, askId }: CommitEntry, batch: number, head?: Head): Accepted {
@@ -136,7 +136,7 @@ export class TypeLedger {
    * Bumps the generation of a type that is created after the store's first run. The type may have existed in lost
    * commits or after a restored backup was taken, and its resourceVersions must not be reused.
    */
-  beginLate(seenGeneration: number, nowMs: number): void {
+  raiseIfNew(seenGeneration: number, nowMs: number): void {
     if (this.revision === 0 && this.generations.length === 0) this.raise(seenGeneration, nowMs);
   }
 

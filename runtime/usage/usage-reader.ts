@@ -21,13 +21,13 @@ export class UsageReader {
     const found = new Map<string, NodeUsage>();
     const names = new Set(nodes);
     const waiting = names.values();
-    const ask = async () => {
+    const worker = async () => {
       for (const node of waiting) {
         const usage = await this.of(node);
         if (usage) found.set(node, usage);
       }
     };
-    await Promise.all(Array.from({ length: Math.min(names.size, limits.nodesAtOnceMax) }, ask));
+    await Promise.all(Array.from({ length: Math.min(names.size, limits.nodesAtOnceMax) }, worker));
     return found;
   }
 }

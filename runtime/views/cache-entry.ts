@@ -31,11 +31,11 @@ export class ParsedObjects {
   }
 
   /** Tracks the entry of a new object, or the last state of a deleted one. */
-  created(entry: Parsed): void {
+  trackCreated(entry: Parsed): void {
     this.#created.remember(entry);
   }
 
-  used(entry: Parsed): void {
+  trackUsed(entry: Parsed): void {
     this.#used.remember(entry);
   }
 }
@@ -56,7 +56,7 @@ class ParsedRing {
   }
 }
 
-export interface EntryFacts {
+export interface EntryFields {
   readonly key: ObjectKey;
   readonly namespace: string | undefined;
   readonly uid: string;
@@ -65,13 +65,13 @@ export interface EntryFacts {
 }
 
 /**
- * What is known about an object that is not parsed. `created`: it is new and listeners are still being called.
+ * What is known about an object that is not parsed. `trackCreated`: it is new and listeners are still being called.
  * `untied`: it has no owner references, finalizers or deletion timestamp.
  */
 type Unparsed = 'created' | 'untied';
 
-/** Lazily loads bytes that were left in the store, and passes them to the entry's `hold`. */
-export interface LeftBytes {
+/** Lazily loads bytes that were left in the store, and passes them to the entry's `storeBytes`. */
+export interface LazyByteSource {
   fetch(entry: SlabEntry): void;
 }
 
@@ -89,16 +89,16 @@ export class SlabEntry implements CacheEntry {
   #object: KubeObject | Unparsed | undefined;
 
   /**
-   * Unless `left` is given, the caller must call `hold` next. A parsed `object` must include its resourceVersion, and
-   * the caller must register the entry with `parsed`.
+   * Unless `lazySource` is given, the caller must call `storeBytes` next. A parsed `object` must include its
+   * resourceVersion, and the caller must register the entry with `parsed`.
    */
   constructor(
-    facts: Omit<EntryFacts, 'uid'>,
+    facts: Omit<EntryFields, 'uid'>,
     readonly storeGeneration: number,
     readonly revision: number,
     private readonly parsed: ParsedObjects,
     object?: KubeObject | Unparsed,
-    private readonly left?: LeftBytes,
+    private readonly lazySource?: LazyByteSource,
   ) {
     this.key = facts.key;
     this.namespace = facts.namespace;
@@ -108,7 +108,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   /** Copies canonical bytes into the arena, inserting the resourceVersion. */
-  hold(bytes: Uint8Array, arena: SlabArena, prefixLength = spliceOffsetIn(bytes)): void {
+  storeBytes(bytes: Uint8Array, arena: SlabArena, prefixLength = spliceOffsetIn(bytes)): void {
     const { resourceVersion } = this;
     this.length = splicedLength(bytes, resourceVersion);
     this.slab = arena.reserve(this.length);
@@ -133,7 +133,7 @@ export class SlabEntry implements CacheEntry {
   }
 
   get bytes(): Buffer {
-    if (!this.slab) this.left!.fetch(this);
+    if (!this.slab) this.lazySource!.fetch(this);
     return this.slab!.buffer.subarray(this.#offset, this.#offset + this.length);
   }
 
@@ -151,7 +151,7 @@ export class SlabEntry implements CacheEntry {
   #parse(isCreated: boolean): KubeObject {
     const object = parseCanonical(this.bytes);
     this.#object = object;
-    if (!isCreated) this.parsed.used(this);
+    if (!isCreated) this.parsed.trackUsed(this);
     return object;
   }
 
@@ -159,8 +159,8 @@ export class SlabEntry implements CacheEntry {
    * Called after all listeners have seen this new object. Until then its parsed form is exempt from eviction, even if
    * its batch is larger than the limit.
    */
-  announced(): void {
-    if (typeof this.#object === 'object') this.parsed.created(this);
+  markAnnounced(): void {
+    if (typeof this.#object === 'object') this.parsed.trackCreated(this);
     else if (this.#object === 'created') this.#object = undefined;
   }
 

@@ -12,7 +12,7 @@ import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';
 import type { Turn } from '../process/turn.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
-import { ChangeFeed, type FeedParts } from './change-feed.js';
+import { ChangeFeed, type ChangeFeedDependencies } from './change-feed.js';
 import type { Freshness } from './freshness.js';
 import { NewestReader } from './newest-reader.js';
 import type { Committed, TypeCache } from './type-cache.js';
@@ -27,19 +27,27 @@ export interface FeedPorts {
 }
 
 /** The retry interval of a consistent read while the store is unavailable. */
-const AGAIN_MS = 100;
+const RETRY_MS = 100;
 
 export class ChangeFeeds implements Freshness {
   readonly #feeds = new Map<string, ChangeFeed>();
   readonly #subscriptions = new Map<string, Subscription>();
-  readonly #parts: FeedParts;
+  readonly #feedDependencies: ChangeFeedDependencies;
   /** By type: when a generation bump was last requested, by the monotonic clock. */
-  readonly #wished = new Map<string, number>();
+  readonly #raiseRequestedMs = new Map<string, number>();
 
   constructor(private readonly ports: FeedPorts) {
     const { store, clock, random, turn, logger } = ports;
     const newest = new NewestReader(store, clock, turn);
-    this.#parts = { store, newest, clock, random, turn, logger, askToRaise: (type) => this.#askToRaise(type) };
+    this.#feedDependencies = {
+      store,
+      newest,
+      clock,
+      random,
+      turn,
+      logger,
+      requestRaise: (type) => this.#requestRaise(type),
+    };
   }
 
   /**
@@ -48,14 +56,14 @@ export class ChangeFeeds implements Freshness {
    */
   async follow(cache: TypeCache): Promise<void> {
     const { type } = cache;
-    const feed = new ChangeFeed(cache, this.#parts);
+    const feed = new ChangeFeed(cache, this.#feedDependencies);
     this.#feeds.set(type, feed);
-    this.#listen(headsSubject, (message) => this.#heads(message as HeadsMessage));
-    this.#listen(changesSubject(type), (message) => this.#changes(message as ChangesMessage));
+    this.#subscribeOnce(headsSubject, (message) => this.#handleHeads(message as HeadsMessage));
+    this.#subscribeOnce(changesSubject(type), (message) => this.#handleChanges(message as ChangesMessage));
     try {
       await feed.start();
     } catch (error) {
-      this.end(type);
+      this.unfollow(type);
       throw error;
     }
   }
@@ -63,19 +71,19 @@ export class ChangeFeeds implements Freshness {
   /** See Freshness.fresh. An unavailable store may be failing over, so reads wait for it as long as writes do. */
   fresh(type: string): Promise<void> {
     const beganMs = this.ports.clock.monotonic();
-    return this.#fresh(type).catch((error: unknown) => this.#freshLater(type, beganMs, error));
+    return this.#fresh(type).catch((error: unknown) => this.#retryFresh(type, beganMs, error));
   }
 
   #fresh(type: string): Promise<void> {
     return this.#feeds.get(type)?.fresh() ?? Promise.reject(new Error(`${type} is not followed`));
   }
 
-  async #freshLater(type: string, beganMs: number, failure: unknown): Promise<void> {
+  async #retryFresh(type: string, beganMs: number, failure: unknown): Promise<void> {
     const { clock } = this.ports;
     for (let error = failure; ; ) {
-      const isHopeless = clock.monotonic() - beganMs >= askLimits.nobodyMs;
-      if (isHopeless || !(error instanceof ServiceUnavailableError)) throw error;
-      await sleep(clock, AGAIN_MS);
+      const isTimedOut = clock.monotonic() - beganMs >= askLimits.nobodyMs;
+      if (isTimedOut || !(error instanceof ServiceUnavailableError)) throw error;
+      await sleep(clock, RETRY_MS);
       try {
         return await this.#fresh(type);
       } catch (next) {
@@ -91,7 +99,7 @@ export class ChangeFeeds implements Freshness {
 
   /** Makes every feed check the change log, because the bus was disconnected or dropped events. */
   lookAgain(): void {
-    for (const feed of this.#feeds.values()) feed.lookAgain();
+    for (const feed of this.#feeds.values()) feed.resync();
   }
 
   stop(): void {
@@ -100,13 +108,13 @@ export class ChangeFeeds implements Freshness {
     for (const feed of this.#feeds.values()) feed.stop();
   }
 
-  #listen(subject: string, handler: (message: unknown) => void): void {
+  #subscribeOnce(subject: string, handler: (message: unknown) => void): void {
     if (this.#subscriptions.has(subject)) return;
     this.#subscriptions.set(subject, this.ports.bus.subscribe(subject, handler));
   }
 
   /** Stops following a type. Idempotent. */
-  end(type: string): void {
+  unfollow(type: string): void {
     this.#feeds.get(type)?.stop();
     this.#feeds.delete(type);
     const subject = changesSubject(type);
@@ -114,7 +122,7 @@ export class ChangeFeeds implements Freshness {
     this.#subscriptions.delete(subject);
   }
 
-  #changes({ type, storeGeneration, entries }: ChangesMessage): void {
+  #handleChanges({ type, storeGeneration, entries }: ChangesMessage): void {
     const feed = this.#feeds.get(type);
     if (!feed) return;
     const commits = entries.map(({ kind, revision, key, bytes, uid, selectables }) => {
@@ -123,18 +131,21 @@ export class ChangeFeeds implements Freshness {
     feed.offer(storeGeneration, commits);
   }
 
-  #heads({ heads }: HeadsMessage): void {
+  #handleHeads({ heads }: HeadsMessage): void {
     for (const { type, storeGeneration, revision } of heads) this.#feeds.get(type)?.head(storeGeneration, revision);
   }
 
-  #seen(): number {
+  #highestGeneration(): number {
     return Math.max(0, ...[...this.#feeds.values()].map((feed) => feed.seenGeneration));
   }
 
-  #askToRaise(type: string): void {
+  #requestRaise(type: string): void {
     const nowMs = this.ports.clock.monotonic();
-    if (nowMs - (this.#wished.get(type) ?? Number.NEGATIVE_INFINITY) < limits.raiseWishMs) return;
-    this.#wished.set(type, nowMs);
-    this.ports.bus.publish(raiseSubject, { types: [type], storeGeneration: this.#seen() } satisfies RaiseMessage);
+    if (nowMs - (this.#raiseRequestedMs.get(type) ?? Number.NEGATIVE_INFINITY) < limits.raiseWishMs) return;
+    this.#raiseRequestedMs.set(type, nowMs);
+    this.ports.bus.publish(raiseSubject, {
+      types: [type],
+      storeGeneration: this.#highestGeneration(),
+    } satisfies RaiseMessage);
   }
 }

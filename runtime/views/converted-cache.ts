@@ -12,7 +12,7 @@ import type { StoreReads } from '../snapshots/snapshot-store.js';
 import { resourceVersionOf } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import type { ResourceCache } from './resource-cache.js';
-import { type CacheParts, type Committed, TypeCache } from './type-cache.js';
+import { type TypeCacheDependencies, type Committed, TypeCache } from './type-cache.js';
 
 /** Converts stored objects to one API version of their type. */
 export interface ShownVersion {
@@ -46,11 +46,15 @@ export class ConvertedCache {
   constructor(
     private readonly stored: ResourceCache,
     private readonly version: ShownVersion,
-    parts: CacheParts,
+    dependencies: TypeCacheDependencies,
     private readonly onBroken: (cache: ResourceCache) => void,
   ) {
     const freshness = { fresh: () => this.#fresh() };
-    this.cache = new TypeCache(version.definition, { ...parts, store: this.#converting(parts.store), freshness });
+    this.cache = new TypeCache(version.definition, {
+      ...dependencies,
+      store: this.#wrapStore(dependencies.store),
+      freshness,
+    });
     this.#broken.promise.catch(() => {});
     this.#unsubscribe = stored.subscribe((changes, isReload) => {
       if (isReload) this.#isReloadDue = true;
@@ -73,7 +77,7 @@ export class ConvertedCache {
   }
 
   /** Stops updating the cache and fails pending reads with `error`. May be called more than once. */
-  end(error: Error = new ServiceUnavailableError(`${this.cache.type} has just been defined anew`)): void {
+  close(error: Error = new ServiceUnavailableError(`${this.cache.type} has just been defined anew`)): void {
     this.#unsubscribe();
     this.#broken.reject(error);
     this.onBroken(this.cache);
@@ -98,10 +102,10 @@ export class ConvertedCache {
     try {
       while (this.#isReloadDue || this.#pending.length > 0) {
         if (this.#isReloadDue) await this.#reload();
-        else await this.#follow();
+        else await this.#applyPending();
       }
     } catch (error) {
-      this.end(error as Error);
+      this.close(error as Error);
     } finally {
       this.#isWorking = false;
     }
@@ -113,25 +117,25 @@ export class ConvertedCache {
     await this.cache.load(this.stored.storeGeneration);
   }
 
-  async #follow(): Promise<void> {
+  async #applyPending(): Promise<void> {
     const { cache } = this;
     const changes = this.#pending.splice(0, batchMax).filter(({ revision }) => revision > cache.revision);
-    const objects = await this.#shown(changes.map(({ entry }) => entry?.object));
+    const objects = await this.#convert(changes.map(({ entry }) => entry?.object));
     if (this.#isReloadDue || changes.length === 0) return;
-    cache.fold(changes.map((change, i) => committed(change, objects[i])));
+    cache.applyCommits(changes.map((change, i) => committed(change, objects[i])));
   }
 
   /** Converts the objects, leaving undefined elements in place. */
-  async #shown(objects: readonly (KubeObject | undefined)[]): Promise<(KubeObject | undefined)[]> {
+  async #convert(objects: readonly (KubeObject | undefined)[]): Promise<(KubeObject | undefined)[]> {
     const given = objects.filter((object) => object !== undefined);
-    const shown = given.length > 0 ? await this.version.shown(given) : given;
+    const convert = given.length > 0 ? await this.version.shown(given) : given;
     let next = 0;
-    return objects.map((object) => object && shown[next++]);
+    return objects.map((object) => object && convert[next++]);
   }
 
   /** Wraps the store, so that reads return objects in this version. */
-  #converting(store: StoreReads): StoreReads {
-    const converted = <R extends Row>(rows: readonly R[]) => this.#rows(rows);
+  #wrapStore(store: StoreReads): StoreReads {
+    const converted = <R extends Row>(rows: readonly R[]) => this.#convertRows(rows);
     return {
       newest: (types) => store.newest(types),
       generations: (type) => store.generations(type),
@@ -149,8 +153,8 @@ export class ConvertedCache {
     };
   }
 
-  async #rows<R extends Row>(rows: readonly R[]): Promise<R[]> {
-    const objects = await this.#shown(rows.map(objectOf));
+  async #convertRows<R extends Row>(rows: readonly R[]): Promise<R[]> {
+    const objects = await this.#convert(rows.map(objectOf));
     return rows.map((row, i) => ({
       ...row,
       bytes: objects[i] && encodeCanonical(objects[i], managedFieldsIn(row.bytes!)),

@@ -4,7 +4,7 @@
  */
 import { metadataIn, parseCanonical } from '../../schemas/meta/canonical.js';
 import { type KubeObject, type ObjectKey, splitKey, type Ties, tiesOf } from '../../schemas/meta/object.js';
-import type { EntryFacts } from './cache-entry.js';
+import type { EntryFields } from './cache-entry.js';
 import type { CacheEntry } from './resource-cache.js';
 
 export class DetachedEntry implements CacheEntry {
@@ -17,7 +17,7 @@ export class DetachedEntry implements CacheEntry {
 
   /** `bytes`, and `object` if it is given, must include the resourceVersion. */
   constructor(
-    { key, namespace, uid, labels, fields }: EntryFacts,
+    { key, namespace, uid, labels, fields }: EntryFields,
     readonly storeGeneration: number,
     readonly revision: number,
     readonly resourceVersion: string,

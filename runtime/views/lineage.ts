@@ -11,7 +11,7 @@ export interface Position {
  * Whether `position` is part of the history of generation `current`. Its generation must be on record (a restored
  * backup lacks later generations), and no later generation may have started below its revision.
  */
-export function isKept(generations: readonly GenerationRecord[], current: number, position: Position): boolean {
+export function isInHistory(generations: readonly GenerationRecord[], current: number, position: Position): boolean {
   const { storeGeneration, revision } = position;
   if (storeGeneration >= current) return storeGeneration === current;
   const onRecord =

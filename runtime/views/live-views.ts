@@ -2,7 +2,7 @@
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { ChangeEvent } from './change.js';
-import { FirstLooks, type ObjectOf, ownObject } from './first-looks.js';
+import { InitialParseCache, type ObjectOf, ownObject } from './initial-parse-cache.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from './resource-cache.js';
 import { type View, type ViewChange, Views, type ViewSpec } from './view.js';
 
@@ -12,29 +12,29 @@ const unusedMs = 10_000;
 const NONE = {};
 const NO_VALUES: readonly string[] = [];
 
-interface Held {
+interface OpenView {
   readonly view: Promise<LiveView<unknown>>;
   /** The cache that feeds the view, once it is loaded. */
   cache?: ResourceCache;
   /** The number of borrowers that have not released the view. */
-  borrowers: number;
+  refCount: number;
   /** Whether the view was requested through `of`, and so stays open permanently. */
-  isKept: boolean;
-  unused: Timer | undefined;
+  isPermanent: boolean;
+  closeTimer: Timer | undefined;
 }
 
 /** A counted reference to a view. */
-export interface Loan {
+export interface ViewHandle {
   readonly view: Promise<View<unknown>>;
   /** Releases the reference. Call it only once. */
-  giveBack(): void;
+  release(): void;
 }
 
 export class LiveViews extends Views {
-  readonly #views = new Map<ViewSpec<unknown>, Held>();
-  readonly #firstLooks = new FirstLooks();
+  readonly #views = new Map<ViewSpec<unknown>, OpenView>();
+  readonly #initialParses = new InitialParseCache();
 
-  /** `clock` is needed only to close views that were borrowed through `lend`. */
+  /** `clock` is needed only to close views that were borrowed through `acquire`. */
   constructor(
     private readonly caches: ResourceCaches,
     private readonly clock?: Clock,
@@ -43,46 +43,46 @@ export class LiveViews extends Views {
   }
 
   of<P>(spec: ViewSpec<P>): Promise<View<P>> {
-    const held = this.#held(spec as ViewSpec<unknown>);
-    held.isKept = true;
-    return held.view as Promise<View<unknown>> as Promise<View<P>>;
+    const open = this.#getOrOpen(spec as ViewSpec<unknown>);
+    open.isPermanent = true;
+    return open.view as Promise<View<unknown>> as Promise<View<P>>;
   }
 
   /** Borrows a view. It is closed some time after the last borrower releases it. */
-  lend<P>(spec: ViewSpec<P>): Loan {
-    const held = this.#held(spec as ViewSpec<unknown>);
-    held.borrowers++;
-    held.unused?.cancel();
+  acquire<P>(spec: ViewSpec<P>): ViewHandle {
+    const open = this.#getOrOpen(spec as ViewSpec<unknown>);
+    open.refCount++;
+    open.closeTimer?.cancel();
     return {
-      view: held.view,
-      giveBack: () => {
-        if (--held.borrowers > 0 || held.isKept) return;
-        held.unused = this.clock?.after(unusedMs, () => this.#end(spec as ViewSpec<unknown>, held));
+      view: open.view,
+      release: () => {
+        if (--open.refCount > 0 || open.isPermanent) return;
+        open.closeTimer = this.clock?.after(unusedMs, () => this.#close(spec as ViewSpec<unknown>, open));
       },
     };
   }
 
-  #end(spec: ViewSpec<unknown>, held: Held): void {
-    if (held.borrowers > 0 || held.isKept) return;
-    if (this.#views.get(spec) === held) this.#views.delete(spec);
-    held.view.then((view) => view.end()).catch(() => {}); // A view that failed to open needs no closing.
+  #close(spec: ViewSpec<unknown>, open: OpenView): void {
+    if (open.refCount > 0 || open.isPermanent) return;
+    if (this.#views.get(spec) === open) this.#views.delete(spec);
+    open.view.then((view) => view.close()).catch(() => {}); // A view that failed to open needs no closing.
   }
 
-  #held(spec: ViewSpec<unknown>): Held {
-    const held = this.#views.get(spec);
+  #getOrOpen(spec: ViewSpec<unknown>): OpenView {
+    const open = this.#views.get(spec);
     // A custom type that was deleted and recreated has a new cache.
-    return held && (!held.cache || held.cache === this.caches.loaded(spec.type)) ? held : this.#open(spec);
+    return open && (!open.cache || open.cache === this.caches.loaded(spec.type)) ? open : this.#open(spec);
   }
 
-  #open(spec: ViewSpec<unknown>): Held {
+  #open(spec: ViewSpec<unknown>): OpenView {
     const view = this.caches.of(spec.type).then((cache) => {
-      held.cache = cache;
-      return new LiveView(spec, cache, this.#firstLooks.at(cache));
+      open.cache = cache;
+      return new LiveView(spec, cache, this.#initialParses.parserFor(cache));
     });
-    const held: Held = { view, borrowers: 0, isKept: false, unused: undefined };
-    this.#views.set(spec, held);
+    const open: OpenView = { view, refCount: 0, isPermanent: false, closeTimer: undefined };
+    this.#views.set(spec, open);
     view.catch(() => this.#views.delete(spec)); // The next caller retries.
-    return held;
+    return open;
   }
 }
 
@@ -106,19 +106,19 @@ class LiveView<P> implements View<P> {
   /** Listeners by index name, then by value. */
   readonly #listenersOf = new Map<string, Map<string, Set<Listener<P>>>>();
   /** Stops updating the view. */
-  readonly end: () => void;
+  readonly close: () => void;
 
   constructor(
     private readonly spec: ViewSpec<P>,
     private readonly cache: ResourceCache,
-    firstLook: ObjectOf,
+    parse: ObjectOf,
   ) {
     this.type = spec.type;
     for (const entry of cache.list()) {
-      const item = projected(spec, entry, firstLook);
+      const item = projectEntry(spec, entry, parse);
       if (item !== undefined) this.#items.set(entry.key, item);
     }
-    this.end = cache.subscribe((changes) => {
+    this.close = cache.subscribe((changes) => {
       for (const change of changes) this.#apply(change);
     });
   }
@@ -179,16 +179,16 @@ class LiveView<P> implements View<P> {
 
   #apply(change: ChangeEvent): void {
     if (change.kind === 'marker') return;
-    const after = change.kind === 'deleted' ? undefined : projected(this.spec, change.entry!);
+    const after = change.kind === 'deleted' ? undefined : projectEntry(this.spec, change.entry!);
     const before = this.#replace(change.key, after);
     if (before === undefined && after === undefined) return;
-    const told: ViewChange<P> = { key: change.key, before, after, revision: change.revision };
-    for (const listener of this.#listeners) listener(told);
+    const event: ViewChange<P> = { key: change.key, before, after, revision: change.revision };
+    for (const listener of this.#listeners) listener(event);
     if (this.#listenersOf.size === 0) return;
     for (const [index, byValue] of this.#listenersOf) {
       const values = this.#valuesOf(index, change.key, after);
       const former = this.#valuesOf(index, change.key, before).filter((value) => !values.includes(value));
-      for (const value of [...values, ...former]) for (const listener of byValue.get(value) ?? []) listener(told);
+      for (const value of [...values, ...former]) for (const listener of byValue.get(value) ?? []) listener(event);
     }
   }
 
@@ -202,17 +202,17 @@ class LiveView<P> implements View<P> {
     if (after === undefined) this.#items.delete(key);
     else this.#items.set(key, after);
     for (const { valuesOf, keys } of this.#indexes) {
-      const were = before === undefined ? NO_VALUES : valuesOf(before);
-      const are = after === undefined ? NO_VALUES : valuesOf(after);
-      if (were.length === are.length && were.every((value, i) => value === are[i])) continue; // The common case.
-      for (const value of were) unindex(keys, value, key);
-      for (const value of are) addTo(keys, value, key);
+      const oldValues = before === undefined ? NO_VALUES : valuesOf(before);
+      const newValues = after === undefined ? NO_VALUES : valuesOf(after);
+      if (oldValues.length === newValues.length && oldValues.every((value, i) => value === newValues[i])) continue; // The common case.
+      for (const value of oldValues) unindex(keys, value, key);
+      for (const value of newValues) addTo(keys, value, key);
     }
     return before;
   }
 }
 
-function projected<P>(spec: ViewSpec<P>, entry: CacheEntry, objectOf = ownObject): P | undefined {
+function projectEntry<P>(spec: ViewSpec<P>, entry: CacheEntry, objectOf = ownObject): P | undefined {
   if (spec.concerns && !spec.concerns(entry.key, entry.fields ?? NONE)) return undefined;
   return spec.ofTies ? spec.ofTies(entry.ties) : spec.project(objectOf(entry), entry.key);
 }

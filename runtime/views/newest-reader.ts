@@ -20,7 +20,7 @@ const NEVER_WRITTEN: Newest = { runId: '', storeGeneration: 0, revision: 0 };
 
 export class NewestReader {
   #collecting: Read | undefined;
-  #underWay = 0;
+  #inFlight = 0;
 
   constructor(
     private readonly store: Pick<SnapshotStore, 'newest'>,
@@ -47,7 +47,7 @@ export class NewestReader {
     const { promise, resolve, reject } = Promise.withResolvers<ReadonlyMap<StoreType, Newest>>();
     const types = new Set<StoreType>();
     const send = () => this.#send([...types], resolve, reject);
-    if (this.#underWay < limits.newestReadsMax) this.turn.afterThisTurn(() => this.#sendCollected());
+    if (this.#inFlight < limits.newestReadsMax) this.turn.afterThisTurn(() => this.#sendCollected());
     return { types, answer: promise, send, shared: new Map() };
   }
 
@@ -62,18 +62,18 @@ export class NewestReader {
     resolve: (newest: ReadonlyMap<StoreType, Newest>) => void,
     reject: (error: Error) => void,
   ): void {
-    this.#underWay++;
-    let isOver = false;
-    const over = (settle: () => void) => {
-      if (isOver) return;
-      isOver = true;
+    this.#inFlight++;
+    let isDone = false;
+    const finish = (settle: () => void) => {
+      if (isDone) return;
+      isDone = true;
       timer.cancel();
-      this.#underWay--;
+      this.#inFlight--;
       settle();
-      if (this.#underWay < limits.newestReadsMax) this.#sendCollected();
+      if (this.#inFlight < limits.newestReadsMax) this.#sendCollected();
     };
-    const fail = () => over(() => reject(new ServiceUnavailableError('the store does not answer')));
+    const fail = () => finish(() => reject(new ServiceUnavailableError('the store does not answer')));
     const timer = this.clock.after(limits.storeAnswerMs, fail);
-    this.store.newest(types).then((newest) => over(() => resolve(newest)), fail);
+    this.store.newest(types).then((newest) => finish(() => resolve(newest)), fail);
   }
 }

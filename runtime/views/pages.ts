@@ -9,7 +9,7 @@ export function inNamespace(entries: readonly CacheEntry[], namespace: string | 
   return entries.slice(lowerBound(entries, `${namespace}/`), lowerBound(entries, `${namespace}0`)); // '0' follows '/'.
 }
 
-export function pageOf(all: readonly CacheEntry[], query: PageQuery): Page {
+export function selectPage(all: readonly CacheEntry[], query: PageQuery): Page {
   const entries = inNamespace(all, query.namespace);
   const limit = query.limit ?? Number.POSITIVE_INFINITY;
   const picked: CacheEntry[] = [];
@@ -27,7 +27,7 @@ export function pageOf(all: readonly CacheEntry[], query: PageQuery): Page {
  * Returns the sorted objects with the changes in `newer` undone. `past` holds the states from before still earlier
  * changes, and takes precedence.
  */
-export function undone(
+export function undoChanges(
   entries: readonly CacheEntry[],
   newer: readonly WindowedChange[],
   past?: ReadonlyMap<ObjectKey, CacheEntry | undefined>,

@@ -21,7 +21,7 @@ export class PastList {
   bytes = 0;
   usedMs = 0;
   /** True once the cache was reloaded, because its history may have changed. */
-  isVoid = false;
+  isInvalid = false;
   #reading: Promise<boolean> | undefined;
 
   constructor(
@@ -40,7 +40,7 @@ export class PastList {
   }
 
   /** Runs `read`, unless a read is already in progress; concurrent callers share it. */
-  reading(read: () => Promise<boolean>): Promise<boolean> {
+  readOnce(read: () => Promise<boolean>): Promise<boolean> {
     this.#reading ??= read().finally(() => {
       this.#reading = undefined;
     });
@@ -51,48 +51,48 @@ export class PastList {
 /** A bounded LRU cache of the past lists of all types in a process. */
 export class PastLists {
   /** Ordered from least to most recently used. */
-  #kept: PastList[] = [];
+  #lists: PastList[] = [];
   /** Whether a sweep for unused lists is scheduled. */
-  #isLookDue = false;
+  #isSweepScheduled = false;
 
   constructor(private readonly clock: Clock) {}
 
   /** Returns the list for this cache and revision, creating an empty one if necessary. */
   of(cache: object, revision: number): PastList {
-    const found = this.#kept.find((past) => past.cache === cache && past.revision === revision);
+    const found = this.#lists.find((past) => past.cache === cache && past.revision === revision);
     const past = found ?? new PastList(cache, revision);
     past.usedMs = this.clock.monotonic();
-    this.#kept = [...this.#kept.filter((other) => other !== past), past].slice(-limits.listsMax);
-    this.#lookLater();
+    this.#lists = [...this.#lists.filter((other) => other !== past), past].slice(-limits.listsMax);
+    this.#scheduleSweep();
     return past;
   }
 
   /** Evicts lists after `past` has grown. Returns false if `past` alone exceeds the limit. */
-  fits(past: PastList): boolean {
-    while (this.#bytes() > limits.bytesMax && this.#kept.length > 0) this.#kept.shift();
+  evictToFit(past: PastList): boolean {
+    while (this.#bytes() > limits.bytesMax && this.#lists.length > 0) this.#lists.shift();
     return past.bytes <= limits.bytesMax;
   }
 
   #bytes(): number {
-    return this.#kept.reduce((sum, { bytes }) => sum + bytes, 0);
+    return this.#lists.reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   /** Invalidates the lists of a cache that was reloaded, because its history may have changed. */
-  forget(cache: object): void {
-    for (const past of this.#kept) if (past.cache === cache) past.isVoid = true;
-    if (this.#kept.length > 0) this.#kept = this.#kept.filter(({ isVoid }) => !isVoid);
+  invalidate(cache: object): void {
+    for (const past of this.#lists) if (past.cache === cache) past.isInvalid = true;
+    if (this.#lists.length > 0) this.#lists = this.#lists.filter(({ isInvalid }) => !isInvalid);
   }
 
-  #lookLater(): void {
-    if (this.#isLookDue || this.#kept.length === 0) return;
-    this.#isLookDue = true;
-    this.clock.after(limits.keptMs, () => this.#forgetUnused());
+  #scheduleSweep(): void {
+    if (this.#isSweepScheduled || this.#lists.length === 0) return;
+    this.#isSweepScheduled = true;
+    this.clock.after(limits.keptMs, () => this.#evictUnused());
   }
 
-  #forgetUnused(): void {
+  #evictUnused(): void {
     const sinceMs = this.clock.monotonic() - limits.keptMs;
-    this.#kept = this.#kept.filter(({ usedMs }) => usedMs > sinceMs);
-    this.#isLookDue = false;
-    this.#lookLater();
+    this.#lists = this.#lists.filter(({ usedMs }) => usedMs > sinceMs);
+    this.#isSweepScheduled = false;
+    this.#scheduleSweep();
   }
 }

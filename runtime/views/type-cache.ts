@@ -17,11 +17,11 @@ import {
 import { type ParsedObjects, resourceVersionOf, type SlabEntry } from './cache-entry.js';
 import type { ChangeEvent } from './change.js';
 import { ChangeWindow, type WindowedChange } from './change-window.js';
-import { type CommittedState, EntryMaker } from './entry-maker.js';
+import { type CommittedState, EntryFactory } from './entry-factory.js';
 import type { Freshness } from './freshness.js';
-import { LeftObjects } from './left-objects.js';
-import { storeGenerationAt, isKept, type Position } from './lineage.js';
-import { inNamespace, pageOf, undone } from './pages.js';
+import { LazyObjects } from './lazy-objects.js';
+import { storeGenerationAt, isInHistory, type Position } from './lineage.js';
+import { inNamespace, selectPage, undoChanges } from './pages.js';
 import type { PastList, PastLists } from './past-lists.js';
 import type { CacheEntry, ChangeListener, Page, PageQuery, ResourceCache } from './resource-cache.js';
 import { DetachedEntry } from './detached-entry.js';
@@ -29,7 +29,7 @@ import { SlabArena } from './slab-arena.js';
 import { SortedEntries } from './sorted-entries.js';
 import { type LoadedType, loadType } from './type-load.js';
 
-export { fieldsOf } from './entry-maker.js';
+export { fieldsOf } from './entry-factory.js';
 
 /**
  * A commit as the cache receives it. `bytes` are canonical, and `object` is their parsed form. If `uid` and
@@ -46,7 +46,7 @@ export interface Committed {
   readonly selectables?: Selectables | undefined;
 }
 
-export interface CacheParts {
+export interface TypeCacheDependencies {
   readonly store: StoreReads;
   readonly clock: Clock;
   readonly parsed: ParsedObjects;
@@ -81,19 +81,19 @@ export class TypeCache implements ResourceCache {
    * bytes.
    */
   readonly #arena = new SlabArena();
-  readonly #left: LeftObjects;
+  readonly #lazyObjects: LazyObjects;
   #compactedAt = 0;
-  #maker: EntryMaker;
+  #factory: EntryFactory;
   #generations: readonly GenerationRecord[] = [];
 
   constructor(
     public definition: KindDefinition,
-    private readonly parts: CacheParts,
+    private readonly dependencies: TypeCacheDependencies,
   ) {
     this.type = definition.type;
-    this.#window = new ChangeWindow(parts.windowChangesMax, parts.windowBytesMax);
-    this.#left = new LeftObjects(this.type, parts.store, (key) => this.#entries.get(key), this.#arena);
-    this.#maker = new EntryMaker(definition, this.#arena, parts.parsed);
+    this.#window = new ChangeWindow(dependencies.windowChangesMax, dependencies.windowBytesMax);
+    this.#lazyObjects = new LazyObjects(this.type, dependencies.store, (key) => this.#entries.get(key), this.#arena);
+    this.#factory = new EntryFactory(definition, this.#arena, dependencies.parsed);
   }
 
   get resourceVersion(): string {
@@ -108,8 +108,8 @@ export class TypeCache implements ResourceCache {
   redefine(definition: KindDefinition): void {
     const hasFields = [this.definition, definition].some((one) => Object.keys(one.selectableFields).length > 0);
     this.definition = definition;
-    this.#maker = new EntryMaker(definition, this.#arena, this.parts.parsed);
-    if (hasFields) for (const entry of this.#entries.values()) entry.fields = this.#maker.fieldsOf(entry.object);
+    this.#factory = new EntryFactory(definition, this.#arena, this.dependencies.parsed);
+    if (hasFields) for (const entry of this.#entries.values()) entry.fields = this.#factory.fieldsOf(entry.object);
   }
 
   /**
@@ -120,22 +120,29 @@ export class TypeCache implements ResourceCache {
     // A later store generation may start at a lower revision than this cache has.
     const least =
       knownStoreGeneration > this.storeGeneration ? { storeGeneration: knownStoreGeneration, revision: 0 } : this;
-    const loaded = await loadType(this.type, this.parts.store, this.#maker, this.#left, this.#entries, least);
+    const loaded = await loadType(
+      this.type,
+      this.dependencies.store,
+      this.#factory,
+      this.#lazyObjects,
+      this.#entries,
+      least,
+    );
     const changes = this.#listeners.size > 0 ? this.#differences(loaded) : [];
     this.#order.touchAll();
     const { entries, revision, storeGeneration, generations } = loaded;
-    for (const entry of this.#entries.values()) if (entries.get(entry.key) !== entry) this.#maker.release(entry);
+    for (const entry of this.#entries.values()) if (entries.get(entry.key) !== entry) this.#factory.release(entry);
     this.#entries = entries;
     Object.assign(this, { revision, storeGeneration });
     this.#generations = generations;
     this.#window.clear();
-    this.parts.pastLists.forget(this);
+    this.dependencies.pastLists.invalidate(this);
     for (const listener of this.#listeners) listener(changes, true);
     if (this.#waiting.size > 0) this.#wake();
   }
 
   #differences({ entries, revision, storeGeneration }: LoadedType): ChangeEvent[] {
-    return Array.from(differing(this.#entries, entries), (key) => {
+    return Array.from(changedKeys(this.#entries, entries), (key) => {
       const previous = this.#entries.get(key);
       const entry = entries.get(key);
       const kind = !entry ? 'deleted' : previous ? 'modified' : 'added';
@@ -147,8 +154,8 @@ export class TypeCache implements ResourceCache {
    * Adopts the store's generation records. Returns false if the store has lost commits that this cache holds; the cache
    * must then be reloaded.
    */
-  learn(generations: readonly GenerationRecord[], current: number): boolean {
-    if (!isKept(generations, current, this)) return false;
+  adoptGenerations(generations: readonly GenerationRecord[], current: number): boolean {
+    if (!isInHistory(generations, current, this)) return false;
     this.#generations = generations;
     this.#enterStoreGeneration();
     return true;
@@ -156,7 +163,7 @@ export class TypeCache implements ResourceCache {
 
   /** Whether a log entry belongs to the history of store generation `current`. */
   isOfHistory(entry: Position, current: number): boolean {
-    return entry.storeGeneration === current || isKept(this.#generations, current, entry);
+    return entry.storeGeneration === current || isInHistory(this.#generations, current, entry);
   }
 
   /** Advances to a store generation that starts at the cache's revision, even before its first commit. */
@@ -180,7 +187,7 @@ export class TypeCache implements ResourceCache {
   }
 
   page(query: PageQuery): Page {
-    return pageOf(this.list(), query);
+    return selectPage(this.list(), query);
   }
 
   async pageAt({ storeGeneration, revision }: Position, query: PageQuery): Promise<Page | undefined> {
@@ -188,10 +195,10 @@ export class TypeCache implements ResourceCache {
     // Check again after every read of the store, because the history may have changed.
     while (this.isKnown(storeGeneration, revision)) {
       const held = this.#window.since(revision, this.revision);
-      if (held) return pageOf(undone(this.list(), held), query);
-      if (!past || past.isVoid) past = this.parts.pastLists.of(this, revision);
+      if (held) return selectPage(undoChanges(this.list(), held), query);
+      if (!past || past.isInvalid) past = this.dependencies.pastLists.of(this, revision);
       const newer = this.#window.since(past.upTo, this.revision);
-      if (newer) return pageOf(undone(this.list(), newer, past.states), query);
+      if (newer) return selectPage(undoChanges(this.list(), newer, past.states), query);
       if (!(await this.#readPast(past))) return undefined;
     }
     return undefined;
@@ -202,12 +209,12 @@ export class TypeCache implements ResourceCache {
    * limit.
    */
   #readPast(past: PastList): Promise<boolean> {
-    return past.reading(() => this.#readOn(past));
+    return past.readOnce(() => this.#readPastPage(past));
   }
 
-  async #readOn(past: PastList): Promise<boolean> {
-    const { type, parts, storeGeneration } = this;
-    const read = await parts.store
+  async #readPastPage(past: PastList): Promise<boolean> {
+    const { type, dependencies, storeGeneration } = this;
+    const read = await dependencies.store
       .readPast(type, past.revision, past.upTo, pastLimits.logPageEntries)
       .catch((error: Error) => {
         throw error instanceof StoreAwayError ? new ServiceUnavailableError(error.message) : error;
@@ -219,28 +226,28 @@ export class TypeCache implements ResourceCache {
     for (const state of read.states) past.add(state.key, this.#pastEntry(state));
     // Stop at the cache's revision, because later commits may still be lost.
     past.upTo = Math.max(past.upTo, Math.min(read.upTo.revision, this.revision));
-    return parts.pastLists.fits(past);
+    return dependencies.pastLists.evictToFit(past);
   }
 
   #pastEntry({ key, storeGeneration, revision, bytes }: PastState): CacheEntry | undefined {
     if (!bytes) return undefined;
-    const entry = this.#maker.detached({ key, storeGeneration, revision, bytes });
+    const entry = this.#factory.createDetached({ key, storeGeneration, revision, bytes });
     entry.forget();
     return entry;
   }
 
   get isAlwaysFresh(): boolean {
-    return this.parts.freshness.isConstant ?? false;
+    return this.dependencies.freshness.isConstant ?? false;
   }
 
   fresh(): Promise<void> {
-    return this.parts.freshness.fresh(this.type);
+    return this.dependencies.freshness.fresh(this.type);
   }
 
   reached(revision: number, timeoutMs: number, storeGeneration = 0): Promise<boolean> {
     if (this.revision >= revision && this.storeGeneration >= storeGeneration) return Promise.resolve(true);
     return new Promise((resolve) => {
-      const timer = this.parts.clock.after(timeoutMs, () => {
+      const timer = this.dependencies.clock.after(timeoutMs, () => {
         this.#waiting.delete(waiter);
         resolve(false);
       });
@@ -275,7 +282,7 @@ export class TypeCache implements ResourceCache {
     const { revision: upTo, storeGeneration } = this;
     const changes: ChangeEvent[] = [];
     for (let from = revision; from < upTo; ) {
-      const read = await this.parts.store.readLog(this.type, from, logPageEntries);
+      const read = await this.dependencies.store.readLog(this.type, from, logPageEntries);
       if (read.kind === 'behind') return undefined;
       if (read.entries.length === 0) return 'overtaken';
       for (const entry of read.entries) {
@@ -283,7 +290,7 @@ export class TypeCache implements ResourceCache {
         if (entry.storeGeneration > storeGeneration) return 'overtaken';
         if (!this.isOfHistory(entry, storeGeneration))
           throw new ServiceUnavailableError(`the store answers for ${this.type} from its past`);
-        changes.push(this.#maker.changeOf(entry));
+        changes.push(this.#factory.toChangeEvent(entry));
       }
       from = read.entries.at(-1)!.revision;
     }
@@ -295,7 +302,7 @@ export class TypeCache implements ResourceCache {
 
   isKnown(storeGeneration: number, revision: number): boolean {
     if (storeGeneration === this.storeGeneration) return true;
-    return isKept(this.#generations, this.storeGeneration, { storeGeneration, revision });
+    return isInHistory(this.#generations, this.storeGeneration, { storeGeneration, revision });
   }
 
   subscribe(listener: ChangeListener): () => void {
@@ -307,19 +314,19 @@ export class TypeCache implements ResourceCache {
    * Applies commits, which must directly follow `revision` in order, and calls each listener once with all of them.
    * Returns the entry for each commit.
    */
-  fold(commits: readonly Committed[]): (CacheEntry | undefined)[] {
-    const changes = commits.map((commit) => this.#foldOne(commit));
+  applyCommits(commits: readonly Committed[]): (CacheEntry | undefined)[] {
+    const changes = commits.map((commit) => this.#applyCommit(commit));
     if (this.#generations.at(-1)?.startedAfter === this.revision) this.#enterStoreGeneration();
     for (const listener of this.#listeners) listener(changes);
     for (const { kind, entry } of changes)
-      if (entry instanceof DetachedEntry) this.parts.parsed.created(entry);
-      else if (kind === 'added') (entry as SlabEntry).announced();
+      if (entry instanceof DetachedEntry) this.dependencies.parsed.trackCreated(entry);
+      else if (kind === 'added') (entry as SlabEntry).markAnnounced();
     if (this.#waiting.size > 0) this.#wake();
     this.#compact();
     return changes.map((change) => change.entry);
   }
 
-  #foldOne(commit: Committed): WindowedChange {
+  #applyCommit(commit: Committed): WindowedChange {
     if (commit.revision !== this.revision + 1)
       throw new Error(`${this.type}: revision ${commit.revision} does not follow ${this.revision}`);
     const { key } = commit;
@@ -346,18 +353,18 @@ export class TypeCache implements ResourceCache {
   }
 
   #put(commit: Committed, before: SlabEntry | undefined): SlabEntry {
-    const entry = this.#maker.committed(commit as CommittedState, before);
+    const entry = this.#factory.fromCommit(commit as CommittedState, before);
     this.#entries.set(entry.key, entry);
     this.#order.touch(entry.key);
-    if (before) this.#maker.release(before);
+    if (before) this.#factory.release(before);
     return entry;
   }
 
   #delete(commit: Committed, before: SlabEntry | undefined): CacheEntry {
     this.#entries.delete(commit.key!);
     this.#order.touch(commit.key!);
-    if (before) this.#maker.release(before);
-    return this.#maker.detached(commit as CommittedState);
+    if (before) this.#factory.release(before);
+    return this.#factory.createDetached(commit as CommittedState);
   }
 
   #wake(): void {
@@ -377,7 +384,7 @@ export class TypeCache implements ResourceCache {
   }
 }
 
-function* differing(before: ReadonlyMap<ObjectKey, SlabEntry>, after: ReadonlyMap<ObjectKey, SlabEntry>) {
+function* changedKeys(before: ReadonlyMap<ObjectKey, SlabEntry>, after: ReadonlyMap<ObjectKey, SlabEntry>) {
   for (const key of before.keys()) if (!after.has(key)) yield key;
   for (const [key, entry] of after) if (before.get(key) !== entry) yield key;
 }

@@ -10,7 +10,7 @@ import { SoleWriterFreshness } from './freshness.js';
 import { ConvertedCache, type ShownVersion } from './converted-cache.js';
 import type { ResourceCache, ResourceCaches } from './resource-cache.js';
 import { PastLists } from './past-lists.js';
-import { type CacheParts, TypeCache } from './type-cache.js';
+import { type TypeCacheDependencies, TypeCache } from './type-cache.js';
 
 export interface CacheOptions {
   /** Whether this process is the store's only writer, so that its caches see every commit directly. */
@@ -31,7 +31,7 @@ export class TypeCaches implements ResourceCaches {
   readonly #loaded = new Map<string, TypeCache>();
   /** By type, then by version. */
   readonly #converted = new Map<string, Map<string, ConvertedCache>>();
-  readonly #parts: CacheParts;
+  readonly #cacheDependencies: TypeCacheDependencies;
 
   constructor(
     private readonly kindByType: (type: string) => KindDefinition | undefined,
@@ -40,7 +40,7 @@ export class TypeCaches implements ResourceCaches {
     private readonly options: CacheOptions,
   ) {
     if (!options.soleWriter && !options.feeds) throw new Error('a process that is not the only writer needs feeds');
-    this.#parts = {
+    this.#cacheDependencies = {
       store,
       clock,
       parsed: new ParsedObjects(limits.parsedObjectsMax, limits.parsedCreatedMax),
@@ -76,7 +76,7 @@ export class TypeCaches implements ResourceCaches {
     this.#converted.set(type, versions);
     let converted = versions.get(name);
     if (!converted) {
-      converted = new ConvertedCache(stored, version, this.#parts, (cache) => {
+      converted = new ConvertedCache(stored, version, this.#cacheDependencies, (cache) => {
         if (versions.get(name)?.cache === cache) versions.delete(name);
         onEnd(cache);
       });
@@ -90,13 +90,13 @@ export class TypeCaches implements ResourceCaches {
    * loses its cache, and gets a new one if it is defined again.
    */
   redefined(type: string): void {
-    for (const converted of this.#converted.get(type)?.values() ?? []) converted.end();
+    for (const converted of this.#converted.get(type)?.values() ?? []) converted.close();
     this.#converted.delete(type);
     const definition = this.kindByType(type);
     if (definition) return this.#loaded.get(type)?.redefine(definition);
     this.#loaded.delete(type);
     this.#caches.delete(type);
-    this.options.feeds?.end(type);
+    this.options.feeds?.unfollow(type);
   }
 
   all(): IterableIterator<TypeCache> {
@@ -107,7 +107,7 @@ export class TypeCaches implements ResourceCaches {
     const definition = this.kindByType(type);
     if (!definition) throw new UnservedTypeError(type);
     await this.options.beforeLoad?.(type);
-    const cache = new TypeCache(definition, this.#parts);
+    const cache = new TypeCache(definition, this.#cacheDependencies);
     await (this.options.feeds?.follow(cache) ?? cache.load());
     const current = this.kindByType(type);
     if (!current) throw new UnservedTypeError(type);

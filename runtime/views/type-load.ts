@@ -11,8 +11,8 @@ import {
   StoreUnusableError,
 } from '../snapshots/snapshot-store.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
-import type { LeftBytes, SlabEntry } from './cache-entry.js';
-import type { EntryMaker } from './entry-maker.js';
+import type { LazyByteSource, SlabEntry } from './cache-entry.js';
+import type { EntryFactory } from './entry-factory.js';
 import type { Position } from './lineage.js';
 
 /** A type's objects as of `revision`. */
@@ -36,23 +36,23 @@ const logPageEntries = 1_000;
 const triesMax = 3;
 
 /**
- * Loads a type. If the store supports it, object bytes stay there and are fetched lazily through `left`. Entries in
- * `held` that are still current are reused. Throws RaiseDueError, or ServiceUnavailableError if the store is behind
- * `least`.
+ * Loads a type. If the store supports it, object bytes stay there and are fetched lazily through `lazySource`. Entries
+ * in `existing` that are still current are reused. Throws RaiseDueError, or ServiceUnavailableError if the store is
+ * behind `minimum`.
  */
 export async function loadType(
   type: string,
   store: StoreReads,
-  maker: EntryMaker,
-  left: LeftBytes,
-  held: ReadonlyMap<ObjectKey, SlabEntry>,
-  least: Position,
+  factory: EntryFactory,
+  lazySource: LazyByteSource,
+  existing: ReadonlyMap<ObjectKey, SlabEntry>,
+  minimum: Position,
 ): Promise<LoadedType> {
   for (let tries = 1; ; tries++) {
-    const load = new TypeLoad(type, store, maker, left, held);
+    const load = new TypeLoad(type, store, factory, lazySource, existing);
     try {
       const loaded = await load.run();
-      if (loaded && isBefore(loaded, least))
+      if (loaded && isBefore(loaded, minimum))
         throw new ServiceUnavailableError(`the store answers for ${type} from its past`);
       if (loaded) return loaded;
       load.discard();
@@ -68,9 +68,9 @@ export async function loadType(
  * Detects a stale server or a lagging replica. Generations are compared first, because a later one may start at a lower
  * revision.
  */
-const isBefore = (loaded: Position, least: Position): boolean =>
-  loaded.storeGeneration < least.storeGeneration ||
-  (loaded.storeGeneration === least.storeGeneration && loaded.revision < least.revision);
+const isBefore = (loaded: Position, minimum: Position): boolean =>
+  loaded.storeGeneration < minimum.storeGeneration ||
+  (loaded.storeGeneration === minimum.storeGeneration && loaded.revision < minimum.revision);
 
 class TypeLoad {
   readonly #entries = new Map<ObjectKey, SlabEntry>();
@@ -83,24 +83,24 @@ class TypeLoad {
   constructor(
     private readonly type: string,
     private readonly store: StoreReads,
-    private readonly maker: EntryMaker,
-    private readonly left: LeftBytes,
-    private readonly held: ReadonlyMap<ObjectKey, SlabEntry>,
+    private readonly factory: EntryFactory,
+    private readonly lazySource: LazyByteSource,
+    private readonly existing: ReadonlyMap<ObjectKey, SlabEntry>,
   ) {}
 
   /** Returns undefined if the store changed during the load in a way that requires starting over. */
   async run(): Promise<LoadedType | undefined> {
     const { type, store } = this;
-    const begun = await this.#newest();
-    this.#revision = begun.revision;
-    if (!store.survey?.(type, (snapshot) => this.#leave(snapshot)))
-      for await (const page of store.load(type)) for (const snapshot of page) this.#admit(snapshot);
-    if (!(await this.#followLog(begun.storeGeneration))) return undefined;
+    const before = await this.#newest();
+    this.#revision = before.revision;
+    if (!store.survey?.(type, (snapshot) => this.#addLazy(snapshot)))
+      for await (const page of store.load(type)) for (const snapshot of page) this.#addSnapshot(snapshot);
+    if (!(await this.#followLog(before.storeGeneration))) return undefined;
     // If the generation was bumped during the load, the data may belong to a lost history.
     const generations = await store.generations(type);
-    const ended = await this.#newest();
-    if (ended.storeGeneration !== begun.storeGeneration || ended.runId !== begun.runId) return undefined;
-    const { storeGeneration } = begun;
+    const after = await this.#newest();
+    if (after.storeGeneration !== before.storeGeneration || after.runId !== before.runId) return undefined;
+    const { storeGeneration } = before;
     return { entries: this.#entries, storeGeneration, revision: this.#revision, generations };
   }
 
@@ -115,15 +115,15 @@ class TypeLoad {
   }
 
   /** Adds an entry without copying its bytes. Used only for a type's first load, in which no key appears twice. */
-  #leave(snapshot: StoredSnapshot): void {
-    this.#entries.set(snapshot.key, this.maker.loaded(snapshot, this.left));
+  #addLazy(snapshot: StoredSnapshot): void {
+    this.#entries.set(snapshot.key, this.factory.fromSnapshot(snapshot, this.lazySource));
   }
 
-  #admit(snapshot: StoredSnapshot): void {
+  #addSnapshot(snapshot: StoredSnapshot): void {
     const { key, storeGeneration, revision } = snapshot;
-    const known = this.held.get(key);
+    const known = this.existing.get(key);
     const isSame = known?.revision === revision && known.storeGeneration === storeGeneration;
-    this.#set(key, isSame ? known : this.maker.loaded(snapshot));
+    this.#set(key, isSame ? known : this.factory.fromSnapshot(snapshot));
     this.#highest = Math.max(this.#highest, revision);
   }
 
@@ -151,7 +151,7 @@ class TypeLoad {
     if (key === undefined || (this.#entries.get(key)?.revision ?? 0) >= revision) return;
     if (kind === 'put') {
       if (!bytes) throw new StoreUnusableError(`the log of ${this.type} lacks the object of revision ${revision}`);
-      this.#set(key, this.maker.loaded({ key, bytes, storeGeneration, revision }));
+      this.#set(key, this.factory.fromSnapshot({ key, bytes, storeGeneration, revision }));
     } else this.#set(key, undefined);
   }
 
@@ -163,6 +163,6 @@ class TypeLoad {
   }
 
   #release(entry: SlabEntry): void {
-    if (this.held.get(entry.key) !== entry) this.maker.release(entry);
+    if (this.existing.get(entry.key) !== entry) this.factory.release(entry);
   }
 }

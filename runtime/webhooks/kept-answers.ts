@@ -4,22 +4,22 @@
  */
 import type { Clock } from '../process/clock.js';
 
-const ANSWERS_MAX = 8_192;
-const QUESTION_LENGTH_MAX = 10_000;
+const ENTRIES_MAX = 8_192;
+const KEY_LENGTH_MAX = 10_000;
 
 export class KeptAnswers<T> {
-  readonly #answers = new Map<string, { readonly answer: T; readonly untilMs: number }>();
+  readonly #entries = new Map<string, { readonly answer: T; readonly untilMs: number }>();
 
   constructor(private readonly clock: Pick<Clock, 'monotonic'>) {}
 
-  get(question: string): T | undefined {
-    const known = this.#answers.get(question);
+  get(key: string): T | undefined {
+    const known = this.#entries.get(key);
     return known && this.clock.monotonic() < known.untilMs ? known.answer : undefined;
   }
 
-  keep(question: string, answer: T, forMs: number): void {
-    if (forMs <= 0 || question.length > QUESTION_LENGTH_MAX) return;
-    if (this.#answers.size >= ANSWERS_MAX) this.#answers.clear();
-    this.#answers.set(question, { answer, untilMs: this.clock.monotonic() + forMs });
+  keep(key: string, answer: T, forMs: number): void {
+    if (forMs <= 0 || key.length > KEY_LENGTH_MAX) return;
+    if (this.#entries.size >= ENTRIES_MAX) this.#entries.clear();
+    this.#entries.set(key, { answer, untilMs: this.clock.monotonic() + forMs });
   }
 }

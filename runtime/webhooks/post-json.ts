@@ -6,7 +6,7 @@ import { type HttpsAnswer, httpsCall } from '../services/https-call.js';
 import { KeptConnections } from '../services/kept-connections.js';
 
 /** How much of an error response's body is included in the error message. */
-const TOLD_BYTES_MAX = 2_048;
+const ERROR_BODY_BYTES_MAX = 2_048;
 
 export interface WebhookRequest {
   /** The configured URL. */
@@ -35,9 +35,9 @@ export const postJsonOver =
     const body = Buffer.from(JSON.stringify(value));
     const headers = { 'content-type': 'application/json' };
     const limits = { timeoutMs, ...(answerBytesMax && { answerBytesMax }) };
-    const way = { url, to, others, kept, tls: { ca: caPem } };
-    const answer = await httpsCall(bus, { method: 'POST', ...way, headers, body, ...limits });
-    if (answer.status < 200 || answer.status > 206) throw new Error(refusalOf(answer));
+    const connection = { url, to, others, kept, tls: { ca: caPem } };
+    const answer = await httpsCall(bus, { method: 'POST', ...connection, headers, body, ...limits });
+    if (answer.status < 200 || answer.status > 206) throw new Error(describeFailure(answer));
     try {
       return parseJson(answer.body).value;
     } catch {
@@ -46,9 +46,9 @@ export const postJsonOver =
   };
 
 /** Returns the message that Kubernetes' Go client gives for an unsuccessful response. */
-function refusalOf({ status, body }: HttpsAnswer): string {
+function describeFailure({ status, body }: HttpsAnswer): string {
   if (status === 404) return 'the server could not find the requested resource';
-  const told = JSON.stringify(body.toString('utf8', 0, TOLD_BYTES_MAX).trim() || 'unknown');
-  if (status >= 500) return `an error on the server (${told}) has prevented the request from succeeding`;
+  const excerpt = JSON.stringify(body.toString('utf8', 0, ERROR_BODY_BYTES_MAX).trim() || 'unknown');
+  if (status >= 500) return `an error on the server (${excerpt}) has prevented the request from succeeding`;
   return `the server responded with the status code ${status} but did not return more information`;
 }

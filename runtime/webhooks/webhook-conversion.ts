@@ -33,32 +33,38 @@ interface Review {
 const group = 'apiextensions.k8s.io';
 
 /** Creates the conversion function for a CRD. It rejects with a StatusError worded as in Kubernetes. */
-export function webhookConversion(definition: KubeObject, parts: WebhookParts): Convert {
+export function webhookConversion(definition: KubeObject, dependencies: WebhookParts): Convert {
   const { webhook } = (definition as unknown as CustomResourceDefinition).spec.conversion!;
   const reviewVersion = webhook!.conversionReviewVersions.find((version) => version === 'v1' || version === 'v1beta1');
   return async (objects, desiredAPIVersion) => {
-    const about = aboutObjects(objects);
-    if (!reviewVersion) throw failed('no supported conversion review versions');
-    const uid = parts.random.uuid();
+    const about = describeObjects(objects);
+    if (!reviewVersion) throw conversionError('no supported conversion review versions');
+    const uid = dependencies.random.uuid();
     const apiVersion = `${group}/${reviewVersion}`;
     const review = { kind: 'ConversionReview', apiVersion, request: { uid, desiredAPIVersion, objects } };
-    const answer = await ask(webhook!.clientConfig as WebhookClientConfig, review, parts)
-      .then((told) => answered(told, uid, apiVersion))
+    const answer = await postReview(webhook!.clientConfig as WebhookClientConfig, review, dependencies)
+      .then((response) => extractConvertedObjects(response, uid, apiVersion))
       .catch((error: Error) => {
-        throw failed(`conversion webhook for ${about} failed: ${error.message}`);
+        throw conversionError(`conversion webhook for ${about} failed: ${error.message}`);
       });
     if (answer.length !== objects.length)
-      throw failed(`conversion webhook for ${about} returned ${answer.length} objects, expected ${objects.length}`);
-    return objects.map((object, i) => accepted(object, answer[i]!, desiredAPIVersion, about, i));
+      throw conversionError(
+        `conversion webhook for ${about} returned ${answer.length} objects, expected ${objects.length}`,
+      );
+    return objects.map((object, i) => validateConverted(object, answer[i]!, desiredAPIVersion, about, i));
   };
 }
 
-async function ask(config: WebhookClientConfig, review: object, parts: WebhookParts): Promise<Review> {
-  return (await parts.post(await webhookTarget(config, parts, limits.conversionMs), review)) as Review;
+async function postReview(config: WebhookClientConfig, review: object, dependencies: WebhookParts): Promise<Review> {
+  return (await dependencies.post(await webhookTarget(config, dependencies, limits.conversionMs), review)) as Review;
 }
 
 /** Returns the converted objects of a response. Throws an Error if the response is invalid or reports a failure. */
-function answered({ apiVersion, kind, response }: Review, uid: string, expected: string): readonly KubeObject[] {
+function extractConvertedObjects(
+  { apiVersion, kind, response }: Review,
+  uid: string,
+  expected: string,
+): readonly KubeObject[] {
   const isStrict = expected.endsWith('/v1');
   if (isStrict && (apiVersion !== expected || kind !== 'ConversionReview'))
     throw new Error(
@@ -73,9 +79,9 @@ function answered({ apiVersion, kind, response }: Review, uid: string, expected:
 }
 
 /** Validates a converted object and restores the original's metadata, except for labels and annotations. */
-function accepted(original: KubeObject, object: KubeObject, apiVersion: string, about: string, index: number) {
+function validateConverted(original: KubeObject, object: KubeObject, apiVersion: string, about: string, index: number) {
   const refuse = (why: string) =>
-    failed(`conversion webhook for ${about} returned invalid converted object at index ${index}: ${why}`);
+    conversionError(`conversion webhook for ${about} returned invalid converted object at index ${index}: ${why}`);
   if (object?.apiVersion !== apiVersion)
     throw refuse(`invalid groupVersion (expected ${apiVersion}, received ${object?.apiVersion})`);
   if (object.kind !== original.kind) throw refuse(`invalid kind (expected ${original.kind}, received ${object.kind})`);
@@ -93,8 +99,8 @@ function accepted(original: KubeObject, object: KubeObject, apiVersion: string, 
   return { ...object, metadata: { ...original.metadata, labels, annotations } as ObjectMeta };
 }
 
-function aboutObjects([first]: readonly KubeObject[]): string {
+function describeObjects([first]: readonly KubeObject[]): string {
   return `${first?.apiVersion}, Kind=${first?.kind}`;
 }
 
-const failed = (message: string) => new StatusError(500, '', message);
+const conversionError = (message: string) => new StatusError(500, '', message);

@@ -1,6 +1,6 @@
 /** Any store behind encryption, for contract tests: everything that the suite writes is encrypted. */
 import type { ProviderKind } from '../../runtime/snapshots/encryption/encryption-configuration.js';
-import { encryptedStore, type Keys } from '../../runtime/snapshots/encryption/encrypted-store.js';
+import { encryptedStore, type KeySource } from '../../runtime/snapshots/encryption/encrypted-store.js';
 import { KeyRing } from '../../runtime/snapshots/encryption/key-ring.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { OpenStage, StoreStage } from './snapshot-store.js';
@@ -12,10 +12,10 @@ export function ringWith(kind: ProviderKind, resources = ['*.*'], ...names: stri
   return KeyRing.of([{ resources, providers: [{ kind, keys }] }], new SystemRandom());
 }
 
-export function keysOf(ring: KeyRing): Keys {
+export function keysOf(ring: KeyRing): KeySource {
   return {
     ring,
-    unreadable(error) {
+    reportUnreadable(error) {
       throw error;
     },
     close() {},

@@ -20,71 +20,71 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
     });
 
   promise('only leases that were begun live, each on its own', async ({ leases }, t) => {
-    t.deepEqual(await leases.living(), []);
-    await leases.begin('a~1', TTL_MS);
-    await leases.begin('b~1', TTL_MS);
-    t.deepEqual([...(await leases.living())].sort(), ['a~1', 'b~1']);
-    await leases.end('a~1');
-    t.deepEqual(await leases.living(), ['b~1']);
+    t.deepEqual(await leases.listLive(), []);
+    await leases.acquire('a~1', TTL_MS);
+    await leases.acquire('b~1', TTL_MS);
+    t.deepEqual([...(await leases.listLive())].sort(), ['a~1', 'b~1']);
+    await leases.release('a~1');
+    t.deepEqual(await leases.listLive(), ['b~1']);
   });
 
   promise('a lease that is not renewed ends, and never comes back', async ({ leases, pass }, t) => {
-    await leases.begin('a~1', TTL_MS);
+    await leases.acquire('a~1', TTL_MS);
     await pass(TTL_MS - 10_000);
-    t.deepEqual(await leases.living(), ['a~1']);
+    t.deepEqual(await leases.listLive(), ['a~1']);
     await pass(20_000);
-    t.deepEqual(await leases.living(), []);
+    t.deepEqual(await leases.listLive(), []);
     t.false(await leases.renew('a~1', TTL_MS));
-    t.deepEqual(await leases.living(), []);
+    t.deepEqual(await leases.listLive(), []);
   });
 
   promise('a renewal begins the time anew', async ({ leases, pass }, t) => {
-    await leases.begin('a~1', TTL_MS);
+    await leases.acquire('a~1', TTL_MS);
     for (let i = 0; i < 3; i++) {
       await pass(TTL_MS - 10_000);
       t.true(await leases.renew('a~1', TTL_MS));
     }
-    t.deepEqual(await leases.living(), ['a~1']);
+    t.deepEqual(await leases.listLive(), ['a~1']);
   });
 
   promise('what was never begun is not renewed into being', async ({ leases }, t) => {
     t.false(await leases.renew('a~1', TTL_MS));
-    t.deepEqual(await leases.living(), []);
+    t.deepEqual(await leases.listLive(), []);
   });
 
   promise('an incarnation begins once, also after its lease has ended', async ({ leases, pass }, t) => {
-    await leases.begin('a~1', TTL_MS);
-    await t.throwsAsync(leases.begin('a~1', TTL_MS), { message: /a~1 has been used/ });
+    await leases.acquire('a~1', TTL_MS);
+    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has been used/ });
     await pass(TTL_MS + 10_000);
-    await t.throwsAsync(leases.begin('a~1', TTL_MS), { message: /a~1 has been used/ });
-    await leases.begin('a~2', TTL_MS);
-    t.deepEqual(await leases.living(), ['a~2']);
+    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has been used/ });
+    await leases.acquire('a~2', TTL_MS);
+    t.deepEqual(await leases.listLive(), ['a~2']);
   });
 
   promise('an end is at once, final and repeatable', async ({ leases }, t) => {
-    await leases.begin('a~1', TTL_MS);
-    await leases.end('a~1');
-    await leases.end('a~1');
-    await leases.end('never begun');
+    await leases.acquire('a~1', TTL_MS);
+    await leases.release('a~1');
+    await leases.release('a~1');
+    await leases.release('never begun');
     t.false(await leases.renew('a~1', TTL_MS));
-    t.deepEqual(await leases.living(), []);
+    t.deepEqual(await leases.listLive(), []);
   });
 
   promise(
     'who is deaf is known for as long as it was noted, whether its lease lives or not',
     async ({ leases, pass }, t) => {
-      await leases.begin('a~1', TTL_MS);
-      await leases.begin('b~1', 3 * TTL_MS);
-      t.deepEqual(await leases.deaf(), []);
-      await leases.noteDeaf('a~1', 2 * TTL_MS);
-      await leases.noteDeaf('b~1', TTL_MS);
-      await leases.noteDeaf('b~1', 2 * TTL_MS);
+      await leases.acquire('a~1', TTL_MS);
+      await leases.acquire('b~1', 3 * TTL_MS);
+      t.deepEqual(await leases.listDisconnected(), []);
+      await leases.markDisconnected('a~1', 2 * TTL_MS);
+      await leases.markDisconnected('b~1', TTL_MS);
+      await leases.markDisconnected('b~1', 2 * TTL_MS);
       await pass(TTL_MS + 10_000);
-      t.deepEqual(await leases.living(), ['b~1']);
-      t.deepEqual([...(await leases.deaf())].sort(), ['a~1', 'b~1']);
+      t.deepEqual(await leases.listLive(), ['b~1']);
+      t.deepEqual([...(await leases.listDisconnected())].sort(), ['a~1', 'b~1']);
       await pass(TTL_MS);
-      t.deepEqual(await leases.deaf(), []);
-      t.deepEqual(await leases.living(), ['b~1']);
+      t.deepEqual(await leases.listDisconnected(), []);
+      t.deepEqual(await leases.listLive(), ['b~1']);
     },
   );
 }

@@ -55,8 +55,8 @@ for (const [promise, check] of Object.entries(busContract)) {
     };
     await check({ caller: caller!, server: serving!, other: other!, settled });
     t.deepEqual(
-      buses.map((bus) => bus.figures()),
-      buses.map(() => ({ asksUnderWay: 0, dropped: 0, failures: 0 })),
+      buses.map((bus) => bus.stats()),
+      buses.map(() => ({ pendingAsks: 0, dropped: 0, failures: 0 })),
     );
     await Promise.all(buses.map((bus) => bus.close()));
   });

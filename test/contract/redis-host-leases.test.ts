@@ -37,20 +37,20 @@ if (why === undefined) {
     const { leases, server, end } = await open({ appendFsync: 'none', settings: { maxmemory: '100kb' } });
     t.teardown(end);
     await t.throwsAsync(server.control.set('more', 'x'), { message: /OOM/ });
-    await leases.begin('a~1', 60_000);
+    await leases.acquire('a~1', 60_000);
     t.true(await leases.renew('a~1', 60_000));
-    await leases.noteDeaf('a~1', 60_000);
-    t.deepEqual(await leases.living(), ['a~1']);
+    await leases.markDisconnected('a~1', 60_000);
+    t.deepEqual(await leases.listLive(), ['a~1']);
   });
 
   test('a lease renewed while the clock was ahead is shortened, and a normal one is not extended', async (t) => {
     const { leases, server, end } = await open();
     t.teardown(end);
-    await leases.begin('dead~1', 60_000);
-    await leases.begin('b~1', 60_000);
+    await leases.acquire('dead~1', 60_000);
+    await leases.acquire('b~1', 60_000);
     await server.control.pexpire('{test/}:lease:dead~1', 300 * 86_400_000);
-    await leases.living();
-    await leases.deaf(); // The same connection answers in order.
+    await leases.listLive();
+    await leases.listDisconnected(); // The same connection answers in order.
     t.true((await server.control.pttl('{test/}:lease:dead~1')) <= 120_000);
     t.true((await server.control.pttl('{test/}:lease:b~1')) <= 60_000);
   });
@@ -58,8 +58,8 @@ if (why === undefined) {
   test('a lease outlives a restart of its server, by the time that it had left', async (t) => {
     const { leases, server, end } = await open({ appendFsync: 'always' });
     t.teardown(end);
-    await leases.begin('a~1', 60_000);
-    await leases.begin('b~1', 1);
+    await leases.acquire('a~1', 60_000);
+    await leases.acquire('b~1', 1);
     await server.restart();
     const left = await server.control.pttl('{test/}:lease:a~1');
     t.true(left > 0 && left <= 60_000, String(left));

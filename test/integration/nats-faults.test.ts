@@ -108,7 +108,7 @@ realTest('what is sent to a frozen NATS is bounded, and the process comes back',
     caller.publish('changes.pods', megabyte);
     await new Promise((resolve) => setImmediate(resolve));
   }
-  t.true(caller.figures().dropped >= 50, `${caller.figures().dropped} of 120 MB were dropped`);
+  t.true(caller.stats().dropped >= 50, `${caller.stats().dropped} of 120 MB were dropped`);
   await until(() => !caller.isConnected(), 'it is noticed');
   server.thaw();
   await until(() => caller.isConnected() && serving.isConnected(), 'both are back');

@@ -1,6 +1,6 @@
 import { connect } from '@nats-io/transport-node';
 import test from 'ava';
-import { envelope, kinds } from '../../bus/nats/wire.js';
+import { encodeEnvelope, kinds } from '../../bus/nats/wire.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import type { NatsBus } from '../../bus/nats-bus.js';
 import { rightsOf } from '../../bus/rights.js';
@@ -147,7 +147,7 @@ realTest('an agent cannot make a host speak where the agent may not', async (t) 
   gateway.subscribe(changesSubject('pods'), (message) => forged.push(message));
   host.serve(nodeUpSubject('node.a'), ({ id }) => Promise.resolve(asked.push(id)));
   await settled(host, gateway);
-  const ask = (id: string) => envelope(kinds.asks, [[1, id, 'node-link/node.a', 'sync', {}, 1_000, 0, 0]]);
+  const ask = (id: string) => encodeEnvelope(kinds.asks, [[1, id, 'node-link/node.a', 'sync', {}, 1_000, 0, 0]]);
   const replies = ['test.changes.pods', 'test.down.node_b.reply.agent.x.1.1-1', 'test.down.node_a.told', ''];
   for (const reply of replies) raw.publish('test.up.node_a.ask', ask(reply), reply ? { reply } : {});
   raw.publish('test.up.node_a.ask', new TextEncoder().encode('no message'), { reply: 'test.down.node_a.reply.x' });
@@ -156,6 +156,6 @@ realTest('an agent cannot make a host speak where the agent may not', async (t) 
   await settled(host, gateway);
   t.deepEqual(asked, ['honest']);
   t.deepEqual(forged, []);
-  t.is(host.figures().failures, 5);
+  t.is(host.stats().failures, 5);
   t.true(trouble.some((message) => /where the asker may not hear/.test(message)));
 });

@@ -7,37 +7,38 @@ import type { Random } from '../../process/random.js';
 import type { EncryptionKey, ProviderKind } from './encryption-configuration.js';
 
 /**
- * Encrypts and decrypts with one key. `about` names the object. Providers that support it authenticate that name, so
+ * Encrypts and decrypts with one key. `context` names the object. Providers that support it authenticate that name, so
  * that a ciphertext moved to another object fails to decrypt.
  */
 export interface Cipher {
   /** Encrypts, and returns the parts to concatenate. */
-  seal(clear: Uint8Array, about: string): readonly Uint8Array[];
-  /** Decrypts. Throws if the key is wrong or, except with aescbc, whenever the ciphertext was modified. */
-  open(sealed: Uint8Array, about: string): Uint8Array;
+  encrypt(plaintext: Uint8Array, context: string): readonly Uint8Array[];
+  /** Decrypts. Throws if the key is wrong or the ciphertext was modified; aescbc cannot detect every modification. */
+  decrypt(ciphertext: Uint8Array, context: string): Uint8Array;
 }
 
 const IV_BYTES = 16;
 const GCM_NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 /** A known prefix of the plaintext in CBC mode, whose padding check alone would accept one wrong key in 256. */
-const RIGHT_KEY = Buffer.alloc(8);
+const KEY_CHECK_PREFIX = Buffer.alloc(8);
 
 const aesBits = ({ secret }: EncryptionKey) => secret.length * 8;
 
 function aescbc(key: EncryptionKey, random: Random): Cipher {
   const name = `aes-${aesBits(key)}-cbc`;
   return {
-    seal(clear) {
+    encrypt(plaintext) {
       const iv = random.bytes(IV_BYTES);
       const cipher = createCipheriv(name, key.secret, iv);
-      return [iv, cipher.update(RIGHT_KEY), cipher.update(clear), cipher.final()];
+      return [iv, cipher.update(KEY_CHECK_PREFIX), cipher.update(plaintext), cipher.final()];
     },
-    open(sealed) {
-      const decipher = createDecipheriv(name, key.secret, sealed.subarray(0, IV_BYTES));
-      const clear = Buffer.concat([decipher.update(sealed.subarray(IV_BYTES)), decipher.final()]);
-      if (!RIGHT_KEY.equals(clear.subarray(0, RIGHT_KEY.length))) throw new Error('another key sealed it');
-      return clear.subarray(RIGHT_KEY.length);
+    decrypt(ciphertext) {
+      const decipher = createDecipheriv(name, key.secret, ciphertext.subarray(0, IV_BYTES));
+      const plaintext = Buffer.concat([decipher.update(ciphertext.subarray(IV_BYTES)), decipher.final()]);
+      if (!KEY_CHECK_PREFIX.equals(plaintext.subarray(0, KEY_CHECK_PREFIX.length)))
+        throw new Error('another key sealed it');
+      return plaintext.subarray(KEY_CHECK_PREFIX.length);
     },
   };
 }
@@ -45,20 +46,20 @@ function aescbc(key: EncryptionKey, random: Random): Cipher {
 function aesgcm(key: EncryptionKey, random: Random): Cipher {
   const name = aesBits(key) === 128 ? 'aes-128-gcm' : aesBits(key) === 192 ? 'aes-192-gcm' : 'aes-256-gcm';
   return {
-    seal(clear, about) {
+    encrypt(plaintext, context) {
       const nonce = random.bytes(GCM_NONCE_BYTES);
-      const cipher = createCipheriv(name, key.secret, nonce).setAAD(Buffer.from(about));
-      return [nonce, cipher.update(clear), cipher.final(), cipher.getAuthTag()];
+      const cipher = createCipheriv(name, key.secret, nonce).setAAD(Buffer.from(context));
+      return [nonce, cipher.update(plaintext), cipher.final(), cipher.getAuthTag()];
     },
-    open(sealed, about) {
-      const end = sealed.length - TAG_BYTES;
-      const nonce = sealed.subarray(0, GCM_NONCE_BYTES);
+    decrypt(ciphertext, context) {
+      const end = ciphertext.length - TAG_BYTES;
+      const nonce = ciphertext.subarray(0, GCM_NONCE_BYTES);
       const decipher = createDecipheriv(name, key.secret, nonce, { authTagLength: TAG_BYTES })
-        .setAAD(Buffer.from(about))
-        .setAuthTag(sealed.subarray(end));
-      const clear = decipher.update(sealed.subarray(GCM_NONCE_BYTES, end));
+        .setAAD(Buffer.from(context))
+        .setAuthTag(ciphertext.subarray(end));
+      const plaintext = decipher.update(ciphertext.subarray(GCM_NONCE_BYTES, end));
       decipher.final(); // Throws if the authentication tag does not match.
-      return clear;
+      return plaintext;
     },
   };
 }
@@ -68,17 +69,18 @@ const SALT_BYTES = 32;
 /**
  * AES-GCM with a key derived for each message, so that there is no limit on the number of writes under the shared key.
  */
-function derived(key: EncryptionKey, random: Random): Cipher {
+function derivedKeyGcm(key: EncryptionKey, random: Random): Cipher {
   const cipherFor = (salt: Uint8Array) => {
     const secret = createHmac('sha256', key.secret).update(salt).digest();
     return aesgcm({ name: key.name, secret }, random);
   };
   return {
-    seal(clear, about) {
+    encrypt(plaintext, context) {
       const salt = random.bytes(SALT_BYTES);
-      return [salt, ...cipherFor(salt).seal(clear, about)];
+      return [salt, ...cipherFor(salt).encrypt(plaintext, context)];
     },
-    open: (sealed, about) => cipherFor(sealed.subarray(0, SALT_BYTES)).open(sealed.subarray(SALT_BYTES), about),
+    decrypt: (ciphertext, context) =>
+      cipherFor(ciphertext.subarray(0, SALT_BYTES)).decrypt(ciphertext.subarray(SALT_BYTES), context),
   };
 }
 
@@ -87,18 +89,18 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
   const { default: nacl } = await import('tweetnacl');
   const { nonceLength } = nacl.secretbox;
   return {
-    seal(clear) {
+    encrypt(plaintext) {
       const nonce = random.bytes(nonceLength);
-      return [nonce, nacl.secretbox(plain(clear), nonce, secret)];
+      return [nonce, nacl.secretbox(plain(plaintext), nonce, secret)];
     },
-    open(sealed) {
-      const clear = nacl.secretbox.open(
-        plain(sealed.subarray(nonceLength)),
-        plain(sealed.subarray(0, nonceLength)),
+    decrypt(ciphertext) {
+      const plaintext = nacl.secretbox.open(
+        plain(ciphertext.subarray(nonceLength)),
+        plain(ciphertext.subarray(0, nonceLength)),
         secret,
       );
-      if (!clear) throw new Error('another key sealed it');
-      return clear;
+      if (!plaintext) throw new Error('another key sealed it');
+      return plaintext;
     },
   };
 }
@@ -106,12 +108,12 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
 /** Views the bytes as a plain Uint8Array. The library expects `slice` to copy, which Buffer's does not. */
 const plain = (bytes: Uint8Array) => new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 
-export async function cipherOf(
+export async function createCipher(
   kind: Exclude<ProviderKind, 'identity'>,
   key: EncryptionKey,
   random: Random,
 ): Promise<Cipher> {
   if (kind === 'secretbox') return secretbox(key, random);
-  if (kind === 'kms') return derived(key, random);
+  if (kind === 'kms') return derivedKeyGcm(key, random);
   return kind === 'aescbc' ? aescbc(key, random) : aesgcm(key, random);
 }

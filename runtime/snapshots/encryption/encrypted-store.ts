@@ -3,27 +3,31 @@
  * decrypted on the way back. Object keys, revisions and owners stay in plaintext, because the store needs them.
  */
 import type { CommitEntry, PastRead, SnapshotStore, StoredSnapshot, StoreType } from '../snapshot-store.js';
-import { type KeyRing, MissingKeyError, neededNow } from './key-ring.js';
-import { openedEntry, openedSnapshot, sealedEntry } from './sealed-entries.js';
+import { type KeyRing, MissingKeyError, requireKey } from './key-ring.js';
+import { decryptEntry, decryptSnapshot, encryptEntry } from './encrypted-entries.js';
 import { encryptedRecords } from './secret-records.js';
 
-export interface Keys {
+export interface KeySource {
   /** The current key ring. It is replaced when the configuration changes. */
   readonly ring: KeyRing;
   /** Called for a log entry that cannot be decrypted. Readers treat the log as trimmed up to that entry. */
-  unreadable(error: MissingKeyError): void;
+  reportUnreadable(error: MissingKeyError): void;
   /** The current problem with a KMS plugin, if there is one. */
-  readonly trouble?: string | undefined;
+  readonly kmsError?: string | undefined;
   /** Called when the store is closed. */
   close(): void;
 }
 
-type Own = Partial<SnapshotStore>;
+type Overrides = Partial<SnapshotStore>;
 
 /** Wraps a store in a proxy that also exposes its members beyond the SnapshotStore port. */
-export function encryptedStore<S extends SnapshotStore>(store: S, keys: Keys): S {
-  const own: Own = { ...writes(store, keys), ...reads(store, keys), ...encryptedRecords(store, () => keys.ring) };
-  const methods = new Map<PropertyKey, unknown>(Object.entries(own));
+export function encryptedStore<S extends SnapshotStore>(store: S, keys: KeySource): S {
+  const overrides: Overrides = {
+    ...writeOverrides(store, keys),
+    ...readOverrides(store, keys),
+    ...encryptedRecords(store, () => keys.ring),
+  };
+  const methods = new Map<PropertyKey, unknown>(Object.entries(overrides));
   return new Proxy(store, {
     get(target, name) {
       if (methods.has(name)) return methods.get(name);
@@ -36,14 +40,14 @@ export function encryptedStore<S extends SnapshotStore>(store: S, keys: Keys): S
   });
 }
 
-function writes(store: SnapshotStore, keys: Keys): Own {
-  const sealed = (type: StoreType, entries: readonly CommitEntry[]) =>
-    keys.ring.seals(type) ? entries.map((entry) => sealedEntry(keys.ring, type, entry)) : entries;
+function writeOverrides(store: SnapshotStore, keys: KeySource): Overrides {
+  const encrypt = (type: StoreType, entries: readonly CommitEntry[]) =>
+    keys.ring.encrypts(type) ? entries.map((entry) => encryptEntry(keys.ring, type, entry)) : entries;
   return {
-    commit: (type, entries) => store.commit(type, sealed(type, entries)),
-    commitAll: (batches) => store.commitAll(new Map([...batches].map(([type, all]) => [type, sealed(type, all)]))),
-    keyTrouble: () => keys.trouble,
-    whyUnwritable: (type) => keys.ring.whyUnwritable(type),
+    commit: (type, entries) => store.commit(type, encrypt(type, entries)),
+    commitAll: (batches) => store.commitAll(new Map([...batches].map(([type, all]) => [type, encrypt(type, all)]))),
+    keyTrouble: () => keys.kmsError,
+    writeBlocker: (type) => keys.ring.writeBlocker(type),
     async isOutdated(type, key) {
       if (!keys.ring.isNamed(type)) return false;
       const found = await store.get(type, key);
@@ -56,28 +60,28 @@ function writes(store: SnapshotStore, keys: Keys): Own {
   };
 }
 
-function reads(store: SnapshotStore, keys: Keys): Own {
-  const opened = (type: StoreType, snapshot: StoredSnapshot): StoredSnapshot =>
-    neededNow(() => openedSnapshot(keys.ring, type, snapshot));
+function readOverrides(store: SnapshotStore, keys: KeySource): Overrides {
+  const decrypt = (type: StoreType, snapshot: StoredSnapshot): StoredSnapshot =>
+    requireKey(() => decryptSnapshot(keys.ring, type, snapshot));
   /** Treats history that cannot be decrypted as trimmed, because a log entry may outlive its key. */
   const orElse = <T>(read: () => T, otherwise: () => T): T => {
     try {
       return read();
     } catch (error) {
       if (!(error instanceof MissingKeyError)) throw error;
-      keys.unreadable(error);
+      keys.reportUnreadable(error);
       return otherwise();
     }
   };
   return {
-    survey: (type, visit) => store.survey?.(type, (snapshot) => visit(opened(type, snapshot))) ?? false,
-    near: (type, key) => store.near?.(type, key).map((snapshot) => opened(type, snapshot)) ?? [],
+    survey: (type, visit) => store.survey?.(type, (snapshot) => visit(decrypt(type, snapshot))) ?? false,
+    near: (type, key) => store.near?.(type, key).map((snapshot) => decrypt(type, snapshot)) ?? [],
     async *load(type, slots) {
-      for await (const page of store.load(type, slots)) yield page.map((snapshot) => opened(type, snapshot));
+      for await (const page of store.load(type, slots)) yield page.map((snapshot) => decrypt(type, snapshot));
     },
     async get(type, key) {
       const found = await store.get(type, key);
-      return found && opened(type, found);
+      return found && decrypt(type, found);
     },
     async readLog(type, from, entriesMax) {
       const read = await store.readLog(type, from, entriesMax);
@@ -85,7 +89,7 @@ function reads(store: SnapshotStore, keys: Keys): Own {
       let oldest = 0;
       const entries = read.entries.map((entry) =>
         orElse(
-          () => openedEntry(keys.ring, type, entry),
+          () => decryptEntry(keys.ring, type, entry),
           () => {
             oldest = entry.revision + 1;
             return entry;
@@ -98,7 +102,7 @@ function reads(store: SnapshotStore, keys: Keys): Own {
       const read = await store.readPast(type, at, from, entriesMax);
       if (read.kind === 'behind') return read;
       return orElse<PastRead>(
-        () => ({ ...read, states: read.states.map((state) => openedSnapshot(keys.ring, type, state)) }),
+        () => ({ ...read, states: read.states.map((state) => decryptSnapshot(keys.ring, type, state)) }),
         () => ({ kind: 'behind' }),
       );
     },

@@ -3,9 +3,9 @@
  * encrypt and their keys. Pure.
  */
 import { FieldErrors } from './field-errors.js';
-import type { KeyServicePlace } from './kms/key-service.js';
-import { keyServicePlace } from './kms/key-service-place.js';
-import { refuseNames, refuseOverlap } from './resource-names.js';
+import type { KeyServiceConfig } from './kms/key-service.js';
+import { parseKeyServiceConfig } from './kms/key-service-config.js';
+import { validateNames, validateNoOverlap } from './resource-names.js';
 
 const providerKinds = ['aescbc', 'aesgcm', 'secretbox', 'kms', 'identity'] as const;
 export type ProviderKind = (typeof providerKinds)[number];
@@ -20,9 +20,9 @@ export interface EncryptionProvider {
   readonly kind: ProviderKind;
   readonly keys: readonly EncryptionKey[];
   /** For `kms` only: the plugin that holds the keys, which are not in the file. */
-  readonly service?: KeyServicePlace;
+  readonly service?: KeyServiceConfig;
   /** Returns why the provider's keys may not be used for writing, or undefined if they may. */
-  readonly whyExpired?: () => string | undefined;
+  readonly writeBlocker?: () => string | undefined;
 }
 
 /** A list of resources and their providers. The first provider encrypts; all of them can decrypt. */
@@ -59,8 +59,8 @@ function readRule(errors: FieldErrors, document: unknown, path: string): Encrypt
   const fields = errors.fields(document, path, ['resources', 'providers']);
   const names = errors.list(fields['resources'], `${path}.resources`).map(String);
   if (names.length === 0) errors.add(`${path}.resources`, `Required value: at least one ${path}.resources is required`);
-  refuseOverlap(errors, names, `${path}.resources`);
-  refuseNames(errors, names, `${path}.resources`);
+  validateNoOverlap(errors, names, `${path}.resources`);
+  validateNames(errors, names, `${path}.resources`);
   const providers = errors.list(fields['providers'], `${path}.providers`);
   if (providers.length === 0)
     errors.add(`${path}.providers`, `Required value: at least one ${path}.providers is required`);
@@ -80,7 +80,7 @@ function readProvider(errors: FieldErrors, document: unknown, path: string): Enc
     return { kind: 'identity', keys: [] };
   }
   if (kind === 'identity') return { kind, keys: [] };
-  if (kind === 'kms') return { kind, keys: [], service: keyServicePlace(errors, fields[kind], `${path}.kms`) };
+  if (kind === 'kms') return { kind, keys: [], service: parseKeyServiceConfig(errors, fields[kind], `${path}.kms`) };
   return { kind, keys: readKeys(errors, fields[kind], `${path}.${kind}`, keyBytes[kind]) };
 }
 

@@ -18,7 +18,9 @@ export async function isEncrypted(store: Pick<SnapshotStore, 'getRecord'>): Prom
  * The most that encryption adds to a batch entry: the key's name (up to 253 bytes), the provider's overhead and the
  * selectables.
  */
-const besideMax = 2_560;
+const entryOverheadMax = 2_560;
 
 const { batchBytesMax, batchEntriesMax } = STORE_LIMITS;
-export const encryptedLimits: Partial<StoreLimits> = { batchBytesMax: batchBytesMax + batchEntriesMax * besideMax };
+export const encryptedLimits: Partial<StoreLimits> = {
+  batchBytesMax: batchBytesMax + batchEntriesMax * entryOverheadMax,
+};

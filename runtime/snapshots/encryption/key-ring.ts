@@ -5,37 +5,38 @@
 import { createHmac } from 'node:crypto';
 import type { Random } from '../../process/random.js';
 import { StoreUnusableError } from '../snapshot-store.js';
-import { type Cipher, cipherOf } from './ciphers.js';
+import { type Cipher, createCipher } from './ciphers.js';
 import type { EncryptionProvider, EncryptionRule } from './encryption-configuration.js';
 import { isMeant } from './resource-names.js';
 
-const SEALED = Buffer.from('k8s:enc:');
+const ENCRYPTED_PREFIX = Buffer.from('k8s:enc:');
 
-export const isSealed = (bytes: Uint8Array): boolean => SEALED.equals(bytes.subarray(0, SEALED.length));
+export const isEncryptedValue = (bytes: Uint8Array): boolean =>
+  ENCRYPTED_PREFIX.equals(bytes.subarray(0, ENCRYPTED_PREFIX.length));
 
 /** No available key decrypts the data. The message names the key that is needed. */
 export class MissingKeyError extends Error {
   override readonly name = 'MissingKeyError';
 
   constructor(
-    readonly about: string,
+    readonly context: string,
     /** A description such as `the key "key1" of aesgcm`. */
     readonly key: string,
   ) {
-    super(`${about} is encrypted with ${key}, which no configuration of this process has`);
+    super(`${context} is encrypted with ${key}, which no configuration of this process has`);
   }
 }
 
 /** Identifies a key without revealing it, so that it can be stored. */
-export interface KeyTrace {
+export interface KeyIdentity {
   readonly prefix: string;
   readonly fingerprint: string;
 }
 
-interface RingKey extends KeyTrace {
+interface RingKey extends KeyIdentity {
   readonly start: Buffer;
   readonly cipher: Cipher;
-  readonly whyExpired?: EncryptionProvider['whyExpired'];
+  readonly writeBlocker?: EncryptionProvider['writeBlocker'];
 }
 
 interface RingRule {
@@ -77,16 +78,16 @@ export class KeyRing {
   }
 
   /** Identifies the keys of the current configuration. */
-  get traces(): readonly KeyTrace[] {
+  get identities(): readonly KeyIdentity[] {
     return this.rules.flatMap(({ keys }) => keys).map(({ prefix, fingerprint }) => ({ prefix, fingerprint }));
   }
 
   /** Returns why objects of the type cannot be written, or undefined if they can. */
-  whyUnwritable(type: string): string | undefined {
-    return this.#of(type).writer?.whyExpired?.();
+  writeBlocker(type: string): string | undefined {
+    return this.#of(type).writer?.writeBlocker?.();
   }
 
-  seals(type: string): boolean {
+  encrypts(type: string): boolean {
     return this.#of(type).writer !== undefined;
   }
 
@@ -94,36 +95,36 @@ export class KeyRing {
   isOutdated(type: string, bytes: Uint8Array): boolean {
     const { isNamed, writer } = this.#of(type);
     if (!isNamed) return false;
-    return writer ? !startsWith(bytes, writer) : isSealed(bytes);
+    return writer ? !startsWith(bytes, writer) : isEncryptedValue(bytes);
   }
 
   isNamed(type: string): boolean {
     return this.#of(type).isNamed;
   }
 
-  seal(type: string, bytes: Uint8Array, about: string): Uint8Array {
+  encrypt(type: string, bytes: Uint8Array, context: string): Uint8Array {
     const { writer } = this.#of(type);
-    return writer ? Buffer.concat([writer.start, ...writer.cipher.seal(bytes, about)]) : bytes;
+    return writer ? Buffer.concat([writer.start, ...writer.cipher.encrypt(bytes, context)]) : bytes;
   }
 
   /** Decrypts. Plaintext, written before encryption was enabled, is returned unchanged. Throws MissingKeyError. */
-  open(type: string, bytes: Uint8Array, about: string): Uint8Array {
-    const opened = this.#opened(type, bytes, about);
-    if (!opened) throw new MissingKeyError(about, keyNameIn(bytes));
-    return opened;
+  decrypt(type: string, bytes: Uint8Array, context: string): Uint8Array {
+    const plaintext = this.#tryDecrypt(type, bytes, context);
+    if (!plaintext) throw new MissingKeyError(context, describeKey(bytes));
+    return plaintext;
   }
 
   /** Describes the missing key that the bytes need, or returns undefined if they can be decrypted. */
-  missingKey(type: string, bytes: Uint8Array, about: string): string | undefined {
-    return this.#opened(type, bytes, about) ? undefined : keyNameIn(bytes);
+  missingKey(type: string, bytes: Uint8Array, context: string): string | undefined {
+    return this.#tryDecrypt(type, bytes, context) ? undefined : describeKey(bytes);
   }
 
-  #opened(type: string, bytes: Uint8Array, about: string): Uint8Array | undefined {
-    if (!isSealed(bytes)) return bytes;
+  #tryDecrypt(type: string, bytes: Uint8Array, context: string): Uint8Array | undefined {
+    if (!isEncryptedValue(bytes)) return bytes;
     for (const key of this.#of(type).readers) {
       if (!startsWith(bytes, key)) continue;
       try {
-        return key.cipher.open(bytes.subarray(key.start.length), about);
+        return key.cipher.decrypt(bytes.subarray(key.start.length), context);
       } catch {
         // Try the next key, which may have the same name.
       }
@@ -148,27 +149,33 @@ async function ringRule({ resources, providers }: EncryptionRule, random: Random
   return { resources, writer: keys[0]?.[0], keys: keys.flat() };
 }
 
-function ringKeys({ kind, keys, whyExpired }: EncryptionProvider, random: Random): Promise<RingKey[]> {
+function ringKeys({ kind, keys, writeBlocker }: EncryptionProvider, random: Random): Promise<RingKey[]> {
   if (kind === 'identity') return Promise.resolve([]);
   return Promise.all(
     keys.map(async (key) => {
-      const prefix = `${SEALED.toString()}${kind}:${kind === 'kms' ? 'v2' : 'v1'}:${key.name}:`;
+      const prefix = `${ENCRYPTED_PREFIX.toString()}${kind}:${kind === 'kms' ? 'v2' : 'v1'}:${key.name}:`;
       const fingerprint = createHmac('sha256', key.secret).update(prefix).digest('hex').slice(0, 16);
-      return { prefix, fingerprint, start: Buffer.from(prefix), whyExpired, cipher: await cipherOf(kind, key, random) };
+      return {
+        prefix,
+        fingerprint,
+        start: Buffer.from(prefix),
+        writeBlocker,
+        cipher: await createCipher(kind, key, random),
+      };
     }),
   );
 }
 
 /** Describes the key named in a ciphertext's prefix. */
-function keyNameIn(bytes: Uint8Array): string {
+function describeKey(bytes: Uint8Array): string {
   const [, , provider = '?', , name = '?'] = Buffer.from(bytes.subarray(0, 512)).toString('latin1').split(':');
   return `the key ${JSON.stringify(name)} of ${provider}`;
 }
 
 /** Runs a decryption of current data, for which a missing key is fatal: it becomes a StoreUnusableError. */
-export function neededNow<T>(open: () => T): T {
+export function requireKey<T>(decrypt: () => T): T {
   try {
-    return open();
+    return decrypt();
   } catch (error) {
     if (error instanceof MissingKeyError) throw new StoreUnusableError(error.message);
     throw error;

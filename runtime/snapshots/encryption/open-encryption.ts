@@ -8,10 +8,10 @@ import type { Random } from '../../process/random.js';
 import type { SnapshotStore } from '../snapshot-store.js';
 import { encryptedStore } from './encrypted-store.js';
 import type { EncryptionRule } from './encryption-configuration.js';
-import { forgetUnused, noteKeys } from './key-notes.js';
+import { checkRecordedKeys, recordKeys } from './recorded-keys.js';
 import { KeyRing, type MissingKeyError } from './key-ring.js';
 import type { KeyServices, OpenKeyService } from './kms/key-services.js';
-import { renewRecords } from './secret-records.js';
+import { reencryptRecords } from './secret-records.js';
 
 /** The configuration file, which may be edited while the process runs. */
 export interface EncryptionFile {
@@ -31,7 +31,7 @@ export interface EncryptionPorts {
   readonly keyService?: OpenKeyService;
 }
 
-const lookEveryMs = 10_000;
+const reloadEveryMs = 10_000;
 
 /**
  * Returns the encrypting store. Without a file, all data must already have been rewritten as plaintext. Throws
@@ -50,7 +50,7 @@ export async function openEncryption<S extends SnapshotStore>(
 async function keyServices(store: SnapshotStore, ports: EncryptionPorts): Promise<KeyServices> {
   const services = await import('./kms/key-services.js');
   const { GrpcKeyService } = await import('./kms/grpc-key-service.js');
-  return new services.KeyServices(ports.keyService ?? ((place) => new GrpcKeyService(place, ports)), {
+  return new services.KeyServices(ports.keyService ?? ((config) => new GrpcKeyService(config, ports)), {
     store,
     ...ports,
   });
@@ -62,9 +62,9 @@ class Encryption {
   #timer: Timer | undefined;
   #closed = false;
   /** The last reload error, which is remembered so that it is logged only once. */
-  #trouble = '';
+  #lastError = '';
   /** The missing keys that have been logged. */
-  readonly #missed = new Set<string>();
+  readonly #reportedKeys = new Set<string>();
   #services: KeyServices | undefined;
 
   constructor(
@@ -78,26 +78,26 @@ class Encryption {
     return this.#ring;
   }
 
-  get trouble(): string | undefined {
-    return this.#services?.trouble;
+  get kmsError(): string | undefined {
+    return this.#services?.lastError;
   }
 
   async start(): Promise<void> {
     const { file, store, ports } = this;
     this.#text = file?.read() ?? '';
-    const ring = await this.#ringOf(file?.parse(this.#text) ?? []);
-    await forgetUnused(store, ring, file?.name, ports.readOnly);
+    const ring = await this.#createRing(file?.parse(this.#text) ?? []);
+    await checkRecordedKeys(store, ring, file?.name, ports.readOnly);
     await this.#use(ring);
-    if (file) this.#lookLater(file);
+    if (file) this.#scheduleReload(file);
   }
 
   /** Builds a key ring. The KMS code is loaded only if a provider needs it, which is rare. */
-  async #ringOf(rules: readonly EncryptionRule[]): Promise<KeyRing> {
+  async #createRing(rules: readonly EncryptionRule[]): Promise<KeyRing> {
     const { store, ports } = this;
     let known = rules;
     if (rules.some(({ providers }) => providers.some(({ service }) => service))) {
       this.#services ??= await keyServices(store, ports);
-      known = await this.#services.resolved(rules);
+      known = await this.#services.resolve(rules);
     }
     return KeyRing.of(known, ports.random, this.#ring);
   }
@@ -105,44 +105,44 @@ class Encryption {
   /** Switches to a ring. Its keys are recorded in the store before they encrypt anything. */
   async #use(ring: KeyRing): Promise<void> {
     if (!this.ports.readOnly) {
-      await noteKeys(this.store, ring.traces);
-      await renewRecords(this.store, ring);
+      await recordKeys(this.store, ring.identities);
+      await reencryptRecords(this.store, ring);
     }
     this.#ring = ring;
   }
 
-  #lookLater(file: EncryptionFile): void {
+  #scheduleReload(file: EncryptionFile): void {
     if (this.#closed) return;
-    this.#timer = this.ports.clock.after(lookEveryMs, () => {
-      void this.#look(file).finally(() => this.#lookLater(file));
+    this.#timer = this.ports.clock.after(reloadEveryMs, () => {
+      void this.#reload(file).finally(() => this.#scheduleReload(file));
     });
   }
 
   /** Reloads the file and the KMS keys. If that fails, the current configuration stays in effect. */
-  async #look(file: EncryptionFile): Promise<void> {
+  async #reload(file: EncryptionFile): Promise<void> {
     const { logger } = this.ports;
     try {
       const text = file.read();
       if (text === this.#text) {
-        if (await this.#services?.look()) await this.#use(await this.#ringOf(file.parse(text)));
-        this.#trouble = '';
+        if (await this.#services?.refresh()) await this.#use(await this.#createRing(file.parse(text)));
+        this.#lastError = '';
         return;
       }
-      await this.#use(await this.#ringOf(file.parse(text)));
+      await this.#use(await this.#createRing(file.parse(text)));
       this.#text = text;
-      this.#trouble = '';
+      this.#lastError = '';
       logger.info({ file: file.name }, 'the encryption configuration was read anew');
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#trouble)
+      if (message !== this.#lastError)
         logger.warn({ file: file.name, error: message }, 'the encryption configuration stays as it was');
-      this.#trouble = message;
+      this.#lastError = message;
     }
   }
 
-  unreadable({ key, message }: MissingKeyError): void {
-    if (this.#missed.has(key)) return;
-    this.#missed.add(key);
+  reportUnreadable({ key, message }: MissingKeyError): void {
+    if (this.#reportedKeys.has(key)) return;
+    this.#reportedKeys.add(key);
     this.ports.logger.warn({ error: message }, 'a part of the change log can not be read');
   }
 

@@ -13,14 +13,14 @@ export function isMeant(type: string, name: string): boolean {
   return name.startsWith('*.') ? groupOf(name) === groupOf(type) : name === type;
 }
 
-export function refuseNames(errors: FieldErrors, names: readonly string[], path: string): void {
+export function validateNames(errors: FieldErrors, names: readonly string[], path: string): void {
   for (const [i, name] of names.entries()) {
-    const why = whyRefused(name);
+    const why = checkName(name);
     if (why) errors.add(`${path}[${i}]`, `Invalid value: ${JSON.stringify(name)}: ${why}`);
   }
 }
 
-function whyRefused(name: string): string | undefined {
+function checkName(name: string): string | undefined {
   if (name.toLowerCase() !== name) return 'resource name should not contain capital letters';
   if (name === '*') return "use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources";
   if (withoutApi.includes(name)) return 'resources which do not have REST API/s cannot be encrypted';
@@ -33,7 +33,7 @@ function whyRefused(name: string): string | undefined {
 }
 
 /** Rejects duplicate or overlapping names in one list, because some of them would have no effect. */
-export function refuseOverlap(errors: FieldErrors, names: readonly string[], path: string): void {
+export function validateNoOverlap(errors: FieldErrors, names: readonly string[], path: string): void {
   if (new Set(names).size < names.length)
     errors.add(path, 'Invalid value: the same resource cannot be specified multiple times');
   const masks = (name: string, other: string) => name.startsWith('*.') && name !== other && isMeant(other, name);

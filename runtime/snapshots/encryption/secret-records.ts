@@ -1,6 +1,6 @@
 /** Encrypts the store's records that hold private keys. */
 import type { SnapshotStore } from '../snapshot-store.js';
-import { type KeyRing, neededNow } from './key-ring.js';
+import { type KeyRing, requireKey } from './key-ring.js';
 
 type Records = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
 
@@ -16,29 +16,30 @@ export const secretRecords = [
 
 const SECRETS = 'secrets';
 const isSecretRecord = (name: string): boolean => secretRecords.some((secret) => secret === name);
-const aboutRecord = (name: string): string => `records/${name}`;
+const recordContext = (name: string): string => `records/${name}`;
 
 /** Wraps record reads and writes, using whichever key ring is current at the time. */
 export function encryptedRecords(store: Records, ring: () => KeyRing): Records {
-  const seal = (name: string, bytes: Uint8Array) =>
-    isSecretRecord(name) ? ring().seal(SECRETS, bytes, aboutRecord(name)) : bytes;
-  const open = (name: string, bytes: Uint8Array) => neededNow(() => ring().open(SECRETS, bytes, aboutRecord(name)));
+  const encrypt = (name: string, bytes: Uint8Array) =>
+    isSecretRecord(name) ? ring().encrypt(SECRETS, bytes, recordContext(name)) : bytes;
+  const decrypt = (name: string, bytes: Uint8Array) =>
+    requireKey(() => ring().decrypt(SECRETS, bytes, recordContext(name)));
   return {
     async getRecord(name) {
       const bytes = await store.getRecord(name);
-      return bytes && open(name, bytes);
+      return bytes && decrypt(name, bytes);
     },
-    putRecord: (name, bytes) => store.putRecord(name, seal(name, bytes)),
-    keepRecord: async (name, bytes) => open(name, await store.keepRecord(name, seal(name, bytes))),
+    putRecord: (name, bytes) => store.putRecord(name, encrypt(name, bytes)),
+    keepRecord: async (name, bytes) => decrypt(name, await store.keepRecord(name, encrypt(name, bytes))),
   };
 }
 
 /** Rewrites the records that are not encrypted with the current write key. Idempotent. */
-export async function renewRecords(store: Records, ring: KeyRing): Promise<void> {
+export async function reencryptRecords(store: Records, ring: KeyRing): Promise<void> {
   for (const name of secretRecords) {
     const bytes = await store.getRecord(name);
     if (!bytes || !ring.isOutdated(SECRETS, bytes)) continue;
-    const clear = neededNow(() => ring.open(SECRETS, bytes, aboutRecord(name)));
-    await store.putRecord(name, ring.seal(SECRETS, clear, aboutRecord(name)));
+    const plaintext = requireKey(() => ring.decrypt(SECRETS, bytes, recordContext(name)));
+    await store.putRecord(name, ring.encrypt(SECRETS, plaintext, recordContext(name)));
   }
 }

@@ -1,6 +1,6 @@
 /** Lets a Redis administrator read and upgrade a cluster's data format version. */
 import { StoreUnusableError } from '../snapshot-store.js';
-import { type StoreUser, storeUsersIn } from './connection-names.js';
+import { type StoreUser, parseStoreClients } from './connection-names.js';
 import { clusterTag } from './redis-keys.js';
 import { type LinkOptions, RedisLink } from './redis-link.js';
 import { redisScript } from './redis-script.js';
@@ -37,13 +37,13 @@ export class ClusterFormat {
 
   /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
   async users(): Promise<readonly StoreUser[]> {
-    const ask = async (what: string) => String(await this.link.call('CLIENT', what));
-    const [own, all] = await Promise.all([ask('INFO'), ask('LIST')]).catch((error: Error) => {
+    const queryClients = async (what: string) => String(await this.link.call('CLIENT', what));
+    const [own, all] = await Promise.all([queryClients('INFO'), queryClients('LIST')]).catch((error: Error) => {
       throw new StoreUnusableError(
         `${this.link.where} doesn't list its clients (${error.message}): name its administrator, as in --store redis://troupe.admin@HOST`,
       );
     });
-    return storeUsersIn(all, this.cluster, / db=(\d+) /.exec(own)?.[1] ?? '0');
+    return parseStoreClients(all, this.cluster, / db=(\d+) /.exec(own)?.[1] ?? '0');
   }
 
   /** Upgrades the format, unless it is already at least `format`. */

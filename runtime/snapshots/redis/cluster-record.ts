@@ -12,7 +12,7 @@ const SCAN_COUNT = 1_000;
 const SCANS_MAX = 2_000;
 
 /** Creates the record if it does not exist. KEYS[1]: the cluster's tag. ARGV: format, slots, run id. */
-export const FOUND_CLUSTER = redisScript(
+export const CREATE_CLUSTER = redisScript(
   'found-cluster',
   'frees',
   `
@@ -26,7 +26,7 @@ return 0
 
 export interface ClusterRecord {
   /** The run id of the server process on which the cluster was created. */
-  readonly birth: string;
+  readonly originRunId: string;
 }
 
 /** Slot counts by type. `*` applies to all types that are not listed. */
@@ -36,36 +36,36 @@ export type SlotsOfTypes = Readonly<Record<string, number>>;
  * Reads the cluster record, creating it if that is allowed. Throws StoreUnusableError if the cluster has different slot
  * counts or an unknown format, or if its prefix holds keys that Troupe did not write.
  */
-export async function clusterRecord(
+export async function readOrCreateClusterRecord(
   link: RedisLink,
   cluster: string,
   slots: SlotsOfTypes,
-  mayFound: boolean,
+  mayCreate: boolean,
 ): Promise<ClusterRecord> {
   const wanted = canonical(slots);
   const found = await read(link, cluster);
-  if (found) return checked(link, cluster, found, wanted);
-  if (!mayFound) {
+  if (found) return validateRecord(link, cluster, found, wanted);
+  if (!mayCreate) {
     throw new StoreUnusableError(
       `${link.where} holds no cluster ${cluster} yet: start a host, or check --cluster`,
       true,
     );
   }
-  const foreign = await anyKey(link, cluster);
+  const foreign = await findAnyKey(link, cluster);
   // Another host may have created the cluster meanwhile.
   if (foreign !== undefined && !(await read(link, cluster)))
-    throw /}:(hosts|lease:.*)$/.test(foreign) ? lostCluster(link, cluster) : foreignData(link, foreign);
-  await link.run(FOUND_CLUSTER, clusterTag(cluster), [release.format, wanted, link.runId]);
-  return checked(link, cluster, (await read(link, cluster)) ?? [], wanted);
+    throw /}:(hosts|lease:.*)$/.test(foreign) ? lostClusterError(link, cluster) : foreignDataError(link, foreign);
+  await link.run(CREATE_CLUSTER, clusterTag(cluster), [release.format, wanted, link.runId]);
+  return validateRecord(link, cluster, (await read(link, cluster)) ?? [], wanted);
 }
 
 /**
  * Throws StoreAwayError unless the server holds the cluster that was opened. A new server process may have lost all its
  * data, or be an unrelated server.
  */
-export async function assertSameCluster(link: RedisLink, cluster: string, birth: string): Promise<void> {
+export async function assertSameCluster(link: RedisLink, cluster: string, originRunId: string): Promise<void> {
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');
-  if (found === birth) return;
+  if (found === originRunId) return;
   throw new StoreAwayError(
     `${link.where} holds ${found === null ? 'no' : 'another'} cluster ${cluster} now: restore a backup, or lead the address back to the right server`,
   );
@@ -79,14 +79,15 @@ async function read(link: RedisLink, cluster: string): Promise<Fields | undefine
     const fields = (await link.call('HMGET', key, 'format', 'slots', 'birth')) as Fields;
     return fields.every((field) => field === null) ? undefined : fields;
   } catch (error) {
-    if ((error as Error).message.startsWith('WRONGTYPE')) throw foreignData(link, key);
+    if ((error as Error).message.startsWith('WRONGTYPE')) throw foreignDataError(link, key);
     throw error;
   }
 }
 
-function checked(link: RedisLink, cluster: string, fields: Fields, wanted: string): ClusterRecord {
-  const [format, slots, birth] = fields;
-  if (!/^\d+$/.test(format ?? '') || !slots || !birth) throw foreignData(link, `${clusterTag(cluster)}:cluster`);
+function validateRecord(link: RedisLink, cluster: string, fields: Fields, wanted: string): ClusterRecord {
+  const [format, slots, originRunId] = fields;
+  if (!/^\d+$/.test(format ?? '') || !slots || !originRunId)
+    throw foreignDataError(link, `${clusterTag(cluster)}:cluster`);
   const why = whyOtherFormat(Number(format));
   if (why !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${why}`);
   if (slots !== wanted) {
@@ -94,11 +95,11 @@ function checked(link: RedisLink, cluster: string, fields: Fields, wanted: strin
       `${link.where}: cluster ${cluster} was founded with slots ${slots}, and this host is configured with ${wanted}: they never change, so start the version with the former`,
     );
   }
-  return { birth };
+  return { originRunId };
 }
 
 /** Returns any key under the cluster's prefix. It scans the whole database, but only when a cluster is created. */
-async function anyKey(link: RedisLink, cluster: string): Promise<string | undefined> {
+async function findAnyKey(link: RedisLink, cluster: string): Promise<string | undefined> {
   let cursor = '0';
   for (let i = 0; i < SCANS_MAX; i++) {
     const [next, keys] = (await link.call('SCAN', cursor, 'MATCH', clusterPattern(cluster), 'COUNT', SCAN_COUNT)) as [
@@ -113,12 +114,12 @@ async function anyKey(link: RedisLink, cluster: string): Promise<string | undefi
 }
 
 /** The error for a server that has only lease keys, which running hosts recreate even after all data is lost. */
-const lostCluster = (link: RedisLink, cluster: string) =>
+const lostClusterError = (link: RedisLink, cluster: string) =>
   new StoreUnusableError(
     `${link.where} has lost cluster ${cluster} and knows only its hosts: restore a backup, or lead the address back to the right server; to begin anew, stop all hosts and DEL ${clusterTag(cluster)}:hosts`,
   );
 
-const foreignData = (link: RedisLink, key: string) =>
+const foreignDataError = (link: RedisLink, key: string) =>
   new StoreUnusableError(
     `${link.where} holds ${key}, which Troupe didn't write: choose another cluster name with --cluster, or another database`,
   );

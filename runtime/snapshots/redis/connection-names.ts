@@ -25,7 +25,7 @@ export const connectionName = (
  * Parses a cluster's processes from the output of CLIENT LIST, hosts first. A process with a write connection is a
  * host.
  */
-export function storeUsersIn(list: string, cluster: string, database: string): readonly StoreUser[] {
+export function parseStoreClients(list: string, cluster: string, database: string): readonly StoreUser[] {
   const line = new RegExp(
     ` name=troupe-${cluster}-(reads|writes)-([^\\s@]+)(?:@(\\S+)/(\\d+))? .* db=${database} `,
     'g',

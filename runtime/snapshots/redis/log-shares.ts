@@ -12,7 +12,7 @@ export class LogShares {
   constructor(private readonly logBytesMax: number) {}
 
   /** Records the current size of a type's log. */
-  tell(type: StoreType, bytes: number): void {
+  recordSize(type: StoreType, bytes: number): void {
     this.#total += bytes - (this.#bytes.get(type) ?? 0);
     this.#bytes.set(type, bytes);
   }

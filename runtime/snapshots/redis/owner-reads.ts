@@ -5,7 +5,7 @@
 import type { RecordedOwner, StoreType } from '../snapshot-store.js';
 import { leaseKey, typeTag } from './redis-keys.js';
 import type { RedisLink } from './redis-link.js';
-import { claimOf, type StoredClaim } from './redis-rows.js';
+import { parseClaim, type StoredClaim } from './redis-rows.js';
 
 type OwnerOf = (type: StoreType, slot: number) => RecordedOwner;
 
@@ -14,7 +14,7 @@ interface Collecting {
   readonly answer: Promise<OwnerOf>;
 }
 
-const NOBODY: RecordedOwner = { token: undefined, leaseEnded: true };
+const NO_OWNER: RecordedOwner = { token: undefined, leaseEnded: true };
 const idOf = (type: StoreType, slot: number): string => `${type}#${slot}`;
 
 export class OwnerReads {
@@ -47,27 +47,30 @@ export class OwnerReads {
     const readType = async ([type, some]: [StoreType, Set<number>]) => {
       const texts = (await reader.call('HMGET', `${typeTag(this.cluster, type)}:claims`, ...some)) as (string | null)[];
       for (const [i, slot] of [...some].entries()) {
-        const claim = claimOf(texts[i] ?? '');
+        const claim = parseClaim(texts[i] ?? '');
         if (claim) claims.set(idOf(type, slot), claim);
       }
     };
     await Promise.all([...slots].map(readType));
     // Read the leases after the claims. Otherwise a lease that expired in between would count as valid.
-    const living = await this.#living(reader, new Set([...claims.values()].map(({ token }) => token.incarnation)));
+    const living = await this.#readLiveLeases(
+      reader,
+      new Set([...claims.values()].map(({ token }) => token.incarnation)),
+    );
     return (type, slot) => {
       const claim = claims.get(idOf(type, slot));
-      if (!claim) return NOBODY;
+      if (!claim) return NO_OWNER;
       const last = claim.token.incarnation;
-      return claim.held ? { token: claim.token, leaseEnded: !living.has(last), last } : { ...NOBODY, last };
+      return claim.held ? { token: claim.token, leaseEnded: !living.has(last), last } : { ...NO_OWNER, last };
     };
   }
 
-  async #living(reader: RedisLink, incarnations: ReadonlySet<string>): Promise<ReadonlySet<string>> {
+  async #readLiveLeases(reader: RedisLink, incarnations: ReadonlySet<string>): Promise<ReadonlySet<string>> {
     const living = new Set<string>();
-    const look = async (incarnation: string) => {
+    const check = async (incarnation: string) => {
       if ((await reader.call('EXISTS', leaseKey(this.cluster, incarnation))) !== 0) living.add(incarnation);
     };
-    await Promise.all([...incarnations].map(look));
+    await Promise.all([...incarnations].map(check));
     return living;
   }
 }

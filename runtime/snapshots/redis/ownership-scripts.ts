@@ -11,7 +11,7 @@ import { redisScript } from './redis-script.js';
  * Initializes a new type. On any server process but the cluster's original one, the type may have existed in lost
  * commits, so it starts at a new generation to avoid reusing resourceVersions.
  */
-const BIRTH_FUNCTION = `
+const INIT_TYPE_FUNCTION = `
 local function minutes()
   return math.max(0, math.floor((now() - 1767225600000) / 60000)) -- Since 2026-01-01.
 end
@@ -36,7 +36,7 @@ export const CLAIM = redisScript(
   'frees',
   `
 ${NOW_FUNCTION}
-${BIRTH_FUNCTION}
+${INIT_TYPE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev')
 local gen, rev = tonumber(known[2] or 0), tonumber(known[3] or 0)
@@ -129,7 +129,7 @@ export const RAISE = redisScript(
   'frees',
   `
 ${NOW_FUNCTION}
-${BIRTH_FUNCTION}
+${INIT_TYPE_FUNCTION}
 local tag = KEYS[1]
 local known = redis.call('HMGET', tag .. ':meta', 'run', 'gen', 'rev')
 if known[1] == ARGV[1] then return 0 end

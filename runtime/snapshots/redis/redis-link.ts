@@ -9,8 +9,8 @@ import type { Random } from '../../process/random.js';
 import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import { typeTag } from './redis-keys.js';
 import type { RedisScript } from './redis-script.js';
-import { SecondLook } from './second-look.js';
-import { factsOf, type ServerFacts, whyNoMaster, whyNotYet } from './server-facts.js';
+import { FailoverProbe } from './failover-probe.js';
+import { parseServerInfo, type ServerInfo, checkPrimary, checkInitialAof } from './server-info.js';
 
 export interface RedisAccess {
   /** `redis://[user[:password]@]host[:port][/db]`, or `rediss://` for TLS. */
@@ -61,15 +61,15 @@ const SHORT_TRY_MS = 1_000;
 /** The timeout of every third attempt, which gives a busy server time to reply. */
 const LONGER_TRY_MS = 2_000;
 /** The longest that a failover is expected to take. After that, every third attempt uses the full connect timeout. */
-const MOVED_WITHIN_MS = 10_000;
+const FAILOVER_MAX_MS = 10_000;
 /** A reachable machine accepts a TCP connection within this time. */
 const STUCK_MS = 100;
-const FOLLOW_EVERY_MS = 100;
+const ADDRESS_POLL_MS = 100;
 /** How long an abandoned connection may take to close. */
-const HANG_UP_MS = 20;
+const DISCONNECT_MS = 20;
 
 /** The errors that Redis returns before a command has any effect. */
-const NOTHING_DONE =
+const NO_EFFECT_ERRORS =
   /^(READONLY|LOADING|MASTERDOWN|NOREPLICAS|MISCONF|NOPERM|NOAUTH|WRONGPASS|BUSY|CLUSTERDOWN|MOVED|ASK|TRYAGAIN|OOM|NOSCRIPT)\b/;
 
 export class RedisLink {
@@ -78,7 +78,7 @@ export class RedisLink {
   readonly #listeners = new Set<(event: LinkEvent) => void>();
   /** The URL without credentials, for logs and error messages. */
   readonly where: string;
-  #facts: ServerFacts | undefined;
+  #info: ServerInfo | undefined;
   #ready = false;
   #closed = false;
   #failures = 0;
@@ -87,17 +87,17 @@ export class RedisLink {
   /** When the latest connection attempt started. */
   #triedMs = 0;
   #lastError = 'it is not connected yet';
-  readonly #secondLook: SecondLook;
+  readonly #failoverProbe: FailoverProbe;
 
   /**
    * Makes one connection attempt with a timeout, and throws StoreUnusableError if it fails. Reconnects automatically
    * afterwards.
    */
   static async open(options: LinkOptions): Promise<RedisLink> {
-    const where = nameOf(options.url);
+    const where = redactUrl(options.url);
     const link = new RedisLink(options, where);
     try {
-      await link.#first();
+      await link.#connectOnce();
       return link;
     } catch (error) {
       link.close();
@@ -114,7 +114,7 @@ export class RedisLink {
       ...(password === undefined ? {} : { password }),
       ...(ca === undefined ? {} : { tls: { ca } }),
       connectionName: name,
-      disconnectTimeout: HANG_UP_MS,
+      disconnectTimeout: DISCONNECT_MS,
       // Never resend or queue a command. One that gets no reply has an unknown outcome.
       autoResendUnfulfilledCommands: false,
       enableOfflineQueue: false,
@@ -124,7 +124,7 @@ export class RedisLink {
       protocol: 2,
       lazyConnect: true,
     };
-    this.#secondLook = new SecondLook({ url, settings, clock });
+    this.#failoverProbe = new FailoverProbe({ url, settings, clock });
     this.#redis = new Redis(url, {
       ...settings,
       connectTimeout: options.connectMaxMs ?? CONNECT_MAX_MS,
@@ -134,8 +134,8 @@ export class RedisLink {
     this.#redis.on('error', (error: Error) => {
       this.#lastError = error.message;
     });
-    this.#redis.on('ready', () => void this.#greet());
-    this.#redis.on('close', () => this.#lost());
+    this.#redis.on('ready', () => void this.#handshake());
+    this.#redis.on('close', () => this.#handleClose());
   }
 
   get ready(): boolean {
@@ -143,14 +143,14 @@ export class RedisLink {
   }
 
   /** The server's INFO as last read, or undefined while disconnected. */
-  get facts(): ServerFacts | undefined {
-    return this.#ready ? this.#facts : undefined;
+  get info(): ServerInfo | undefined {
+    return this.#ready ? this.#info : undefined;
   }
 
   /** The server's run id. Throws StoreAwayError while disconnected. */
   get runId(): string {
-    if (!this.#ready || !this.#facts) throw this.#away();
-    return this.#facts.runId;
+    if (!this.#ready || !this.#info) throw this.#unavailableError();
+    return this.#info.runId;
   }
 
   /** Registers a listener, and returns a function that removes it. */
@@ -164,25 +164,25 @@ export class RedisLink {
    * server's own error.
    */
   call(command: string, ...args: Argument[]): Promise<unknown> {
-    if (!this.#ready) return Promise.reject(this.#away());
-    return this.#redis.call(command, ...args).catch((error: Error) => this.#refused(error));
+    if (!this.#ready) return Promise.reject(this.#unavailableError());
+    return this.#redis.call(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
   /**
    * Like `call`, for commands that Redis answers immediately. If the reply is late and another server has taken over
    * the address, the connection is dropped so that it reconnects to that server.
    */
-  promptly(command: string, ...args: Argument[]): Promise<unknown> {
+  callWithFailoverCheck(command: string, ...args: Argument[]): Promise<unknown> {
     const answer = this.call(command, ...args);
     if (this.#ready)
-      this.#secondLook.whileLate(answer, this.runId, () => this.drop('another server has its address now'));
+      this.#failoverProbe.watchReply(answer, this.runId, () => this.drop('another server has its address now'));
     return answer;
   }
 
   /** Like `call`, but returns strings as Buffers. */
   callBuffer(command: string, ...args: Argument[]): Promise<unknown> {
-    if (!this.#ready) return Promise.reject(this.#away());
-    return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#refused(error));
+    if (!this.#ready) return Promise.reject(this.#unavailableError());
+    return this.#redis.callBuffer(command, ...args).catch((error: Error) => this.#translateError(error));
   }
 
   /**
@@ -190,15 +190,15 @@ export class RedisLink {
    */
   run(script: RedisScript, tag: string, args: readonly Argument[], then?: () => Promise<unknown> | undefined) {
     const send = () => Promise.all([this.call('EVALSHA', script.sha, 1, tag, ...args), then?.()]);
-    return this.#loaded(script, send);
+    return this.#withScriptLoaded(script, send);
   }
 
   /** Runs a read-only script on one hash tag. Returns strings as Buffers. */
   read(script: RedisScript, tag: string, args: readonly Argument[]): Promise<unknown> {
-    return this.#loaded(script, () => this.callBuffer('EVALSHA_RO', script.sha, 1, tag, ...args));
+    return this.#withScriptLoaded(script, () => this.callBuffer('EVALSHA_RO', script.sha, 1, tag, ...args));
   }
 
-  async #loaded<T>(script: RedisScript, send: () => Promise<T>): Promise<T> {
+  async #withScriptLoaded<T>(script: RedisScript, send: () => Promise<T>): Promise<T> {
     try {
       return await send();
     } catch (error) {
@@ -209,19 +209,19 @@ export class RedisLink {
   }
 
   /** Rereads the server's INFO. Drops the connection and throws StoreAwayError if it is no longer a usable primary. */
-  async probe(): Promise<ServerFacts> {
-    const facts = factsOf((await this.promptly('INFO')) as string);
-    const why = whyNoMaster(facts);
+  async probe(): Promise<ServerInfo> {
+    const info = parseServerInfo((await this.callWithFailoverCheck('INFO')) as string);
+    const why = checkPrimary(info);
     if (why !== undefined) {
       this.drop(why);
-      throw this.#away();
+      throw this.#unavailableError();
     }
-    const previous = this.#facts?.runId;
-    this.#facts = facts;
-    if (previous !== undefined && previous !== facts.runId) {
-      this.#tell({ kind: 'run-id-changed', runId: facts.runId, previous });
+    const previous = this.#info?.runId;
+    this.#info = info;
+    if (previous !== undefined && previous !== info.runId) {
+      this.#emit({ kind: 'run-id-changed', runId: info.runId, previous });
     }
-    return facts;
+    return info;
   }
 
   /**
@@ -232,7 +232,7 @@ export class RedisLink {
     await this.call('WAIT', 0, 0).catch((error: Error) => {
       if (error.message.startsWith('ERR')) {
         this.drop('it has become a read-only replica');
-        throw this.#away();
+        throw this.#unavailableError();
       }
       throw error;
     });
@@ -261,7 +261,7 @@ export class RedisLink {
     this.#redis.disconnect();
   }
 
-  async #first(): Promise<void> {
+  async #connectOnce(): Promise<void> {
     const { clock, connectMaxMs = CONNECT_MAX_MS } = this.#options;
     await new Promise<void>((resolve, reject) => {
       const timer = clock.after(connectMaxMs + 1_000, () =>
@@ -278,34 +278,34 @@ export class RedisLink {
       const fail = (reason: string) => {
         timer.cancel();
         stop();
-        reject(whyUnusable(this.where, reason));
+        reject(toUnusableError(this.where, reason));
       };
       this.#redis.connect().catch(() => {}); // The `lost` event reports the failure.
     });
   }
 
   /** The handshake on a new connection: loads the scripts and checks the server before the link becomes ready. */
-  async #greet(): Promise<void> {
+  async #handshake(): Promise<void> {
     const redis = this.#redis;
     try {
-      const [info] = await this.#inTime(
+      const [infoText] = await this.#withTimeout(
         Promise.all([
           redis.call('INFO') as Promise<string>,
           ...this.#options.scripts.map(({ text }) => redis.call('SCRIPT', 'LOAD', text)),
         ]),
       );
-      const facts = factsOf(info);
-      const previous = this.#facts?.runId;
-      const isKnown = previous === facts.runId || (facts.fileIsDue && (await this.#isTakenOver(facts)));
-      const why = whyNoMaster(facts) ?? (isKnown ? undefined : whyNotYet(facts));
+      const info = parseServerInfo(infoText);
+      const previous = this.#info?.runId;
+      const isKnown = previous === info.runId || (info.isAofPending && (await this.#isTakenOver(info)));
+      const why = checkPrimary(info) ?? (isKnown ? undefined : checkInitialAof(info));
       if (why !== undefined) throw new Error(why);
-      this.#facts = facts;
+      this.#info = info;
       this.#failures = 0;
       this.#lostMs = undefined;
       this.#ready = true;
-      this.#tell({ kind: 'connected', runId: facts.runId });
-      if (previous !== undefined && previous !== facts.runId) {
-        this.#tell({ kind: 'run-id-changed', runId: facts.runId, previous });
+      this.#emit({ kind: 'connected', runId: info.runId });
+      if (previous !== undefined && previous !== info.runId) {
+        this.#emit({ kind: 'run-id-changed', runId: info.runId, previous });
       }
     } catch (error) {
       const { message } = error as Error;
@@ -315,10 +315,10 @@ export class RedisLink {
   }
 
   /** Applies the connect timeout to a reply, because a frozen server accepts connections but never responds. */
-  #inTime<T>(answer: Promise<T>): Promise<T> {
+  #withTimeout<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error('it did not answer in time'));
-      const timer = this.#options.clock.after(this.#redis.options.connectTimeout!, late);
+      const onTimeout = () => reject(new Error('it did not answer in time'));
+      const timer = this.#options.clock.after(this.#redis.options.connectTimeout!, onTimeout);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });
   }
@@ -327,41 +327,41 @@ export class RedisLink {
    * Whether hosts have written to this server since it became the primary. If so, its first append-only file was
    * complete, and the rewrite in progress is a routine one.
    */
-  async #isTakenOver({ runId }: ServerFacts): Promise<boolean> {
+  async #isTakenOver({ runId }: ServerInfo): Promise<boolean> {
     const meta = `${typeTag(this.#options.cluster, 'namespaces')}:meta`;
     return (await this.#redis.call('HGET', meta, 'run')) === runId;
   }
 
-  #lost(): void {
+  #handleClose(): void {
     const was = this.#ready;
     this.#ready = false;
     if (this.#closed) return;
     if (was) {
       this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'the connection to Redis is lost');
-      void this.#follow();
+      void this.#restartStalledConnect();
     }
-    this.#tell({ kind: 'lost', reason: this.#lastError });
+    this.#emit({ kind: 'lost', reason: this.#lastError });
   }
 
   /**
    * Restarts a stalled connection attempt as soon as the address accepts connections again. If the first SYN was lost
    * during a failover, the kernel would retransmit it only after one, two and four seconds.
    */
-  async #follow(): Promise<void> {
+  async #restartStalledConnect(): Promise<void> {
     const { clock } = this.#options;
-    const untilMs = clock.monotonic() + MOVED_WITHIN_MS;
+    const untilMs = clock.monotonic() + FAILOVER_MAX_MS;
     while (!this.#ready && !this.#closed && clock.monotonic() < untilMs) {
       const triedMs = this.#triedMs;
-      const isTaken = await this.#secondLook.isTaken();
+      const isReachable = await this.#failoverProbe.isReachable();
       const isStuck =
         this.#redis.stream.connecting && triedMs === this.#triedMs && clock.monotonic() > triedMs + STUCK_MS;
-      if (isTaken && isStuck) this.#redis.disconnect(true);
-      await sleep(clock, FOLLOW_EVERY_MS);
+      if (isReachable && isStuck) this.#redis.disconnect(true);
+      await sleep(clock, ADDRESS_POLL_MS);
     }
   }
 
   #retryInMs(): number {
-    this.#redis.options.connectTimeout = this.#tryMs();
+    this.#redis.options.connectTimeout = this.#connectTimeoutMs();
     const most = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** Math.min(this.#failures++, 10));
     const inMs = most * (0.5 + this.#options.random.next() / 2);
     this.#triedMs = this.#options.clock.monotonic() + inMs;
@@ -369,27 +369,27 @@ export class RedisLink {
   }
 
   /** Returns the timeout for the next connection attempt. */
-  #tryMs(): number {
+  #connectTimeoutMs(): number {
     const { connectMaxMs = CONNECT_MAX_MS, clock } = this.#options;
     this.#lostMs ??= clock.monotonic();
     const isLong = this.#failures % 3 === 2;
-    const mayHaveMoved = clock.monotonic() - this.#lostMs < MOVED_WITHIN_MS;
+    const mayHaveMoved = clock.monotonic() - this.#lostMs < FAILOVER_MAX_MS;
     return isLong && !mayHaveMoved ? connectMaxMs : Math.min(connectMaxMs, isLong ? LONGER_TRY_MS : SHORT_TRY_MS);
   }
 
-  #tell(event: LinkEvent): void {
+  #emit(event: LinkEvent): void {
     for (const listener of this.#listeners) listener(event);
   }
 
-  #away(): StoreAwayError {
+  #unavailableError(): StoreAwayError {
     return new StoreAwayError(`Redis at ${this.where} is away: ${this.#lastError}`);
   }
 
-  #refused(error: Error): never {
+  #translateError(error: Error): never {
     if (error.name !== 'ReplyError') {
       // ioredis reports this before sending. Any other error means that the connection closed after the command was
       // sent.
-      if (error.message.startsWith("Stream isn't writeable")) throw this.#away();
+      if (error.message.startsWith("Stream isn't writeable")) throw this.#unavailableError();
       // The original message only names an ioredis option.
       const why = error.message.includes('maxRetriesPerRequest') ? 'the connection has ended' : error.message;
       const message = `Redis at ${this.where} did not answer: ${why}`;
@@ -397,11 +397,11 @@ export class RedisLink {
     }
     if (error.message.startsWith('READONLY')) {
       this.drop('it has become a read-only replica');
-      throw this.#away();
+      throw this.#unavailableError();
     }
     // The caller handles out-of-memory errors and missing scripts.
     if (/^(OOM|NOSCRIPT)\b/.test(error.message)) throw error;
-    if (NOTHING_DONE.test(error.message)) {
+    if (NO_EFFECT_ERRORS.test(error.message)) {
       throw new StoreAwayError(`Redis at ${this.where} refuses: ${error.message}`);
     }
     throw error;
@@ -409,7 +409,7 @@ export class RedisLink {
 }
 
 /** Returns the URL without credentials. Throws StoreUnusableError if it is not a Redis URL. */
-function nameOf(url: string): string {
+function redactUrl(url: string): string {
   let parsed: URL;
   try {
     parsed = new URL(url);
@@ -425,7 +425,7 @@ function nameOf(url: string): string {
 }
 
 /** Converts a connection failure to a one-line error that gives the cause and the fix. */
-function whyUnusable(where: string, reason: string): StoreUnusableError {
+function toUnusableError(where: string, reason: string): StoreUnusableError {
   if (/WRONGPASS|NOAUTH|invalid password|AUTH/.test(reason)) {
     return new StoreUnusableError(
       `${where} refuses the password or the user: give those of its ACL (${firstLine(reason)})`,

@@ -10,7 +10,7 @@ import type { OpenedRedis } from './redis-open.js';
 export class RedisLinks {
   readonly reads: RedisLink;
   readonly writes: RedisLink | undefined;
-  readonly #birth: string;
+  readonly #originRunId: string;
   /** For each connection, the run id of the server that was verified to hold this cluster. */
   readonly #verified = new Map<RedisLink, string>();
   #closed = false;
@@ -21,7 +21,7 @@ export class RedisLinks {
   ) {
     this.reads = reads;
     this.writes = writes;
-    this.#birth = record.birth;
+    this.#originRunId = record.originRunId;
     for (const link of writes ? [reads, writes] : [reads]) this.#verified.set(link, link.runId);
   }
 
@@ -35,8 +35,8 @@ export class RedisLinks {
   }
 
   /** The script argument that is 1 if the server process is not the one on which the cluster was created. */
-  get reborn(): 0 | 1 {
-    return this.main.runId === this.#birth ? 0 : 1;
+  get serverChangedFlag(): 0 | 1 {
+    return this.main.runId === this.#originRunId ? 0 : 1;
   }
 
   /** Returns the write connection. Throws StoreAwayError. */
@@ -65,7 +65,7 @@ export class RedisLinks {
   async #verify(link: RedisLink): Promise<void> {
     const { runId } = link;
     if (this.#verified.get(link) === runId) return;
-    await assertSameCluster(link, this.cluster, this.#birth);
+    await assertSameCluster(link, this.cluster, this.#originRunId);
     this.#verified.set(link, runId);
   }
 

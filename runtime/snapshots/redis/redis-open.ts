@@ -6,7 +6,7 @@ import type { Random } from '../../process/random.js';
 import { slotsOf } from '../../shards/slots.js';
 import { StoreAwayError, StoreUnusableError, UnknownOutcomeError } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
-import { type ClusterRecord, clusterRecord, FOUND_CLUSTER, type SlotsOfTypes } from './cluster-record.js';
+import { type ClusterRecord, readOrCreateClusterRecord, CREATE_CLUSTER, type SlotsOfTypes } from './cluster-record.js';
 import { COMMIT, COMMIT_ABOVE_LIMIT, TRIM } from './commit-script.js';
 import { connectionName } from './connection-names.js';
 import type { Durability } from './durability.js';
@@ -15,7 +15,7 @@ import { PAGE, READ_ASKS, READ_LOG, READ_PAST } from './read-scripts.js';
 import { ADD_TYPE, KEEP_RECORD, PUT_RECORD } from './record-scripts.js';
 import { clusterTag } from './redis-keys.js';
 import { type RedisAccess, RedisLink } from './redis-link.js';
-import { checkServer, REPLAY, SETTINGS, type ServerSettings } from './server-facts.js';
+import { checkServer, AOF_REPLAY_CHECK, SETTINGS, type ServerSettings } from './server-info.js';
 
 export interface RedisStoreOptions extends RedisAccess {
   /** The cluster's name, a DNS label. It separates clusters that share a server. */
@@ -57,7 +57,7 @@ const WRITE_SCRIPTS = [
   ADD_TYPE,
   KEEP_RECORD,
   PUT_RECORD,
-  FOUND_CLUSTER,
+  CREATE_CLUSTER,
 ];
 
 /** The slot counts of shards/slots.ts, in the form that the cluster records. */
@@ -85,39 +85,39 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
   };
   try {
     const reads = await open(READ_SCRIPTS, 'reads');
-    const facts = await reads.probe();
-    const unseen = checkServer(reads.where, facts, await settingsOf(reads, cluster), durability);
-    if (unseen.length > 0) {
+    const info = await reads.probe();
+    const unreadable = checkServer(reads.where, info, await readSettings(reads, cluster), durability);
+    if (unreadable.length > 0) {
       logger.warn(
-        { server: reads.where, settings: unseen },
+        { server: reads.where, settings: unreadable },
         'the user may not see these settings of Redis: make sure of them',
       );
     }
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
-    const record = await clusterRecord(writes ?? reads, cluster, options.slots ?? SLOTS, !readOnly);
+    const record = await readOrCreateClusterRecord(writes ?? reads, cluster, options.slots ?? SLOTS, !readOnly);
     return { reads, writes, record };
   } catch (error) {
     for (const link of links) link.close();
-    throw error instanceof StoreUnusableError ? error : unusable(error as Error);
+    throw error instanceof StoreUnusableError ? error : toUnusableError(error as Error);
   }
 }
 
 /** Reads the server's settings. Hosts need not have permission for CONFIG, so a denied setting is left undefined. */
-async function settingsOf(link: RedisLink, cluster: string): Promise<ServerSettings> {
-  const told = async (name: string, command: string, ...args: readonly string[]) => {
+async function readSettings(link: RedisLink, cluster: string): Promise<ServerSettings> {
+  const query = async (name: string, command: string, ...args: readonly string[]) => {
     const answer = await link.call(command, ...args).catch(() => undefined);
     return [name, (Array.isArray(answer) ? answer[1] : answer) as string | undefined] as const;
   };
   return new Map(
     await Promise.all([
-      told(REPLAY, 'ACL', 'DRYRUN', 'default', 'HSET', `${clusterTag(cluster)}:cluster`, 'field', 'value'),
-      ...SETTINGS.map((name) => told(name, 'CONFIG', 'GET', name)),
+      query(AOF_REPLAY_CHECK, 'ACL', 'DRYRUN', 'default', 'HSET', `${clusterTag(cluster)}:cluster`, 'field', 'value'),
+      ...SETTINGS.map((name) => query(name, 'CONFIG', 'GET', name)),
     ]),
   );
 }
 
 /** Opening is idempotent, so an unknown outcome counts as retryable too. */
-const unusable = (error: Error) =>
+const toUnusableError = (error: Error) =>
   new StoreUnusableError(
     `the store can't be opened: ${error.message}`,
     error instanceof StoreAwayError || error instanceof UnknownOutcomeError,

@@ -5,12 +5,12 @@
 import type { StoredSnapshot } from '../snapshot-store.js';
 import type { StoreLimits } from '../store-limits.js';
 import type { RedisLink } from './redis-link.js';
-import { snapshotOf } from './redis-rows.js';
+import { decodeSnapshot } from './redis-rows.js';
 import { PAGE } from './read-scripts.js';
 
 type PageAnswer = [done: number, cursor: Buffer, ...parts: [bucket: Buffer, items: Buffer[], heads: Buffer[]][]];
 
-export async function* pagesOf(
+export async function* readPages(
   link: RedisLink,
   tag: string,
   buckets: readonly number[],
@@ -28,14 +28,14 @@ export async function* pagesOf(
     next = left.length > 0 ? read(left, cursor) : undefined;
     next?.catch(() => {}); // The error is thrown when this page is awaited.
     const snapshots = parts.flatMap(([bucket, items, heads]) =>
-      snapshotsOf(bucket.toString(), items, heads, seen, wanted),
+      decodeSnapshots(bucket.toString(), items, heads, seen, wanted),
     );
     for (let i = 0; i < snapshots.length; i += limits.pageEntriesMax)
       yield snapshots.slice(i, i + limits.pageEntriesMax);
   }
 }
 
-function snapshotsOf(
+function decodeSnapshots(
   bucket: string,
   items: readonly Buffer[],
   heads: readonly Buffer[],
@@ -46,7 +46,7 @@ function snapshotsOf(
   for (let i = 0; i < items.length; i += 2) {
     const key = (items[i] as Buffer).toString();
     if (!seen.isNew(bucket, key)) continue;
-    const snapshot = snapshotOf(key, items[i + 1] as Buffer, heads[i / 2] as Buffer);
+    const snapshot = decodeSnapshot(key, items[i + 1] as Buffer, heads[i / 2] as Buffer);
     if (!wanted || wanted.has(snapshot.slot)) found.push(snapshot);
   }
   return found;

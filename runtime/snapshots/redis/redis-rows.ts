@@ -45,7 +45,7 @@ export function encodeBatch(type: StoreType, entries: readonly CommitEntry[]): E
   const asks: EncodedAsk[] = [];
   const rows = entries.map((entry) => {
     const { slot, key, expected, write, askId, guards } = entry;
-    if (write.kind === 'put' || write.kind === 'delete') bodies.push(noteOf(entry), bufferOf(write.bytes));
+    if (write.kind === 'put' || write.kind === 'delete') bodies.push(encodeKeyAndMeta(entry), bufferOf(write.bytes));
     if (write.kind === 'put' && slotOf(type, key as string) !== slot) mixed = true;
     const isAsk = askId !== undefined && key !== undefined;
     anyAsk ||= isAsk;
@@ -78,7 +78,7 @@ class Tokens {
 }
 
 /** Decodes the committed requests of one batch from an entry of the `:asks` stream. */
-export function asksOf(asks: Buffer, revisions: Buffer): AskRecord[] {
+export function decodeAsks(asks: Buffer, revisions: Buffer): AskRecord[] {
   const at = revisions.toString('latin1').split(',');
   return (JSON.parse(asks.toString()) as EncodedAsk[]).flatMap((ask, i) =>
     ask !== 0 && at[i] ? [{ askId: ask[0], slot: ask[1], revision: Number(at[i]), key: ask[2] }] : [],
@@ -86,7 +86,7 @@ export function asksOf(asks: Buffer, revisions: Buffer): AskRecord[] {
 }
 
 /** Encodes the key, a newline and the selectables. */
-const noteOf = (entry: CommitEntry): string => `${entry.key ?? ''}\n${metaOf(entry)}`;
+const encodeKeyAndMeta = (entry: CommitEntry): string => `${entry.key ?? ''}\n${metaOf(entry)}`;
 
 const metaOf = ({ previous, selectables }: CommitEntry): string =>
   previous || selectables ? JSON.stringify({ p: previous, s: selectables } satisfies Meta) : '';
@@ -114,7 +114,7 @@ export function decodeOutcomes(
  */
 export type LogRow = readonly [id: Buffer, fields: readonly Buffer[]];
 
-export function logEntryOf([id, fields]: LogRow): LogEntry {
+export function decodeLogEntry([id, fields]: LogRow): LogEntry {
   const [header, note, body] = [fields[1], fields[3], fields[5]] as [Buffer, Buffer, Buffer];
   const kind = KINDS[header[0] as number] ?? 'marker';
   const end = note.indexOf(10);
@@ -135,18 +135,18 @@ export function logEntryOf([id, fields]: LogRow): LogEntry {
 /** The reply of READ_PAST. */
 export type PastAnswer = readonly [behind: number, revision: number, storeGeneration: number, ...rows: Buffer[]];
 
-export function pastReadOf([behind, revision, storeGeneration, ...rows]: PastAnswer): PastRead {
+export function decodePastRead([behind, revision, storeGeneration, ...rows]: PastAnswer): PastRead {
   if (behind) return { kind: 'behind' };
   const states = [];
   for (let i = 0; i < rows.length; i += 3) {
     const [key, head, body] = rows.slice(i, i + 3) as [Buffer, Buffer, Buffer];
     const name = key.toString();
-    states.push(pastStateOf(name, head.length > 0 ? snapshotOf(name, body, head) : undefined));
+    states.push(pastStateOf(name, head.length > 0 ? decodeSnapshot(name, body, head) : undefined));
   }
   return { kind: 'states', states, upTo: revision > 0 ? { storeGeneration, revision } : undefined };
 }
 
-export function snapshotOf(key: string, bytes: Buffer, head: Buffer): StoredSnapshot {
+export function decodeSnapshot(key: string, bytes: Buffer, head: Buffer): StoredSnapshot {
   return {
     key,
     slot: head.readUInt16LE(0),
@@ -162,7 +162,7 @@ export interface StoredClaim {
 }
 
 /** Parses a stored claim: `7.3.host~abc`, or `-7.3.host~abc` if it was released or voided. */
-export function claimOf(text: string): StoredClaim | undefined {
+export function parseClaim(text: string): StoredClaim | undefined {
   const [, minus, storeGeneration, epoch, incarnation] = /^(-?)(\d+)\.(\d+)\.(.*)$/s.exec(text) ?? [];
   if (incarnation === undefined) return undefined;
   return {

@@ -10,12 +10,12 @@ import type { Durability } from './durability.js';
 import type { RedisLink } from './redis-link.js';
 
 const CONFIRM_MAX_MS = 2_000;
-const AGAIN_MS = 500;
+const RECHECK_MS = 500;
 
 export class Replicas {
   readonly #count: number;
   readonly #waitMs: number;
-  #copies: Promise<unknown> | undefined;
+  #pendingWait: Promise<unknown> | undefined;
   readonly #turn = new SystemTurn();
   #behind = false;
   #closed = false;
@@ -40,27 +40,27 @@ export class Replicas {
    * event-loop turn share a WAIT: one per write would serialize them on replication, and a host that reclaims its
    * shards writes to a hundred types.
    */
-  copies(): Promise<unknown> | undefined {
+  waitForReplication(): Promise<unknown> | undefined {
     if (this.#count === 0) return undefined;
-    this.#copies ??= new Promise((resolve, reject) => {
+    this.#pendingWait ??= new Promise((resolve, reject) => {
       // WAIT covers only writes on its own connection. A connection lost during this turn is not replaced this soon.
       this.#turn.afterThisTurn(() => {
-        this.#copies = undefined;
+        this.#pendingWait = undefined;
         // The write was already sent, so its outcome is unknown even if the WAIT was never sent.
         const unknown = (error: Error) => reject(new UnknownOutcomeError(`no replica confirmed: ${error.message}`));
         this.link.call('WAIT', this.#count, this.#waitMs).then(resolve, unknown);
       });
     });
-    return this.#copies;
+    return this.#pendingWait;
   }
 
   /** Throws StoreAwayError while the replicas are behind. */
-  admit(): void {
+  assertWritable(): void {
     if (this.#behind) throw new StoreAwayError(`not all of the ${this.#count} replicas of ${this.link.where} confirm`);
   }
 
   /** Throws UnknownOutcomeError if fewer replicas confirmed than are configured. */
-  confirm(confirmed: unknown): void {
+  assertConfirmed(confirmed: unknown): void {
     if (this.#count === 0 || Number(confirmed) >= this.#count) return;
     if (!this.#behind) {
       this.#behind = true;
@@ -68,7 +68,7 @@ export class Replicas {
         { server: this.link.where, confirmed, configured: this.#count },
         'replicas of Redis did not confirm a write in time: nothing is admitted until they do again',
       );
-      this.#again();
+      this.#scheduleRecheck();
     }
     throw new UnknownOutcomeError(`only ${String(confirmed)} of ${this.#count} replicas confirmed in time`);
   }
@@ -77,12 +77,12 @@ export class Replicas {
    * Schedules a check of whether the replicas have caught up. It sends a PING first, because WAIT covers all clients'
    * writes up to its connection's previous command.
    */
-  #again(): void {
+  #scheduleRecheck(): void {
     if (this.#closed) return;
-    this.clock.after(AGAIN_MS, () => void this.#ask());
+    this.clock.after(RECHECK_MS, () => void this.#recheck());
   }
 
-  async #ask(): Promise<void> {
+  async #recheck(): Promise<void> {
     try {
       const [, confirmed] = await Promise.all([
         this.link.call('PING'),
@@ -92,7 +92,7 @@ export class Replicas {
     } catch {
       // The server is unavailable, so check again later.
     }
-    if (this.#behind) this.#again();
+    if (this.#behind) this.#scheduleRecheck();
     else this.logger.info({ server: this.link.where }, 'all replicas of Redis confirm again');
   }
 }

@@ -3,12 +3,12 @@ import { replaceInModule } from './replaced-line.js';
 
 replaceInModule(
   'runtime/shards/host-membership.js',
-  'if (await this.parts.leases.renew(this.#incarnation, limits.leaseTtlMs)) {',
-  'await this.parts.leases.renew(this.#incarnation, limits.leaseTtlMs); {',
+  'if (await this.dependencies.leases.renew(this.#incarnation, limits.leaseTtlMs)) {',
+  'await this.dependencies.leases.renew(this.#incarnation, limits.leaseTtlMs); {',
 );
 replaceInModule(
   'runtime/shards/host-membership.js',
-  'return this.parts.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;',
+  'return this.dependencies.clock.monotonic() - this.#renewedMs < limits.leaseTtlMs;',
   'return true;',
 );
 replaceInModule('runtime/shards/shard-claims.js', 'if (owner && !sameToken(owner.token, token))', 'if (false)');

@@ -28,7 +28,7 @@ export async function rivalControllers(cluster: FullWorld, user: FullUser, chanc
   const host = hostOf(token.incarnation);
   cluster.faults.count('lease ends early', 'idle', host);
   cluster.faults.deceive(host, limits.leaseTtlMs, (1 + chance.next()) * APART_MS);
-  await cluster.server.leases.end(token.incarnation);
+  await cluster.server.leases.release(token.incarnation);
   await cluster.sleep(LASTS_MS);
 }
 

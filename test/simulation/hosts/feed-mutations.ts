@@ -7,31 +7,31 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'changes of a generation that has ended are taken',
     module: feed,
-    find: 'return storeGeneration === this.#seen;',
+    find: 'return storeGeneration === this.#seenGeneration;',
     replace: 'return true;',
   },
   {
     name: 'a cache that holds what is lost is kept',
     module: feed,
-    find: 'if (cache.learn(generations, current))',
-    replace: 'cache.learn(generations, current);\n if (true)',
+    find: 'if (cache.adoptGenerations(generations, current))',
+    replace: 'cache.adoptGenerations(generations, current);\n if (true)',
   },
   {
     name: 'what is held of a generation that has ended is kept',
     module: feed,
-    find: 'this.#known = 0;\n            this.#held.clear();',
-    replace: 'this.#known = 0;',
+    find: 'this.#knownRevision = 0;\n            this.#buffer.clear();',
+    replace: 'this.#knownRevision = 0;',
   },
   {
     name: 'a log that is read from the past of the store is believed',
     module: feed,
-    find: 'if (isPast)\n                throw this.#past();',
+    find: 'if (isStale)\n                throw this.#staleStoreError();',
     replace: '',
   },
   {
     name: 'the newest revision of a store that has not been raised is believed',
     module: feed,
-    find: 'if (raiseDue)\n            throw this.#raiseDue();',
+    find: 'if (raiseDue)\n            throw this.#requestRaise();',
     replace: '',
   },
   {
@@ -43,21 +43,21 @@ export const feedMutations: readonly Mutation[] = [
   },
   {
     name: 'the newest revision of all is told from memory',
-    module: 'runtime/host/heads.js',
-    find: 'const newest = await this.parts.store.newest(types);',
+    module: 'runtime/host/head-publisher.js',
+    find: 'const newest = await this.dependencies.store.newest(types);',
     replace:
-      'const newest = await ((this.memory ??= new Map()).get(types.join()) ?? this.parts.store.newest(types)); this.memory.set(types.join(), newest);',
+      'const newest = await ((this.memory ??= new Map()).get(types.join()) ?? this.dependencies.store.newest(types)); this.memory.set(types.join(), newest);',
   },
   {
     name: 'who has claimed a shard tells nothing',
     module: 'runtime/host/start-host.js',
-    find: 'void heads.claimed([type]);',
+    find: 'void heads.publishNow([type]);',
     replace: ';',
   },
   {
     name: 'a hole that others do not fill in time is left',
     module: feed,
-    find: 'else\n            this.#catchUpAlone();',
+    find: 'else\n            this.#catchUpInBackground();',
     replace: '',
   },
   {
@@ -87,7 +87,7 @@ export const feedMutations: readonly Mutation[] = [
   {
     name: 'a type is loaded without the log since the load began',
     module: 'runtime/views/type-load.js',
-    find: 'if (!(await this.#followLog(begun.storeGeneration)))\n            return undefined;',
+    find: 'if (!(await this.#followLog(before.storeGeneration)))\n            return undefined;',
     replace: '',
   },
   {

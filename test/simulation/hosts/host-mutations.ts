@@ -5,7 +5,7 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'an unknown outcome does not end the ownership',
     module: 'runtime/host/resource-host.js',
-    find: "this.#lost(shard, 'unknown');",
+    find: "this.#giveUpShard(shard, 'unknown');",
     replace: '',
   },
   {
@@ -35,7 +35,7 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'a refused ask may be judged anew when a copy of it comes',
     module: 'runtime/host/resource-host.js',
-    find: 'return refusal && Promise.reject(refusal);',
+    find: 'return rejection && Promise.reject(rejection);',
     replace: 'return undefined;',
   },
   {
@@ -101,24 +101,24 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'an ended lease is taken for a living one',
     module: 'runtime/shards/shard-claims.js',
-    find: 'return token === undefined || leaseEnded || token.incarnation === life;',
-    replace: 'return token === undefined || token.incarnation === life;',
+    find: 'return token === undefined || leaseEnded || token.incarnation === incarnation;',
+    replace: 'return token === undefined || token.incarnation === incarnation;',
   },
   {
     name: 'a claim whose answer was lost is not made again',
     module: 'runtime/shards/shard-claims.js',
-    find: 'return token === undefined || leaseEnded || token.incarnation === life;',
+    find: 'return token === undefined || leaseEnded || token.incarnation === incarnation;',
     replace: 'return token === undefined || leaseEnded;',
   },
   {
     name: 'an owner that ranks second gives nothing back',
-    module: 'runtime/shards/shard-moves.js',
+    module: 'runtime/shards/shard-handovers.js',
     find: 'await this.#release(due);',
     replace: '',
   },
   {
     name: 'a release whose answer was lost is not made again',
-    module: 'runtime/shards/shard-moves.js',
+    module: 'runtime/shards/shard-handovers.js',
     find: 'await this.#releaseAgain(due);',
     replace: '',
   },
@@ -131,19 +131,19 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'an ended lease drops no shards',
     module: 'runtime/shards/shard-claims.js',
-    find: "membership.onEnded(() => shards.lostAll('lease'));",
+    find: "membership.onLeaseLost(() => shards.markAllLost('lease'));",
     replace: '',
   },
   {
     name: 'holes between changes are not filled from the log',
     module: 'runtime/views/change-feed.js',
-    find: 'if (this.#isBehind)\n            this.#wait();',
+    find: 'if (this.#isBehind)\n            this.#scheduleGapCheck();',
     replace: '',
   },
   {
     name: 'nobody tells the newest revisions',
-    module: 'runtime/host/heads.js',
-    find: 'this.parts.bus.publish(headsSubject, { heads });',
+    module: 'runtime/host/head-publisher.js',
+    find: 'this.dependencies.bus.publish(headsSubject, { heads });',
     replace: '',
   },
 ];

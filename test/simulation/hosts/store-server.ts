@@ -297,15 +297,16 @@ export class StoreServer {
     const connection = this.#connection(life);
     const { leases } = this;
     return life.scoped<HostLeases>({
-      begin: (incarnation, ttlMs) => {
+      acquire: (incarnation, ttlMs) => {
         this.#newestLeases.set(life, incarnation);
-        return connection.call('begin', () => leases.begin(incarnation, ttlMs));
+        return connection.call('begin', () => leases.acquire(incarnation, ttlMs));
       },
       renew: (incarnation, ttlMs) => connection.call('renew', () => leases.renew(incarnation, ttlMs)),
-      end: (incarnation) => connection.call('end', () => leases.end(incarnation)),
-      living: () => connection.call('living', () => leases.living()),
-      noteDeaf: (incarnation, forMs) => connection.call('noteDeaf', () => leases.noteDeaf(incarnation, forMs)),
-      deaf: () => connection.call('deaf', () => leases.deaf()),
+      release: (incarnation) => connection.call('end', () => leases.release(incarnation)),
+      listLive: () => connection.call('living', () => leases.listLive()),
+      markDisconnected: (incarnation, forMs) =>
+        connection.call('noteDeaf', () => leases.markDisconnected(incarnation, forMs)),
+      listDisconnected: () => connection.call('deaf', () => leases.listDisconnected()),
     });
   }
 

@@ -14,7 +14,7 @@ import {
   NotServedHereError,
   type Subscription,
 } from '../../../bus/bus.js';
-import { settled } from '../../../bus/local-gather.js';
+import { callHandler } from '../../../bus/local-gather.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import { sleep } from '../../../runtime/process/clock.js';
 import type { Life } from './life.js';
@@ -148,7 +148,7 @@ export class FaultyBus {
       const timeout = from.clock.after(ask.budgetMs, () => resolve(gathered));
       for (const { life, handler } of members) {
         this.#send(from, life, () => {
-          void settled(handler, ask).then((said) =>
+          void callHandler(handler, ask).then((said) =>
             this.#send(life, from, () => {
               if (gathered.push(said) !== wanted) return;
               timeout.cancel();

@@ -9,7 +9,7 @@ import {
   NoResponderError,
   type Subscription,
 } from '../../../bus/bus.js';
-import { settled } from '../../../bus/local-gather.js';
+import { callHandler } from '../../../bus/local-gather.js';
 import { streamPair } from '../../../bus/memory-stream.js';
 import type { BusStream } from '../../../bus/stream.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
@@ -91,7 +91,7 @@ export class SimBus {
       const timeout = from.clock.after(ask.budgetMs, () => resolve(gathered));
       for (const { life, handler } of asked) {
         this.#deliver(from, life, this.faults.latencyMs(), () => {
-          void settled(handler, ask).then((said) =>
+          void callHandler(handler, ask).then((said) =>
             this.#deliver(life, from, this.faults.latencyMs(), () => {
               if (gathered.push(said) !== wanted) return;
               timeout.cancel();

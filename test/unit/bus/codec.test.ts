@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { AnswerLostError, AskTimeoutError, NoResponderError } from '../../../bus/bus.js';
 import { decode, encode, MalformedMessageError } from '../../../bus/codec.js';
-import { errorOf, errorRecord } from '../../../bus/error-record.js';
+import { decodeError, encodeError } from '../../../bus/error-record.js';
 import * as errors from '../../../schemas/errors.js';
 import { ExactNumber } from '../../../schemas/openapi/exact-number.js';
 
@@ -30,7 +30,7 @@ const refusals: readonly errors.StatusError[] = [
   new errors.StatusError(418, 'Teapot', 'short and stout'),
 ];
 
-const overTheWire = (error: Error): Error => errorOf(decode(encode(errorRecord(error))));
+const overTheWire = (error: Error): Error => decodeError(decode(encode(encodeError(error))));
 
 test('each refusal comes out as the class that went in, with the same Status', (t) => {
   for (const refusal of refusals) {

@@ -27,27 +27,27 @@ test('answers of agents and to agents stay below their own subjects', (t) => {
 
 test('frames of a stream name their opener, and those that answer come back to it', (t) => {
   const subjects = new WireSubjects('prod', { role: 'gateway', name: 'g1' }, 'life');
-  const there = subjects.streamThere(nodeStreamSubject('a'), 'id');
+  const there = subjects.streamToServer(nodeStreamSubject('a'), 'id');
   t.is(there, 'prod.down.a.stream.gateway.g1.id');
   t.true(matchesSubject(subjects.streamServerPattern(nodeStreamSubject('a')), there));
-  t.is(subjects.streamAnswer(nodeStreamSubject('a'), there), subjects.streamBack(nodeStreamSubject('a'), 'id'));
+  t.is(subjects.streamReply(nodeStreamSubject('a'), there), subjects.streamToOpener(nodeStreamSubject('a'), 'id'));
   t.true(
     matchesSubject(
-      subjects.streamBackPattern(nodeStreamSubject('a')),
-      subjects.streamBack(nodeStreamSubject('a'), 'id'),
+      subjects.streamOpenerPattern(nodeStreamSubject('a')),
+      subjects.streamToOpener(nodeStreamSubject('a'), 'id'),
     ),
   );
-  t.throws(() => subjects.streamThere('ask.pods.1', 'id') && subjects.streamBack('ask.pods.1', 'id'));
+  t.throws(() => subjects.streamToServer('ask.pods.1', 'id') && subjects.streamToOpener('ask.pods.1', 'id'));
 });
 
 test('who asks may have the answer sent to where the asker hears, and nowhere else', (t) => {
   const host = new WireSubjects('prod', { role: 'host', name: 'h' }, 'life');
-  t.true(host.mayAnswer('prod.ask.pods.1', 'prod.reply.gateway.g.life.1-1'));
-  t.false(host.mayAnswer('prod.ask.pods.1', 'prod.changes.pods'));
-  t.true(host.mayAnswer('prod.up.a.ask', 'prod.down.a.reply.agent.a.life.1-1'));
-  t.false(host.mayAnswer('prod.up.a.ask', 'prod.down.b.reply.agent.b.life.1-1'));
-  t.false(host.mayAnswer('prod.up.a.ask', 'prod.reply.host.h.life.1-1'));
-  t.false(host.mayAnswer('prod.up.a.ask', ''));
+  t.true(host.mayReply('prod.ask.pods.1', 'prod.reply.gateway.g.life.1-1'));
+  t.false(host.mayReply('prod.ask.pods.1', 'prod.changes.pods'));
+  t.true(host.mayReply('prod.up.a.ask', 'prod.down.a.reply.agent.a.life.1-1'));
+  t.false(host.mayReply('prod.up.a.ask', 'prod.down.b.reply.agent.b.life.1-1'));
+  t.false(host.mayReply('prod.up.a.ask', 'prod.reply.host.h.life.1-1'));
+  t.false(host.mayReply('prod.up.a.ask', ''));
 });
 
 test('an agent speaks below its own name only and hears besides what is for all nodes, and chaos is for those who are allowed it', (t) => {

@@ -5,31 +5,31 @@ import { GrpcError, grpcCode } from '../../../grpc/grpc-error.js';
 import type { Fields, Message } from '../../../grpc/protobuf.js';
 import type { Clock } from '../../../process/clock.js';
 import type { Random } from '../../../process/random.js';
-import type { KeyService, KeyServicePlace, SealedText } from './key-service.js';
+import type { KeyService, KeyServiceConfig, KmsCiphertext } from './key-service.js';
 import { decrypt, encrypt, status } from './service-messages.js';
 
 export class GrpcKeyService implements KeyService {
   constructor(
-    private readonly place: KeyServicePlace,
+    private readonly config: KeyServiceConfig,
     private readonly ports: { readonly clock: Clock; readonly random: Pick<Random, 'uuid'> },
   ) {}
 
   async currentKeyId(): Promise<string> {
     const { version, health, keyId } = await this.#call(status, {});
-    if (version !== 'v2' && version !== 'v2beta1') throw this.#failed(`it speaks ${version || 'no version'}, not v2`);
-    if (health !== 'ok') throw this.#failed(`it says that it is not well: ${health ?? ''}`);
-    if (!keyId) throw this.#failed('it names no key');
+    if (version !== 'v2' && version !== 'v2beta1') throw this.#error(`it speaks ${version || 'no version'}, not v2`);
+    if (health !== 'ok') throw this.#error(`it says that it is not well: ${health ?? ''}`);
+    if (!keyId) throw this.#error('it names no key');
     return keyId;
   }
 
-  async encrypt(clear: Uint8Array): Promise<SealedText> {
+  async encrypt(clear: Uint8Array): Promise<KmsCiphertext> {
     const request = { clear: Buffer.from(clear), uid: this.ports.random.uuid() };
     const { ciphertext, keyId, annotations = {} } = await this.#call(encrypt, request);
-    if (!ciphertext?.length || !keyId) throw this.#failed('it has encrypted nothing');
+    if (!ciphertext?.length || !keyId) throw this.#error('it has encrypted nothing');
     return { ciphertext, keyId, annotations };
   }
 
-  async decrypt({ ciphertext, keyId, annotations }: SealedText): Promise<Uint8Array> {
+  async decrypt({ ciphertext, keyId, annotations }: KmsCiphertext): Promise<Uint8Array> {
     const { clear = Buffer.alloc(0) } = await this.#call(decrypt, {
       ciphertext: Buffer.from(ciphertext),
       uid: this.ports.random.uuid(),
@@ -39,19 +39,19 @@ export class GrpcKeyService implements KeyService {
     return clear;
   }
 
-  #failed(why: string): Error {
-    return new Error(`the key service ${JSON.stringify(this.place.name)} at ${this.place.socket} fails: ${why}`);
+  #error(why: string): Error {
+    return new Error(`the key service ${JSON.stringify(this.config.name)} at ${this.config.socket} fails: ${why}`);
   }
 
   /** Opens a new connection for each call, because calls are rare. */
   async #call<Q extends Fields, A extends Fields>(method: Method<Q, A>, request: Message<Q>): Promise<Message<A>> {
-    const { socket, timeoutMs } = this.place;
+    const { socket, timeoutMs } = this.config;
     const client = new GrpcClient(socket, this.ports.clock);
     try {
       return await client.call(method, request, timeoutMs);
     } catch (error) {
-      if (!(error instanceof GrpcError)) throw this.#failed((error as Error).message);
-      throw this.#failed(error.code === grpcCode.deadlineExceeded ? 'it is silent' : error.description);
+      if (!(error instanceof GrpcError)) throw this.#error((error as Error).message);
+      throw this.#error(error.code === grpcCode.deadlineExceeded ? 'it is silent' : error.description);
     } finally {
       client.close();
     }

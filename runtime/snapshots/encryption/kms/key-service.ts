@@ -4,7 +4,7 @@
  */
 
 /** A ciphertext, with the metadata that the plugin needs to decrypt it. */
-export interface SealedText {
+export interface KmsCiphertext {
   readonly ciphertext: Uint8Array;
   readonly keyId: string;
   readonly annotations: Readonly<Record<string, Uint8Array>>;
@@ -13,12 +13,12 @@ export interface SealedText {
 export interface KeyService {
   /** Returns the id of the key that the plugin currently encrypts with. Rejects with an Error if it is unhealthy. */
   currentKeyId(): Promise<string>;
-  encrypt(clear: Uint8Array): Promise<SealedText>;
-  decrypt(sealed: SealedText): Promise<Uint8Array>;
+  encrypt(clear: Uint8Array): Promise<KmsCiphertext>;
+  decrypt(sealed: KmsCiphertext): Promise<Uint8Array>;
 }
 
 /** A plugin's settings from the EncryptionConfiguration. */
-export interface KeyServicePlace {
+export interface KeyServiceConfig {
   readonly name: string;
   /** The path of a Unix socket. */
   readonly socket: string;

@@ -1,30 +1,30 @@
 /** Supplies the data keys for the `kms` providers of a configuration. */
 import type { EncryptionProvider, EncryptionRule } from '../encryption-configuration.js';
-import { type DataKeyParts, DataKeys } from './data-keys.js';
-import type { KeyService, KeyServicePlace } from './key-service.js';
+import { type DataKeysDependencies, DataKeys } from './data-keys.js';
+import type { KeyService, KeyServiceConfig } from './key-service.js';
 
-export type OpenKeyService = (place: KeyServicePlace) => KeyService;
+export type OpenKeyService = (config: KeyServiceConfig) => KeyService;
 
 export class KeyServices {
   readonly #open = new Map<string, DataKeys>();
-  #taken = '';
+  #resolvedState = '';
 
   constructor(
     private readonly connect: OpenKeyService,
-    private readonly parts: DataKeyParts,
+    private readonly dependencies: DataKeysDependencies,
   ) {}
 
   /**
    * Returns the rules with their KMS keys filled in. Throws an Error if a plugin that is used for the first time fails.
    */
-  async resolved(rules: readonly EncryptionRule[]): Promise<readonly EncryptionRule[]> {
+  async resolve(rules: readonly EncryptionRule[]): Promise<readonly EncryptionRule[]> {
     const found: EncryptionRule[] = [];
     for (const { resources, providers } of rules) {
       const known: EncryptionProvider[] = [];
       for (const provider of providers) known.push(await this.#withKeys(provider));
       found.push({ resources, providers: known });
     }
-    this.#taken = this.#state();
+    this.#resolvedState = this.#state();
     return found;
   }
 
@@ -32,14 +32,14 @@ export class KeyServices {
    * Refreshes all providers. Returns true if their keys, or the choice of write key, changed since the rules were last
    * resolved.
    */
-  async look(): Promise<boolean> {
-    for (const keys of this.#open.values()) await keys.look();
-    return this.#state() !== this.#taken;
+  async refresh(): Promise<boolean> {
+    for (const keys of this.#open.values()) await keys.refresh();
+    return this.#state() !== this.#resolvedState;
   }
 
   /** The error of the first unhealthy plugin, if there is one. */
-  get trouble(): string | undefined {
-    return [...this.#open.values()].flatMap(({ trouble }) => trouble ?? [])[0];
+  get lastError(): string | undefined {
+    return [...this.#open.values()].flatMap(({ lastError }) => lastError ?? [])[0];
   }
 
   #state(): string {
@@ -52,7 +52,7 @@ export class KeyServices {
     const id = JSON.stringify(service);
     const known = this.#open.get(id);
     if (known) return withKeys(provider, known);
-    const made = new DataKeys(service.name, this.connect(service), this.parts);
+    const made = new DataKeys(service.name, this.connect(service), this.dependencies);
     await made.start();
     this.#open.set(id, made);
     return withKeys(provider, made);
@@ -62,5 +62,5 @@ export class KeyServices {
 const withKeys = (provider: EncryptionProvider, known: DataKeys): EncryptionProvider => ({
   ...provider,
   keys: known.keys,
-  whyExpired: () => known.whyExpired(),
+  writeBlocker: () => known.writeBlocker(),
 });

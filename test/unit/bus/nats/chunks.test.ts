@@ -1,27 +1,29 @@
 import test from 'ava';
 import fc from 'fast-check';
 import { MalformedMessageError } from '../../../../bus/codec.js';
-import { ChunkAssembler, chunked } from '../../../../bus/nats/chunks.js';
+import { ChunkAssembler, splitIntoChunks } from '../../../../bus/nats/chunks.js';
 import { natsLimits } from '../../../../bus/nats/limits.js';
-import { type Chunk, chunkOf, openEnvelope } from '../../../../bus/nats/wire.js';
+import { type Chunk, parseChunk, decodeEnvelope } from '../../../../bus/nats/wire.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const payloadBytesMax = natsLimits.payloadBytesMin;
 const chunksOf = (message: Buffer, transfer = 't1'): Chunk[] =>
-  chunked(message, payloadBytesMax, () => transfer).map((piece) => chunkOf(openEnvelope(piece).fields));
+  splitIntoChunks(message, payloadBytesMax, () => transfer).map((piece) => parseChunk(decodeEnvelope(piece).fields));
 
 test('a message of any size up to the limit comes together again, in pieces that the server carries', (t) => {
   const sizes = [payloadBytesMax + 1, 2 * payloadBytesMax, 1_500_000, natsLimits.messageBytesMax];
   for (const size of sizes) {
     const message = Buffer.alloc(size, size % 253);
-    t.true(chunked(message, payloadBytesMax, () => 'x'.repeat(60)).every((piece) => piece.length <= payloadBytesMax));
+    t.true(
+      splitIntoChunks(message, payloadBytesMax, () => 'x'.repeat(60)).every((piece) => piece.length <= payloadBytesMax),
+    );
     const assembler = new ChunkAssembler(new ManualClock());
     const assembled = chunksOf(message).map((chunk) => assembler.add('s', chunk));
     t.true(message.equals(assembled.at(-1)!.message));
     t.true(assembled.slice(0, -1).every((one) => one === undefined));
     t.is(assembler.pending, 0);
   }
-  t.throws(() => chunked(Buffer.alloc(natsLimits.messageBytesMax + 1), payloadBytesMax, () => 't'), {
+  t.throws(() => splitIntoChunks(Buffer.alloc(natsLimits.messageBytesMax + 1), payloadBytesMax, () => 't'), {
     name: 'MessageTooLargeError',
   });
 });
@@ -71,7 +73,7 @@ test('what stays incomplete is forgotten after a while, and the time that chunks
   const chunks = chunksOf(Buffer.alloc(100_000));
   assembler.add('s', chunks[0]!);
   clock.jump(40);
-  t.is(assembler.add('s', chunks[1]!)?.agedMs, 40);
+  t.is(assembler.add('s', chunks[1]!)?.elapsedMs, 40);
   assembler.add('s', chunks[0]!);
   clock.jump(natsLimits.assemblyMs);
   t.is(assembler.pending, 0);

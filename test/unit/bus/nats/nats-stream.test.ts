@@ -1,7 +1,7 @@
 import test from 'ava';
 import { natsLimits } from '../../../../bus/nats/limits.js';
 import { NatsStream } from '../../../../bus/nats/nats-stream.js';
-import { openEnvelope } from '../../../../bus/nats/wire.js';
+import { decodeEnvelope } from '../../../../bus/nats/wire.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 /** Two ends whose frames arrive at once, unless they are lost. */
@@ -13,7 +13,7 @@ function pair(lose: (n: number) => boolean = () => false) {
     new NatsStream({
       clock,
       send: (bytes) => {
-        if (!cut.isCut && !lose(sent++)) peer().heard(openEnvelope(bytes));
+        if (!cut.isCut && !lose(sent++)) peer().receive(decodeEnvelope(bytes));
         return true;
       },
       frameBytesMax: () => 65_536,

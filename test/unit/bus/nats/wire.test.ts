@@ -1,12 +1,12 @@
 import test from 'ava';
 import type { Ask } from '../../../../bus/bus.js';
-import { askOf, askRecord, asksEnvelope, openEnvelope } from '../../../../bus/nats/wire.js';
+import { parseAsk, toAskRecord, encodeAsks, decodeEnvelope } from '../../../../bus/nats/wire.js';
 import { ExactNumber } from '../../../../schemas/openapi/exact-number.js';
 
 const received = (message: unknown): unknown => {
   const ask: Ask = { id: 'i', address: 'a', method: 'create', message, budgetMs: 1_000, from: 'user' };
-  const [records] = openEnvelope(asksEnvelope([askRecord(1, ask, 1_000)])).fields as [unknown[]];
-  return askOf(records[0], 0).ask.message;
+  const [records] = decodeEnvelope(encodeAsks([toAskRecord(1, ask, 1_000)])).fields as [unknown[]];
+  return parseAsk(records[0], 0).ask.message;
 };
 
 test('a message arrives with the digits of numbers that a double would round', (t) => {

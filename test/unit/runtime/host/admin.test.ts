@@ -3,7 +3,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { adminHostSubject, adminSubject } from '../../../../bus/subjects.js';
 import type { ActorContext } from '../../../../runtime/actor/actor.js';
 import { ActorHost } from '../../../../runtime/host/actor-host.js';
-import { type AdminParts, HostAdmin } from '../../../../runtime/host/admin.js';
+import { type HostAdminDependencies, HostAdmin } from '../../../../runtime/host/admin.js';
 import { AdminFaults } from '../../../../runtime/host/admin-faults.js';
 import { ControllerHost } from '../../../../runtime/host/controller-host.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -56,7 +56,7 @@ async function aHost() {
       mailboxes: () => new Map([['pods/default/web', 2]]),
     },
     claims: { claimed: 7 },
-  } as unknown as AdminParts['host'];
+  } as unknown as HostAdminDependencies['host'];
   const admin = new HostAdmin({ bus, clock, host, resourceTypes: () => ['pods'], pid: 42 });
   admin.start();
   const ask = (subject: string, method: string, message: unknown = {}) =>

@@ -41,31 +41,31 @@ const put = (name: string, revision: number, note: string) => ({
 
 test('a message before the load reads its key alone, once, also where there is nothing', async (t) => {
   const states = someStates([stored('a', 3, 'stored')]);
-  await states.missing('default/a');
+  await states.loadIfMissing('default/a');
   t.is(states.get('default/a')?.labels?.['note'], 'stored');
-  t.is(states.missing('default/a'), undefined);
-  await states.missing('default/b');
-  t.is(states.missing('default/b'), undefined);
+  t.is(states.loadIfMissing('default/a'), undefined);
+  await states.loadIfMissing('default/b');
+  t.is(states.loadIfMissing('default/b'), undefined);
 });
 
 test('a page of the load replaces neither what was written nor what was deleted meanwhile', async (t) => {
   const states = someStates([stored('a', 3), stored('b', 4)]);
-  await states.missing('default/a');
-  await states.missing('default/b');
-  states.fold([put('a', 9, 'new')]);
-  states.fold([{ ...put('b', 10, 'last'), kind: 'delete' }]);
-  for (const old of [stored('a', 3), stored('b', 4), stored('c', 5)]) states.admit(old);
-  states.loaded();
+  await states.loadIfMissing('default/a');
+  await states.loadIfMissing('default/b');
+  states.applyCommits([put('a', 9, 'new')]);
+  states.applyCommits([{ ...put('b', 10, 'last'), kind: 'delete' }]);
+  for (const old of [stored('a', 3), stored('b', 4), stored('c', 5)]) states.addLoaded(old);
+  states.markLoaded();
   t.is(states.get('default/a')?.resourceVersion, '9');
   t.is(states.get('default/b'), undefined);
   t.is(states.get('default/c')?.revision, 5);
   t.is(states.size, 2);
-  t.is(states.missing('default/z'), undefined);
+  t.is(states.loadIfMissing('default/z'), undefined);
 });
 
 test('bytes carry the resourceVersion, and a deleted object comes back with the one of its deletion', (t) => {
   const states = someStates();
-  const [entry] = states.fold([{ ...put('a', 12, 'x'), kind: 'delete' }]);
+  const [entry] = states.applyCommits([{ ...put('a', 12, 'x'), kind: 'delete' }]);
   const parsed = JSON.parse(Buffer.from(entry!.bytes).toString()) as KubeObject;
   t.is(parsed.metadata.resourceVersion, '12');
   t.is(entry!.object.metadata.resourceVersion, '12');
@@ -74,9 +74,9 @@ test('bytes carry the resourceVersion, and a deleted object comes back with the 
 test('an entry that the view has at the same revision is held once, and an older one of the view is not believed', (t) => {
   const viewed = { key: 'default/a', revision: 3, storeGeneration: 0 } as CacheEntry;
   const states = someStates([], { get: (key) => (key === 'default/a' ? viewed : undefined) });
-  states.admit(stored('a', 3));
+  states.addLoaded(stored('a', 3));
   t.is(states.get('default/a'), viewed);
-  states.fold([put('a', 5, 'new')]);
+  states.applyCommits([put('a', 5, 'new')]);
   states.share(viewed);
   t.is(states.get('default/a')?.revision, 5);
   const newer = { ...viewed, revision: 5 } as CacheEntry;

@@ -166,7 +166,7 @@ test('what the store can’t encrypt now is refused with the reason, and other t
   const create = (type: string, kind: string) => client.create(type, { apiVersion: 'v1', kind, metadata });
   await create('secrets', 'Secret');
   const expired = (type: string) => (type === 'secrets' ? 'the key expired' : undefined);
-  Object.assign(store, { whyUnwritable: expired });
+  Object.assign(store, { writeBlocker: expired });
   const change = { patchType: 'merge', patch: { data: { b: 'Yg==' } }, target: '' } as const;
   const refused = { message: 'Internal error occurred: the key expired' };
   await t.throwsAsync(client.patch('secrets', 'default/a', change), refused);

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { wayTo } from '../../../../runtime/services/endpoints.js';
+import { resolveEndpoint } from '../../../../runtime/services/endpoints.js';
 import { startStage } from '../../../harness/stage.js';
 
 const CONTAINERS = [{ name: 'c', image: 'i', ports: [{ name: 'https', containerPort: 8443 }] }];
@@ -22,7 +22,7 @@ async function aCluster() {
     const body = { addressType: 'IPv4', endpoints: [endpoint], ports };
     return create('endpointslices.discovery.k8s.io', 'EndpointSlice', body, 'discovery.k8s.io/v1', labels);
   };
-  return { create, createSlice, way: () => wayTo(place, controlPlane.caches, first) };
+  return { create, createSlice, way: () => resolveEndpoint(place, controlPlane.caches, first) };
 }
 
 const ports = [{ name: 'tls', port: 443, targetPort: 'https' }];

@@ -11,12 +11,12 @@ test('a host whose store is slow to tell who lives keeps its own lease all the s
   const clock = new ManualClock();
   let renewals = 0;
   const leases: HostLeases = {
-    begin: async () => {},
+    acquire: async () => {},
     renew: async () => ++renewals > 0,
-    end: async () => {},
-    living: () => new Promise(() => {}),
-    noteDeaf: async () => {},
-    deaf: async () => [],
+    release: async () => {},
+    listLive: () => new Promise(() => {}),
+    markDisconnected: async () => {},
+    listDisconnected: async () => [],
   };
   const parts = { leases, bus: new MemoryBus(), clock, random: new SystemRandom(), logger: silentLogger, host: 'a' };
   const membership = new HostMembership(parts);

@@ -8,7 +8,7 @@ test('what is said to have been there was there, and what is older than half a m
     atMs: i * 3_000 + (i > 120 ? 90_000 : 0),
   }));
   for (const { revision, atMs } of commits) {
-    ages.note(revision, atMs);
+    ages.record(revision, atMs);
     const askedMs = atMs - 240_000;
     const found = ages.newestAt(askedMs);
     const there = (ms: number) => commits.findLast((commit) => commit.atMs <= ms)?.revision ?? 0;
@@ -19,8 +19,8 @@ test('what is said to have been there was there, and what is older than half a m
 
 test('a log that is read backwards tells as much', (t) => {
   const ages = new RevisionAges();
-  for (const atMs of [500_000, 490_000, 400_000, 100_000]) ages.noteOlder(atMs / 1_000, atMs);
-  ages.note(501, 501_000);
+  for (const atMs of [500_000, 490_000, 400_000, 100_000]) ages.recordOlder(atMs / 1_000, atMs);
+  ages.record(501, 501_000);
   t.deepEqual(
     [99_999, 100_000, 399_000, 495_000, 500_000].map((ms) => ages.newestAt(ms)),
     [0, 100, 100, 400, 500],

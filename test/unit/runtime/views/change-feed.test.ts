@@ -75,7 +75,7 @@ test('a new owner tells the head at once', async (t) => {
   stage.silence();
   await writer.put('a');
   stage.loud();
-  await heads.claimed(['configmaps']);
+  await heads.publishNow(['configmaps']);
   await stage.clock.advance(limits.holeMs + 10);
   t.deepEqual(reader.names, ['a@2']);
 });

@@ -1,7 +1,7 @@
 /** Writers and readers of one type in one store, with a bus between them that does to each message what the test says. */
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { ChangePublisher } from '../../../../runtime/host/change-publisher.js';
-import { Heads } from '../../../../runtime/host/heads.js';
+import { HeadPublisher } from '../../../../runtime/host/head-publisher.js';
 import type { PublishedCommit } from '../../../../runtime/host/group-commit.js';
 import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
@@ -80,9 +80,9 @@ export class FeedStage {
     return reader;
   }
 
-  heads(): Heads {
+  heads(): HeadPublisher {
     const { clock, store, bus } = this;
-    const heads = new Heads({ clock, store, bus, ownedTypes: () => [TYPE], onRaiseDue: () => {} });
+    const heads = new HeadPublisher({ clock, store, bus, ownedTypes: () => [TYPE], onRaiseDue: () => {} });
     heads.start();
     return heads;
   }

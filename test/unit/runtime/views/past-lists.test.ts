@@ -26,13 +26,13 @@ test('all lists together are bounded: the oldest goes first, and one that is too
   const lists = new PastLists(new ManualClock());
   const [one, two] = [lists.of(cache, 1), lists.of(cache, 2)];
   one.add('a', entry(limits.bytesMax * 0.6));
-  t.true(lists.fits(one));
+  t.true(lists.evictToFit(one));
   two.add('a', entry(limits.bytesMax * 0.6));
-  t.true(lists.fits(two));
+  t.true(lists.evictToFit(two));
   t.is(lists.of(cache, 2), two);
   t.not(lists.of(cache, 1), one);
   two.add('b', entry(limits.bytesMax * 0.6));
-  t.false(lists.fits(two));
+  t.false(lists.evictToFit(two));
   for (let revision = 10; revision < 10 + limits.listsMax; revision++) lists.of(cache, revision);
   t.not(lists.of(cache, 2), two);
 });
@@ -40,7 +40,7 @@ test('all lists together are bounded: the oldest goes first, and one that is too
 test('a cache that was loaded anew forgets its lists, also those that are being read', (t) => {
   const lists = new PastLists(new ManualClock());
   const [mine, other] = [lists.of(cache, 1), lists.of({}, 1)];
-  lists.forget(cache);
-  t.deepEqual([mine.isVoid, other.isVoid], [true, false]);
+  lists.invalidate(cache);
+  t.deepEqual([mine.isInvalid, other.isInvalid], [true, false]);
   t.not(lists.of(cache, 1), mine);
 });

@@ -9,7 +9,7 @@ test('what is kept of a quiet type keeps none of the memory of a busy one', asyn
     const bytes = Buffer.from(
       `{"kind":"X","apiVersion":"v1","metadata":{"uid":"u","creationTimestamp":"","name":"a"}}`,
     );
-    cache.fold([{ kind: 'put', storeGeneration: 0, revision: 1, key: 'default/a', bytes }]);
+    cache.applyCommits([{ kind: 'put', storeGeneration: 0, revision: 1, key: 'default/a', bytes }]);
     return cache.get('default/a')!.bytes.buffer;
   };
   t.not(await slabOf(TYPE), await slabOf('secrets'));

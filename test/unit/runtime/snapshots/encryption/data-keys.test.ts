@@ -87,16 +87,16 @@ test('three minutes after the key service was last well nothing more is written 
   await later(600_000);
   service.isAway = true;
   await later(120_000);
-  t.is(store.whyUnwritable?.('secrets'), undefined);
+  t.is(store.writeBlocker?.('secrets'), undefined);
   t.is(store.keyTrouble?.(), 'it is away');
   await later(70_000);
-  const why = store.whyUnwritable?.('secrets') ?? '';
+  const why = store.writeBlocker?.('secrets') ?? '';
   t.regex(why, /^encryptedDEKSource with keyID hash "sha256:6b86b2\w+" expired at \S+:\d\dZ \(current time is \S+Z\)$/);
-  t.is(store.whyUnwritable?.('configmaps'), undefined, 'they are in clear text');
+  t.is(store.writeBlocker?.('configmaps'), undefined, 'they are in clear text');
   t.is(text((await store.get('secrets', 'a'))?.bytes), 'clear');
   service.isAway = false;
   await later(10_000);
-  t.is(store.whyUnwritable?.('secrets'), undefined, 'it is asked every ten seconds while it is ill');
+  t.is(store.writeBlocker?.('secrets'), undefined, 'it is asked every ten seconds while it is ill');
   t.is(store.keyTrouble?.(), undefined);
 });
 

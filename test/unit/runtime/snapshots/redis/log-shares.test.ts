@@ -6,7 +6,7 @@ const MiB = 1_048_576;
 function shares(maxMemoryBytes: number, sizes: readonly number[]): LogShares {
   const all = new LogShares(256 * MiB);
   all.maxMemoryBytes = maxMemoryBytes;
-  for (const [i, size] of sizes.entries()) all.tell(`type-${i}`, size);
+  for (const [i, size] of sizes.entries()) all.recordSize(`type-${i}`, size);
   return all;
 }
 
@@ -24,7 +24,7 @@ test('above a quarter the longest logs give until it fits, and small ones keep w
 test('a log that was cut counts with what it holds then', (t) => {
   const all = shares(400 * MiB, [80 * MiB, 70 * MiB]);
   t.is(all.bytesMax(), 50 * MiB);
-  all.tell('type-0', 50 * MiB);
-  all.tell('type-1', 50 * MiB);
+  all.recordSize('type-0', 50 * MiB);
+  all.recordSize('type-1', 50 * MiB);
   t.is(all.bytesMax(), 256 * MiB);
 });

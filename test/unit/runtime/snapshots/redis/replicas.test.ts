@@ -8,5 +8,5 @@ import { ManualClock } from '../../../../harness/manual-clock.js';
 test('a connection that is lost between a write and its WAIT leaves the outcome unknown', async (t) => {
   const lost = { call: () => Promise.reject(new StoreAwayError('Redis is away')) } as unknown as RedisLink;
   const replicas = new Replicas({ level: 'replicated', replicas: 1 }, lost, new ManualClock(), silentLogger);
-  await t.throwsAsync(replicas.copies()!, { instanceOf: UnknownOutcomeError });
+  await t.throwsAsync(replicas.waitForReplication()!, { instanceOf: UnknownOutcomeError });
 });

@@ -14,7 +14,7 @@ import type { OwnedShards } from './owned-shards.js';
 import { firstRanked, type Homes } from './ranking.js';
 import type { ShardServer } from './shard-server.js';
 
-export interface MovesParts {
+export interface ShardHandoversDependencies {
   readonly store: SnapshotStore;
   readonly bus: Bus;
   readonly clock: Clock;
@@ -26,33 +26,33 @@ export interface MovesParts {
 
 const nameOf = ({ type, slot }: ShardName): string => `${type}#${slot}`;
 
-export class ShardMoves {
+export class ShardHandovers {
   /** The shards requested but not yet received. The next batch is requested once this one is empty. */
   #batch = new Map<string, ShardName>();
   readonly #leaving = new Set<string>();
 
   constructor(
-    private readonly parts: MovesParts,
+    private readonly dependencies: ShardHandoversDependencies,
     private readonly serverOf: (type: string) => ShardServer,
   ) {}
 
   /** Requests these shards from their owners, at most `movesMax` at a time. Joining hosts take turns in name order. */
-  ask(moving: readonly ShardName[]): void {
-    const { membership, bus } = this.parts;
+  request(moving: readonly ShardName[]): void {
+    const { membership, bus } = this.dependencies;
     membership.moving = moving.length;
     const left = new Map(moving.map((shard) => [nameOf(shard), shard]));
     for (const name of this.#batch.keys()) if (!left.has(name)) this.#batch.delete(name);
-    if (moving.length === 0 || membership.movers().some((host) => host < membership.host)) return;
+    if (moving.length === 0 || membership.hostsAwaitingShards().some((host) => host < membership.host)) return;
     if (this.#batch.size === 0) this.#batch = new Map([...left].slice(0, limits.movesMax));
     const wanted: Wanted = { kind: 'wanted', host: membership.host, shards: [...this.#batch.values()] };
     bus.publish(hostsSubject, wanted);
   }
 
   /** Handles another host's request by releasing those shards for which that host ranks first. */
-  async give({ host, shards }: Wanted): Promise<void> {
-    const { membership, homes } = this.parts;
+  async handleRequest({ host, shards }: Wanted): Promise<void> {
+    const { membership, homes } = this.dependencies;
     if (!membership.mayAct()) return;
-    const ranked = membership.ranked();
+    const ranked = membership.eligibleHosts();
     const due = shards.filter(({ type, slot }) => firstRanked(ranked, type, slot, homes) === host);
     await this.#releaseAgain(due);
     await this.#release(due);
@@ -62,31 +62,33 @@ export class ShardMoves {
    * Releases shards that the store may still record for this host although it does not serve them, because the reply to
    * a release or a claim was lost.
    */
-  async #releaseAgain(asked: readonly ShardName[]): Promise<void> {
-    const { shards } = this.parts;
-    const due = asked.filter((shard) => !shards.token(shard.type, shard.slot) && !this.#leaving.has(nameOf(shard)));
+  async #releaseAgain(requested: readonly ShardName[]): Promise<void> {
+    const { shards } = this.dependencies;
+    const due = requested.filter((shard) => !shards.token(shard.type, shard.slot) && !this.#leaving.has(nameOf(shard)));
     for (const [type, group] of Map.groupBy(due, (shard) => shard.type))
-      await this.#giveBack(type, group).catch(() => {}); // The other host repeats its request soon.
+      await this.#releaseInStore(type, group).catch(() => {}); // The other host repeats its request soon.
   }
 
   /** Releases all shards in batches, so that each is unavailable only briefly. */
   async releaseAll(): Promise<void> {
-    const shards = this.parts.shards.all().map(([type, slot]): ShardName => ({ type, slot }));
+    const shards = this.dependencies.shards.all().map(([type, slot]): ShardName => ({ type, slot }));
     for (let i = 0; i < shards.length; i += limits.movesMax) await this.#release(shards.slice(i, i + limits.movesMax));
   }
 
-  async #release(asked: readonly ShardName[]): Promise<void> {
-    const { shards, membership, bus } = this.parts;
-    const due = asked.filter((shard) => shards.token(shard.type, shard.slot) && !this.#leaving.has(nameOf(shard)));
+  async #release(requested: readonly ShardName[]): Promise<void> {
+    const { shards, membership, bus } = this.dependencies;
+    const due = requested.filter((shard) => shards.token(shard.type, shard.slot) && !this.#leaving.has(nameOf(shard)));
     if (due.length === 0) return;
     for (const shard of due) this.#leaving.add(nameOf(shard));
     try {
       await Promise.all(due.map((shard) => this.#drain(shard)));
-      await Promise.all([...Map.groupBy(due, ({ type }) => type)].map(([type, group]) => this.#giveBack(type, group)));
+      await Promise.all(
+        [...Map.groupBy(due, ({ type }) => type)].map(([type, group]) => this.#releaseInStore(type, group)),
+      );
       const released: Released = { kind: 'released', host: membership.host, shards: due };
       bus.publish(hostsSubject, released);
     } catch (error) {
-      this.parts.logger.warn({ error: (error as Error).message }, 'shards could not be given back');
+      this.dependencies.logger.warn({ error: (error as Error).message }, 'shards could not be given back');
     } finally {
       for (const shard of due) this.#leaving.delete(nameOf(shard));
     }
@@ -98,14 +100,14 @@ export class ShardMoves {
    */
   async #drain({ type, slot }: ShardName): Promise<void> {
     const server = this.serverOf(type);
-    await Promise.race([server.drain(type, slot), sleep(this.parts.clock, limits.leaseTtlMs)]);
+    await Promise.race([server.drain(type, slot), sleep(this.dependencies.clock, limits.leaseTtlMs)]);
     server.drop(type, slot);
   }
 
-  async #giveBack(type: string, group: readonly ShardName[]): Promise<void> {
-    const { store, shards, membership } = this.parts;
+  async #releaseInStore(type: string, group: readonly ShardName[]): Promise<void> {
+    const { store, shards, membership } = this.dependencies;
     const slots = group.map(({ slot }) => slot);
-    for (const slot of slots) shards.released(type, slot);
+    for (const slot of slots) shards.remove(type, slot);
     await store.release(type, slots, membership.incarnation);
   }
 }

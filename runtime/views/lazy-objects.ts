@@ -6,10 +6,10 @@
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { StoreReads } from '../snapshots/snapshot-store.js';
-import type { LeftBytes, SlabEntry } from './cache-entry.js';
+import type { LazyByteSource, SlabEntry } from './cache-entry.js';
 import type { SlabArena } from './slab-arena.js';
 
-export class LeftObjects implements LeftBytes {
+export class LazyObjects implements LazyByteSource {
   constructor(
     private readonly type: string,
     private readonly store: StoreReads,
@@ -22,7 +22,7 @@ export class LeftObjects implements LeftBytes {
     for (const { key, storeGeneration, bytes } of this.store.near!(this.type, entry.key)) {
       const found = key === entry.key ? entry : this.entryOf(key);
       // Anything written since startup has a later store generation.
-      if (found && !found.slab && found.storeGeneration === storeGeneration) found.hold(bytes, this.arena);
+      if (found && !found.slab && found.storeGeneration === storeGeneration) found.storeBytes(bytes, this.arena);
     }
     if (!entry.slab)
       throw new ServiceUnavailableError(

@@ -4,22 +4,22 @@
  */
 import { type AskHandler, MessageTooLargeError } from '../bus.js';
 import { MalformedMessageError } from '../codec.js';
-import { errorRecord } from '../error-record.js';
-import { settled } from '../local-gather.js';
+import { encodeError } from '../error-record.js';
+import { callHandler } from '../local-gather.js';
 import type { BusTurn } from '../ports.js';
-import { chunked } from './chunks.js';
+import { splitIntoChunks } from './chunks.js';
 import type { Connection } from './connection.js';
 import { natsLimits } from './limits.js';
-import { packed, TurnBatches } from './turn-batches.js';
-import { type AnswerRecord, askOf, envelope, kinds } from './wire.js';
+import { packMessages, TurnBatches } from './turn-batches.js';
+import { type AnswerRecord, parseAsk, encodeEnvelope, kinds } from './wire.js';
 import type { WireSubjects } from './wire-subjects.js';
 
-export interface AnswererParts {
+export interface ResponderDependencies {
   readonly connection: Connection;
   readonly subjects: WireSubjects;
   readonly turn: BusTurn;
-  readonly transfer: () => string;
-  readonly trouble: (message: string) => void;
+  readonly nextTransferId: () => string;
+  readonly onProblem: (message: string) => void;
   /**
    * The subject on which this process accepts requests for all its shards. It is included in every batch of replies.
    * Absent in processes that serve no shards.
@@ -27,60 +27,70 @@ export interface AnswererParts {
   readonly home?: string | undefined;
 }
 
-export class Answerer {
+export class Responder {
   readonly #answers: TurnBatches<AnswerRecord>;
 
-  constructor(private readonly parts: AnswererParts) {
-    this.#answers = new TurnBatches(parts.turn, natsLimits.batchMax, (to, batch) => this.#send(to, batch));
+  constructor(private readonly dependencies: ResponderDependencies) {
+    this.#answers = new TurnBatches(dependencies.turn, natsLimits.batchMax, (to, batch) => this.#send(to, batch));
   }
 
   /**
    * Handles a batch of requests. `handlerOf` receives each request's index in the batch. Throws MalformedMessageError
    * at the first malformed request; those before it are still handled.
    */
-  asked(handlerOf: (index: number) => AskHandler, records: unknown, wire: string, reply: string, agedMs: number): void {
-    if (!this.parts.subjects.mayAnswer(wire, reply))
+  handleRequests(
+    handlerOf: (index: number) => AskHandler,
+    records: unknown,
+    wire: string,
+    reply: string,
+    elapsedMs: number,
+  ): void {
+    if (!this.dependencies.subjects.mayReply(wire, reply))
       throw new MalformedMessageError(`an answer is wanted on ${reply}, where the asker may not hear`);
     if (!Array.isArray(records) || records.length > natsLimits.batchMax)
       throw new MalformedMessageError('the asks are odd');
     const to = `${reply.slice(0, reply.lastIndexOf('.'))}.a`;
     for (const [index, record] of (records as unknown[]).entries()) {
-      const { number, ask } = askOf(record, agedMs);
-      void settled(handlerOf(index), ask).then((said) =>
-        this.#answers.add(to, said.kind === 'answer' ? [number, 0, said.answer] : [number, 1, errorRecord(said.error)]),
+      const { number, ask } = parseAsk(record, elapsedMs);
+      void callHandler(handlerOf(index), ask).then((result) =>
+        this.#answers.add(
+          to,
+          result.kind === 'answer' ? [number, 0, result.answer] : [number, 1, encodeError(result.error)],
+        ),
       );
     }
   }
 
   #send(to: string, answers: readonly AnswerRecord[]): void {
-    const { connection, transfer, home } = this.parts;
-    const encode = (some: readonly AnswerRecord[]) => envelope(kinds.answers, some, home);
+    const { connection, nextTransferId, home } = this.dependencies;
+    const encode = (some: readonly AnswerRecord[]) => encodeEnvelope(kinds.answers, some, home);
     let messages: readonly { readonly items: readonly AnswerRecord[]; readonly bytes: Buffer }[];
     try {
-      messages = packed(answers, connection.payloadBytesMax, encode);
+      messages = packMessages(answers, connection.payloadBytesMax, encode);
     } catch (error) {
-      this.#instead(to, answers, error as Error);
+      this.#handleSendFailure(to, answers, error as Error);
       return;
     }
     for (const { items, bytes } of messages) {
       try {
-        for (const piece of chunked(bytes, connection.payloadBytesMax, transfer)) connection.publish(to, piece);
+        for (const piece of splitIntoChunks(bytes, connection.payloadBytesMax, nextTransferId))
+          connection.publish(to, piece);
       } catch (error) {
-        this.#instead(to, items, error as Error);
+        this.#handleSendFailure(to, items, error as Error);
       }
     }
   }
 
   /** Retries a failed batch one reply at a time. A reply that still cannot be sent is replaced by an error. */
-  #instead(to: string, answers: readonly AnswerRecord[], error: Error): void {
+  #handleSendFailure(to: string, answers: readonly AnswerRecord[], error: Error): void {
     if (answers.length > 1) {
       for (const answer of answers) this.#send(to, [answer]);
       return;
     }
-    this.parts.trouble(`an answer can't be sent: ${error.message}`);
+    this.dependencies.onProblem(`an answer can't be sent: ${error.message}`);
     const why =
       error instanceof MessageTooLargeError ? error : new Error(`the answer can't be encoded: ${error.message}`);
     for (const [number] of answers)
-      this.parts.connection.publish(to, envelope(kinds.answers, [[number, 1, errorRecord(why)]]));
+      this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(why)]]));
   }
 }

@@ -1,13 +1,13 @@
 import test from 'ava';
 import { ParsedObjects } from '../../../../runtime/views/cache-entry.js';
-import { EntryMaker } from '../../../../runtime/views/entry-maker.js';
+import { EntryFactory } from '../../../../runtime/views/entry-factory.js';
 import { SlabArena } from '../../../../runtime/views/slab-arena.js';
 import { StoreUnusableError } from '../../../../runtime/snapshots/snapshot-store.js';
 import { pod as podKind } from '../../../../schemas/kinds/pod/pod.js';
 import { encodeCanonical } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 
-const aMaker = (createdMax = 4) => new EntryMaker(podKind, new SlabArena(), new ParsedObjects(4, createdMax));
+const aMaker = (createdMax = 4) => new EntryFactory(podKind, new SlabArena(), new ParsedObjects(4, createdMax));
 
 const aPod = (name: string, labels?: Record<string, string>): KubeObject => ({
   kind: 'Pod',
@@ -40,7 +40,7 @@ const damaged = {
 };
 
 test('with its facts told, an entry is made of bytes that nobody parses', (t) => {
-  const entry = aMaker().committed({ ...damaged, ...facts('uid-x') }, undefined);
+  const entry = aMaker().fromCommit({ ...damaged, ...facts('uid-x') }, undefined);
   t.deepEqual(entry.labels, { app: 'told' });
   t.deepEqual(entry.fields, { 'spec.nodeName': 'told' });
   t.is(entry.resourceVersion, '1000000000007');
@@ -48,7 +48,7 @@ test('with its facts told, an entry is made of bytes that nobody parses', (t) =>
 });
 
 test('who looks at an entry that came unparsed sees the object with its resourceVersion, each time the same', (t) => {
-  const entry = aMaker().committed({ ...aState(aPod('x')), ...facts('uid-x') }, undefined);
+  const entry = aMaker().fromCommit({ ...aState(aPod('x')), ...facts('uid-x') }, undefined);
   t.is(entry.object.metadata.resourceVersion, '1000000000007');
   t.deepEqual(entry.object['spec'], { nodeName: 'node-1' });
   t.is(entry.object, entry.object);
@@ -57,7 +57,7 @@ test('who looks at an entry that came unparsed sees the object with its resource
 test('without its facts, an entry takes them from the object', (t) => {
   const pod = aPod('x', { app: 'web' });
   for (const told of [{}, { uid: 'told' }, { selectables: {} }]) {
-    const entry = aMaker().committed({ ...aState(pod), ...told }, undefined);
+    const entry = aMaker().fromCommit({ ...aState(pod), ...told }, undefined);
     t.is(entry.uid, 'uid-x');
     t.deepEqual(entry.labels, { app: 'web' });
     t.is(entry.fields?.['spec.nodeName'], 'node-1');
@@ -66,30 +66,30 @@ test('without its facts, an entry takes them from the object', (t) => {
 
 test('a new object that is looked at pushes out no object that was changed', (t) => {
   const maker = aMaker(1);
-  const before = maker.committed(aState(aPod('old'), 1), undefined);
-  const changed = maker.committed(aState(aPod('old'), 2), before);
+  const before = maker.fromCommit(aState(aPod('old'), 1), undefined);
+  const changed = maker.fromCommit(aState(aPod('old'), 2), before);
   const held = changed.object;
   for (let i = 3; i < 20; i++)
-    t.truthy(maker.committed({ ...aState(aPod(`new-${i}`), i), ...facts(`uid-${i}`) }, undefined).object);
+    t.truthy(maker.fromCommit({ ...aState(aPod(`new-${i}`), i), ...facts(`uid-${i}`) }, undefined).object);
   t.is(changed.object, held);
 });
 
 test('until everybody is told of a batch its objects stay parsed, and then only as many as there is room for', (t) => {
   const maker = aMaker(1);
   const entries = [3, 4, 5].map((i) =>
-    maker.committed({ ...aState(aPod(`new-${i}`), i), ...facts(`uid-${i}`) }, undefined),
+    maker.fromCommit({ ...aState(aPod(`new-${i}`), i), ...facts(`uid-${i}`) }, undefined),
   );
   const seen = entries.map((entry) => entry.object);
   for (const [i, entry] of entries.entries()) t.is(entry.object, seen[i]!);
-  for (const entry of entries) entry.announced();
+  for (const entry of entries) entry.markAnnounced();
   t.is(entries[2]!.object, seen[2]!);
   t.not(entries[0]!.object, seen[0]!);
   t.deepEqual(entries[0]!.object, seen[0]!);
 });
 
 test('a deleted object is told without being parsed, and can be looked at', (t) => {
-  t.notThrows(() => aMaker().detached({ ...damaged, ...facts('uid-x') }));
-  const entry = aMaker().detached({ ...aState(aPod('x')), ...facts('uid-x') });
+  t.notThrows(() => aMaker().createDetached({ ...damaged, ...facts('uid-x') }));
+  const entry = aMaker().createDetached({ ...aState(aPod('x')), ...facts('uid-x') });
   t.is(entry.name, 'x');
   t.is(entry.namespace, 'a');
   t.is(entry.object.metadata.resourceVersion, '1000000000007');
@@ -102,14 +102,14 @@ test('equal labels and fields of different objects are held once, different ones
     aPod('one', { app: 'web' }),
     aPod('two', { app: 'web' }),
     aPod('other', { app: 'webs', b: '' }),
-  ].map((pod, i) => maker.committed(aState(pod, i + 1), undefined));
+  ].map((pod, i) => maker.fromCommit(aState(pod, i + 1), undefined));
   t.is(one!.labels, two!.labels);
   t.is(one!.fields, two!.fields);
   t.deepEqual(other!.labels, { app: 'webs', b: '' });
 });
 
 test('what is loaded is parsed, so that damage is told with the name of the object', (t) => {
-  t.throws(() => aMaker().loaded(damaged), {
+  t.throws(() => aMaker().fromSnapshot(damaged), {
     instanceOf: StoreUnusableError,
     message: /^the stored object pods\/a\/x is damaged: /,
   });
@@ -121,8 +121,8 @@ test('an entry tells what ties its object to others, whether it was loaded, comm
     const pod = aPod('x');
     const state = aState({ ...pod, metadata: { ...pod.metadata, ...ties } } as KubeObject);
     const maker = aMaker();
-    const committed = maker.committed({ ...state, ...facts('uid-x') }, undefined);
-    for (const entry of [maker.loaded(state), committed, maker.detached({ ...state, ...facts('uid-x') })]) {
+    const committed = maker.fromCommit({ ...state, ...facts('uid-x') }, undefined);
+    for (const entry of [maker.fromSnapshot(state), committed, maker.createDetached({ ...state, ...facts('uid-x') })]) {
       const { namespace, uid, ownerReferences: owners, finalizers } = entry.ties;
       const told = { ...(owners && { ownerReferences: owners }), ...(finalizers && { finalizers }) };
       t.deepEqual({ namespace, uid, ...told }, { namespace: 'a', uid: 'uid-x', ...ties });
@@ -133,7 +133,7 @@ test('an entry tells what ties its object to others, whether it was loaded, comm
 test('of an object that nothing ties to others, the entry itself tells who it is: there is no copy to keep', (t) => {
   const state = aState(aPod('x'));
   const maker = aMaker();
-  for (const entry of [maker.loaded(state), maker.committed(state, undefined)]) {
+  for (const entry of [maker.fromSnapshot(state), maker.fromCommit(state, undefined)]) {
     t.is(entry.ties, entry);
     t.is(entry.uid, 'uid-x');
     entry.forget();

@@ -7,10 +7,10 @@ import { statfsSync, statSync } from 'node:fs';
 import type { Clock } from '../process/clock.js';
 import type { Database } from './lmdb-writer.js';
 import type { StoreLimits } from './store-limits.js';
-import type { Refusal } from './type-ledger.js';
+import type { SpaceCheck } from './type-ledger.js';
 
 const MiB = 1_048_576;
-const LOOK_EVERY_MS = 1_000;
+const CHECK_EVERY_MS = 1_000;
 /** Frequent enough for a growing store, and late enough not to delay startup. */
 const RESERVE_EVERY_MS = 5_000;
 const RESERVED_BYTES = 64 * MiB;
@@ -25,7 +25,7 @@ const PLENTY_BYTES = 256 * MiB;
  * A safety margin for other processes until the next check, for writes in flight, and for snapshots written while the
  * log is trimmed.
  */
-const UNCOUNTED_BYTES = 16 * MiB;
+const MARGIN_BYTES = 16 * MiB;
 /** An allowance for the tree pages that writing one entry may copy. */
 const ENTRY_BYTES = 16 * 4_096;
 /** The unit of the block count that stat reports. */
@@ -40,8 +40,8 @@ interface Stats {
   readonly free: Pick<Stats, 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages'>;
 }
 
-export class DiskRoom {
-  #lookedMs = Number.NEGATIVE_INFINITY;
+export class DiskSpace {
+  #checkedMs = Number.NEGATIVE_INFINITY;
   #reservedMs: number;
   #freeDisk = 0;
   /** The size in bytes of the file's unused pages. */
@@ -51,7 +51,7 @@ export class DiskRoom {
   /** The number of bytes allocated past that offset. */
   #reserved = 0;
   /** The number of bytes that can safely be written before the next check. */
-  #certain = 0;
+  #safeBytes = 0;
 
   constructor(
     private readonly file: string,
@@ -59,11 +59,11 @@ export class DiskRoom {
     private readonly clock: Clock,
   ) {
     this.#reservedMs = clock.monotonic();
-    this.#look();
+    this.#measure();
   }
 
   /** Whether space is so low that creates are rejected. */
-  isTight({ freeDiskForCreatesMin }: StoreLimits): boolean {
+  isLow({ freeDiskForCreatesMin }: StoreLimits): boolean {
     return this.#freeDisk + this.#unused < freeDiskForCreatesMin;
   }
 
@@ -71,24 +71,25 @@ export class DiskRoom {
    * Returns a predicate that is true for entries that must be rejected for lack of space. It counts the entries that it
    * accepts, so call it exactly once per entry.
    */
-  refusal(limits: StoreLimits): Refusal {
+  createSpaceCheck(limits: StoreLimits): SpaceCheck {
     const nowMs = this.clock.monotonic();
-    if (nowMs - this.#lookedMs >= LOOK_EVERY_MS) this.#look();
+    if (nowMs - this.#checkedMs >= CHECK_EVERY_MS) this.#measure();
     const { freeDiskForCreatesMin, freeDiskForUpdatesMin } = limits;
     if (this.#freeDisk >= Math.max(PLENTY_BYTES, freeDiskForCreatesMin)) return () => false;
-    const room = this.#freeDisk + this.#unused;
+    const available = this.#freeDisk + this.#unused;
     return ({ write, expected }) => {
-      if (write.kind === 'put' && room < (expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin)) return true;
+      if (write.kind === 'put' && available < (expected === 0 ? freeDiskForCreatesMin : freeDiskForUpdatesMin))
+        return true;
       if (write.kind === 'check') return false;
       const bytes = ENTRY_BYTES + ('bytes' in write ? write.bytes.byteLength : 0);
-      if (bytes > this.#certain) return true;
-      this.#certain -= bytes;
+      if (bytes > this.#safeBytes) return true;
+      this.#safeBytes -= bytes;
       return false;
     };
   }
 
-  #look(): void {
-    this.#lookedMs = this.clock.monotonic();
+  #measure(): void {
+    this.#checkedMs = this.clock.monotonic();
     const { bavail, bsize } = statfsSync(this.file);
     const stats = this.db.getStats() as Stats;
     const used = pagesOf(stats) + pagesOf(stats.free) + 2; // Plus the two meta pages.
@@ -96,7 +97,7 @@ export class DiskRoom {
     this.#end = (stats.lastPageNumber + 1) * stats.pageSize;
     this.#unused = Math.max(0, this.#end - used * stats.pageSize);
     this.#reserved = statSync(this.file).blocks * BLOCK_BYTES - this.#end;
-    this.#certain = Math.max(this.#reserved, this.#freeDisk) - UNCOUNTED_BYTES;
+    this.#safeBytes = Math.max(this.#reserved, this.#freeDisk) - MARGIN_BYTES;
   }
 
   /**
@@ -107,13 +108,13 @@ export class DiskRoom {
     const nowMs = this.clock.monotonic();
     if (nowMs - this.#reservedMs < RESERVE_EVERY_MS) return;
     this.#reservedMs = nowMs;
-    this.#look();
+    this.#measure();
     if (this.#freeDisk > AMPLE_BYTES) return;
     const wanted = Math.floor(Math.min(RESERVED_BYTES, this.#freeDisk / 4));
     if (this.#reserved >= wanted / 2) return;
-    const place = ['--keep-size', '--offset', String(this.#end), '--length', String(wanted)];
+    const range = ['--keep-size', '--offset', String(this.#end), '--length', String(wanted)];
     const { execFile } = await import('node:child_process');
-    execFile('fallocate', [...place, this.file], () => {});
+    execFile('fallocate', [...range, this.file], () => {});
   }
 }
 

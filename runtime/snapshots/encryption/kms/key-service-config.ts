@@ -1,11 +1,11 @@
 /** Parses and validates the `kms` provider of an EncryptionConfiguration. Pure. */
 import { parseDuration } from '../../../../schemas/cel/values/time.js';
 import type { FieldErrors } from '../field-errors.js';
-import type { KeyServicePlace } from './key-service.js';
+import type { KeyServiceConfig } from './key-service.js';
 
 const TIMEOUT = '3s';
 
-export function keyServicePlace(errors: FieldErrors, document: unknown, path: string): KeyServicePlace {
+export function parseKeyServiceConfig(errors: FieldErrors, document: unknown, path: string): KeyServiceConfig {
   const fields = errors.fields(document, path, ['apiVersion', 'name', 'endpoint', 'timeout', 'cachesize']);
   const { apiVersion = 'v1', name, endpoint, timeout = TIMEOUT, cachesize } = fields;
   if (apiVersion !== 'v2')

@@ -3,10 +3,10 @@ import type { Bus } from '../../bus/bus.js';
 import { hosts as limits } from '../../schemas/limits.js';
 import type { Clock } from '../process/clock.js';
 
-export class BusEcho {
+export class BusProbe {
   /** When the last successful probe was sent. */
-  #heardMs = Number.NEGATIVE_INFINITY;
-  #isAsking = false;
+  #lastSuccessMs = Number.NEGATIVE_INFINITY;
+  #isProbing = false;
 
   constructor(
     private readonly bus: Pick<Bus, 'roundTrip'>,
@@ -14,22 +14,22 @@ export class BusEcho {
   ) {}
 
   /** Whether no probe has succeeded recently. Also true before the first one. */
-  get isDeaf(): boolean {
-    return this.clock.monotonic() - this.#heardMs > limits.echoMaxMs;
+  get isDisconnected(): boolean {
+    return this.clock.monotonic() - this.#lastSuccessMs > limits.echoMaxMs;
   }
 
   /** Sends a probe unless one is in flight. Never rejects. */
-  async listen(): Promise<void> {
-    if (this.#isAsking) return;
-    this.#isAsking = true;
+  async probe(): Promise<void> {
+    if (this.#isProbing) return;
+    this.#isProbing = true;
     const sentMs = this.clock.monotonic();
     try {
       await this.bus.roundTrip(limits.echoMaxMs);
-      this.#heardMs = sentMs;
+      this.#lastSuccessMs = sentMs;
     } catch {
       // A failure only needs to leave the time of the last success unchanged.
     } finally {
-      this.#isAsking = false;
+      this.#isProbing = false;
     }
   }
 }

@@ -6,61 +6,61 @@
 import { connect } from 'node:net';
 import { Redis, type RedisOptions } from 'ioredis';
 import { type Clock, sleep } from '../../process/clock.js';
-import { factsOf } from './server-facts.js';
+import { parseServerInfo } from './server-info.js';
 
 /** A reply that should be immediate is overdue after this time. */
-const LATE_MS = 300;
+const OVERDUE_MS = 300;
 /**
  * A reachable machine accepts a TCP connection within this time, however busy it is. Each attempt sends a new SYN,
  * which reaches the current holder of the address.
  */
-const TAKEN_WITHIN_MS = 250;
+const CONNECT_MAX_MS = 250;
 /** Redis itself may take longer to reply. Only one probe runs at a time. */
 const ANSWER_MAX_MS = 1_000;
-const AGAIN_MS = 50;
+const RETRY_MS = 50;
 /** The pause after the same server replied. It is only busy, and probes should not add to its load. */
 const BUSY_MS = 1_000;
 
-export interface SecondLookParts {
+export interface FailoverProbeDependencies {
   readonly url: string;
   readonly settings: RedisOptions;
   readonly clock: Clock;
 }
 
-export class SecondLook {
-  #isLooking = false;
+export class FailoverProbe {
+  #isProbing = false;
 
-  constructor(private readonly parts: SecondLookParts) {}
+  constructor(private readonly dependencies: FailoverProbeDependencies) {}
 
   /** Calls `onOther` if `answer` is overdue and a server with a different run id replies at the address first. */
-  whileLate(answer: Promise<unknown>, runId: string, onOther: () => void): void {
-    let isOver = false;
-    const timer = this.parts.clock.after(LATE_MS, () => {
-      if (!this.#isLooking) void this.#look(runId, () => isOver, onOther);
+  watchReply(answer: Promise<unknown>, runId: string, onOther: () => void): void {
+    let isSettled = false;
+    const timer = this.dependencies.clock.after(OVERDUE_MS, () => {
+      if (!this.#isProbing) void this.#probe(runId, () => isSettled, onOther);
     });
-    const over = () => {
-      isOver = true;
+    const onSettled = () => {
+      isSettled = true;
       timer.cancel();
     };
-    answer.then(over, over);
+    answer.then(onSettled, onSettled);
   }
 
-  async #look(runId: string, isOver: () => boolean, onOther: () => void): Promise<void> {
-    this.#isLooking = true;
-    while (!isOver()) {
-      const seen = (await this.isTaken()) ? await this.#seen() : undefined;
-      if (seen !== undefined && seen !== runId && !isOver()) onOther();
-      await sleep(this.parts.clock, seen === runId ? BUSY_MS : AGAIN_MS);
+  async #probe(runId: string, isSettled: () => boolean, onOther: () => void): Promise<void> {
+    this.#isProbing = true;
+    while (!isSettled()) {
+      const seen = (await this.isReachable()) ? await this.#readRunId() : undefined;
+      if (seen !== undefined && seen !== runId && !isSettled()) onOther();
+      await sleep(this.dependencies.clock, seen === runId ? BUSY_MS : RETRY_MS);
     }
-    this.#isLooking = false;
+    this.#isProbing = false;
   }
 
   /** Whether the address currently accepts TCP connections. */
-  isTaken(): Promise<boolean> {
-    const { hostname, port } = new URL(this.parts.url);
+  isReachable(): Promise<boolean> {
+    const { hostname, port } = new URL(this.dependencies.url);
     const socket = connect({ host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 6379) });
     return new Promise((resolve) => {
-      const timer = this.parts.clock.after(TAKEN_WITHIN_MS, () => socket.destroy());
+      const timer = this.dependencies.clock.after(CONNECT_MAX_MS, () => socket.destroy());
       socket
         .on('error', () => {})
         .once('connect', () => {
@@ -75,8 +75,8 @@ export class SecondLook {
   }
 
   /** Returns the run id of the server now at the address, or undefined if none replies. */
-  async #seen(): Promise<string | undefined> {
-    const { url, settings } = this.parts;
+  async #readRunId(): Promise<string | undefined> {
+    const { url, settings } = this.dependencies;
     const redis = new Redis(url, {
       ...settings,
       connectTimeout: ANSWER_MAX_MS,
@@ -86,7 +86,7 @@ export class SecondLook {
     redis.on('error', () => {}); // The promise rejects with the same error.
     try {
       await redis.connect();
-      return factsOf((await redis.call('INFO')) as string).runId;
+      return parseServerInfo((await redis.call('INFO')) as string).runId;
     } catch {
       return undefined;
     } finally {

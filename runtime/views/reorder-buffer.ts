@@ -5,20 +5,20 @@
 import { feed as limits } from '../../schemas/limits.js';
 import type { Committed } from './type-cache.js';
 
-export class HeldChanges {
-  readonly #held = new Map<number, Committed>();
+export class ReorderBuffer {
+  readonly #changes = new Map<number, Committed>();
   #bytes = 0;
 
   get size(): number {
-    return this.#held.size;
+    return this.#changes.size;
   }
 
   /** Returns false if the buffer is full. Duplicates are ignored. */
   add(change: Committed): boolean {
-    if (this.#held.has(change.revision)) return true;
+    if (this.#changes.has(change.revision)) return true;
     const bytes = change.bytes?.length ?? 0;
-    if (this.#held.size >= limits.heldEntriesMax || this.#bytes + bytes > limits.heldBytesMax) return false;
-    this.#held.set(change.revision, change);
+    if (this.#changes.size >= limits.heldEntriesMax || this.#bytes + bytes > limits.heldBytesMax) return false;
+    this.#changes.set(change.revision, change);
     this.#bytes += bytes;
     return true;
   }
@@ -26,7 +26,11 @@ export class HeldChanges {
   /** Removes and returns the consecutive changes after `revision`, up to the first gap or change without bytes. */
   takeAfter(revision: number): Committed[] {
     const taken: Committed[] = [];
-    for (let next = this.#held.get(revision + 1); next && isWhole(next); next = this.#held.get(next.revision + 1)) {
+    for (
+      let next = this.#changes.get(revision + 1);
+      next && isComplete(next);
+      next = this.#changes.get(next.revision + 1)
+    ) {
       this.#remove(next);
       taken.push(next);
     }
@@ -35,25 +39,25 @@ export class HeldChanges {
 
   /** Whether the change after `revision` arrived without its bytes, which must then be read from the change log. */
   lacksBytesAfter(revision: number): boolean {
-    const next = this.#held.get(revision + 1);
-    return next !== undefined && !isWhole(next);
+    const next = this.#changes.get(revision + 1);
+    return next !== undefined && !isComplete(next);
   }
 
   /** Discards the changes up to `revision`, which the cache received another way. */
   dropUpTo(revision: number): void {
-    for (const change of this.#held.values()) if (change.revision <= revision) this.#remove(change);
+    for (const change of this.#changes.values()) if (change.revision <= revision) this.#remove(change);
   }
 
   clear(): void {
-    this.#held.clear();
+    this.#changes.clear();
     this.#bytes = 0;
   }
 
   #remove(change: Committed): void {
-    this.#held.delete(change.revision);
+    this.#changes.delete(change.revision);
     this.#bytes -= change.bytes?.length ?? 0;
   }
 }
 
 /** False for a change whose object was too large for the bus and must be read from the change log. */
-const isWhole = ({ kind, bytes }: Committed): boolean => kind === 'marker' || bytes !== undefined;
+const isComplete = ({ kind, bytes }: Committed): boolean => kind === 'marker' || bytes !== undefined;

@@ -6,24 +6,24 @@
 
 /** A safety limit, far above the number of shards in a cluster. */
 const homesMax = 65_536;
-const shards = 'ask.';
+const shardSubjectPrefix = 'ask.';
 
-export class Homes {
+export class HomeCache {
   readonly #homes = new Map<string, string>();
 
   /** Returns the cached home subject for a shard's subject, if there is one. */
-  of(subject: string): string | undefined {
+  get(subject: string): string | undefined {
     return this.#homes.get(subject);
   }
 
   /** Records the home subject that a reply carried. Subjects other than those of shards are ignored. */
-  answered(subject: string, home: unknown): void {
-    if (typeof home !== 'string' || !subject.startsWith(shards)) return;
+  record(subject: string, home: unknown): void {
+    if (typeof home !== 'string' || !subject.startsWith(shardSubjectPrefix)) return;
     if (this.#homes.size >= homesMax) this.#homes.clear();
     this.#homes.set(subject, home);
   }
 
-  gone(subject: string): void {
+  delete(subject: string): void {
     this.#homes.delete(subject);
   }
 }

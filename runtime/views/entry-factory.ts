@@ -17,9 +17,9 @@ import {
   StoreUnusableError,
 } from '../snapshots/snapshot-store.js';
 import {
-  type EntryFacts,
+  type EntryFields,
   isUntied,
-  type LeftBytes,
+  type LazyByteSource,
   type ParsedObjects,
   resourceVersionOf,
   SlabEntry,
@@ -27,7 +27,7 @@ import {
 import type { ChangeEvent } from './change.js';
 import { DetachedEntry } from './detached-entry.js';
 import type { CacheEntry } from './resource-cache.js';
-import { RecentTexts, SharedTexts } from './shared-texts.js';
+import { RecentStringMapInterner, StringMapInterner } from './string-map-interner.js';
 import type { SlabArena } from './slab-arena.js';
 
 /**
@@ -51,9 +51,9 @@ interface Loaded {
 }
 
 /** How many distinct label sets are interned per type. A workload's objects usually share one. */
-const textSetsMax = 1_024;
+const labelSetsMax = 1_024;
 
-export class EntryMaker {
+export class EntryFactory {
   /**
    * The offset at which the resourceVersion is inserted. Undefined for custom types, whose objects may be stored in
    * several versions.
@@ -61,8 +61,8 @@ export class EntryMaker {
   readonly #prefixLength: number | undefined;
   readonly #hasFields: boolean;
   #namespace: string | undefined;
-  readonly #labels = new SharedTexts(textSetsMax);
-  readonly #fields = new RecentTexts();
+  readonly #labels = new StringMapInterner(labelSetsMax);
+  readonly #fields = new RecentStringMapInterner();
   readonly #metadata = new LikeMetadata();
 
   constructor(
@@ -79,55 +79,58 @@ export class EntryMaker {
    * about to read it; otherwise the first reader parses it. For a new object, call the entry's `announced` after the
    * listeners.
    */
-  committed(state: CommittedState, before: CacheEntry | undefined): SlabEntry {
+  fromCommit(state: CommittedState, before: CacheEntry | undefined): SlabEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
     const object = objectOf(state, resourceVersion);
     const entry = new SlabEntry(
-      this.#factsOf(state, object, before),
+      this.#entryFields(state, object, before),
       storeGeneration,
       revision,
       this.parsed,
       object ?? (before ? undefined : 'created'),
     );
-    entry.hold(state.bytes, this.arena, this.#prefixLength);
-    if (object && before) this.parsed.used(entry);
+    entry.storeBytes(state.bytes, this.arena, this.#prefixLength);
+    if (object && before) this.parsed.trackUsed(entry);
     return entry;
   }
 
   /**
-   * Creates the entry for a loaded snapshot. With `left`, the bytes are not copied now but fetched on demand. Throws
-   * StoreUnusableError if the part that must be parsed is corrupt: the metadata, or the whole object if the kind has
-   * selectable fields.
+   * Creates the entry for a loaded snapshot. With `lazySource`, the bytes are not copied now but fetched on demand.
+   * Throws StoreUnusableError if the part that must be parsed is corrupt: the metadata, or the whole object if the kind
+   * has selectable fields.
    */
-  loaded({ key, storeGeneration, revision, bytes }: Omit<StoredSnapshot, 'slot'>, left?: LeftBytes): SlabEntry {
+  fromSnapshot(
+    { key, storeGeneration, revision, bytes }: Omit<StoredSnapshot, 'slot'>,
+    lazySource?: LazyByteSource,
+  ): SlabEntry {
     const { metadata, fields } = this.#read(key, bytes);
-    const labels = this.#labels.shared(metadata.labels);
-    const facts = { key, namespace: this.#namespaceOf(key), labels, fields: this.#fields.shared(fields) };
+    const labels = this.#labels.intern(metadata.labels);
+    const facts = { key, namespace: this.#namespaceOf(key), labels, fields: this.#fields.intern(fields) };
     const object = isUntied(metadata) ? 'untied' : undefined;
-    const entry = new SlabEntry(facts, storeGeneration, revision, this.parsed, object, left);
-    if (!left) entry.hold(bytes, this.arena, this.#prefixLength);
+    const entry = new SlabEntry(facts, storeGeneration, revision, this.parsed, object, lazySource);
+    if (!lazySource) entry.storeBytes(bytes, this.arena, this.#prefixLength);
     return entry;
   }
 
   /** Creates an entry that is not an object's current state: a deleted object, or a state from the change log. */
-  detached(state: CommittedState): DetachedEntry {
+  createDetached(state: CommittedState): DetachedEntry {
     const { storeGeneration, revision } = state;
     const resourceVersion = resourceVersionOf(storeGeneration, revision);
     const bytes = splice(state.bytes, this.#offsetIn(state.bytes), resourceVersion);
     const object = objectOf(state, resourceVersion);
-    const facts = this.#factsOf(state, object, undefined);
+    const facts = this.#entryFields(state, object, undefined);
     return new DetachedEntry(facts, storeGeneration, revision, resourceVersion, bytes, object);
   }
 
   /** Converts a change log entry to a change event. */
-  changeOf({ kind, key, bytes, storeGeneration, revision, previous, previousRevision }: LogEntry): ChangeEvent {
+  toChangeEvent({ kind, key, bytes, storeGeneration, revision, previous, previousRevision }: LogEntry): ChangeEvent {
     return {
       kind: kind === 'put' ? (previousRevision > 0 ? 'modified' : 'added') : kind === 'delete' ? 'deleted' : 'marker',
       storeGeneration,
       revision,
       key: key ?? '',
-      entry: bytes && key !== undefined ? this.detached({ key, bytes, storeGeneration, revision }) : undefined,
+      entry: bytes && key !== undefined ? this.createDetached({ key, bytes, storeGeneration, revision }) : undefined,
       previous,
     };
   }
@@ -138,7 +141,7 @@ export class EntryMaker {
 
   /** Returns the values of an object's selectable fields. */
   fieldsOf(object: KubeObject): Readonly<Record<string, string>> | undefined {
-    return this.#fields.shared(fieldsOf(this.definition, object));
+    return this.#fields.intern(fieldsOf(this.definition, object));
   }
 
   /** Releases the slab space of an entry that is no longer current. */
@@ -147,14 +150,14 @@ export class EntryMaker {
   }
 
   /** Requires either `object`, or `uid` and `selectables` in `state`. */
-  #factsOf(state: KnownState, object: KubeObject | undefined, before: CacheEntry | undefined): EntryFacts {
+  #entryFields(state: KnownState, object: KubeObject | undefined, before: CacheEntry | undefined): EntryFields {
     const namespace = before ? before.namespace : this.#namespaceOf(state.key);
     const key = before?.key ?? state.key;
-    const isKnown = knownFacts(state);
+    const isKnown = hasEntryFields(state);
     const uid = isKnown ? state.uid : object!.metadata.uid;
     const labels = isKnown ? state.selectables.labels : object!.metadata.labels;
     const fields = isKnown ? state.selectables.fields : fieldsOf(this.definition, object!);
-    return { key, namespace, uid, labels: this.#labels.shared(labels), fields: this.#fields.shared(fields) };
+    return { key, namespace, uid, labels: this.#labels.intern(labels), fields: this.#fields.intern(fields) };
   }
 
   /** Returns the key's namespace, reusing one string for consecutive keys in the same namespace. */
@@ -178,14 +181,14 @@ export class EntryMaker {
 
 /** Returns the parsed object with its resourceVersion, or undefined if parsing can be deferred. */
 function objectOf(state: CommittedState, resourceVersion: string): KubeObject | undefined {
-  const committed = state.object ?? (knownFacts(state) ? undefined : parseCanonical(state.bytes));
+  const fromCommit = state.object ?? (hasEntryFields(state) ? undefined : parseCanonical(state.bytes));
   // Copy the metadata, which the committed object may share with its previous state.
-  return committed && { ...committed, metadata: { ...committed.metadata, resourceVersion } };
+  return fromCommit && { ...fromCommit, metadata: { ...fromCommit.metadata, resourceVersion } };
 }
 
 type KnownState = Pick<CommittedState, 'key' | 'uid' | 'selectables'>;
 
-const knownFacts = (state: KnownState): state is KnownState & { uid: string; selectables: Selectables } =>
+const hasEntryFields = (state: KnownState): state is KnownState & { uid: string; selectables: Selectables } =>
   state.uid !== undefined && state.selectables !== undefined;
 
 /** Returns the non-empty values of the kind's selectable fields, or undefined if there are none. */

@@ -2,7 +2,7 @@
 import { StoreUnusableError } from '../snapshot-store.js';
 import type { Durability } from './durability.js';
 
-export interface ServerFacts {
+export interface ServerInfo {
   /** Identifies the server process and its term as primary. It changes after a demotion and a new promotion. */
   readonly runId: string;
   readonly version: string;
@@ -19,12 +19,12 @@ export interface ServerFacts {
    * Whether a promoted replica is rewriting its append-only file. If that is its first one, a crash would lose
    * everything.
    */
-  readonly fileIsDue: boolean;
+  readonly isAofPending: boolean;
   /** Present only where min-replicas-to-write is set. */
   readonly goodReplicas: number | undefined;
 }
 
-export function factsOf(info: string): ServerFacts {
+export function parseServerInfo(info: string): ServerInfo {
   const fields = new Map(
     info.split('\r\n').flatMap((line): [string, string][] => {
       const colon = line.indexOf(':');
@@ -45,7 +45,7 @@ export function factsOf(info: string): ServerFacts {
     usedBytes: number('used_memory'),
     maxBytes: number('maxmemory'),
     appendOnly: fields.get('aof_enabled') === '1',
-    fileIsDue:
+    isAofPending:
       promoted !== '' && (fields.get('aof_rewrite_in_progress') === '1' || fields.get('aof_rewrite_scheduled') === '1'),
     goodReplicas: good === undefined ? undefined : Number(good),
   };
@@ -55,7 +55,7 @@ export function factsOf(info: string): ServerFacts {
  * Returns why the server is not a usable primary, or undefined if it is. Checked on every connection, including after a
  * failover.
  */
-export function whyNoMaster({ role, loading, version, isClustered }: ServerFacts): string | undefined {
+export function checkPrimary({ role, loading, version, isClustered }: ServerInfo): string | undefined {
   if (Number.parseInt(version, 10) < 7) return `it is Redis ${version}: version 7 or newer is needed`;
   if (isClustered)
     return 'it is in Cluster mode, which spreads keys over servers: name a single master with `cluster-enabled no`';
@@ -68,8 +68,10 @@ export function whyNoMaster({ role, loading, version, isClustered }: ServerFacts
  * An additional check for a server that is seen for the first time. Later rewrites are harmless, because the previous
  * append-only file stays valid until they finish.
  */
-export const whyNotYet = ({ fileIsDue }: ServerFacts): string | undefined =>
-  fileIsDue ? 'it has been promoted, and is still writing its append-only file: see its log if that lasts' : undefined;
+export const checkInitialAof = ({ isAofPending }: ServerInfo): string | undefined =>
+  isAofPending
+    ? 'it has been promoted, and is still writing its append-only file: see its log if that lasts'
+    : undefined;
 
 /** Settings by name. The value is undefined if this user may not read it; hosts have no permission for CONFIG. */
 export type ServerSettings = ReadonlyMap<string, string | undefined>;
@@ -86,7 +88,7 @@ export const SETTINGS = [
  * A pseudo-setting that holds the result of `ACL DRYRUN` for a write by the user `default`. Redis replays its
  * append-only file as that user (redis/redis#14541, valkey-io/valkey#3983).
  */
-export const REPLAY = 'the rights of the user default';
+export const AOF_REPLAY_CHECK = 'the rights of the user default';
 
 /**
  * Throws a one-line StoreUnusableError if the server's settings are unsafe. Returns the settings that could not be
@@ -94,43 +96,43 @@ export const REPLAY = 'the rights of the user default';
  */
 export function checkServer(
   where: string,
-  facts: ServerFacts,
+  info: ServerInfo,
   settings: ServerSettings,
   durability: Durability,
 ): string[] {
   const refuse = (why: string): never => {
     throw new StoreUnusableError(`${where} can't be the store: ${why}`);
   };
-  const policy = settings.get('maxmemory-policy') ?? facts.policy;
+  const policy = settings.get('maxmemory-policy') ?? info.policy;
   if (policy !== 'noeviction') {
     refuse(`its maxmemory-policy ${policy} may drop objects silently: set \`maxmemory-policy noeviction\``);
   }
-  const replay = settings.get(REPLAY);
-  if (facts.appendOnly && replay !== undefined && replay !== 'OK') {
+  const replay = settings.get(AOF_REPLAY_CHECK);
+  if (info.appendOnly && replay !== undefined && replay !== 'OK') {
     refuse(
       'its user default may not write, so that its next start would drop all that is in its append-only file: `ACL SETUSER default off allkeys allchannels +@all`, then `ACL SAVE`',
     );
   }
   if (durability.level === 'memory') return [];
-  if (!facts.appendOnly) {
+  if (!info.appendOnly) {
     refuse(
       `durability ${durability.level} needs its append-only file: set \`appendonly yes\`, or ask for durability memory`,
     );
   }
-  const unseen: string[] = replay === undefined ? [REPLAY] : [];
-  checkFsync(settings, durability, unseen, refuse);
-  if (durability.level === 'replicated') checkReplicas(facts, settings, durability.replicas, unseen, refuse);
-  return unseen;
+  const unreadable: string[] = replay === undefined ? [AOF_REPLAY_CHECK] : [];
+  checkFsync(settings, durability, unreadable, refuse);
+  if (durability.level === 'replicated') checkReplicas(info, settings, durability.replicas, unreadable, refuse);
+  return unreadable;
 }
 
 function checkFsync(
   settings: ServerSettings,
   { level }: Durability,
-  unseen: string[],
+  unreadable: string[],
   refuse: (why: string) => never,
 ): void {
   const fsync = settings.get('appendfsync');
-  if (fsync === undefined) unseen.push('appendfsync');
+  if (fsync === undefined) unreadable.push('appendfsync');
   if (level !== 'fsync') return;
   if (fsync !== undefined && fsync !== 'always') {
     refuse(
@@ -138,7 +140,7 @@ function checkFsync(
     );
   }
   const pauses = settings.get('no-appendfsync-on-rewrite');
-  if (pauses === undefined) unseen.push('no-appendfsync-on-rewrite');
+  if (pauses === undefined) unreadable.push('no-appendfsync-on-rewrite');
   else if (pauses !== 'no') {
     refuse(
       'it does not flush acknowledged writes while it rewrites its append-only file: set `no-appendfsync-on-rewrite no`',
@@ -147,16 +149,16 @@ function checkFsync(
 }
 
 function checkReplicas(
-  facts: ServerFacts,
+  info: ServerInfo,
   settings: ServerSettings,
   replicas: number,
-  unseen: string[],
+  unreadable: string[],
   refuse: (why: string) => never,
 ): void {
   const least = settings.get('min-replicas-to-write');
   const wanted = `set \`min-replicas-to-write ${replicas}\``;
-  if (facts.goodReplicas === undefined) refuse(`durability replicated needs min-replicas-to-write: ${wanted}`);
-  if (least === undefined) unseen.push('min-replicas-to-write');
+  if (info.goodReplicas === undefined) refuse(`durability replicated needs min-replicas-to-write: ${wanted}`);
+  if (least === undefined) unreadable.push('min-replicas-to-write');
   else if (Number(least) < replicas) {
     refuse(`its min-replicas-to-write is ${least}, fewer than the ${replicas} configured replicas: ${wanted}`);
   }

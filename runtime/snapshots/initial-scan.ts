@@ -11,7 +11,7 @@ import type { RevisionAges } from './revision-ages.js';
 import type { Head } from './type-ledger.js';
 
 /** The result of the scan. */
-export interface Standing {
+export interface ScanResult {
   readonly heads: Map<string, Head>;
   /** The oldest row of the log; undefined if the log is empty. */
   readonly oldestRow: RowHeader | undefined;
@@ -22,12 +22,12 @@ export interface Standing {
  * Calls `visit` once per object; the `bytes` are valid only during the call. Records the ages of the log's revisions in
  * `ages`.
  */
-export function firstRead(
+export function scanType(
   typeId: number,
   db: Database,
   visit: (snapshot: StoredSnapshot) => void,
   ages: RevisionAges,
-): Standing {
+): ScanResult {
   const heads = new Map<string, Head>();
   const deleted: string[] = [];
   /** Revisions that a newer entry replaced. There are fewer of them than keys, and they avoid a lookup by key. */
@@ -50,7 +50,7 @@ export function firstRead(
     const row = peek(db, key)!;
     oldestRow = rowHeader(row);
     logBytes += row.length;
-    ages.noteOlder(oldestRow.first + oldestRow.count - 1, oldestRow.atMs);
+    ages.recordOlder(oldestRow.first + oldestRow.count - 1, oldestRow.atMs);
     readRow(row, oldestRow);
   }
   const inLog = new Set([...heads.keys(), ...deleted]);

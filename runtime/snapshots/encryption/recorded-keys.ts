@@ -4,66 +4,66 @@
  */
 import { type SnapshotStore, StoreUnusableError } from '../snapshot-store.js';
 import { keysRecord } from './is-encrypted.js';
-import type { KeyRing, KeyTrace } from './key-ring.js';
+import type { KeyRing, KeyIdentity } from './key-ring.js';
 import { secretRecords } from './secret-records.js';
 
 const namedMax = 3;
 const logPageEntries = 1_000;
 
-const isSame = (one: KeyTrace, other: KeyTrace): boolean =>
+const isSame = (one: KeyIdentity, other: KeyIdentity): boolean =>
   one.prefix === other.prefix && one.fingerprint === other.fingerprint;
 
-async function notedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<readonly KeyTrace[]> {
+async function readRecordedKeys(store: Pick<SnapshotStore, 'getRecord'>): Promise<readonly KeyIdentity[]> {
   const bytes = await store.getRecord(keysRecord);
-  return bytes ? (JSON.parse(Buffer.from(bytes).toString()) as KeyTrace[]) : [];
+  return bytes ? (JSON.parse(Buffer.from(bytes).toString()) as KeyIdentity[]) : [];
 }
 
-const write = (store: SnapshotStore, keys: readonly KeyTrace[]): Promise<void> =>
+const write = (store: SnapshotStore, keys: readonly KeyIdentity[]): Promise<void> =>
   store.putRecord(keysRecord, Buffer.from(JSON.stringify(keys)));
 
 /** Adds the keys that are not recorded yet. */
-export async function noteKeys(store: SnapshotStore, keys: readonly KeyTrace[]): Promise<void> {
-  const noted = await notedKeys(store);
-  const fresh = keys.filter((key) => !noted.some((known) => isSame(key, known)));
-  if (fresh.length > 0) await write(store, [...noted, ...fresh]);
+export async function recordKeys(store: SnapshotStore, keys: readonly KeyIdentity[]): Promise<void> {
+  const recorded = await readRecordedKeys(store);
+  const fresh = keys.filter((key) => !recorded.some((known) => isSame(key, known)));
+  if (fresh.length > 0) await write(store, [...recorded, ...fresh]);
 }
 
 /**
  * Scans the store if a recorded key is missing from the ring. Throws StoreUnusableError if an object or record needs
  * such a key. Removes the missing keys from the record once the change log no longer needs them either.
  */
-export async function forgetUnused(
+export async function checkRecordedKeys(
   store: SnapshotStore,
   ring: KeyRing,
   fileName: string | undefined,
   readOnly = false,
 ): Promise<void> {
-  const noted = await notedKeys(store);
-  const present = noted.filter((key) => ring.traces.some((known) => isSame(key, known)));
-  if (present.length === noted.length) return;
-  const unread = new Unread(ring);
-  await lookAtObjects(store, unread);
-  await lookAtRecords(store, unread);
-  if (unread.count > 0) throw new StoreUnusableError(unread.why(fileName));
+  const recorded = await readRecordedKeys(store);
+  const present = recorded.filter((key) => ring.identities.some((known) => isSame(key, known)));
+  if (present.length === recorded.length) return;
+  const unreadable = new UnreadableObjects(ring);
+  await checkObjects(store, unreadable);
+  await checkRecords(store, unreadable);
+  if (unreadable.count > 0) throw new StoreUnusableError(unreadable.describe(fileName));
   if (!readOnly && !(await isInLog(store, ring))) await write(store, present);
 }
 
 /** Collects the objects that no key in the ring can decrypt. */
-class Unread {
+class UnreadableObjects {
   readonly #keys = new Set<string>();
   readonly #first: string[] = [];
   count = 0;
 
   constructor(private readonly ring: KeyRing) {}
 
-  look(type: string, bytes: Uint8Array, about: string): void {
-    const key = this.ring.missingKey(type, bytes, about);
+  check(type: string, bytes: Uint8Array, context: string): void {
+    const key = this.ring.missingKey(type, bytes, context);
     if (key === undefined) return;
     this.#keys.add(key);
-    if (this.count++ < namedMax) this.#first.push(about);
+    if (this.count++ < namedMax) this.#first.push(context);
   }
 
-  why(fileName: string | undefined): string {
+  describe(fileName: string | undefined): string {
     const rest = this.count > namedMax ? ` and ${this.count - namedMax} more` : '';
     const remedy = fileName
       ? `add it, as it was, to the providers in ${fileName}`
@@ -72,17 +72,17 @@ class Unread {
   }
 }
 
-async function lookAtRecords(store: SnapshotStore, unread: Unread): Promise<void> {
+async function checkRecords(store: SnapshotStore, unreadable: UnreadableObjects): Promise<void> {
   for (const name of secretRecords) {
     const bytes = await store.getRecord(name);
-    if (bytes) unread.look('secrets', bytes, `records/${name}`);
+    if (bytes) unreadable.check('secrets', bytes, `records/${name}`);
   }
 }
 
-async function lookAtObjects(store: SnapshotStore, unread: Unread): Promise<void> {
+async function checkObjects(store: SnapshotStore, unreadable: UnreadableObjects): Promise<void> {
   for (const type of await store.types())
     for await (const page of store.load(type))
-      for (const { key, bytes } of page) unread.look(type, bytes, `${type}/${key}`);
+      for (const { key, bytes } of page) unreadable.check(type, bytes, `${type}/${key}`);
 }
 
 /** Whether the change log, which keeps earlier states for some minutes, has an entry that needs a missing key. */

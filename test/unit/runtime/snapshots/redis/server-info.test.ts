@@ -1,5 +1,5 @@
 import test from 'ava';
-import { factsOf, whyNoMaster, whyNotYet } from '../../../../../runtime/snapshots/redis/server-facts.js';
+import { parseServerInfo, checkPrimary, checkInitialAof } from '../../../../../runtime/snapshots/redis/server-info.js';
 
 const info = (fields: Record<string, string>) =>
   Object.entries({ redis_version: '7.0.15', run_id: 'abc', role: 'master', loading: '0', ...fields })
@@ -7,16 +7,19 @@ const info = (fields: Record<string, string>) =>
     .join('\r\n');
 
 test('a server older than 7, one that loads and one that is no master are named as such', (t) => {
-  t.is(whyNoMaster(factsOf(info({}))), undefined);
-  t.is(whyNoMaster(factsOf(info({ redis_version: '6.2.14' }))), 'it is Redis 6.2.14: version 7 or newer is needed');
-  t.is(whyNoMaster(factsOf(info({ redis_version: '10.0.0' }))), undefined);
-  t.is(whyNoMaster(factsOf(info({ loading: '1' }))), 'it is still loading its data');
-  t.regex(whyNoMaster(factsOf(info({ role: 'slave' }))) ?? '', /read-only replica/);
+  t.is(checkPrimary(parseServerInfo(info({}))), undefined);
+  t.is(
+    checkPrimary(parseServerInfo(info({ redis_version: '6.2.14' }))),
+    'it is Redis 6.2.14: version 7 or newer is needed',
+  );
+  t.is(checkPrimary(parseServerInfo(info({ redis_version: '10.0.0' }))), undefined);
+  t.is(checkPrimary(parseServerInfo(info({ loading: '1' }))), 'it is still loading its data');
+  t.regex(checkPrimary(parseServerInfo(info({ role: 'slave' }))) ?? '', /read-only replica/);
 });
 
 test('a replica that was promoted is none to rely on before its append-only file is whole', (t) => {
   const promoted = { master_replid2: '1'.repeat(40) };
-  const whyNot = (fields: Record<string, string>) => whyNotYet(factsOf(info(fields)));
+  const whyNot = (fields: Record<string, string>) => checkInitialAof(parseServerInfo(info(fields)));
   t.regex(whyNot({ ...promoted, aof_rewrite_in_progress: '1' }) ?? '', /still writing its append-only file/);
   t.regex(whyNot({ ...promoted, aof_rewrite_scheduled: '1' }) ?? '', /still writing/);
   t.is(whyNot({ ...promoted, aof_last_bgrewrite_status: 'err' }), undefined); // It may be of long after.
@@ -25,6 +28,6 @@ test('a replica that was promoted is none to rely on before its append-only file
 
 test('a promotion makes another server of the same process, and attaching a replica does not', (t) => {
   const zeros = '0'.repeat(40);
-  t.is(factsOf(info({ master_replid2: zeros, master_replid: 'f'.repeat(40) })).runId, 'abc');
-  t.is(factsOf(info({ master_replid2: `1234567890${zeros.slice(10)}` })).runId, 'abc-12345678');
+  t.is(parseServerInfo(info({ master_replid2: zeros, master_replid: 'f'.repeat(40) })).runId, 'abc');
+  t.is(parseServerInfo(info({ master_replid2: `1234567890${zeros.slice(10)}` })).runId, 'abc-12345678');
 });

@@ -10,7 +10,7 @@ import type { Head, HeadsMessage } from '../../schemas/messages/changes.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { SnapshotStore } from '../snapshots/snapshot-store.js';
 
-export interface HeadsParts {
+export interface HeadPublisherDependencies {
   readonly clock: Clock;
   readonly store: Pick<SnapshotStore, 'newest'>;
   readonly bus: Pick<Bus, 'publish'>;
@@ -26,20 +26,20 @@ export interface HeadsParts {
 /** How many times the same head is published, one second apart. */
 const repeatsMax = 3;
 /** All heads are published at this interval in seconds, even if they have not advanced. */
-const roundTicks = 30;
+const fullPublishTicks = 30;
 
-export class Heads {
-  readonly #told = new Map<string, Head & { times: number }>();
+export class HeadPublisher {
+  readonly #published = new Map<string, Head & { times: number }>();
   #ticks = 0;
   #timer: Timer | undefined;
   #isReading = false;
   #isStopped = true;
 
-  constructor(private readonly parts: HeadsParts) {}
+  constructor(private readonly dependencies: HeadPublisherDependencies) {}
 
   start(): void {
     this.#isStopped = false;
-    this.#next();
+    this.#scheduleTick();
   }
 
   stop(): void {
@@ -51,55 +51,58 @@ export class Heads {
    * Publishes the heads of newly claimed types, because the previous owner may not have published its last commits.
    * Never rejects.
    */
-  async claimed(types: readonly string[]): Promise<void> {
-    if (types.length > 0) await this.#tell(types, () => true);
+  async publishNow(types: readonly string[]): Promise<void> {
+    if (types.length > 0) await this.#publish(types, () => true);
   }
 
-  #next(): void {
-    this.#timer = this.parts.clock.after(limits.headIntervalMs, () => {
+  #scheduleTick(): void {
+    this.#timer = this.dependencies.clock.after(limits.headIntervalMs, () => {
       if (this.#isStopped) return;
-      this.#next();
-      void this.#look();
+      this.#scheduleTick();
+      void this.#tick();
     });
   }
 
-  async #look(): Promise<void> {
-    const types = this.parts.ownedTypes();
+  async #tick(): Promise<void> {
+    const types = this.dependencies.ownedTypes();
     if (this.#isReading || types.length === 0) return;
     this.#isReading = true;
-    const isRound = ++this.#ticks % roundTicks === 0;
-    await this.#tell(types, (head) => isRound || this.#isNews(head));
+    const isFullPublish = ++this.#ticks % fullPublishTicks === 0;
+    await this.#publish(types, (head) => isFullPublish || this.#needsPublishing(head));
     this.#isReading = false;
   }
 
-  async #tell(types: readonly string[], isNews: (head: Head) => boolean): Promise<void> {
+  async #publish(types: readonly string[], shouldPublish: (head: Head) => boolean): Promise<void> {
     try {
-      const newest = await this.parts.store.newest(types);
+      const newest = await this.dependencies.store.newest(types);
       if (this.#isStopped) return;
       const due = types.filter((type) => newest.get(type)?.raiseDue);
-      if (due.length > 0) this.parts.onRaiseDue(due);
+      if (due.length > 0) this.dependencies.onRaiseDue(due);
       const heads = [...newest]
         .filter(([, { raiseDue }]) => !raiseDue)
         .map(([type, { storeGeneration, revision }]) => ({ type, storeGeneration, revision }))
-        .filter(isNews);
+        .filter(shouldPublish);
       if (heads.length === 0) return;
-      this.parts.bus.publish(headsSubject, { heads } satisfies HeadsMessage);
+      this.dependencies.bus.publish(headsSubject, { heads } satisfies HeadsMessage);
       for (const head of heads) this.#remember(head);
     } catch {
       // The store or the bus is unavailable. The next tick retries.
     }
   }
 
-  #isNews(head: Head): boolean {
-    const told = this.#told.get(head.type);
-    return !told || told.times < repeatsMax || hasGrown(told, head);
+  #needsPublishing(head: Head): boolean {
+    const published = this.#published.get(head.type);
+    return !published || published.times < repeatsMax || hasAdvanced(published, head);
   }
 
   #remember(head: Head): void {
-    const told = this.#told.get(head.type);
-    this.#told.set(head.type, { ...head, times: told && !hasGrown(told, head) ? told.times + 1 : 1 });
+    const published = this.#published.get(head.type);
+    this.#published.set(head.type, {
+      ...head,
+      times: published && !hasAdvanced(published, head) ? published.times + 1 : 1,
+    });
   }
 }
 
-const hasGrown = (before: Head, now: Head): boolean =>
+const hasAdvanced = (before: Head, now: Head): boolean =>
   now.storeGeneration > before.storeGeneration || now.revision > before.revision;

@@ -74,7 +74,7 @@ class Life {
       const { revision, storeGeneration } = outcome;
       return { kind, revision, storeGeneration, key: keyOf(keys[n]!), bytes: bytes[n]! } as const;
     });
-    this.cache.fold(commits);
+    this.cache.applyCommits(commits);
   }
 
   /** Nobody has looked, and nobody is told. */

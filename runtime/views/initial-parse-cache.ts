@@ -12,12 +12,12 @@ export const ownObject: ObjectOf = (entry) => entry.object;
 /** This many parsed objects of one type take some tens of megabytes. */
 const PARSED_MAX = 8_192;
 
-export class FirstLooks {
+export class InitialParseCache {
   /** Weak references last at least until the end of the turn, and need no signal that the last view is initialized. */
   readonly #parsed = new WeakMap<ResourceCache, WeakRef<Map<CacheEntry, KubeObject>>>();
 
   /** Returns a parsing function for one pass over the cache. Do not retain it. */
-  at(cache: ResourceCache): ObjectOf {
+  parserFor(cache: ResourceCache): ObjectOf {
     const parsed = this.#parsed.get(cache)?.deref() ?? new Map<CacheEntry, KubeObject>();
     this.#parsed.set(cache, new WeakRef(parsed));
     return (entry) => {

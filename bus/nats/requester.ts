@@ -1,0 +1,232 @@
+/**
+ * The client side of request/reply. Requests are numbered and multiplexed over the process's reply subject. A subject
+ * without subscribers is detected by the NATS "no responders" status.
+ */
+import {
+  AnswerLostError,
+  type Ask,
+  type AskOptions,
+  AskTimeoutError,
+  type Gathered,
+  MessageTooLargeError,
+  NoResponderError,
+} from '../bus.js';
+import { decodeError } from '../error-record.js';
+import type { BusClock, BusTimer, BusTurn } from '../ports.js';
+import { splitIntoChunks } from './chunks.js';
+import type { Connection } from './connection.js';
+import { HomeCache } from './home-cache.js';
+import { natsLimits } from './limits.js';
+import { packMessages, TurnBatches } from './turn-batches.js';
+import { type AnswerRecord, toAskRecord, encodeAsks } from './wire.js';
+import type { WireSubjects } from './wire-subjects.js';
+
+/** A pending request. It waits for the end of the event-loop turn, is numbered and sent, and then waits for replies. */
+interface PendingRequest {
+  readonly subject: string;
+  readonly ask: Ask;
+  readonly sinceMs: number;
+  /** Receives a reply. Returns true if no more replies are expected. */
+  readonly onReply: (reply: Gathered) => boolean;
+  timer: BusTimer | undefined;
+  /** The home subject to which the request was sent, if it was not sent to the shard's subject. */
+  home: string | undefined;
+  number: number;
+  isDone: boolean;
+}
+
+export interface RequesterDependencies {
+  readonly connection: Connection;
+  readonly subjects: WireSubjects;
+  readonly clock: BusClock;
+  readonly turn: BusTurn;
+  readonly nextTransferId: () => string;
+  /** Ensures that there is a subscription to the reply pattern. */
+  readonly subscribeToReplies: (pattern: string) => void;
+}
+
+export class Requester {
+  readonly #sent = new Map<number, PendingRequest>();
+  readonly #batches: TurnBatches<PendingRequest>;
+  readonly #homes = new HomeCache();
+  #lastNumber = 0;
+  #pendingCount = 0;
+
+  constructor(private readonly dependencies: RequesterDependencies) {
+    this.#batches = new TurnBatches(dependencies.turn, natsLimits.batchMax, (subject, batch) =>
+      this.#flush(subject, batch),
+    );
+    dependencies.connection.onConnection((isConnected) => isConnected || this.#failAll('the connection to NATS ended'));
+    dependencies.connection.onPublishDenied((wire) => this.#handleDenied(wire));
+  }
+
+  /** The number of requests that are waiting for a reply. */
+  get pendingCount(): number {
+    return this.#pendingCount;
+  }
+
+  ask(subject: string, ask: Ask, { waitMs = ask.budgetMs }: AskOptions = {}): Promise<unknown> {
+    const why = this.#unavailableReason();
+    if (why) return Promise.reject(new NoResponderError(why));
+    return new Promise((resolve, reject) => {
+      const onReply = (reply: Gathered) => {
+        if (reply.kind === 'answer') resolve(reply.answer);
+        else reject(reply.error);
+        return true;
+      };
+      this.#enqueue(subject, ask, Math.min(waitMs, ask.budgetMs), onReply);
+    });
+  }
+
+  /**
+   * Calls `onAnswer` for each reply from another process. Resolves after `expect` replies, or when no more can arrive.
+   */
+  gather(subject: string, ask: Ask, expect: number, onAnswer: (reply: Gathered) => void): Promise<void> {
+    if (expect <= 0 || this.#unavailableReason()) return Promise.resolve();
+    return new Promise((resolve) => {
+      let left = expect;
+      this.#enqueue(subject, ask, ask.budgetMs, (reply) => {
+        const isEnd =
+          reply.kind === 'refusal' &&
+          (reply.error instanceof NoResponderError || reply.error instanceof AskTimeoutError);
+        if (!isEnd) onAnswer(reply);
+        const isDone = isEnd || --left === 0;
+        if (isDone) resolve();
+        return isDone;
+      });
+    });
+  }
+
+  /** Handles a batch of replies. Throws MalformedMessageError. */
+  handleReplies(records: readonly AnswerRecord[], home: unknown): void {
+    for (const [number, isRefusal, value] of records) {
+      const request = this.#sent.get(number);
+      if (!request) continue;
+      const reply: Gathered = isRefusal ? refusal(decodeError(value)) : { kind: 'answer', answer: value };
+      if (!isRedirectable(reply)) this.#homes.record(request.subject, home);
+      this.#deliver(request, reply);
+    }
+  }
+
+  /**
+   * Handles a "no responders" status. The last token of the reply subject, `<first>-<count>`, identifies the affected
+   * requests.
+   */
+  handleNoResponders(wire: string): void {
+    const token = wire.slice(wire.lastIndexOf('.') + 1);
+    const [first = 0, count = 0] = token.split('-').map(Number);
+    for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {
+      const request = this.#sent.get(number);
+      if (request) this.#deliver(request, refusal(new NoResponderError(`nobody serves ${request.subject}`)));
+    }
+  }
+
+  close(): void {
+    this.#failAll('the bus was closed');
+  }
+
+  #unavailableReason(): string | undefined {
+    if (!this.dependencies.connection.isConnected) return 'NATS is away';
+    return this.#pendingCount >= natsLimits.pendingAsksMax ? 'too many asks are under way' : undefined;
+  }
+
+  #enqueue(subject: string, ask: Ask, waitMs: number, onReply: (reply: Gathered) => boolean): void {
+    const { clock, subscribeToReplies, subjects } = this.dependencies;
+    subscribeToReplies(subjects.replyPattern(subject));
+    const sinceMs = clock.monotonic();
+    const home = this.#homes.get(subject);
+    const request: PendingRequest = {
+      subject,
+      ask,
+      sinceMs,
+      onReply,
+      timer: undefined,
+      home,
+      number: 0,
+      isDone: false,
+    };
+    request.timer = clock.after(waitMs, () => {
+      this.#homes.delete(subject);
+      this.#deliver(request, refusal(new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`)));
+    });
+    this.#pendingCount++;
+    this.#batches.add(home ?? subject, request);
+  }
+
+  #flush(destination: string, batch: readonly PendingRequest[]): void {
+    const nowMs = this.dependencies.clock.monotonic();
+    const requests = batch.filter(({ isDone }) => !isDone);
+    for (const request of requests) {
+      request.number = ++this.#lastNumber;
+      this.#sent.set(request.number, request);
+    }
+    const isHome = batch[0]?.home !== undefined;
+    const encode = (some: readonly PendingRequest[]) =>
+      encodeAsks(
+        some.map(({ number, ask, sinceMs }) => toAskRecord(number, ask, ask.budgetMs - (nowMs - sinceMs))),
+        isHome ? some.map(({ subject }) => subject) : undefined,
+      );
+    for (const { items, bytes } of packMessages(requests, this.dependencies.connection.payloadBytesMax, encode))
+      this.#send(destination, items, bytes);
+  }
+
+  #send(subject: string, requests: readonly PendingRequest[], message: Buffer): void {
+    const { connection, subjects, nextTransferId } = this.dependencies;
+    const reply = `${subjects.replyBase(subject)}.${requests[0]!.number}-${requests.length}`;
+    try {
+      const pieces = splitIntoChunks(message, connection.payloadBytesMax, nextTransferId);
+      if (pieces.length > 1 && subject.startsWith('queue.'))
+        throw new MessageTooLargeError(`${subject} is a queue, and chunks would go to several members`);
+      const isSent = pieces.every((piece) => connection.publish(subjects.toWire(subject), piece, reply));
+      if (!isSent) this.#fail(requests, new NoResponderError('NATS is away or too slow'));
+    } catch (error) {
+      this.#fail(requests, error as Error);
+    }
+  }
+
+  #deliver(request: PendingRequest, reply: Gathered): void {
+    if (request.isDone || (request.home !== undefined && isRedirectable(reply) && this.#resendToShard(request))) return;
+    if (!request.onReply(reply)) return;
+    request.isDone = true;
+    request.timer?.cancel();
+    this.#sent.delete(request.number);
+    this.#pendingCount--;
+  }
+
+  /**
+   * Resends a request to the shard's subject, which reaches the current owner, because the cached host no longer serves
+   * the shard and did not execute the request. Returns false if NATS is disconnected.
+   */
+  #resendToShard(request: PendingRequest): boolean {
+    this.#homes.delete(request.subject);
+    request.home = undefined;
+    this.#sent.delete(request.number);
+    if (!this.dependencies.connection.isConnected) return false;
+    this.#batches.add(request.subject, request);
+    return true;
+  }
+
+  #fail(requests: Iterable<PendingRequest>, error: Error): void {
+    for (const request of requests) this.#deliver(request, refusal(error));
+  }
+
+  /** Fails all sent requests with AnswerLostError. They may have been executed, so callers retry with the same id. */
+  #failAll(why: string): void {
+    this.#fail([...this.#sent.values()], new AnswerLostError(why));
+  }
+
+  #handleDenied(wire: string): void {
+    const subject = this.dependencies.subjects.fromWire(wire);
+    const refused = [...this.#sent.values()].filter(({ home, subject: own }) => (home ?? own) === subject);
+    this.#fail(refused, new NoResponderError(`NATS lets this process say nothing on ${wire}`));
+  }
+}
+
+/** Whether the receiver did not execute the request, so that it can be sent elsewhere. */
+function isRedirectable(reply: Gathered): boolean {
+  return (
+    reply.kind === 'refusal' && reply.error instanceof NoResponderError && !(reply.error instanceof AnswerLostError)
+  );
+}
+
+const refusal = (error: Error): Gathered => ({ kind: 'refusal', error });
