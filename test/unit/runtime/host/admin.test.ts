@@ -47,7 +47,7 @@ async function aHost() {
       mayAct: () => true,
       isLeaving: false,
       leasesLost: 0,
-      ranked: () => ['h2', 'h1'],
+      eligibleHosts: () => ['h2', 'h1'],
     },
     resources: {
       pending: 2,
