@@ -63,6 +63,11 @@ export class NodePolicyFeed {
     if (changes.size > 0) for (const page of pagesOf(changes)) this.#send(page);
   }
 
+  /** The cluster has its first policy. Until their rules follow, the node starts no new pods. */
+  announce(): void {
+    if (this.#position.current === NOTHING) this.tell({ pods: new Map(), policies: new Map(), sets: new Map() });
+  }
+
   /** There are no policies any more. */
   clear(): void {
     if (this.#position.current === NOTHING) return;

@@ -85,6 +85,8 @@ export class PolicyFeeds {
       for (const feed of this.#nodes.values()) feed.clear();
       return;
     }
+    // Reading all pods of a large cluster takes longer than starting a pod that was created with the policy.
+    if (!this.#cluster) for (const feed of this.#nodes.values()) feed.announce();
     this.#cluster ??= await (await import('./cluster-policies.js')).ClusterPolicies.open(this.parts.views, this.#wake);
     this.#tell(this.#cluster);
   }

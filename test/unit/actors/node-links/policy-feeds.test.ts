@@ -52,6 +52,15 @@ test('without policies agents are told nothing, whatever pods do', async (t) => 
   t.deepEqual(stage.seen(), []);
 });
 
+test('a node hears that there is a first policy before its rules are computed', async (t) => {
+  const stage = await startPolicyStage();
+  stage.seen();
+  await stage.createPod('web', 'node-a');
+  await stage.apply('one', { podSelector: {} });
+  await stage.until(() => stage.heard.items.size === 3);
+  t.deepEqual(stage.seen(), ['on', `pod ${stage.pod('web')!.metadata.uid},in/default/one`]);
+});
+
 test('of two policies that are deleted at once none is left', async (t) => {
   const stage = await startPolicyStage();
   await stage.createPod('web', 'node-a');

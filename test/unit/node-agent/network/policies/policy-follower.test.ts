@@ -201,6 +201,17 @@ test('rules are not replaced before the pods that already run are known', async 
   t.deepEqual([told(), saved], [['load 2 for 10.200.0.2'], [withPolicies]]);
 });
 
+test('the announcement of a first policy holds up new pods, and leaves running ones alone', async (t) => {
+  const { follower, snapshot, change, fallbacks } = startFollower();
+  snapshot();
+  follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
+  await settle();
+  change(any);
+  const state = stateOf(follower.untilGuarded('uid-2'));
+  await settle();
+  t.deepEqual([state(), fallbacks()], ['waits', [{}]]);
+});
+
 test('a pod that still runs after its deletion stays isolated in the directions that were restricted', async (t) => {
   const { follower, snapshot, fallbacks } = startFollower();
   follower.hold('sandbox-1', ['10.200.0.2'], 'uid-1');
