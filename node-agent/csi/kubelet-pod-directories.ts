@@ -7,7 +7,7 @@ import { mkdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import { bindSubPath } from '../volumes/bind-sub-path.js';
-import { makePrivate, unmountBelow } from '../volumes/mounts.js';
+import { makeOwnPeerGroup, unmountBelow } from '../volumes/mounts.js';
 import { namesIn, OF_CSI } from './mount-records.js';
 
 const MARKER = '.troupe';
@@ -29,7 +29,7 @@ export async function publishVolume(source: string, target: string): Promise<voi
     await removeIfEmpty(target); // It would be backed up as an empty volume.
     throw error;
   }
-  await makePrivate(target); // Otherwise unmounting below it would also unmount below the source.
+  await makeOwnPeerGroup(target); // Otherwise unmounting below it would also unmount below the source.
 }
 
 /** Leaves the directories of other clusters, and what CSI drivers have mounted. Throws if something stays mounted. */

@@ -63,9 +63,13 @@ export async function mountBind(source: string, path: string): Promise<void> {
   await run('mount', ['--no-canonicalize', '--bind', source, path]);
 }
 
-/** Mounts and unmounts below it no longer propagate from or to its source. */
-export async function makePrivate(path: string): Promise<void> {
+/**
+ * Mounts and unmounts below a bind mount no longer propagate from or to its source. It is shared, because Docker
+ * refuses `HostToContainer` propagation for a private mount.
+ */
+export async function makeOwnPeerGroup(path: string): Promise<void> {
   await run('mount', ['--make-private', path]);
+  await run('mount', ['--make-shared', path]);
 }
 
 /** Takes also what is still in use, or on a server that is away: it goes when its last user does. */

@@ -6,12 +6,13 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { SystemClock } from '../../runtime/process/clock.js';
+import { aPod } from '../harness/a-workload.js';
 import { DRIVER } from '../harness/csi/folder-driver.js';
 import { TestDevicePlugin } from '../harness/device-plugin.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
-import { startTroupe } from '../harness/troupe-process.js';
+import { runTroupe, startTroupe } from '../harness/troupe-process.js';
 
 const isRoot = process.getuid?.() === 0;
 const why = (await whyNot({ runtime: 'docker' })) ?? (isRoot ? undefined : 'storage drivers need a node that is root');
@@ -168,3 +169,71 @@ check('devices of a plug-in show on the node, and a container has as many as it 
   t.regex(logs, /^(a,b|b,a)$/m);
   t.regex(logs, /No space left on device$/m); // It is /dev/full.
 });
+
+const sleeper = { image: TEST_IMAGE, command: ['sleep', '10000'] };
+
+/** Has a scratch volume, a claim of the default class, and a token that only its owner may read. */
+const application = [
+  {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+  },
+  aPod('app', {
+    ...sleeper,
+    container: { volumeMounts: ['scratch', 'data', 'login'].map((name) => ({ name, mountPath: `/${name}` })) },
+    pod: {
+      securityContext: { runAsUser: 1_000 },
+      volumes: [
+        { name: 'scratch', emptyDir: {} },
+        { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
+        { name: 'login', projected: { defaultMode: 0o400, sources: [{ serviceAccountToken: { path: 'token' } }] } },
+      ],
+    },
+  }),
+];
+
+/** Velero's node agent mounts the directory of all pods in this way, and its data mover a single volume. */
+const mounting = (name: string, below: string) =>
+  aPod(name, {
+    ...sleeper,
+    container: { volumeMounts: [{ name: 'pods', mountPath: '/host_pods', mountPropagation: 'HostToContainer' }] },
+    pod: { volumes: [{ name: 'pods', hostPath: { path: `${KUBELET}/pods${below}` } }] },
+  });
+
+check(
+  `a backup agent reads and restores volumes where the kubelet keeps them, and a pod reads its token${why ? ` (skipped: ${why})` : ''}`,
+  async (t) => {
+    const troupe = await startTroupe(t, { runtime: 'docker' });
+    const k = troupe.kubectl;
+    const start = async (...objects: readonly object[]) => {
+      await k.apply(...objects);
+      await k.ok('wait --for=condition=Ready pod --all --timeout=60s');
+    };
+    const inBackup = (script: string) => k.ok(['exec', 'backup', '--', 'sh', '-c', script]);
+    const directoryOfApp = async () => `/host_pods/${(await k.get('pod app')).metadata.uid}`;
+    await start(...application);
+    t.regex(await k.ok('exec app -- cat /login/token'), /^ey/);
+    await k.ok('exec app -- touch /scratch/marker /data/marker');
+    await start(mounting('backup', ''));
+    const { volumeName } = (await k.get('pvc data')).spec;
+    const first = await directoryOfApp();
+    t.is(
+      await inBackup(`cd ${first}/volumes; ls */*/marker`),
+      `kubernetes.io~empty-dir/scratch/marker\nkubernetes.io~local-volume/${volumeName}/marker\n`,
+    );
+    await troupe.crash();
+    await k.ok('delete pod app --timeout=60s');
+    await inBackup(`test ! -e ${first}`);
+    await start(...application);
+    const found = (await inBackup(`ls -d ${await directoryOfApp()}/volumes/*/${volumeName}`)).trim();
+    await start(mounting('mover', found.slice('/host_pods'.length)));
+    await k.ok('exec mover -- touch /host_pods/restored');
+    t.is(await k.ok('exec app -- ls /data'), 'marker\nrestored\n');
+    await runTroupe(['down', '--data', troupe.dataFolder]);
+    t.false(readFileSync('/proc/self/mountinfo', 'utf8').includes(volumeName));
+    const claimed = path.join(troupe.dataFolder, 'claimed-volumes', `default_data_${volumeName}`);
+    t.deepEqual(readdirSync(claimed), ['marker', 'restored']);
+  },
+);
