@@ -10,9 +10,10 @@ import { ask, sees, simulated, type Story, write } from './story.js';
 export const wrongClock: Story = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   const works = async (pod: string) => {
+    // This succeeds only after the restart that follows a renewal.
+    await eventually(() => okIn(m1, 'certs'));
     await sees(m1, ['m1 control', 'm2 pods']);
     await runsPod(m1, 'm2-1', pod);
-    await eventually(() => okIn(m1, 'certs'));
     await okIn(m1, 'backup', '/var/lib/cluster.backup');
   };
   setAhead(3 / 24);
