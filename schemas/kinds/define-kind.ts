@@ -34,12 +34,16 @@ type Filled =
   | 'selectableFields'
   | 'applyDefaults';
 
-export type KindDraft = Omit<KindDefinition, Filled> & Partial<Pick<KindDefinition, Filled>>;
+export type KindDraft<T = KubeObject> = Omit<KindDefinition<T>, Filled> & Partial<Pick<KindDefinition<T>, Filled>>;
 
 const nothing = () => {};
 
-export function defineKind(draft: KindDraft): KindDefinition {
-  return {
+/**
+ * Checks the rules against the kind's type `T`, and returns a definition for code that handles every kind. That code
+ * must call the rules only with objects that were decoded by the kind's schema.
+ */
+export function defineKind<T extends object = never>(draft: KindDraft<NoInfer<T>>): KindDefinition<object> {
+  const definition: KindDefinition<T> = {
     type: draft.group ? `${draft.plural}.${draft.group}` : draft.plural,
     listKind: `${draft.kind}List`,
     singular: draft.kind.toLowerCase(),
@@ -56,6 +60,7 @@ export function defineKind(draft: KindDraft): KindDefinition {
     applyDefaults: nothing,
     ...draft,
   };
+  return definition as KindDefinition<object>;
 }
 
 /** For `prepareForStatusUpdate` of kinds whose /status takes nothing but the status. */

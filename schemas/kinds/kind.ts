@@ -46,16 +46,16 @@ export interface RuleContext {
 }
 
 /** Rules of a subresource that writes a part of the object. `context` is always given where objects are written. */
-export interface TargetRules {
+export interface TargetRules<T = KubeObject> {
   /** In place on `next`: keep everything but that part. */
-  prepare(next: any, previous: any, context?: RuleContext): void;
-  validate(next: any, previous: any): FieldError[];
+  prepare(next: T, previous: T, context?: RuleContext): void;
+  validate(next: T, previous: T): FieldError[];
 }
 
 /** How a further version of a kind differs from the one that is stored. Pure; what one version can't say, the other keeps in an annotation or loses, as Kubernetes does. */
 export interface Conversion {
-  toStored(object: any): KubeObject;
-  fromStored(object: any): KubeObject;
+  toStored(object: KubeObject): KubeObject;
+  fromStored(object: KubeObject): KubeObject;
 }
 
 /** What a custom type says of its objects, in place of the type table. */
@@ -67,7 +67,8 @@ export interface CustomStructure {
   readonly openApi: Readonly<Record<string, unknown>>;
 }
 
-export interface KindDefinition {
+/** `T` is the type of the objects that the rules take. Code that handles every kind uses the default. */
+export interface KindDefinition<T = KubeObject> {
   /** `<plural>` in the core group, `<plural>.<group>` elsewhere: the actor type, the store's type, the bus's token. */
   readonly type: string;
   readonly group: string;
@@ -100,43 +101,43 @@ export interface KindDefinition {
   /** A delete that doesn't say what becomes of the dependents leaves them: of the oldest kinds with pods of their own. */
   readonly orphansByDefault?: boolean;
   /** Seconds between a delete and the end of a bound object; undefined for all kinds but pods. */
-  graceSecondsOf?(object: KubeObject): number | undefined;
+  graceSecondsOf?(object: T): number | undefined;
 
   /** The object as its deletion begins, with what holds it until others are done; `now` as on the wire. */
   beginDeletion?(object: KubeObject, now: string): KubeObject;
 
   /** Fields usable in a field selector besides metadata.name and metadata.namespace. Values are strings ('' when absent). */
-  readonly selectableFields: Readonly<Record<string, (object: any) => string>>;
+  readonly selectableFields: Readonly<Record<string, (object: T) => string>>;
 
   /** Sets Kubernetes' defaults in place. Idempotent. Called for creates and updates, before validation. */
-  applyDefaults(object: any): void;
+  applyDefaults(object: T): void;
   /** Called once for a create, in place: drop what clients may not set (status), set initial phase and the like. */
-  prepareForCreate?(object: any, context: RuleContext): void;
+  prepareForCreate?(object: T, context: RuleContext): void;
   /** Called for an update of the main resource, in place on `next`: keep what only /status may change. */
-  prepareForUpdate?(next: any, previous: any, context?: RuleContext): void;
+  prepareForUpdate?(next: T, previous: T, context?: RuleContext): void;
   /** Called for an update through /status, in place on `next`: keep everything but status (and labels, annotations where Kubernetes does). */
-  prepareForStatusUpdate?(next: any, previous: any, context?: RuleContext): void;
+  prepareForStatusUpdate?(next: T, previous: T, context?: RuleContext): void;
   /** All violations, in Kubernetes' order and words. Structure and types have been checked before. */
-  validate(object: any): FieldError[];
+  validate(object: T): FieldError[];
   /** Rules of a creation only; `validate` is called as well. */
-  validateCreate?(object: any): FieldError[];
+  validateCreate?(object: T): FieldError[];
   /** Rules about the change, but for those about metadata; `validate(next)` is called as well. */
-  validateUpdate?(next: any, previous: any): FieldError[];
-  validateStatusUpdate?(next: any, previous: any): FieldError[];
+  validateUpdate?(next: T, previous: T): FieldError[];
+  validateStatusUpdate?(next: T, previous: T): FieldError[];
   /** By subresource (pods: ephemeralcontainers, resize; '' is the object itself): in place of prepareForUpdate, validateUpdate and `validate(next)`. */
-  readonly targetRules?: Readonly<Record<string, TargetRules>>;
+  readonly targetRules?: Readonly<Record<string, TargetRules<T>>>;
   /**
    * Whether the write takes something from the cluster's stock or gives it back (a Service's addresses and node ports), so that its originator must have settled it:
    * see `Allocation`. `previous` is absent for a create. Asked after the defaults and before validation.
    */
-  needsAllocation?(next: any, previous: any): boolean;
+  needsAllocation?(next: T, previous: T | undefined): boolean;
   /** Warnings for a create, or for an update of `previous` (deprecated fields and the like). */
-  warningsOf?(object: any, previous?: any): string[];
+  warningsOf?(object: T, previous?: T): string[];
   /** The same for an update through /status. */
-  statusWarningsOf?(object: any): string[];
+  statusWarningsOf?(object: T): string[];
 
   /** Columns after Kubernetes' own printers; the first is Name, but for Events. */
   readonly columns: readonly Column[];
   /** Cells in the order of `columns`. `nowMs` is for ages. */
-  cells(object: any, nowMs: number): Cell[];
+  cells(object: T, nowMs: number): Cell[];
 }

@@ -2,10 +2,10 @@
 
 /** The object itself is written without its status, and the status without the spec. */
 export const STATUS_APART = {
-  prepareForUpdate: (next: any, previous: any): void => {
+  prepareForUpdate: <T extends { status?: unknown }>(next: T, previous: T): void => {
     next.status = previous.status;
   },
-  prepareForStatusUpdate: (next: any, previous: any): void => {
+  prepareForStatusUpdate: <T extends { spec?: unknown }>(next: T, previous: T): void => {
     next.spec = previous.spec;
   },
 };

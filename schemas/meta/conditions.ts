@@ -1,7 +1,7 @@
 /** The conditions of a status: reading one, and setting one without moving its transition time for nothing. */
 import { deepEqual } from './deep-equal.js';
 
-export function conditionOf<C extends { type: string }>(
+export function conditionOf<C extends { type?: string }>(
   conditions: readonly C[] | undefined,
   type: string,
 ): C | undefined {

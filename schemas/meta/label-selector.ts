@@ -21,6 +21,12 @@ export interface LabelSelector {
   matchExpressions?: readonly { key: string; operator: string; values?: readonly string[] }[];
 }
 
+/** A LabelSelector that has not been validated. */
+export interface SelectorInput {
+  matchLabels?: Labels;
+  matchExpressions?: readonly { key?: string; operator?: string; values?: readonly string[] }[];
+}
+
 const NO_LABELS: Labels = Object.freeze({});
 const everything: LabelPredicate = () => true;
 const nothing: LabelPredicate = () => false;
@@ -211,19 +217,19 @@ export function compileLabelSelector(text: string): LabelPredicate {
 const OPERATORS: Record<string, Operator> = { In: 'in', NotIn: 'notin', Exists: 'exists', DoesNotExist: '!' };
 
 /** Requirements of a LabelSelector object, without checking it (see `validateLabelSelector`). */
-function requirementsOf(selector: LabelSelector): Requirement[] {
+function requirementsOf(selector: SelectorInput): Requirement[] {
   const labels = Object.entries(selector.matchLabels ?? {});
   const equalities = labels.map(([key, value]): Requirement => ({ key, operator: 'in', values: [value] }));
-  const expressions = (selector.matchExpressions ?? []).map(({ key, operator, values = [] }): Requirement => {
+  const expressions = (selector.matchExpressions ?? []).map(({ key = '', operator = '', values = [] }): Requirement => {
     return { key, operator: OPERATORS[operator] ?? 'in', values };
   });
   return [...equalities, ...expressions].sort((a, b) => (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
 }
 
-const compiled = new WeakMap<LabelSelector, LabelPredicate>();
+const compiled = new WeakMap<SelectorInput, LabelPredicate>();
 
 /** A predicate for a LabelSelector object: absent selects nothing, empty everything. Remembered per object, which must not change. */
-export function compileSelector(selector: LabelSelector | undefined | null): LabelPredicate {
+export function compileSelector(selector: SelectorInput | undefined | null): LabelPredicate {
   if (!selector) return nothing;
   let predicate = compiled.get(selector);
   if (!predicate) {
@@ -233,7 +239,7 @@ export function compileSelector(selector: LabelSelector | undefined | null): Lab
   return predicate;
 }
 
-export function matchesSelector(selector: LabelSelector | undefined | null, labels: Labels | undefined): boolean {
+export function matchesSelector(selector: SelectorInput | undefined | null, labels: Labels | undefined): boolean {
   return compileSelector(selector)(labels);
 }
 
@@ -260,7 +266,7 @@ function requirementText({ key, operator, values }: Requirement, exact: boolean)
 }
 
 /** The text form of a LabelSelector object, as in `status.selector` of a Scale. '' for an empty one. */
-export function selectorText(selector: LabelSelector | undefined | null): string {
+export function selectorText(selector: SelectorInput | undefined | null): string {
   if (!selector) return '';
   const keys = Object.keys(selector.matchLabels ?? {}).sort();
   const equalities = keys.map((key) => ({ key, text: `${key}=${selector.matchLabels?.[key]}` }));
@@ -274,7 +280,7 @@ export function selectorText(selector: LabelSelector | undefined | null): string
 }
 
 /** A LabelSelector as a printer column shows it. */
-export function formatLabelSelector(selector: LabelSelector | undefined | null): string {
+export function formatLabelSelector(selector: SelectorInput | undefined | null): string {
   return selectorText(selector) || '<none>';
 }
 
@@ -293,7 +299,7 @@ export function validateLabels(errors: FieldError[], labels: Labels | undefined,
 }
 
 /** Kubernetes' rules for a LabelSelector object in a spec. */
-export function validateLabelSelector(selector: LabelSelector | undefined | null, path: string): FieldError[] {
+export function validateLabelSelector(selector: SelectorInput | undefined | null, path: string): FieldError[] {
   const errors: FieldError[] = [];
   if (!selector) return errors;
   validateLabels(errors, selector.matchLabels, `${path}.matchLabels`);

@@ -2,6 +2,7 @@
 import type {
   IResourceAttributes,
   ISelfSubjectAccessReviewSpec,
+  ISelfSubjectRulesReviewSpec,
   ISubjectAccessReviewSpec,
 } from 'kubernetes-models/authorization.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
@@ -97,7 +98,7 @@ const shared = {
   cells: () => [''],
 };
 
-export const localSubjectAccessReview = defineKind({
+export const localSubjectAccessReview = defineKind<Review<ISubjectAccessReviewSpec>>({
   ...shared,
   kind: 'LocalSubjectAccessReview',
   plural: 'localsubjectaccessreviews',
@@ -106,7 +107,7 @@ export const localSubjectAccessReview = defineKind({
   validate: validateLocal,
 });
 
-export const selfSubjectAccessReview = defineKind({
+export const selfSubjectAccessReview = defineKind<Review<ISelfSubjectAccessReviewSpec>>({
   ...shared,
   kind: 'SelfSubjectAccessReview',
   plural: 'selfsubjectaccessreviews',
@@ -114,7 +115,7 @@ export const selfSubjectAccessReview = defineKind({
   validate: validateSelf,
 });
 
-export const selfSubjectRulesReview = defineKind({
+export const selfSubjectRulesReview = defineKind<Review<ISelfSubjectRulesReviewSpec>>({
   ...shared,
   kind: 'SelfSubjectRulesReview',
   plural: 'selfsubjectrulesreviews',
@@ -122,7 +123,7 @@ export const selfSubjectRulesReview = defineKind({
   validate: () => [],
 });
 
-export const subjectAccessReview = defineKind({
+export const subjectAccessReview = defineKind<Review<ISubjectAccessReviewSpec>>({
   ...shared,
   kind: 'SubjectAccessReview',
   plural: 'subjectaccessreviews',

@@ -172,7 +172,7 @@ function conditionCell(request: Request): string {
   return words.join(',');
 }
 
-export const certificateSigningRequest = defineKind({
+export const certificateSigningRequest = defineKind<Request>({
   group: 'certificates.k8s.io',
   version: 'v1',
   kind: 'CertificateSigningRequest',

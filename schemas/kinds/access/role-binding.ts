@@ -95,14 +95,14 @@ const of = (namespaced: boolean) =>
     ],
   }) as const;
 
-export const roleBinding = defineKind({
+export const roleBinding = defineKind<RoleBinding>({
   ...of(true),
   kind: 'RoleBinding',
   plural: 'rolebindings',
   schema: 'io.k8s.api.rbac.v1.RoleBinding',
 });
 
-export const clusterRoleBinding = defineKind({
+export const clusterRoleBinding = defineKind<RoleBinding>({
   ...of(false),
   kind: 'ClusterRoleBinding',
   plural: 'clusterrolebindings',

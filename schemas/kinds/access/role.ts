@@ -69,14 +69,14 @@ const of = (namespaced: boolean) =>
     cells: ({ metadata }: ClusterRole) => [metadata.name, metadata.creationTimestamp],
   }) as const;
 
-export const role = defineKind({
+export const role = defineKind<ClusterRole>({
   ...of(true),
   kind: 'Role',
   plural: 'roles',
   schema: 'io.k8s.api.rbac.v1.Role',
 });
 
-export const clusterRole = defineKind({
+export const clusterRole = defineKind<ClusterRole>({
   ...of(false),
   kind: 'ClusterRole',
   plural: 'clusterroles',

@@ -1,7 +1,9 @@
 /** authentication.k8s.io/v1 SelfSubjectReview: answers callers with their own name and groups. Never stored. */
+import type { ISelfSubjectReview } from 'kubernetes-models/authentication.k8s.io/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 
-export const selfSubjectReview = defineKind({
+export const selfSubjectReview = defineKind<InputObject<ISelfSubjectReview>>({
   group: 'authentication.k8s.io',
   version: 'v1',
   kind: 'SelfSubjectReview',

@@ -1,7 +1,9 @@
 /** authentication.k8s.io/v1 TokenReview: other servers ask with it whose token they were given. Never stored. */
+import type { ITokenReview } from 'kubernetes-models/authentication.k8s.io/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 
-export const tokenReview = defineKind({
+export const tokenReview = defineKind<InputObject<ITokenReview>>({
   group: 'authentication.k8s.io',
   version: 'v1',
   kind: 'TokenReview',

@@ -79,7 +79,7 @@ const shared = {
   ],
 };
 
-export const validatingAdmissionPolicyBinding = defineKind({
+export const validatingAdmissionPolicyBinding = defineKind<Binding>({
   ...shared,
   kind: 'ValidatingAdmissionPolicyBinding',
   plural: 'validatingadmissionpolicybindings',
@@ -91,7 +91,7 @@ export const validatingAdmissionPolicyBinding = defineKind({
   },
 });
 
-export const mutatingAdmissionPolicyBinding = defineKind({
+export const mutatingAdmissionPolicyBinding = defineKind<Binding>({
   ...shared,
   kind: 'MutatingAdmissionPolicyBinding',
   plural: 'mutatingadmissionpolicybindings',

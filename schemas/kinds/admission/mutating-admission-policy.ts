@@ -59,7 +59,7 @@ function validate({ metadata, spec = {} }: Policy): FieldError[] {
   return errors;
 }
 
-export const mutatingAdmissionPolicy = defineKind({
+export const mutatingAdmissionPolicy = defineKind<Policy>({
   ...policyBasics,
   kind: 'MutatingAdmissionPolicy',
   plural: 'mutatingadmissionpolicies',

@@ -115,7 +115,7 @@ function validateStatusUpdate({ status = {} }: Policy): FieldError[] {
   return errors;
 }
 
-export const validatingAdmissionPolicy = defineKind({
+export const validatingAdmissionPolicy = defineKind<Policy>({
   ...policyBasics,
   kind: 'ValidatingAdmissionPolicy',
   plural: 'validatingadmissionpolicies',

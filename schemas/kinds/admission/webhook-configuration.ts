@@ -117,7 +117,7 @@ const shared = {
   ],
 };
 
-export const validatingWebhookConfiguration = defineKind({
+export const validatingWebhookConfiguration = defineKind<Configuration>({
   ...shared,
   kind: 'ValidatingWebhookConfiguration',
   plural: 'validatingwebhookconfigurations',
@@ -127,7 +127,7 @@ export const validatingWebhookConfiguration = defineKind({
   },
 });
 
-export const mutatingWebhookConfiguration = defineKind({
+export const mutatingWebhookConfiguration = defineKind<Configuration>({
   ...shared,
   kind: 'MutatingWebhookConfiguration',
   plural: 'mutatingwebhookconfigurations',

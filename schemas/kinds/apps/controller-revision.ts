@@ -1,4 +1,5 @@
 /** ControllerRevisions (apps/v1): what the pods of a StatefulSet or DaemonSet were made from, once and now. */
+import type { IControllerRevision } from 'kubernetes-models/apps/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, required } from '../../meta/field-errors.js';
@@ -6,17 +7,20 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { controllerOf, type KubeObject } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 import { NOT_NEGATIVE } from '../pod/pod-field-rules.js';
+
+type ControllerRevisionInput = InputObject<IControllerRevision>;
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
-function validate({ metadata, revision }: any): FieldError[] {
+function validate({ metadata, revision }: ControllerRevisionInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
-  if (revision < 0) errors.push(invalid('revision', revision, NOT_NEGATIVE));
+  if (revision !== undefined && revision < 0) errors.push(invalid('revision', revision, NOT_NEGATIVE));
   return errors;
 }
 
-function validateCreate({ data }: any): FieldError[] {
+function validateCreate({ data }: ControllerRevisionInput): FieldError[] {
   if (data === undefined || data === null) return [required('data', 'data is mandatory')];
   if (typeof data === 'object' && !Array.isArray(data)) return [];
   return [required('data', 'data must be a valid JSON object')];
@@ -30,7 +34,7 @@ function ownerText(object: KubeObject): string {
   return `${`${owner.kind}${version ? `.${group}` : ''}`.toLowerCase()}/${owner.name}`;
 }
 
-export const controllerRevision = defineKind({
+export const controllerRevision = defineKind<ControllerRevisionInput>({
   group: 'apps',
   version: 'v1',
   kind: 'ControllerRevision',

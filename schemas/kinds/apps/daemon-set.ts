@@ -1,4 +1,5 @@
 /** DaemonSets (apps/v1). */
+import type { IDaemonSet, IDaemonSetUpdateStrategy, IRollingUpdateDaemonSet } from 'kubernetes-models/apps/v1';
 import type { FieldError } from '../../errors.js';
 import { parseInteger } from '../../go/numbers.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -7,6 +8,7 @@ import { formatLabels, validateLabelSelector } from '../../meta/label-selector.j
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
@@ -24,12 +26,14 @@ import {
   templateWarnings,
 } from './workload-template.js';
 
+type DaemonSetInput = DefaultedObject<IDaemonSet>;
+
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const STRATEGY = SPEC.child('updateStrategy');
 /** Counts the changes of the template; once a field of the spec. */
 const TEMPLATE_GENERATION = 'deprecated.daemonset.template.generation';
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IDaemonSet>): void {
   const spec = (object.spec ??= {});
   const strategy = (spec.updateStrategy ??= {});
   strategy.type ||= 'RollingUpdate';
@@ -43,14 +47,17 @@ function applyDefaults(object: any): void {
   defaultPodTemplate(spec.template);
 }
 
-const templateGenerationOf = ({ metadata }: any): number =>
+const templateGenerationOf = ({ metadata }: DaemonSetInput): number =>
   Number(parseInteger(metadata.annotations?.[TEMPLATE_GENERATION] ?? '') ?? 0);
 
-function setTemplateGeneration({ metadata }: any, generation: number): void {
+function setTemplateGeneration({ metadata }: DaemonSetInput, generation: number): void {
   metadata.annotations = { ...metadata.annotations, [TEMPLATE_GENERATION]: String(generation) };
 }
 
-function checkRollingUpdate(errors: Errors, { maxUnavailable = 0, maxSurge = 0 }: any): void {
+function checkRollingUpdate(
+  errors: Errors,
+  { maxUnavailable = 0, maxSurge = 0 }: Input<IRollingUpdateDaemonSet>,
+): void {
   const path = STRATEGY.child('rollingUpdate');
   const [unavailable, surge] = [path.child('maxUnavailable'), path.child('maxSurge')];
   checkIntOrPercent(errors, unavailable, maxUnavailable);
@@ -65,7 +72,7 @@ function checkRollingUpdate(errors: Errors, { maxUnavailable = 0, maxSurge = 0 }
   }
 }
 
-function checkStrategy(errors: Errors, strategy: any): void {
+function checkStrategy(errors: Errors, strategy: Input<IDaemonSetUpdateStrategy>): void {
   if (strategy.type === 'OnDelete') return;
   if (strategy.type !== 'RollingUpdate') {
     errors.push(notSupported(STRATEGY, strategy, ['RollingUpdate', 'OnDelete']));
@@ -73,20 +80,20 @@ function checkStrategy(errors: Errors, strategy: any): void {
   else checkRollingUpdate(errors, strategy.rollingUpdate);
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: DaemonSetInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const found = validateLabelSelector(spec.selector, 'spec.selector');
   errors.push(...found);
   if (found.length === 0) checkSelected(errors, spec);
   checkNotEmpty(errors, spec.selector, 'daemonset');
-  checkLastingTemplate(errors, TEMPLATE, spec.template, 'DaemonSet');
+  checkLastingTemplate(errors, TEMPLATE, spec.template ?? {}, 'DaemonSet');
   checkNotNegative(errors, SPEC, 'minReadySeconds', spec.minReadySeconds);
-  checkStrategy(errors, spec.updateStrategy);
+  checkStrategy(errors, spec.updateStrategy ?? {});
   checkNotNegative(errors, SPEC, 'revisionHistoryLimit', spec.revisionHistoryLimit);
   return errors;
 }
 
-const ALWAYS_SHOWN = ['currentNumberScheduled', 'numberMisscheduled', 'desiredNumberScheduled', 'numberReady'];
+const ALWAYS_SHOWN = ['currentNumberScheduled', 'numberMisscheduled', 'desiredNumberScheduled', 'numberReady'] as const;
 const COUNTS = [
   ...ALWAYS_SHOWN,
   'observedGeneration',
@@ -94,9 +101,9 @@ const COUNTS = [
   'numberAvailable',
   'numberUnavailable',
   'collisionCount',
-];
+] as const;
 
-export const daemonSet = defineKind({
+export const daemonSet = defineKind<DaemonSetInput>({
   group: 'apps',
   version: 'v1',
   kind: 'DaemonSet',

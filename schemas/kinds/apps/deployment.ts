@@ -1,10 +1,12 @@
 /** Deployments (apps/v1). */
+import type { IDeployment, IDeploymentStrategy, IRollingUpdateDeployment } from 'kubernetes-models/apps/v1';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
@@ -21,10 +23,12 @@ import {
   templateWarnings,
 } from './workload-template.js';
 
+type DeploymentInput = DefaultedObject<IDeployment>;
+
 const STRATEGY = SPEC.child('strategy');
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
-function applyDefaults(deployment: any): void {
+function applyDefaults(deployment: InputObject<IDeployment>): void {
   deployment.spec ??= {};
   const { spec } = deployment;
   spec.replicas ??= 1;
@@ -41,7 +45,10 @@ function applyDefaults(deployment: any): void {
   defaultPodTemplate(spec.template);
 }
 
-function checkRollingUpdate(errors: Errors, { maxUnavailable = 0, maxSurge = 0 }: any): void {
+function checkRollingUpdate(
+  errors: Errors,
+  { maxUnavailable = 0, maxSurge = 0 }: Input<IRollingUpdateDeployment>,
+): void {
   const path = STRATEGY.child('rollingUpdate');
   const unavailable = path.child('maxUnavailable');
   checkIntOrPercent(errors, unavailable, maxUnavailable);
@@ -52,7 +59,7 @@ function checkRollingUpdate(errors: Errors, { maxUnavailable = 0, maxSurge = 0 }
   checkNotAboveAll(errors, unavailable, maxUnavailable);
 }
 
-function checkStrategy(errors: Errors, { type, rollingUpdate }: any): void {
+function checkStrategy(errors: Errors, { type, rollingUpdate }: Input<IDeploymentStrategy>): void {
   if (type === 'Recreate') {
     if (!rollingUpdate) return;
     const why = "may not be specified when strategy `type` is 'Recreate'";
@@ -66,7 +73,7 @@ function checkStrategy(errors: Errors, { type, rollingUpdate }: any): void {
   }
 }
 
-function validate(deployment: any): FieldError[] {
+function validate(deployment: DeploymentInput): FieldError[] {
   const errors = validateObjectMeta(deployment.metadata, RULES);
   const spec = deployment.spec ?? {};
   checkNotNegative(errors, SPEC, 'replicas', spec.replicas);
@@ -75,7 +82,7 @@ function validate(deployment: any): FieldError[] {
   checkNotNegative(errors, SPEC, 'minReadySeconds', spec.minReadySeconds);
   checkNotNegative(errors, SPEC, 'revisionHistoryLimit', spec.revisionHistoryLimit);
   checkNotNegative(errors, SPEC, 'progressDeadlineSeconds', spec.progressDeadlineSeconds);
-  if (spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)) {
+  if (spec.progressDeadlineSeconds !== undefined && spec.progressDeadlineSeconds <= (spec.minReadySeconds ?? 0)) {
     const why = 'must be greater than minReadySeconds';
     errors.push(invalid(SPEC.child('progressDeadlineSeconds'), spec.progressDeadlineSeconds, why));
   }
@@ -91,17 +98,17 @@ const COUNTS = [
   'unavailableReplicas',
   'terminatingReplicas',
   'collisionCount',
-];
+] as const;
 
-const PARTS = ['updatedReplicas', 'readyReplicas', 'availableReplicas'];
+const PARTS = ['updatedReplicas', 'readyReplicas', 'availableReplicas'] as const;
 
-function validateStatusUpdate({ status = {} }: any, previous: any): FieldError[] {
+function validateStatusUpdate({ status = {} }: DeploymentInput, previous: DeploymentInput): FieldError[] {
   const errors = checkReplicaStatus(status, COUNTS, PARTS);
   checkCollisionCount(errors, status, previous);
   return errors;
 }
 
-export const deployment = defineKind({
+export const deployment = defineKind<DeploymentInput>({
   group: 'apps',
   version: 'v1',
   kind: 'Deployment',

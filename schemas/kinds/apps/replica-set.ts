@@ -1,9 +1,11 @@
 /** ReplicaSets (apps/v1). */
+import type { IReplicaSet } from 'kubernetes-models/apps/v1';
 import type { FieldError } from '../../errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { DefaultedObject } from '../input.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
@@ -18,9 +20,11 @@ import {
   templateWarnings,
 } from './workload-template.js';
 
+type ReplicaSetInput = DefaultedObject<IReplicaSet>;
+
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
-function validate(object: any): FieldError[] {
+function validate(object: ReplicaSetInput): FieldError[] {
   const errors = validateObjectMeta(object.metadata, RULES);
   const spec = object.spec ?? {};
   checkNotNegative(errors, SPEC, 'replicas', spec.replicas);
@@ -36,15 +40,15 @@ const COUNTS = [
   'availableReplicas',
   'terminatingReplicas',
   'observedGeneration',
-];
+] as const;
 
-const PARTS = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'];
+const PARTS = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'] as const;
 
-function validateStatusUpdate({ status = {} }: any): FieldError[] {
+function validateStatusUpdate({ status = {} }: ReplicaSetInput): FieldError[] {
   return checkReplicaStatus(status, COUNTS, PARTS);
 }
 
-export const replicaSet = defineKind({
+export const replicaSet = defineKind<ReplicaSetInput>({
   group: 'apps',
   version: 'v1',
   kind: 'ReplicaSet',

@@ -1,4 +1,5 @@
 /** v1 ReplicationController: what ReplicaSets were before selectors could say more than labels. */
+import type { IReplicationController } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import { containsLabels, formatLabels } from '../../meta/label-selector.js';
@@ -6,6 +7,7 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { jobNameWarnings } from '../batch/job-warnings.js';
+import type { DefaultedObject, InputObject } from '../input.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
@@ -25,18 +27,18 @@ const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const isEmpty = (labels: object | undefined) => Object.keys(labels ?? {}).length === 0;
 
 /** The labels of the template are the selector's and the controller's own, where these have none. */
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IReplicationController>): void {
   const spec = (object.spec ??= {});
   spec.replicas ??= 1;
   if (!spec.template) return;
   defaultPodTemplate(spec.template);
-  const { labels } = spec.template.metadata;
+  const { labels } = spec.template.metadata ?? {};
   if (!labels) return;
   if (isEmpty(spec.selector)) spec.selector = { ...labels };
   if (isEmpty(object.metadata.labels)) object.metadata.labels = { ...labels };
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: DefaultedObject<IReplicationController>): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { selector, template } = spec;
   checkNotNegative(errors, SPEC, 'minReadySeconds', spec.minReadySeconds);
@@ -55,10 +57,10 @@ function validate({ metadata, spec }: any): FieldError[] {
   return errors;
 }
 
-const PARTS = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'];
-const COUNTS = ['replicas', ...PARTS, 'observedGeneration'];
+const PARTS = ['fullyLabeledReplicas', 'readyReplicas', 'availableReplicas'] as const;
+const COUNTS = ['replicas', ...PARTS, 'observedGeneration'] as const;
 
-export const replicationController = defineKind({
+export const replicationController = defineKind<DefaultedObject<IReplicationController>>({
   group: '',
   version: 'v1',
   kind: 'ReplicationController',

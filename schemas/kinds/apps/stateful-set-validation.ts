@@ -1,10 +1,13 @@
 /** Rules of StatefulSets. */
+import type { IStatefulSet, IStatefulSetSpec, IStatefulSetUpdateStrategy } from 'kubernetes-models/apps/v1';
+import type { IPodTemplateSpec } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label } from '../../meta/names.js';
+import type { DefaultedObject, Input } from '../input.js';
 import { checkClaimSpec } from '../storage/claim-spec.js';
 import { amountOf, checkIntOrPercent, checkNotAboveAll } from '../int-or-percent.js';
 import { checkLabel, checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
@@ -13,6 +16,8 @@ import { checkLasting, checkPodTemplate } from '../pod/pod-validation.js';
 import { judgedFirst } from '../update-order.js';
 import { checkSelector, TEMPLATE } from './workload-template.js';
 
+type StatefulSetInput = DefaultedObject<IStatefulSet>;
+
 const RULES = { namespaced: true, nameRule: dns1123Label };
 const STRATEGY = SPEC.child('updateStrategy');
 export const CLAIMS = SPEC.child('volumeClaimTemplates');
@@ -20,7 +25,7 @@ const ROLLING_UPDATE: GoStruct = { Partition: 0, MaxUnavailable: null };
 const STRATEGY_TYPE: GoStruct = { Type: '', RollingUpdate: [ROLLING_UPDATE] };
 const RETENTION = SPEC.child('persistentVolumeClaimRetentionPolicy');
 
-function checkStrategy(errors: Errors, strategy: any): void {
+function checkStrategy(errors: Errors, strategy: Input<IStatefulSetUpdateStrategy>): void {
   const { type, rollingUpdate } = strategy;
   const at = STRATEGY.child('rollingUpdate');
   if (!type) errors.push(required(STRATEGY));
@@ -40,7 +45,7 @@ function checkStrategy(errors: Errors, strategy: any): void {
   }
 }
 
-function checkPolicies(errors: Errors, spec: any): void {
+function checkPolicies(errors: Errors, spec: Input<IStatefulSetSpec>): void {
   const { podManagementPolicy: policy, persistentVolumeClaimRetentionPolicy: retention = {} } = spec;
   const at = SPEC.child('podManagementPolicy');
   if (!policy) errors.push(required(at));
@@ -48,28 +53,28 @@ function checkPolicies(errors: Errors, spec: any): void {
     errors.push(invalid(at, policy, "must be 'OrderedReady' or 'Parallel'"));
   }
   checkStrategy(errors, spec.updateStrategy ?? {});
-  for (const field of ['whenDeleted', 'whenScaled']) {
+  for (const field of ['whenDeleted', 'whenScaled'] as const) {
     if (retention[field] === 'Retain' || retention[field] === 'Delete') continue;
     errors.push(notSupported(RETENTION.child(field), retention[field] ?? '', ['Retain', 'Delete']));
   }
 }
 
 /** The template as the pods will have it: named by their ordinals, with the claims as volumes. */
-function withClaims({ template, volumeClaimTemplates = [] }: any): any {
-  const { subdomain: _subdomain, hostname: _hostname, ...podSpec } = template.spec;
+function withClaims({ template, volumeClaimTemplates = [] }: Input<IStatefulSetSpec>): Input<IPodTemplateSpec> {
+  const { subdomain: _subdomain, hostname: _hostname, ...podSpec } = template?.spec ?? {};
   if (volumeClaimTemplates.length === 0) return { ...template, spec: podSpec };
-  const names = [...new Set<string>(volumeClaimTemplates.map(({ metadata }: any) => metadata?.name ?? ''))];
+  const names = [...new Set<string>(volumeClaimTemplates.map(({ metadata }) => metadata?.name ?? ''))];
   const claimed = names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const others = (podSpec.volumes ?? []).filter(({ name = '' }: any) => !names.includes(name));
+  const others = (podSpec.volumes ?? []).filter(({ name = '' }) => !names.includes(name));
   return { ...template, spec: { ...podSpec, volumes: [...claimed, ...others] } };
 }
 
 /** The StatefulSet must have its defaults already. */
-export function validateStatefulSet(object: any): FieldError[] {
+export function validateStatefulSet(object: StatefulSetInput): FieldError[] {
   const errors = validateObjectMeta(object.metadata, RULES);
   const { spec } = object;
   checkPolicies(errors, spec);
-  spec.volumeClaimTemplates?.forEach((claim: any, i: number) => {
+  spec.volumeClaimTemplates?.forEach((claim, i) => {
     checkClaimSpec(errors, CLAIMS.index(i).child('spec'), claim.spec ?? {});
   });
   checkNotNegative(errors, SPEC, 'replicas', spec.replicas);
@@ -79,7 +84,7 @@ export function validateStatefulSet(object: any): FieldError[] {
   if (checkSelector(errors, spec, { workload: 'statefulset', unusable: '' })) {
     checkPodTemplate(errors, TEMPLATE, withClaims(spec));
   }
-  checkLasting(errors, TEMPLATE, spec.template, 'StatefulSet');
+  checkLasting(errors, TEMPLATE, spec.template ?? {}, 'StatefulSet');
   return errors;
 }
 
@@ -93,10 +98,10 @@ const MUTABLE = [
   'minReadySeconds',
 ];
 
-function validateChange({ spec }: any, previous: any): FieldError[] {
-  const names = new Set([...Object.keys(spec), ...Object.keys(previous.spec)]);
-  for (const name of MUTABLE) names.delete(name);
-  if ([...names].every((name) => deepEqual(spec[name], previous.spec[name]))) return [];
+function validateChange({ spec }: StatefulSetInput, previous: StatefulSetInput): FieldError[] {
+  const immutableFields = (all: object) =>
+    Object.fromEntries(Object.entries(all).filter(([name]) => !MUTABLE.includes(name)));
+  if (deepEqual(immutableFields(spec), immutableFields(previous.spec))) return [];
   const mutable = `${MUTABLE.slice(0, -1)
     .map((name) => `'${name}'`)
     .join(', ')} and '${MUTABLE.at(-1)}'`;

@@ -1,5 +1,8 @@
 /** StatefulSets (apps/v1). */
+import type { IStatefulSet, IStatefulSetSpec } from 'kubernetes-models/apps/v1';
+import type { IPersistentVolumeClaim } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { claimSpecWarnings, defaultClaimSpec } from '../storage/claim-spec.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
@@ -15,8 +18,10 @@ import {
   templateWarnings,
 } from './workload-template.js';
 
+type StatefulSetInput = DefaultedObject<IStatefulSet>;
+
 /** Embedded objects are shown as if they were stored ones. */
-function defaultClaim(claim: any): void {
+function defaultClaim(claim: Input<IPersistentVolumeClaim>): void {
   if (claim.kind !== 'PersistentVolumeClaim') claim.kind = 'PersistentVolumeClaim';
   if (claim.apiVersion !== 'v1') claim.apiVersion = 'v1';
   claim.spec ??= {};
@@ -25,7 +30,7 @@ function defaultClaim(claim: any): void {
   claim.status.phase ??= 'Pending';
 }
 
-function defaultStrategy(spec: any): void {
+function defaultStrategy(spec: Input<IStatefulSetSpec>): void {
   const strategy = (spec.updateStrategy ??= {});
   if (!strategy.type) {
     strategy.type = 'RollingUpdate';
@@ -34,7 +39,7 @@ function defaultStrategy(spec: any): void {
   if (strategy.type === 'RollingUpdate' && strategy.rollingUpdate) strategy.rollingUpdate.partition ??= 0;
 }
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IStatefulSet>): void {
   const spec = (object.spec ??= {});
   spec.podManagementPolicy ||= 'OrderedReady';
   defaultStrategy(spec);
@@ -48,22 +53,22 @@ function applyDefaults(object: any): void {
   for (const claim of spec.volumeClaimTemplates ?? []) defaultClaim(claim);
 }
 
-const PARTS = ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'];
-const COUNTS = ['replicas', ...PARTS, 'observedGeneration', 'collisionCount'];
+const PARTS = ['readyReplicas', 'currentReplicas', 'updatedReplicas', 'availableReplicas'] as const;
+const COUNTS = ['replicas', ...PARTS, 'observedGeneration', 'collisionCount'] as const;
 
-function validateStatusUpdate({ status = {} }: any, previous: any): FieldError[] {
+function validateStatusUpdate({ status = {} }: StatefulSetInput, previous: StatefulSetInput): FieldError[] {
   const errors = checkReplicaStatus(status, COUNTS, PARTS, 'status.readyReplicas');
   checkCollisionCount(errors, status, previous);
   return errors;
 }
 
-function warningsOf(object: any, previous?: any): string[] {
+function warningsOf(object: StatefulSetInput, previous?: StatefulSetInput): string[] {
   const { template, volumeClaimTemplates = [], revisionHistoryLimit } = object.spec;
   const warnings = templateWarnings(TEMPLATE, template, object, previous);
-  volumeClaimTemplates.forEach((claim: any, i: number) => {
-    warnings.push(...claimSpecWarnings(CLAIMS.index(i), claim.spec));
+  volumeClaimTemplates.forEach((claim, i) => {
+    warnings.push(...claimSpecWarnings(CLAIMS.index(i), claim.spec ?? {}));
   });
-  if (revisionHistoryLimit < 0) {
+  if (revisionHistoryLimit !== undefined && revisionHistoryLimit < 0) {
     const text = 'a negative value retains all historical revisions; a value >= 0 is recommended';
     warnings.push(`spec.revisionHistoryLimit: ${text}`);
   }
@@ -71,15 +76,15 @@ function warningsOf(object: any, previous?: any): string[] {
 }
 
 /** Behind a feature gate that is closed by default: it is not taken from anybody. */
-function dropMaxUnavailable(object: any, previous?: any): void {
+function dropMaxUnavailable(object: StatefulSetInput, previous?: StatefulSetInput): void {
   const { rollingUpdate } = object.spec?.updateStrategy ?? {};
   if (rollingUpdate?.maxUnavailable === undefined) return;
-  if (previous?.spec.updateStrategy.rollingUpdate?.maxUnavailable !== undefined) return;
+  if (previous?.spec.updateStrategy?.rollingUpdate?.maxUnavailable !== undefined) return;
   const { maxUnavailable: _, ...rest } = rollingUpdate;
   object.spec = { ...object.spec, updateStrategy: { ...object.spec.updateStrategy, rollingUpdate: rest } };
 }
 
-export const statefulSet = defineKind({
+export const statefulSet = defineKind<StatefulSetInput>({
   group: 'apps',
   version: 'v1',
   kind: 'StatefulSet',

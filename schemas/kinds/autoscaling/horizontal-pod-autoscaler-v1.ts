@@ -2,10 +2,13 @@
  * autoscaling/v1 HorizontalPodAutoscaler: the same objects, of which this version knows the share of CPU only. All else travels in annotations, so that whoever reads and
  * writes v1 loses nothing.
  */
+import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from 'kubernetes-models/autoscaling/v1';
+import type { IHorizontalPodAutoscaler, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import type { KubeObject } from '../../meta/object.js';
 import { structureOf } from '../../openapi/structural.js';
+import type { Input, InputObject } from '../input.js';
 import { cpuMetric, horizontalPodAutoscaler } from './horizontal-pod-autoscaler.js';
-import { specFromV1, specToV1, statusFromV1, statusToV1 } from './hpa-v1-metrics.js';
+import { type Metric, specFromV1, specToV1, statusFromV1, statusToV1 } from './hpa-v1-metrics.js';
 import type { KindDefinition } from '../kind.js';
 
 const PREFIX = 'autoscaling.alpha.kubernetes.io/';
@@ -17,9 +20,10 @@ const CARRIERS = [METRICS, CURRENT_METRICS, BEHAVIOR, CONDITIONS];
 const DEPTH_MAX = 50;
 const V2 = 'io.k8s.api.autoscaling.v2.';
 
+type AutoscalerV1 = InputObject<IHorizontalPodAutoscalerV1>;
 type Annotations = Readonly<Record<string, string>>;
 
-const isCpuShare = ({ type, resource }: any): boolean =>
+const isCpuShare = ({ type, resource }: Input<IMetricSpec>): boolean =>
   type === 'Resource' && resource?.name === 'cpu' && resource.target?.averageUtilization !== undefined;
 
 /** The first letter of each field in upper or lower case: Kubernetes writes the behavior as its own code has it. */
@@ -34,10 +38,10 @@ const upper = (first: string) => first.toUpperCase();
 const lower = (first: string) => first.toLowerCase();
 
 /** What an annotation carries, as a list of `type`; undefined for what is not that: it is then as if there was none. */
-function listFrom(annotations: Annotations, name: string, type: string, convert: (item: any) => unknown) {
+function listFrom(annotations: Annotations, name: string, type: string, convert: (item: Metric) => unknown) {
   const items = parsed(annotations[name]);
   if (!Array.isArray(items)) return undefined;
-  const converted = items.map((item: unknown) => fitting(convert(item ?? {}), type));
+  const converted = items.map((item: Metric | null) => fitting(convert(item ?? {}), type));
   return converted.includes(undefined) ? undefined : converted;
 }
 
@@ -72,9 +76,9 @@ function without(annotations: Annotations = {}): Record<string, string> {
 /** Without what is undefined, and undefined if that is all. */
 const orNothing = <T extends object>(object: T): T | undefined => (Object.keys(object).length > 0 ? object : undefined);
 
-function toStored(object: any): KubeObject {
-  const { metadata = {}, spec = {}, status } = object;
-  const { annotations = {} } = metadata;
+function toStored(object: AutoscalerV1): KubeObject {
+  const { metadata, spec = {}, status } = object;
+  const annotations = metadata?.annotations ?? {}; // A request body may lack its metadata.
   const { targetCPUUtilizationPercentage: share, ...rest } = spec;
   const others = listFrom(annotations, METRICS, 'MetricSpec', specFromV1) ?? [];
   const metrics = share === undefined ? others : [...others, cpuMetric(share)];
@@ -92,7 +96,10 @@ function toStored(object: any): KubeObject {
   };
 }
 
-function statusToStored({ currentCPUUtilizationPercentage: share, ...status }: any, annotations: Annotations): object {
+function statusToStored(
+  { currentCPUUtilizationPercentage: share, ...status }: NonNullable<AutoscalerV1['status']>,
+  annotations: Annotations,
+): object {
   const cpu = { type: 'Resource', resource: { name: 'cpu', current: { averageUtilization: share } } };
   const carried = listFrom(annotations, CURRENT_METRICS, 'MetricStatus', statusFromV1);
   const currentMetrics = carried ?? (share === undefined ? undefined : [cpu]);
@@ -100,20 +107,20 @@ function statusToStored({ currentCPUUtilizationPercentage: share, ...status }: a
   return { ...status, ...(currentMetrics ? { currentMetrics } : {}), ...(conditions ? { conditions } : {}) };
 }
 
-function fromStored(object: any): KubeObject {
+function fromStored(object: InputObject<IHorizontalPodAutoscaler>): KubeObject {
   const { metadata, spec = {}, status } = object;
   const { metrics = [], behavior, ...rest } = spec;
   const { currentMetrics, conditions, ...counts } = status ?? {};
-  const others = metrics.filter((metric: any) => !isCpuShare(metric));
-  const share = metrics.find(isCpuShare)?.resource.target.averageUtilization;
-  const current = currentMetrics?.findLast(({ resource }: any) => resource?.name === 'cpu');
-  const currentShare = current?.resource.current?.averageUtilization;
+  const others = metrics.filter((metric) => !isCpuShare(metric));
+  const share = metrics.find(isCpuShare)?.resource?.target?.averageUtilization;
+  const current = currentMetrics?.findLast(({ resource }) => resource?.name === 'cpu');
+  const currentShare = current?.resource?.current?.averageUtilization;
   const annotations = {
     ...without(metadata.annotations),
     ...(others.length > 0 ? { [METRICS]: JSON.stringify(others.map(specToV1)) } : {}),
-    ...(currentMetrics?.length > 0 ? { [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(statusToV1)) } : {}),
+    ...(currentMetrics?.length ? { [CURRENT_METRICS]: JSON.stringify(currentMetrics.map(statusToV1)) } : {}),
     ...(behavior ? { [BEHAVIOR]: JSON.stringify(recased(behavior, upper)) } : {}),
-    ...(conditions?.length > 0 ? { [CONDITIONS]: JSON.stringify(conditions) } : {}),
+    ...(conditions?.length ? { [CONDITIONS]: JSON.stringify(conditions) } : {}),
   };
   return {
     ...object,

@@ -1,9 +1,11 @@
 /** HorizontalPodAutoscalers (autoscaling/v2). */
+import type { IHorizontalPodAutoscaler, IHorizontalPodAutoscalerSpec } from 'kubernetes-models/autoscaling/v2';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { metricsText } from './hpa-columns.js';
 import { checkMetrics, checkTarget } from './hpa-metrics.js';
 import { checkBehavior, defaultBehavior } from './hpa-behavior.js';
@@ -19,32 +21,32 @@ export function cpuMetric(averageUtilization = DEFAULT_UTILIZATION): object {
   return { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } } };
 }
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IHorizontalPodAutoscaler>): void {
   const spec = (object.spec ??= {});
   spec.minReplicas ??= 1;
   if (!spec.metrics?.length) spec.metrics = [cpuMetric()];
   if (spec.behavior) defaultBehavior(spec.behavior);
 }
 
-function checkReplicas(errors: Errors, { minReplicas, maxReplicas = 0 }: any): void {
+function checkReplicas(errors: Errors, { minReplicas, maxReplicas = 0 }: Input<IHorizontalPodAutoscalerSpec>): void {
   const at = SPEC.child('maxReplicas');
-  if (minReplicas < 1) {
+  if (minReplicas !== undefined && minReplicas < 1) {
     errors.push(invalid(SPEC.child('minReplicas'), minReplicas, 'must be greater than or equal to 1'));
   }
   if (maxReplicas === 0) errors.push(required(at, 'must be set and greater than 0'));
   else if (maxReplicas < 0) errors.push(invalid(at, maxReplicas, 'must be greater than or equal to 1'));
-  if (maxReplicas < minReplicas) {
+  if (minReplicas !== undefined && maxReplicas < minReplicas) {
     errors.push(invalid(at, maxReplicas, 'must be greater than or equal to `minReplicas`'));
   }
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: DefaultedObject<IHorizontalPodAutoscaler>): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkReplicas(errors, spec);
   const target = spec.scaleTargetRef ?? {};
   const needsGroup = target.kind !== 'ReplicationController';
   checkTarget(errors, SPEC.child('scaleTargetRef'), target, needsGroup);
-  const metrics: readonly any[] = spec.metrics ?? [];
+  const metrics = spec.metrics ?? [];
   checkMetrics(errors, SPEC.child('metrics'), metrics);
   if (spec.minReplicas === 0 && !metrics.some(({ type }) => type === 'Object' || type === 'External')) {
     const why = 'must specify at least one Object or External metric to support scaling to zero replicas';
@@ -54,7 +56,7 @@ function validate({ metadata, spec }: any): FieldError[] {
   return errors;
 }
 
-export const horizontalPodAutoscaler = defineKind({
+export const horizontalPodAutoscaler = defineKind<DefaultedObject<IHorizontalPodAutoscaler>>({
   group: 'autoscaling',
   version: 'v2',
   kind: 'HorizontalPodAutoscaler',
@@ -71,7 +73,7 @@ export const horizontalPodAutoscaler = defineKind({
   validate,
   validateStatusUpdate({ status = {} }) {
     const errors: Errors = [];
-    for (const field of ['currentReplicas', 'desiredReplicas']) {
+    for (const field of ['currentReplicas', 'desiredReplicas'] as const) {
       checkNotNegative(errors, STATUS, field, status[field]);
     }
     return errors;

@@ -1,6 +1,12 @@
 /** How fast a HorizontalPodAutoscaler may scale. */
+import type {
+  IHPAScalingPolicy,
+  IHPAScalingRules,
+  IHorizontalPodAutoscalerBehavior,
+} from 'kubernetes-models/autoscaling/v2';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import { type Errors, NOT_NEGATIVE, NOT_POSITIVE } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 
@@ -13,7 +19,7 @@ const POLICY_TYPES: readonly string[] = ['Percent', 'Pods'];
 const twice = () => ({ type: 'Percent', value: 100, periodSeconds: 15 });
 
 /** Whoever says something about one direction gets the rest, and the other direction, spelled out. In place. */
-export function defaultBehavior(behavior: any): void {
+export function defaultBehavior(behavior: Input<IHorizontalPodAutoscalerBehavior>): void {
   const up = (behavior.scaleUp ??= {});
   up.stabilizationWindowSeconds ??= 0;
   up.selectPolicy ??= 'Max';
@@ -23,9 +29,13 @@ export function defaultBehavior(behavior: any): void {
   down.policies ??= [twice()];
 }
 
-function checkPolicy(errors: Errors, path: Path, { type, value = 0, periodSeconds = 0 }: any): void {
+function checkPolicy(
+  errors: Errors,
+  path: Path,
+  { type = '', value = 0, periodSeconds = 0 }: Input<IHPAScalingPolicy>,
+): void {
   const periodAt = path.child('periodSeconds');
-  if (!POLICY_TYPES.includes(type)) errors.push(notSupported(path.child('type'), type ?? '', POLICY_TYPES));
+  if (!POLICY_TYPES.includes(type)) errors.push(notSupported(path.child('type'), type, POLICY_TYPES));
   if (value <= 0) errors.push(invalid(path.child('value'), value, NOT_POSITIVE));
   if (periodSeconds <= 0) errors.push(invalid(periodAt, periodSeconds, NOT_POSITIVE));
   if (periodSeconds > PERIOD_SECONDS_MAX) {
@@ -33,11 +43,12 @@ function checkPolicy(errors: Errors, path: Path, { type, value = 0, periodSecond
   }
 }
 
-function checkRules(errors: Errors, path: Path, rules: any): void {
+function checkRules(errors: Errors, path: Path, rules: Input<IHPAScalingRules>): void {
   const { stabilizationWindowSeconds: window, selectPolicy, policies = [], tolerance } = rules;
   const windowAt = path.child('stabilizationWindowSeconds');
-  if (window < 0) errors.push(invalid(windowAt, window, 'must be greater than or equal to zero'));
-  if (window > WINDOW_SECONDS_MAX) {
+  if (window !== undefined && window < 0)
+    errors.push(invalid(windowAt, window, 'must be greater than or equal to zero'));
+  if (window !== undefined && window > WINDOW_SECONDS_MAX) {
     errors.push(invalid(windowAt, window, `must be less than or equal to ${WINDOW_SECONDS_MAX}`));
   }
   if (selectPolicy !== undefined && !SELECTIONS.includes(selectPolicy)) {
@@ -45,7 +56,7 @@ function checkRules(errors: Errors, path: Path, rules: any): void {
   }
   const at = path.child('policies');
   if (policies.length === 0) errors.push(required(at, 'must specify at least one Policy'));
-  policies.forEach((policy: any, i: number) => {
+  policies.forEach((policy, i) => {
     checkPolicy(errors, at.index(i), policy);
   });
   if (tolerance !== undefined && !whyNoQuantity(tolerance) && milliOf(tolerance) < 0) {
@@ -53,7 +64,11 @@ function checkRules(errors: Errors, path: Path, rules: any): void {
   }
 }
 
-export function checkBehavior(errors: Errors, path: Path, { scaleUp, scaleDown }: any): void {
+export function checkBehavior(
+  errors: Errors,
+  path: Path,
+  { scaleUp, scaleDown }: Input<IHorizontalPodAutoscalerBehavior>,
+): void {
   if (scaleUp) checkRules(errors, path.child('scaleUp'), scaleUp);
   if (scaleDown) checkRules(errors, path.child('scaleDown'), scaleDown);
 }

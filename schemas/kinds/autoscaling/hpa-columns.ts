@@ -1,9 +1,22 @@
+import type {
+  IExternalMetricSource,
+  IMetricSpec,
+  IMetricStatus,
+  IMetricValueStatus,
+  IPodsMetricSource,
+  IResourceMetricSource,
+} from 'kubernetes-models/autoscaling/v2';
+import type { Input } from '../input.js';
+
 /** The metrics of a HorizontalPodAutoscaler as `kubectl get` shows them: each as it is, and as it should be. */
 const UNKNOWN = '<unknown>';
 const SHOWN_MAX = 2;
 
 /** The text for a metric of the pods' own resources: `cpu: 50%/80%`. */
-function resourceText({ name, target = {} }: any, current: any): string {
+function resourceText(
+  { name, target = {} }: Input<IResourceMetricSource>,
+  current: Input<IMetricValueStatus> | undefined,
+): string {
   if (target.averageValue !== undefined) {
     return `${name}: ${current ? (current.averageValue ?? '0') : UNKNOWN}/${target.averageValue}`;
   }
@@ -12,16 +25,19 @@ function resourceText({ name, target = {} }: any, current: any): string {
 }
 
 /** The text for any other metric, as a total or per pod. */
-function valueText({ target = {} }: any, current: any): string {
+function valueText(
+  { target = {} }: Input<IExternalMetricSource>,
+  current: Input<IMetricValueStatus> | undefined,
+): string {
   if (target.averageValue !== undefined) return `${current?.averageValue ?? UNKNOWN}/${target.averageValue} (avg)`;
   return `${current ? (current.value ?? '0') : UNKNOWN}/${target.value ?? '0'}`;
 }
 
-function podsText({ target = {} }: any, current: any): string {
+function podsText({ target = {} }: Input<IPodsMetricSource>, current: Input<IMetricValueStatus> | undefined): string {
   return `${current ? (current.averageValue ?? '0') : UNKNOWN}/${target.averageValue ?? '0'}`;
 }
 
-function metricText(metric: any, status: any = {}): string {
+function metricText(metric: Input<IMetricSpec>, status: Input<IMetricStatus> = {}): string {
   const { resource, containerResource, pods, object, external } = metric;
   switch (metric.type) {
     case 'Resource':
@@ -39,7 +55,10 @@ function metricText(metric: any, status: any = {}): string {
   }
 }
 
-export function metricsText(metrics: readonly any[] = [], statuses: readonly any[] | null = []): string {
+export function metricsText(
+  metrics: readonly Input<IMetricSpec>[] = [],
+  statuses: readonly Input<IMetricStatus>[] | null = [],
+): string {
   if (metrics.length === 0) return '<none>';
   const shown = metrics.slice(0, SHOWN_MAX).map((metric, i) => metricText(metric, statuses?.[i]));
   const more = metrics.length - SHOWN_MAX;

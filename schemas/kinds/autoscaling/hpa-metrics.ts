@@ -1,6 +1,14 @@
 /** The metrics that a HorizontalPodAutoscaler follows. */
+import type {
+  IContainerResourceMetricSource,
+  ICrossVersionObjectReference,
+  IMetricSpec,
+  IMetricTarget,
+  IObjectMetricSource,
+} from 'kubernetes-models/autoscaling/v2';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkContainerResourceName } from '../resource-names.js';
@@ -22,7 +30,12 @@ function whyNoApiVersion(apiVersion: string, needsGroup: boolean): string | unde
 }
 
 /** A reference to an object of any version. */
-export function checkTarget(errors: Errors, path: Path, reference: any, needsGroup: boolean): void {
+export function checkTarget(
+  errors: Errors,
+  path: Path,
+  reference: Input<ICrossVersionObjectReference>,
+  needsGroup: boolean,
+): void {
   const { kind, name, apiVersion = '' } = reference;
   checkSegment(errors, path.child('kind'), kind);
   checkSegment(errors, path.child('name'), name);
@@ -32,7 +45,7 @@ export function checkTarget(errors: Errors, path: Path, reference: any, needsGro
 
 const isPositive = (quantity: string | number) => !whyNoQuantity(quantity) && milliOf(quantity) > 0;
 
-function checkValue(errors: Errors, path: Path, target: any): void {
+function checkValue(errors: Errors, path: Path, target: Input<IMetricTarget>): void {
   const { type = '', value, averageValue, averageUtilization } = target;
   const at = path.child('type');
   if (!type) errors.push(required(at, 'must specify a metric target type'));
@@ -44,14 +57,16 @@ function checkValue(errors: Errors, path: Path, target: any): void {
       errors.push(invalid(path.child(field), quantity, 'must be positive'));
     }
   }
-  if (averageUtilization < 1) {
+  if (averageUtilization !== undefined && averageUtilization < 1) {
     errors.push(invalid(path.child('averageUtilization'), averageUtilization, 'must be greater than 0'));
   }
 }
 
-type Source = (errors: Errors, path: Path, source: any) => void;
+/** The fields of all types of source. */
+type MetricSource = Input<IObjectMetricSource & IContainerResourceMetricSource>;
+type Source = (errors: Errors, path: Path, source: MetricSource) => void;
 
-function checkIdentified(errors: Errors, path: Path, { metric, target = {} }: any): void {
+function checkIdentified(errors: Errors, path: Path, { metric, target = {} }: MetricSource): void {
   checkSegment(errors, path.child('metric').child('name'), metric?.name, 'must specify a metric name');
   checkValue(errors, path.child('target'), target);
 }
@@ -83,7 +98,7 @@ const checkPods: Source = (errors, path, source) => {
   errors.push(required(path.child('target').child('averageValue'), 'must specify a positive target averageValue'));
 };
 
-function checkResourceTarget(errors: Errors, path: Path, target: any): void {
+function checkResourceTarget(errors: Errors, path: Path, target: Input<IMetricTarget>): void {
   const { averageUtilization, averageValue } = target;
   checkValue(errors, path, target);
   if (averageUtilization === undefined && averageValue === undefined) {
@@ -109,28 +124,29 @@ const checkContainerResource: Source = (errors, path, { name, container, target 
 };
 
 /** By field, in the order in which they are looked at. */
-const SOURCES: Readonly<Record<string, Source>> = {
+const SOURCES = {
   object: checkObject,
   external: checkExternal,
   pods: checkPods,
   resource: checkResource,
   containerResource: checkContainerResource,
 };
+const SOURCE_FIELDS = Object.keys(SOURCES) as (keyof typeof SOURCES)[];
 const TYPES: readonly string[] = ['ContainerResource', 'External', 'Object', 'Pods', 'Resource'];
 /** `ContainerResource` is described by `containerResource`. */
 const fieldOf = (type: string) => type.charAt(0).toLowerCase() + type.slice(1);
 
-function checkMetric(errors: Errors, path: Path, metric: any): void {
+function checkMetric(errors: Errors, path: Path, metric: Input<IMetricSpec>): void {
   const { type = '' } = metric;
   const typeAt = path.child('type');
   const unsupported = TYPES.includes(type) ? [] : [notSupported(typeAt, type, TYPES)];
   if (!type) errors.push(required(typeAt, 'must specify a metric source type'));
   errors.push(...unsupported);
-  const present = Object.keys(SOURCES).filter((field) => metric[field] !== undefined);
+  const present = SOURCE_FIELDS.filter((field) => metric[field] !== undefined);
   const [first] = present;
-  if (first) SOURCES[first]!(errors, path.child(first), metric[first]);
+  if (first) SOURCES[first](errors, path.child(first), metric[first]!);
   const expected = fieldOf(type);
-  if (unsupported.length === 0 && !present.includes(expected)) {
+  if (unsupported.length === 0 && !present.some((field) => field === expected)) {
     errors.push(required(path.child(expected), 'must populate information for the given metric source'));
   }
   errors.push(...unsupported); // Kubernetes comes upon it twice.
@@ -140,7 +156,7 @@ function checkMetric(errors: Errors, path: Path, metric: any): void {
   }
 }
 
-export function checkMetrics(errors: Errors, path: Path, metrics: readonly any[]): void {
+export function checkMetrics(errors: Errors, path: Path, metrics: readonly Input<IMetricSpec>[]): void {
   metrics.forEach((metric, i) => {
     checkMetric(errors, path.index(i), metric);
   });

@@ -41,15 +41,19 @@ const STATUS: Places = Object.fromEntries(
   Object.entries(SPEC).map(([source, places]) => [source, places.map(([v1, v2]) => [asStatus(v1), asStatus(v2)])]),
 );
 
-type Metric = Record<string, any>;
+/** Annotations are not decoded by a schema, so a field may hold any JSON value. */
+export type Metric = Readonly<Record<string, unknown>>;
+
+/** Nothing for a value that is no object. */
+const fieldsOf = (value: unknown): Metric => (typeof value === 'object' && value !== null ? { ...value } : {});
 
 function toV1(metric: Metric, places: Places): Metric {
   const source = Object.keys(places).find((name) => metric[name] !== undefined);
   if (!source) return { type: metric['type'] };
   const fields = places[source]!.map(([v1, v2]) => {
     const [outer, inner] = v2.split('.') as [string, string?];
-    const value = metric[source][outer];
-    return [v1, inner === undefined ? value : value?.[inner]];
+    const value = fieldsOf(metric[source])[outer];
+    return [v1, inner === undefined ? value : fieldsOf(value)[inner]];
   });
   return { type: metric['type'], [source]: Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };
 }
@@ -57,12 +61,12 @@ function toV1(metric: Metric, places: Places): Metric {
 function toV2(metric: Metric, places: Places): Metric {
   const source = Object.keys(places).find((name) => typeof metric[name] === 'object' && metric[name] !== null);
   if (!source) return { type: metric['type'] };
-  const made: Metric = {};
+  const made: Record<string, unknown> = {};
   for (const [v1, v2] of places[source]!) {
-    const value: unknown = metric[source][v1];
+    const value = fieldsOf(metric[source])[v1];
     if (value === undefined || value === null) continue;
     const [outer, inner] = v2.split('.') as [string, string?];
-    made[outer] = inner === undefined ? value : { ...made[outer], [inner]: value };
+    made[outer] = inner === undefined ? value : { ...fieldsOf(made[outer]), [inner]: value };
   }
   return { type: metric['type'], [source]: made };
 }
@@ -71,13 +75,15 @@ function toV2(metric: Metric, places: Places): Metric {
 function typed(metric: Metric): Metric {
   const [source] = Object.keys(metric).filter((name) => name !== 'type');
   if (!source) return metric;
-  const { value, averageValue, averageUtilization } = metric[source].target ?? {};
+  const given = fieldsOf(fieldsOf(metric[source])['target']);
+  const { value, averageValue, averageUtilization } = given;
   // An object's value can't be left out in v1, so that beside an average it says nothing when it is 0.
   const isPlain = source === 'object' ? averageValue === undefined : value !== undefined;
   const type = averageUtilization !== undefined ? 'Utilization' : isPlain ? 'Value' : 'AverageValue';
-  const target = { type, ...metric[source].target };
-  if (!isPlain && /^0*$/.test(String(value ?? ''))) delete target.value;
-  return { ...metric, [source]: { ...metric[source], target } };
+  const target: Record<string, unknown> = { type, ...given };
+  const isZero = value === undefined || value === 0 || (typeof value === 'string' && /^0*$/.test(value));
+  if (!isPlain && isZero) delete target['value'];
+  return { ...metric, [source]: { ...fieldsOf(metric[source]), target } };
 }
 
 export const specToV1 = (metric: Metric): Metric => toV1(metric, SPEC);

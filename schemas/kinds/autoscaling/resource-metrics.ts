@@ -3,6 +3,12 @@ import type { MeasuredWindow, NodeUsage, PodUsage, ResourceUsage } from '../../m
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
 import { column, defineKind, type KindDraft, NAME_COLUMN } from '../define-kind.js';
+import type { HasMetadata } from '../input.js';
+
+type Usage = ReturnType<typeof usageOf>;
+type Metrics = HasMetadata & { apiVersion: string; kind: string; window: string };
+type NodeMetrics = Metrics & { usage: Usage };
+type PodMetrics = Metrics & { containers: { name: string; usage: Usage }[] };
 
 const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singular' | 'validate' | 'columns'> = {
   group: 'metrics.k8s.io',
@@ -21,7 +27,7 @@ const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singul
 
 const nanosIn = (quantity: string): number => Number.parseInt(quantity, 10);
 
-export const nodeMetrics = defineKind({
+export const nodeMetrics = defineKind<NodeMetrics>({
   ...COMMON,
   kind: 'NodeMetrics',
   plural: 'nodes',
@@ -30,14 +36,13 @@ export const nodeMetrics = defineKind({
   cells: ({ metadata, usage, window }) => [metadata.name, usage.cpu, usage.memory, window],
 });
 
-export const podMetrics = defineKind({
+export const podMetrics = defineKind<PodMetrics>({
   ...COMMON,
   kind: 'PodMetrics',
   plural: 'pods',
   schema: 'io.k8s.metrics.pkg.apis.metrics.v1beta1.PodMetrics',
   cells: ({ metadata, containers, window }) => {
-    const sum = (resource: string) =>
-      containers.reduce((total: number, { usage }: any) => total + nanosIn(usage[resource]), 0);
+    const sum = (resource: keyof Usage) => containers.reduce((total, { usage }) => total + nanosIn(usage[resource]), 0);
     return [metadata.name, `${sum('cpu')}n`, `${sum('memory')}Ki`, window];
   },
 });

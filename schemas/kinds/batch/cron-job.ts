@@ -1,9 +1,11 @@
 /** CronJobs (batch/v1). */
+import type { ICronJob, ICronJobSpec, IJobSpec } from 'kubernetes-models/batch/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, required } from '../../meta/field-errors.js';
 import { ageOf } from '../../meta/human-duration.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { ratcheted } from '../ratcheting.js';
 import { whyNoSchedule } from './cron-schedule.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
@@ -22,7 +24,10 @@ const JOB_SPEC = SPEC.child('jobTemplate').child('spec');
 /** Its Jobs are named after it and their time, in a label of 63. */
 const NAME_MAX = 52;
 
-function applyDefaults(object: any): void {
+/** The defaults fill in the job's template. */
+type CronJobInput = DefaultedObject<ICronJob> & { spec: { jobTemplate: { spec: Input<IJobSpec> } } };
+
+function applyDefaults(object: InputObject<ICronJob>): void {
   const spec = (object.spec ??= {});
   spec.concurrencyPolicy ||= 'Allow';
   spec.suspend ??= false;
@@ -33,7 +38,7 @@ function applyDefaults(object: any): void {
   defaultJobTemplate(spec.jobTemplate.spec);
 }
 
-function checkSchedule(errors: Errors, { schedule, timeZone }: any): void {
+function checkSchedule(errors: Errors, { schedule, timeZone }: Input<ICronJobSpec>): void {
   const why = schedule && whyNoSchedule(schedule);
   if (!schedule) errors.push(required(SCHEDULE));
   if (why) errors.push(ratcheted(invalid(SCHEDULE, schedule, why)));
@@ -45,14 +50,14 @@ function checkSchedule(errors: Errors, { schedule, timeZone }: any): void {
 }
 
 /** Their selectors are made for each Job. */
-function checkSelectors(errors: Errors, { selector, manualSelector }: any): void {
+function checkSelectors(errors: Errors, { selector, manualSelector }: Input<IJobSpec>): void {
   if (selector) {
     errors.push(invalid(JOB_SPEC.child('selector'), shownSelector(selector), '`selector` will be auto-generated'));
   }
   if (manualSelector) errors.push(notSupported(JOB_SPEC.child('manualSelector'), true, ['nil', 'false']));
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: CronJobInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkSchedule(errors, spec);
   checkNotNegative(errors, SPEC, 'startingDeadlineSeconds', spec.startingDeadlineSeconds);
@@ -64,12 +69,12 @@ function validate({ metadata, spec }: any): FieldError[] {
   return errors;
 }
 
-function validateCreate({ metadata: { name = '' } }: any): FieldError[] {
+function validateCreate({ metadata: { name = '' } }: { metadata: { name?: string } }): FieldError[] {
   if (name.length <= NAME_MAX) return [];
   return [invalid(METADATA.child('name'), name, `must be no more than ${NAME_MAX} characters`)];
 }
 
-export const cronJob = defineKind({
+export const cronJob = defineKind<CronJobInput>({
   group: 'batch',
   version: 'v1',
   kind: 'CronJob',

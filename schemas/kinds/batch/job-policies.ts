@@ -1,4 +1,11 @@
 /** Which failures of its pods end a Job, and which successes. */
+import type {
+  IJobSpec,
+  IPodFailurePolicyOnExitCodesRequirement,
+  IPodFailurePolicyOnPodConditionsPattern,
+  IPodFailurePolicyRule,
+  ISuccessPolicyRule,
+} from 'kubernetes-models/batch/v1';
 import {
   duplicate,
   invalid,
@@ -9,6 +16,7 @@ import {
   tooMany,
 } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
+import type { Input } from '../input.js';
 import { countIndexes } from './index-intervals.js';
 import { checkNotNegative, checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -30,7 +38,12 @@ function checkChoice(errors: Errors, path: Path, value: string | undefined, supp
   else if (!supported.includes(value)) errors.push(notSupported(path, value, supported));
 }
 
-function checkExitCodes(errors: Errors, path: Path, onExitCodes: any, containers: readonly string[]): void {
+function checkExitCodes(
+  errors: Errors,
+  path: Path,
+  onExitCodes: Input<IPodFailurePolicyOnExitCodesRequirement>,
+  containers: readonly string[],
+): void {
   const { operator, containerName, values = [] } = onExitCodes;
   const at = path.child('values');
   checkChoice(errors, path.child('operator'), operator, OPERATORS);
@@ -46,12 +59,16 @@ function checkExitCodes(errors: Errors, path: Path, onExitCodes: any, containers
     if (seen.has(value)) errors.push(duplicate(at.index(i), value));
     seen.add(value);
   });
-  if (values.some((value: number, i: number) => i > 0 && values[i - 1] > value)) {
+  if (values.some((value: number, i: number) => i > 0 && values[i - 1]! > value)) {
     errors.push(invalid(at, values, 'must be ordered'));
   }
 }
 
-function checkPatterns(errors: Errors, path: Path, patterns: readonly any[]): void {
+function checkPatterns(
+  errors: Errors,
+  path: Path,
+  patterns: readonly Input<IPodFailurePolicyOnPodConditionsPattern>[],
+): void {
   if (patterns.length > PATTERNS_MAX) errors.push(tooMany(path, patterns.length, PATTERNS_MAX));
   patterns.forEach(({ type = '', status }, i) => {
     checkQualifiedName(errors, () => path.index(i).child('type'), type);
@@ -59,7 +76,13 @@ function checkPatterns(errors: Errors, path: Path, patterns: readonly any[]): vo
   });
 }
 
-function checkFailureRule(errors: Errors, path: Path, rule: any, spec: any, containers: readonly string[]): void {
+function checkFailureRule(
+  errors: Errors,
+  path: Path,
+  rule: Input<IPodFailurePolicyRule>,
+  spec: Input<IJobSpec>,
+  containers: readonly string[],
+): void {
   const { action, onExitCodes, onPodConditions = [] } = rule;
   if (action === 'FailIndex') {
     if (spec.backoffLimitPerIndex === undefined) {
@@ -78,10 +101,10 @@ function checkFailureRule(errors: Errors, path: Path, rule: any, spec: any, cont
 }
 
 /** `podFailurePolicy` of a JobSpec. */
-export function checkFailurePolicy(errors: Errors, path: Path, spec: any): void {
+export function checkFailurePolicy(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const { containers = [], initContainers = [] } = spec.template?.spec ?? {};
   const names = [...containers, ...initContainers].map(({ name }) => name as string);
-  const rules: readonly any[] = spec.podFailurePolicy.rules ?? [];
+  const rules = spec.podFailurePolicy?.rules ?? [];
   const at = path.child('rules');
   if (rules.length > RULES_MAX) errors.push(tooMany(at, rules.length, RULES_MAX));
   rules.forEach((rule, i) => {
@@ -89,7 +112,7 @@ export function checkFailurePolicy(errors: Errors, path: Path, spec: any): void 
   });
 }
 
-function checkSuccessRule(errors: Errors, path: Path, rule: any, completions: number): void {
+function checkSuccessRule(errors: Errors, path: Path, rule: Input<ISuccessPolicyRule>, completions: number): void {
   const { succeededCount: count, succeededIndexes: indexes } = rule;
   if (count === undefined && indexes === undefined) {
     errors.push(required(path, 'at least one of succeededCount or succeededIndexes must be specified'));
@@ -113,14 +136,14 @@ function checkSuccessRule(errors: Errors, path: Path, rule: any, completions: nu
 }
 
 /** `successPolicy` of a JobSpec. */
-export function checkSuccessPolicy(errors: Errors, path: Path, spec: any): void {
+export function checkSuccessPolicy(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const { successPolicy, completionMode, completions = 0 } = spec;
   if (completionMode !== 'Indexed') {
-    const shown = { Rules: successPolicy.rules?.map((rule: object) => asGoStruct(rule, SUCCESS_RULE)) ?? null };
+    const shown = { Rules: successPolicy?.rules?.map((rule: object) => asGoStruct(rule, SUCCESS_RULE)) ?? null };
     errors.push(invalid(path, shown, 'requires indexed completion mode'));
     return;
   }
-  const rules: readonly any[] = successPolicy.rules ?? [];
+  const rules = successPolicy?.rules ?? [];
   const at = path.child('rules');
   if (rules.length === 0) {
     errors.push(required(at, 'at least one rules must be specified when the successPolicy is specified'));

@@ -1,6 +1,8 @@
 /** The spec of a Job, of Jobs themselves and of a CronJob's template: defaults and rules. */
+import type { IJobSpec } from 'kubernetes-models/batch/v1';
 import { invalid, notSupported, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { defaultPodTemplate } from '../pod/pod-defaults.js';
 import { checkNotNegative, type Errors, INT32_MAX } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -17,7 +19,7 @@ const HTTP_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const httpPath = new RegExp(`^${HTTP_PATH}$`);
 
 /** Sets the only defaults that Kubernetes gives to a CronJob's template: those of failure patterns and of the pod. */
-export function defaultJobTemplate(spec: any): void {
+export function defaultJobTemplate(spec: Input<IJobSpec>): void {
   for (const rule of spec.podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= 'True';
   }
@@ -25,7 +27,7 @@ export function defaultJobTemplate(spec: any): void {
   defaultPodTemplate(spec.template);
 }
 
-export function defaultJobSpec(spec: any): void {
+export function defaultJobSpec(spec: Input<IJobSpec>): void {
   if (spec.completions === undefined && spec.parallelism === undefined) spec.completions = 1;
   spec.parallelism ??= 1;
   spec.backoffLimit ??= spec.backoffLimitPerIndex === undefined ? 6 : INT32_MAX;
@@ -44,7 +46,7 @@ const COUNTS = [
   'ttlSecondsAfterFinished',
   'backoffLimitPerIndex',
   'maxFailedIndexes',
-];
+] as const;
 
 /** `example.org/controller`. */
 function checkManagedBy(errors: Errors, path: Path, managedBy: string): void {
@@ -62,49 +64,51 @@ function checkManagedBy(errors: Errors, path: Path, managedBy: string): void {
   if (managedBy.length > MANAGED_BY_MAX) errors.push(tooLong(path, '', MANAGED_BY_MAX));
 }
 
-function checkManyCompletions(errors: Errors, path: Path, { parallelism, maxFailedIndexes }: any): void {
+function checkManyCompletions(errors: Errors, path: Path, { parallelism, maxFailedIndexes }: Input<IJobSpec>): void {
   const why = `must be less than or equal to ${HIGH_COMPLETIONS_MAX} when completions are above ${COMPLETIONS_SOFT_MAX} and used with backoff limit per index`;
   const failedAt = path.child('maxFailedIndexes');
   if (maxFailedIndexes === undefined) {
     errors.push(required(failedAt, `must be specified when completions is above ${COMPLETIONS_SOFT_MAX}`));
   }
-  if (parallelism > HIGH_COMPLETIONS_MAX) errors.push(invalid(path.child('parallelism'), parallelism, why));
-  if (maxFailedIndexes > HIGH_COMPLETIONS_MAX) errors.push(invalid(failedAt, maxFailedIndexes, why));
+  if (parallelism !== undefined && parallelism > HIGH_COMPLETIONS_MAX)
+    errors.push(invalid(path.child('parallelism'), parallelism, why));
+  if (maxFailedIndexes !== undefined && maxFailedIndexes > HIGH_COMPLETIONS_MAX)
+    errors.push(invalid(failedAt, maxFailedIndexes, why));
 }
 
-function checkIndexed(errors: Errors, path: Path, spec: any): void {
+function checkIndexed(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const { completions, parallelism, maxFailedIndexes } = spec;
   const failedAt = path.child('maxFailedIndexes');
   if (completions === undefined) errors.push(required(path.child('completions'), 'when completion mode is Indexed'));
-  if (parallelism > INDEXES_MAX) {
+  if (parallelism !== undefined && parallelism > INDEXES_MAX) {
     const why = `must be less than or equal to ${INDEXES_MAX} when completion mode is Indexed`;
     errors.push(invalid(path.child('parallelism'), parallelism, why));
   }
-  if (maxFailedIndexes > completions) {
+  if (completions !== undefined && maxFailedIndexes !== undefined && maxFailedIndexes > completions) {
     errors.push(invalid(failedAt, maxFailedIndexes, 'must be less than or equal to completions'));
   }
-  if (maxFailedIndexes > INDEXES_MAX) {
+  if (maxFailedIndexes !== undefined && maxFailedIndexes > INDEXES_MAX) {
     errors.push(invalid(failedAt, maxFailedIndexes, `must be less than or equal to ${INDEXES_MAX}`));
   }
-  if (completions > COMPLETIONS_SOFT_MAX && spec.backoffLimitPerIndex !== undefined) {
+  if (completions !== undefined && completions > COMPLETIONS_SOFT_MAX && spec.backoffLimitPerIndex !== undefined) {
     checkManyCompletions(errors, path, spec);
   }
 }
 
-function checkMode(errors: Errors, path: Path, spec: any): void {
+function checkMode(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const { completionMode = 'NonIndexed' } = spec;
   if (!MODES.includes(completionMode)) {
     errors.push(notSupported(path.child('completionMode'), completionMode, MODES));
   }
   if (completionMode === 'Indexed') return checkIndexed(errors, path, spec);
   if (completionMode !== 'NonIndexed') return;
-  for (const field of ['backoffLimitPerIndex', 'maxFailedIndexes']) {
+  for (const field of ['backoffLimitPerIndex', 'maxFailedIndexes'] as const) {
     if (spec[field] === undefined) continue;
     errors.push(invalid(path.child(field), spec[field], 'requires indexed completion mode'));
   }
 }
 
-function checkPolicies(errors: Errors, path: Path, spec: any): void {
+function checkPolicies(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   const { podFailurePolicy, successPolicy, podReplacementPolicy: replacement } = spec;
   if (podFailurePolicy) checkFailurePolicy(errors, path.child('podFailurePolicy'), spec);
   if (successPolicy) checkSuccessPolicy(errors, path.child('successPolicy'), spec);
@@ -115,7 +119,7 @@ function checkPolicies(errors: Errors, path: Path, spec: any): void {
   }
 }
 
-function checkRestartPolicy(errors: Errors, path: Path, { template, podFailurePolicy }: any): void {
+function checkRestartPolicy(errors: Errors, path: Path, { template, podFailurePolicy }: Input<IJobSpec>): void {
   const policy = template?.spec?.restartPolicy;
   const at = path.child('template').child('spec').child('restartPolicy');
   if (!policy || policy === 'Always') {
@@ -128,7 +132,7 @@ function checkRestartPolicy(errors: Errors, path: Path, { template, podFailurePo
 }
 
 /** All but the selector, which only a Job itself has. */
-export function checkJobSpec(errors: Errors, path: Path, spec: any): void {
+export function checkJobSpec(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   for (const field of COUNTS) checkNotNegative(errors, path, field, spec[field]);
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {
     errors.push(required(path.child('backoffLimitPerIndex'), 'when maxFailedIndexes is specified'));

@@ -1,20 +1,22 @@
 /** What the rules of a Job's status ask of a change. */
+import type { IJobSpec, IJobStatus } from 'kubernetes-models/batch/v1';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
+import type { Input, JobInput } from '../input.js';
 
 /** A Job as one side of the change has it. */
 class JobState {
-  readonly spec: any;
-  readonly status: any;
+  readonly spec: Input<IJobSpec>;
+  readonly status: Input<IJobStatus>;
 
-  constructor({ spec, status = {} }: any) {
+  constructor({ spec, status = {} }: JobInput) {
     this.spec = spec;
     this.status = status;
   }
 
   /** Whether the condition is True. */
   is(type: string): boolean {
-    return conditionOf<any>(this.status.conditions, type)?.status === 'True';
+    return conditionOf(this.status.conditions, type)?.status === 'True';
   }
 
   get isFinished(): boolean {
@@ -26,7 +28,7 @@ export class JobStatusChange {
   readonly now: JobState;
   readonly before: JobState;
 
-  constructor(next: any, previous: any) {
+  constructor(next: JobInput, previous: JobInput) {
     this.now = new JobState(next);
     this.before = new JobState(previous);
   }
@@ -34,8 +36,10 @@ export class JobStatusChange {
   /** Whether one of these is not as it was: conditions by their type, fields of the status by their name. */
   touches(...names: readonly string[]): boolean {
     const { now, before } = this;
+    const fields: Readonly<Record<string, unknown>> = now.status;
+    const earlier: Readonly<Record<string, unknown>> = before.status;
     return names.some(
-      (name) => now.is(name) !== before.is(name) || !deepEqual(now.status[name] ?? '', before.status[name] ?? ''),
+      (name) => now.is(name) !== before.is(name) || !deepEqual(fields[name] ?? '', earlier[name] ?? ''),
     );
   }
 

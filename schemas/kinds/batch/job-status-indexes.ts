@@ -11,7 +11,7 @@ const FAILED = STATUS.child('failedIndexes');
 function checkCompleted(errors: Errors, { now }: JobStatusChange): void {
   const { completedIndexes: text = '' } = now.status;
   const { completions, completionMode } = now.spec;
-  const counted = completions === undefined ? 0 : countIndexes(text, completions);
+  const counted = completions === undefined ? 0 : countIndexes(text ?? '', completions);
   if (typeof counted === 'string') errors.push(invalid(COMPLETED, text, `error parsing completedIndexes: ${counted}`));
   if (text && completionMode !== 'Indexed') {
     errors.push(invalid(COMPLETED, text, 'cannot set non-empty completedIndexes when non-indexed completion mode'));
@@ -25,7 +25,7 @@ function checkFailed(errors: Errors, { now }: JobStatusChange): void {
     errors.push(invalid(FAILED, text, 'cannot set non-null failedIndexes when backoffLimitPerIndex is null'));
     return;
   }
-  const counted = completions === undefined ? 0 : countIndexes(text, completions);
+  const counted = completions === undefined ? 0 : countIndexes(text ?? '', completions);
   if (typeof counted === 'string') errors.push(invalid(FAILED, text, `error parsing failedIndexes: ${counted}`));
 }
 

@@ -2,22 +2,24 @@
  * Rules of a Job's status: controllers of others may write it too (`managedBy`), so what it says must fit together. Most look only where something of their
  * own has changed, so that a status from before them stays writable.
  */
+import type { IUncountedTerminatedPods } from 'kubernetes-models/batch/v1';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { duplicate, IMMUTABLE, invalid, invalidTogether, required } from '../../meta/field-errors.js';
+import type { Input, JobInput } from '../input.js';
 import { JobStatusChange } from './job-status-change.js';
 import { checkStatusIndexes } from './job-status-indexes.js';
 import { checkNotNegative, type Errors } from '../pod/pod-field-rules.js';
 import { STATUS } from '../pod/pod-path.js';
 
-const COUNTS = ['active', 'succeeded', 'failed', 'ready', 'terminating'];
+const COUNTS = ['active', 'succeeded', 'failed', 'ready', 'terminating'] as const;
 const CONDITIONS = STATUS.child('conditions');
 
 function refuse(errors: Errors, isWrong: boolean, why: string): void {
   if (isWrong) errors.push(invalidTogether(CONDITIONS, why));
 }
 
-function checkUncounted(errors: Errors, { succeeded = [], failed = [] }: any): void {
+function checkUncounted(errors: Errors, { succeeded = [], failed = [] }: Input<IUncountedTerminatedPods>): void {
   const seen = new Set<string>();
   const path = STATUS.child('uncountedTerminatedPods');
   for (const [field, uids] of Object.entries({ succeeded, failed })) {
@@ -56,7 +58,7 @@ function checkCompletionTime(errors: Errors, change: JobStatusChange): void {
       errors.push(required(at, 'completionTime is required for Complete jobs'));
     }
   }
-  if (change.touches('startTime', 'completionTime') && Date.parse(completionTime) < Date.parse(startTime)) {
+  if (change.touches('startTime', 'completionTime') && Date.parse(completionTime ?? '') < Date.parse(startTime ?? '')) {
     errors.push(invalid(at, completionTime, 'must be equal to or after `startTime`'));
   }
 }
@@ -80,10 +82,10 @@ function checkFinished(errors: Errors, change: JobStatusChange): void {
 function checkPods(errors: Errors, change: JobStatusChange): void {
   const { now } = change;
   const { terminating, ready, active = 0 } = now.status;
-  if (terminating > 0 && now.isFinished && change.endsOrTouches('terminating')) {
+  if (terminating !== undefined && terminating > 0 && now.isFinished && change.endsOrTouches('terminating')) {
     errors.push(invalid(STATUS.child('terminating'), terminating, 'terminating>0 is invalid for finished job'));
   }
-  if (ready > active && change.touches('ready', 'active')) {
+  if (ready !== undefined && ready > active && change.touches('ready', 'active')) {
     errors.push(invalid(STATUS.child('ready'), ready, 'cannot set more ready pods than active'));
   }
 }
@@ -93,7 +95,7 @@ function checkSuccess(errors: Errors, { now }: JobStatusChange): void {
   refuse(errors, isMet && now.is('Failed'), 'cannot set SuccessCriteriaMet=True and Failed=true conditions');
   const isFailing = isMet && now.is('FailureTarget');
   refuse(errors, isFailing, 'cannot set SuccessCriteriaMet=True and FailureTarget=true conditions');
-  const isUnmet = now.spec.successPolicy && !isMet && now.is('Complete');
+  const isUnmet = now.spec.successPolicy !== undefined && !isMet && now.is('Complete');
   refuse(errors, isUnmet, 'cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
 }
 
@@ -101,7 +103,7 @@ function checkSuccess(errors: Errors, { now }: JobStatusChange): void {
 function checkCounters(errors: Errors, { now, before }: JobStatusChange): void {
   const { completionMode, completions, parallelism } = now.spec;
   const mayShrink = completionMode === 'Indexed' && completions === parallelism;
-  for (const field of mayShrink ? ['failed'] : ['failed', 'succeeded']) {
+  for (const field of mayShrink ? (['failed'] as const) : (['failed', 'succeeded'] as const)) {
     const count = now.status[field] ?? 0;
     if (count >= (before.status[field] ?? 0)) continue;
     errors.push(invalid(STATUS.child(field), count, `cannot decrease the ${field} counter`));
@@ -114,7 +116,7 @@ function checkTimesKept(errors: Errors, { now, before }: JobStatusChange): void 
   if (completionTime && completedBefore && completionTime !== completedBefore) {
     errors.push(invalid(STATUS.child('completionTime'), completionTime, IMMUTABLE));
   }
-  const isResuming = before.is('Suspended') && conditionOf<any>(conditions, 'Suspended')?.status === 'False';
+  const isResuming = before.is('Suspended') && conditionOf(conditions, 'Suspended')?.status === 'False';
   if (!startedBefore || startTime === startedBefore || isResuming || now.spec.suspend) return;
   const why = 'field is immutable for unsuspended job once set';
   errors.push(invalid(STATUS.child('startTime'), startTime ?? null, why));
@@ -134,7 +136,7 @@ function checkKept(errors: Errors, change: JobStatusChange): void {
   refuse(errors, isLate, 'cannot set SuccessCriteriaMet=True for Job already has Complete=true conditions');
 }
 
-export function validateJobStatusUpdate(next: any, previous: any): FieldError[] {
+export function validateJobStatusUpdate(next: JobInput, previous: JobInput): FieldError[] {
   const errors: Errors = [];
   const change = new JobStatusChange(next, previous);
   const { status, isFinished } = change.now;

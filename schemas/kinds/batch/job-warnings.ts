@@ -1,5 +1,7 @@
 /** Warnings about Jobs and CronJobs. */
+import type { IJobSpec } from 'kubernetes-models/batch/v1';
 import { dns1123Label } from '../../meta/names.js';
+import type { HasMetadata, Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
 import { templateWarnings } from '../apps/workload-template.js';
 
@@ -7,7 +9,7 @@ const COMPLETIONS_SOFT_MAX = 100_000;
 const PARALLELISM_SOFT_MAX = 10_000;
 
 /** Warnings about the name of an object whose pods are named after it. */
-export function jobNameWarnings({ metadata: { name } }: any): string[] {
+export function jobNameWarnings({ metadata: { name } }: HasMetadata): string[] {
   const messages = dns1123Label(name);
   if (messages.length === 0) return [];
   const text =
@@ -16,10 +18,19 @@ export function jobNameWarnings({ metadata: { name } }: any): string[] {
 }
 
 /** `spec` is the JobSpec at `path` in `object`; of an update only where its generation has grown. */
-export function jobSpecWarnings(path: Path, spec: any, object: any, previous?: any): string[] {
+export function jobSpecWarnings(
+  path: Path,
+  spec: Input<IJobSpec>,
+  object: HasMetadata,
+  previous?: HasMetadata,
+): string[] {
   const { completionMode, completions, parallelism, template } = spec;
   const warnings = templateWarnings(path.child('template'), template, object, previous);
-  const isHuge = completions > COMPLETIONS_SOFT_MAX && parallelism > PARALLELISM_SOFT_MAX;
+  const isHuge =
+    completions !== undefined &&
+    completions > COMPLETIONS_SOFT_MAX &&
+    parallelism !== undefined &&
+    parallelism > PARALLELISM_SOFT_MAX;
   if (completionMode !== 'Indexed' || !isHuge) return warnings;
   if (previous && previous.metadata.generation === object.metadata.generation) return warnings;
   const text =

@@ -1,4 +1,5 @@
 /** Jobs (batch/v1). */
+import type { IJob, IJobSpec } from 'kubernetes-models/batch/v1';
 import type { FieldError } from '../../errors.js';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -8,6 +9,7 @@ import { matchesSelector, validateLabelSelector } from '../../meta/label-selecto
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { Input, InputObject, JobInput } from '../input.js';
 import { checkJobSpec, defaultJobSpec } from './job-spec.js';
 import { validateJobStatusUpdate } from './job-status.js';
 import { checkJobTemplateUpdate } from './job-template-update.js';
@@ -30,14 +32,14 @@ const CONTROLLER_UID = 'batch.kubernetes.io/controller-uid';
 const LABELS = TEMPLATE.child('metadata').child('labels');
 
 /** The labels that only this Job's pods have, under their old names too. They stand in the order in which Kubernetes checks them. */
-const ownLabels = ({ metadata: { uid, name } }: any): Record<string, string> => ({
+const ownLabels = ({ metadata: { uid, name } }: JobInput): Record<string, string> => ({
   'controller-uid': uid,
   'job-name': name,
   [CONTROLLER_UID]: uid,
   'batch.kubernetes.io/job-name': name,
 });
 
-function generateSelector(object: any): void {
+function generateSelector(object: JobInput): void {
   const { spec } = object;
   const { metadata } = spec.template ?? {};
   const labels = { ...ownLabels(object), ...metadata?.labels };
@@ -46,19 +48,19 @@ function generateSelector(object: any): void {
   spec.selector = { ...spec.selector, matchLabels };
 }
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IJob>): void {
   object.spec ??= {};
   defaultJobSpec(object.spec);
-  const { labels } = object.spec.template.metadata;
+  const { labels } = object.spec.template?.metadata ?? {};
   const { metadata } = object;
   if (labels && Object.keys(metadata.labels ?? {}).length === 0) metadata.labels = { ...labels };
 }
 
-function checkGenerated(errors: Errors, object: any): void {
+function checkGenerated(errors: Errors, object: JobInput): void {
   const { selector, template, manualSelector } = object.spec;
   if (manualSelector || !selector) return;
   const expected = ownLabels(object);
-  const labels = template.metadata?.labels ?? {};
+  const labels = template?.metadata?.labels ?? {};
   for (const [key, value] of Object.entries(expected)) {
     const why = `must be '${value}'`;
     if (!Object.hasOwn(labels, key)) errors.push(required(LABELS.key(key), why));
@@ -70,15 +72,15 @@ function checkGenerated(errors: Errors, object: any): void {
 }
 
 /** The pods of an Indexed Job are named by their index. */
-function checkHostnames(errors: Errors, { metadata: { name }, spec }: any): void {
-  if (spec.completionMode !== 'Indexed' || !(spec.completions > 0)) return;
+function checkHostnames(errors: Errors, { metadata: { name }, spec }: JobInput): void {
+  if (spec.completionMode !== 'Indexed' || spec.completions === undefined || spec.completions <= 0) return;
   const last = `${name}-${spec.completions - 1}`;
   if (dns1123Label(last).length === 0) return;
   const why = `will not able to create pod with invalid DNS label: ${last}`;
   errors.push(invalid(METADATA.child('name'), name, why));
 }
 
-function validate(object: any): FieldError[] {
+function validate(object: JobInput): FieldError[] {
   const errors = validateObjectMeta(object.metadata, RULES);
   const { spec } = object;
   checkGenerated(errors, object);
@@ -91,14 +93,19 @@ function validate(object: any): FieldError[] {
   return errors;
 }
 
-function checkUnchanged(errors: Errors, next: any, previous: any, ...fields: readonly string[]): void {
+function checkUnchanged(
+  errors: Errors,
+  next: Input<IJobSpec>,
+  previous: Input<IJobSpec>,
+  ...fields: readonly (keyof IJobSpec)[]
+): void {
   for (const field of fields) {
     if (deepEqual(next[field], previous[field])) continue;
     errors.push(invalid(SPEC.child(field), next[field], IMMUTABLE));
   }
 }
 
-function validateChange(next: any, previous: any): FieldError[] {
+function validateChange(next: JobInput, previous: JobInput): FieldError[] {
   const errors: Errors = [];
   const [after, before] = [next.spec, previous.spec];
   if (after.completionMode !== 'Indexed') checkUnchanged(errors, after, before, 'completions');
@@ -108,33 +115,33 @@ function validateChange(next: any, previous: any): FieldError[] {
   }
   checkUnchanged(errors, after, before, 'selector');
   checkJobTemplateUpdate(errors, SPEC, next, previous);
-  const others = ['completionMode', 'podFailurePolicy', 'backoffLimitPerIndex', 'managedBy', 'successPolicy'];
+  const others = ['completionMode', 'podFailurePolicy', 'backoffLimitPerIndex', 'managedBy', 'successPolicy'] as const;
   checkUnchanged(errors, after, before, ...others);
   return errors;
 }
 
 /** The first of these conditions that is True is shown as the Job's status. */
-function statusOf({ metadata, status = {} }: any): string {
-  const is = (type: string) => conditionOf<any>(status.conditions, type)?.status === 'True';
+function statusOf({ metadata, status = {} }: JobInput): string {
+  const is = (type: string) => conditionOf(status.conditions, type)?.status === 'True';
   const ended = ['Complete', 'Failed'].find(is);
   if (ended) return ended;
   if (metadata.deletionTimestamp) return 'Terminating';
   return ['Suspended', 'FailureTarget', 'SuccessCriteriaMet'].find(is) ?? 'Running';
 }
 
-function completionsOf({ spec, status }: any): string {
+function completionsOf({ spec, status }: JobInput): string {
   const succeeded = status?.succeeded ?? 0;
   if (spec.completions !== undefined) return `${succeeded}/${spec.completions}`;
-  return spec.parallelism > 1 ? `${succeeded}/1 of ${spec.parallelism}` : `${succeeded}/1`;
+  return (spec.parallelism ?? 0) > 1 ? `${succeeded}/1 of ${spec.parallelism}` : `${succeeded}/1`;
 }
 
-function durationOf({ status = {} }: any, nowMs: number): string {
+function durationOf({ status = {} }: JobInput, nowMs: number): string {
   const { startTime, completionTime } = status;
   if (!startTime) return '';
   return humanDuration((completionTime ? Date.parse(completionTime) : nowMs) - Date.parse(startTime));
 }
 
-export const job = defineKind({
+export const job = defineKind<JobInput>({
   group: 'batch',
   version: 'v1',
   kind: 'Job',

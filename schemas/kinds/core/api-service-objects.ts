@@ -82,7 +82,12 @@ export function readyEndpointsOf(object: KubeObject | NewObject | undefined) {
 
 interface ExpectedObject {
   readonly metadata: { readonly name?: string; readonly namespace?: string };
-  readonly [field: string]: any;
+  readonly kind?: unknown;
+  readonly spec?: { readonly ports?: readonly { readonly name?: string; readonly targetPort?: number | string }[] };
+  readonly addressType?: unknown;
+  readonly subsets?: unknown;
+  readonly endpoints?: unknown;
+  readonly ports?: unknown;
 }
 
 /**
@@ -92,8 +97,8 @@ interface ExpectedObject {
 export function relocated<E extends ExpectedObject>(existing: KubeObject, expected: E): KubeObject | E {
   const { name, namespace } = expected.metadata;
   if (name !== PLACE.name || namespace !== PLACE.namespace) return existing;
-  if (existing['addressType'] !== expected['addressType']) return expected;
-  const next = expected['kind'] === 'Service' ? withTargetPort(existing, expected) : withPlace(existing, expected);
+  if (existing['addressType'] !== expected.addressType) return expected;
+  const next = expected.kind === 'Service' ? withTargetPort(existing, expected) : withPlace(existing, expected);
   return deepEqual(next, existing) ? existing : next;
 }
 
@@ -103,7 +108,7 @@ function withPlace(existing: KubeObject, { subsets, endpoints, ports }: Expected
 
 /** What users have changed in the Service beside it stays, even if that leaves no such port. */
 function withTargetPort(existing: KubeObject, { spec }: ExpectedObject): KubeObject {
-  const { targetPort } = spec.ports[0];
+  const targetPort = spec?.ports?.[0]?.targetPort;
   const before: readonly { readonly name?: string }[] = existing['spec'].ports ?? [];
   if (!before.some(({ name }) => name === PORT_NAME)) return existing;
   const ports = before.map((port) => (port.name === PORT_NAME ? { ...port, targetPort } : port));

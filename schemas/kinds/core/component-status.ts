@@ -1,6 +1,8 @@
 /** v1 ComponentStatus: deprecated since v1.19, but `kubectl get cs` is still how some ask whether the control plane is well. Never stored. */
+import type { IComponentStatus } from 'kubernetes-models/v1';
 import type { KubeObject } from '../../meta/object.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 
 /** By the names of Kubernetes' own components. Whoever gets an answer has proof that they work. */
 export const componentStatuses: readonly KubeObject[] = ['controller-manager', 'scheduler', 'etcd-0'].map((name) => ({
@@ -10,7 +12,7 @@ export const componentStatuses: readonly KubeObject[] = ['controller-manager', '
   conditions: [{ type: 'Healthy', status: 'True', message: 'ok' }],
 }));
 
-export const componentStatus = defineKind({
+export const componentStatus = defineKind<InputObject<IComponentStatus>>({
   group: '',
   version: 'v1',
   kind: 'ComponentStatus',
@@ -29,7 +31,7 @@ export const componentStatus = defineKind({
     column('Error', 'What is wrong with the component.'),
   ],
   cells: ({ metadata, conditions = [] }) => {
-    const { status, message = '', error = '' } = conditions.find(({ type }: any) => type === 'Healthy') ?? {};
+    const { status, message = '', error = '' } = conditions.find(({ type }) => type === 'Healthy') ?? {};
     const text = status === undefined ? 'Unknown' : status === 'True' ? 'Healthy' : 'Unhealthy';
     return [metadata.name, text, message, error];
   },

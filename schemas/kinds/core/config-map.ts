@@ -53,7 +53,7 @@ function validateUpdate(next: ConfigMap, previous: ConfigMap): FieldError[] {
   return errors;
 }
 
-export const configMap = defineKind({
+export const configMap = defineKind<ConfigMap>({
   group: '',
   version: 'v1',
   kind: 'ConfigMap',

@@ -81,7 +81,7 @@ function validateUpdate(next: NewEvent, previous: NewEvent): FieldError[] {
 const regarding = (field: string) => (object: NewEvent) =>
   (object.regarding as Record<string, string> | undefined)?.[field] ?? '';
 
-export const eventV1 = defineKind({
+export const eventV1 = defineKind<NewEvent>({
   group: 'events.k8s.io',
   version: 'v1',
   kind: 'Event',

@@ -76,7 +76,7 @@ function cells(event: Event, nowMs: number): Cell[] {
 type Involved = 'kind' | 'namespace' | 'name' | 'uid' | 'apiVersion' | 'resourceVersion' | 'fieldPath';
 const involved = (field: Involved) => (event: Event) => event.involvedObject?.[field] ?? '';
 
-export const event = defineKind({
+export const event = defineKind<Event>({
   group: '',
   version: 'v1',
   kind: 'Event',

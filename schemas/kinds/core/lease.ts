@@ -26,7 +26,7 @@ function withoutElection(object: Lease): void {
   if (strategy !== undefined || preferredHolder !== undefined) object.spec = spec;
 }
 
-export const lease = defineKind({
+export const lease = defineKind<Lease>({
   group: 'coordination.k8s.io',
   version: 'v1',
   kind: 'Lease',

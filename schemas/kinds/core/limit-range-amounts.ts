@@ -1,14 +1,18 @@
 /** How the amounts of one entry of a LimitRange fit together. */
+import type { ILimitRangeItem } from 'kubernetes-models/v1';
 import { invalid } from '../../meta/field-errors.js';
 import { canonicalQuantity, compareQuantities, milliOf } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { isOvercommittable } from '../resource-names.js';
 
+export type LimitList = Exclude<keyof ILimitRangeItem, 'type'>;
+
 interface Amount {
   /** In Kubernetes' messages. */
   readonly called: string;
-  readonly list: string;
+  readonly list: LimitList;
 }
 
 const MIN: Amount = { called: 'min value', list: 'min' };
@@ -17,7 +21,7 @@ const LIMIT: Amount = { called: 'default value', list: 'default' };
 const REQUEST: Amount = { called: 'default request value', list: 'defaultRequest' };
 
 /** The first may not be more than the second. `at` is the list that is blamed, `shown` the one whose value is shown. */
-const ORDERED: readonly { less: Amount; more: Amount; at: string; shown: string }[] = [
+const ORDERED: readonly { less: Amount; more: Amount; at: string; shown: LimitList }[] = [
   { less: MIN, more: MAX, at: 'min', shown: 'min' },
   { less: MIN, more: REQUEST, at: 'defaultRequest', shown: 'defaultRequest' },
   { less: REQUEST, more: MAX, at: 'defaultRequest', shown: 'defaultRequest' },
@@ -31,18 +35,18 @@ const ORDERED: readonly { less: Amount; more: Amount; at: string; shown: string 
   { less: LIMIT, more: MAX, at: 'default', shown: 'max' },
 ];
 
-function checkOrder(errors: Errors, path: Path, item: any, name: string): void {
+function checkOrder(errors: Errors, path: Path, item: Input<ILimitRangeItem>, name: string): void {
   for (const { less, more, at, shown } of ORDERED) {
     const [low, high] = [item[less.list]?.[name], item[more.list]?.[name]];
     if (low === undefined || high === undefined || compareQuantities(low, high) <= 0) continue;
     const [lowText, highText] = [canonicalQuantity(low), canonicalQuantity(high)];
     const why = `${less.called} ${lowText} is greater than ${more.called} ${highText}`;
-    errors.push(invalid(path.child(at).key(name), item[shown][name], why));
+    errors.push(invalid(path.child(at).key(name), item[shown]?.[name], why));
   }
 }
 
 /** How much more than its request a container's limit may be. */
-function checkRatio(errors: Errors, path: Path, item: any, name: string): void {
+function checkRatio(errors: Errors, path: Path, item: Input<ILimitRangeItem>, name: string): void {
   const ratio = item.maxLimitRequestRatio?.[name];
   if (ratio === undefined) return;
   const at = path.child('maxLimitRequestRatio').key(name);
@@ -56,7 +60,7 @@ function checkRatio(errors: Errors, path: Path, item: any, name: string): void {
 }
 
 /** Pages and devices can't be promised twice. */
-function checkSame(errors: Errors, path: Path, item: any, name: string): void {
+function checkSame(errors: Errors, path: Path, item: Input<ILimitRangeItem>, name: string): void {
   const [limit, request] = [item.default?.[name], item.defaultRequest?.[name]];
   if (isOvercommittable(name) || limit === undefined || request === undefined) return;
   if (compareQuantities(limit, request) === 0) return;
@@ -66,7 +70,7 @@ function checkSame(errors: Errors, path: Path, item: any, name: string): void {
 }
 
 /** `path` is that of the entry. */
-export function checkAmounts(errors: Errors, path: Path, given: any): void {
+export function checkAmounts(errors: Errors, path: Path, given: Input<ILimitRangeItem>): void {
   // Defaults of pods are refused as such, whatever they are.
   const item = given.type === 'Pod' ? { ...given, default: undefined, defaultRequest: undefined } : given;
   const lists = [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio];

@@ -1,19 +1,23 @@
 /** v1 LimitRange: the least and the most that one object of a namespace may ask for. */
+import type { ILimitRange, ILimitRangeItem } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain, qualifiedName } from '../../meta/names.js';
 import { defineKind, PLAIN_COLUMNS, plainCells } from '../define-kind.js';
-import { checkAmounts } from './limit-range-amounts.js';
+import type { Input, InputObject } from '../input.js';
+import { checkAmounts, type LimitList } from './limit-range-amounts.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
 import { canonicalizeResources, type ResourceList } from '../pod/pod-resource-defaults.js';
 import { checkContainerResourceName, checkResourceName } from '../resource-names.js';
 
+type LimitRangeInput = InputObject<ILimitRange>;
+
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const LIMITS = SPEC.child('limits');
 const TYPES: readonly string[] = ['Container', 'PersistentVolumeClaim', 'Pod'];
-const LISTS = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'];
+const LISTS = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 
 /** The list with what others have and it lacks; itself if that is nothing. */
 function filled(list: ResourceList | undefined, ...others: readonly (ResourceList | undefined)[]) {
@@ -22,14 +26,14 @@ function filled(list: ResourceList | undefined, ...others: readonly (ResourceLis
 }
 
 /** Containers that say nothing get the most as their limit, and their limit, or the least, as their request. */
-function defaultContainerLimit(item: any): void {
+function defaultContainerLimit(item: Input<ILimitRangeItem>): void {
   const limits = filled(item.default, item.max);
   if (limits !== item.default) item.default = limits;
   const requests = filled(item.defaultRequest, limits, item.min);
   if (requests !== item.defaultRequest) item.defaultRequest = requests;
 }
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: LimitRangeInput): void {
   for (const item of object.spec?.limits ?? []) {
     if (item.type === 'Container') defaultContainerLimit(item);
     for (const list of LISTS) if (item[list]) canonicalizeResources({ limits: item[list] });
@@ -44,16 +48,16 @@ function checkType(errors: Errors, path: Path, type: string): void {
   }
 }
 
-function checkNames(errors: Errors, path: Path, item: any, list: string): void {
+function checkNames(errors: Errors, path: Path, item: Input<ILimitRangeItem>, list: LimitList): void {
   const check = item.type === 'Pod' || item.type === 'Container' ? checkContainerResourceName : checkResourceName;
   for (const name in item[list]) check(errors, path.child(list).key(name), name);
 }
 
-function checkLimit(errors: Errors, path: Path, item: any): void {
+function checkLimit(errors: Errors, path: Path, item: Input<ILimitRangeItem>): void {
   const { type, min, max } = item;
   checkNames(errors, path, item, 'max');
   checkNames(errors, path, item, 'min');
-  for (const list of ['default', 'defaultRequest']) {
+  for (const list of ['default', 'defaultRequest'] as const) {
     if (type !== 'Pod') checkNames(errors, path, item, list);
     else if (Object.keys(item[list] ?? {}).length > 0) {
       errors.push(forbidden(path.child(list), "may not be specified when `type` is 'Pod'"));
@@ -67,10 +71,10 @@ function checkLimit(errors: Errors, path: Path, item: any): void {
   checkAmounts(errors, path, item);
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: LimitRangeInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const types = new Set<string>();
-  spec?.limits?.forEach((item: any, i: number) => {
+  spec?.limits?.forEach((item, i) => {
     const path = LIMITS.index(i);
     const { type = '' } = item;
     checkType(errors, path.child('type'), type);
@@ -81,7 +85,7 @@ function validate({ metadata, spec }: any): FieldError[] {
   return errors;
 }
 
-export const limitRange = defineKind({
+export const limitRange = defineKind<LimitRangeInput>({
   group: '',
   version: 'v1',
   kind: 'LimitRange',

@@ -63,7 +63,7 @@ function validateStatusUpdate(next: Namespace): FieldError[] {
   return errors;
 }
 
-export const namespace = defineKind({
+export const namespace = defineKind<Namespace>({
   group: '',
   version: 'v1',
   kind: 'Namespace',

@@ -1,4 +1,6 @@
 /** Labels of nodes that have better names by now. */
+import type { INodeSelectorTerm } from 'kubernetes-models/v1';
+import type { Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
 
 const SUCCESSORS: Readonly<Record<string, readonly [since: string, successor: string]>> = {
@@ -26,8 +28,8 @@ export function nodeLabelDeprecation(key: string): string | undefined {
 }
 
 /** Warnings about the expressions in the selector or term at `path`. */
-export function nodeExpressionWarnings(path: Path, { matchExpressions = [] }: any): string[] {
-  return matchExpressions.flatMap(({ key = '' }: any, i: number) => {
+export function nodeExpressionWarnings(path: Path, { matchExpressions = [] }: Input<INodeSelectorTerm>): string[] {
+  return matchExpressions.flatMap(({ key = '' }, i) => {
     const deprecation = nodeLabelDeprecation(key);
     return deprecation ? [`${path.child('matchExpressions').index(i).child('key')}: ${key} is ${deprecation}`] : [];
   });

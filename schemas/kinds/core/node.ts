@@ -129,7 +129,7 @@ function keepStatus(next: Node, previous: Node): void {
   else next.status = previous.status;
 }
 
-export const node = defineKind({
+export const node = defineKind<Node>({
   group: '',
   version: 'v1',
   kind: 'Node',

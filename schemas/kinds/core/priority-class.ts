@@ -48,7 +48,7 @@ function validateUpdate(next: PriorityClass, previous: PriorityClass): FieldErro
   return errors;
 }
 
-export const priorityClass = defineKind({
+export const priorityClass = defineKind<PriorityClass>({
   group: 'scheduling.k8s.io',
   version: 'v1',
   kind: 'PriorityClass',

@@ -1,5 +1,7 @@
 /** Which objects a ResourceQuota counts. */
+import type { IResourceQuotaSpec, IScopeSelector, IScopedResourceSelectorRequirement } from 'kubernetes-models/v1';
 import { invalid, required } from '../../meta/field-errors.js';
+import type { Input } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
 import { isQuotaResource } from '../resource-names.js';
@@ -39,7 +41,11 @@ function checkExclusive(errors: Errors, path: Path, shown: unknown, scopes: read
   }
 }
 
-function checkExpression(errors: Errors, path: Path, { scopeName = '', operator = '', values = [] }: any): void {
+function checkExpression(
+  errors: Errors,
+  path: Path,
+  { scopeName = '', operator = '', values = [] }: Input<IScopedResourceSelectorRequirement>,
+): void {
   const at = path.child('operator');
   if (PLAIN.includes(scopeName) && operator !== 'Exists') {
     const why =
@@ -56,9 +62,9 @@ function checkExpression(errors: Errors, path: Path, { scopeName = '', operator 
 }
 
 /** As Kubernetes' messages show it: under the names that it has in Go. */
-const shownSelector = ({ matchExpressions }: any) => ({
+const shownSelector = ({ matchExpressions }: Input<IScopeSelector>) => ({
   MatchExpressions:
-    matchExpressions?.map(({ scopeName = '', operator = '', values = null }: any) => ({
+    matchExpressions?.map(({ scopeName = '', operator = '', values = null }) => ({
       ScopeName: scopeName,
       Operator: operator,
       Values: values,
@@ -66,7 +72,7 @@ const shownSelector = ({ matchExpressions }: any) => ({
 });
 
 /** `scopes` and `scopeSelector` of a quota's spec. */
-export function checkScopes(errors: Errors, { hard = {}, scopes, scopeSelector }: any): void {
+export function checkScopes(errors: Errors, { hard = {}, scopes, scopeSelector }: Input<IResourceQuotaSpec>): void {
   const at = SPEC.child('scopes');
   for (const scope of scopes ?? []) {
     if (!scopeOf(scope)) errors.push(invalid(at, scopes, 'unsupported scope'));
@@ -75,7 +81,7 @@ export function checkScopes(errors: Errors, { hard = {}, scopes, scopeSelector }
   checkExclusive(errors, at, scopes, scopes ?? []);
   if (!scopeSelector) return;
   const path = SPEC.child('scopeSelector').child('matchExpressions');
-  const expressions: readonly any[] = scopeSelector.matchExpressions ?? [];
+  const expressions = scopeSelector.matchExpressions ?? [];
   const shown = shownSelector(scopeSelector);
   for (const expression of expressions) {
     const { scopeName = '' } = expression;

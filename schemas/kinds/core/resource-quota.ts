@@ -1,16 +1,20 @@
 /** v1 ResourceQuota: the most that the objects of a namespace may have together. */
+import type { IResourceQuota, IResourceQuotaStatus } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { compareQuantities, milliOf } from '../../meta/quantity.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { Input, InputObject } from '../input.js';
 import { type Errors, NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { type Path, SPEC, STATUS } from '../pod/pod-path.js';
 import { canonicalizeResources, type ResourceList } from '../pod/pod-resource-defaults.js';
 import { checkScopes } from './quota-scopes.js';
 import { checkResourceName, isQuotaResource, isWholeResource } from '../resource-names.js';
 import { STATUS_APART } from '../status-apart.js';
+
+type ResourceQuotaInput = InputObject<IResourceQuota>;
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
@@ -28,26 +32,26 @@ function checkAmounts(errors: Errors, path: Path, list: ResourceList | undefined
   }
 }
 
-function checkStatus(errors: Errors, { hard, used }: any): void {
+function checkStatus(errors: Errors, { hard, used }: Input<IResourceQuotaStatus>): void {
   checkAmounts(errors, STATUS.child('hard'), hard);
   checkAmounts(errors, STATUS.child('used'), used);
 }
 
-function validate({ metadata, spec = {} }: any): FieldError[] {
+function validate({ metadata, spec = {} }: ResourceQuotaInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkAmounts(errors, SPEC.child('hard'), spec.hard);
   checkScopes(errors, spec);
   return errors;
 }
 
-function validateUpdate(next: any, previous: any): FieldError[] {
-  const sorted = ({ spec }: any) => [...new Set<string>(spec?.scopes)].sort().join();
+function validateUpdate(next: ResourceQuotaInput, previous: ResourceQuotaInput): FieldError[] {
+  const sorted = ({ spec }: ResourceQuotaInput) => [...new Set<string>(spec?.scopes)].sort().join();
   if (sorted(next) === sorted(previous)) return [];
   return [...validate(next), invalid(SPEC.child('scopes'), next.spec?.scopes ?? null, IMMUTABLE)];
 }
 
 /** Requests above limits can't both be used up. */
-function warningsOf({ spec }: any, previous?: any): string[] {
+function warningsOf({ spec }: ResourceQuotaInput, previous?: ResourceQuotaInput): string[] {
   const { hard = {} } = spec ?? {};
   if (previous) return [];
   return ['cpu', 'memory', 'storage', 'ephemeral-storage'].flatMap((name) => {
@@ -60,7 +64,7 @@ function warningsOf({ spec }: any, previous?: any): string[] {
 }
 
 /** `cpu: 1/2, memory: 0/1Gi`. */
-function usedText({ hard = {}, used = {} }: any, isLimit: boolean): string {
+function usedText({ hard = {}, used = {} }: Input<IResourceQuotaStatus>, isLimit: boolean): string {
   const names = Object.keys(hard).filter((name) => name.startsWith('limits.') === isLimit);
   return names
     .sort()
@@ -68,7 +72,7 @@ function usedText({ hard = {}, used = {} }: any, isLimit: boolean): string {
     .join(', ');
 }
 
-export const resourceQuota = defineKind({
+export const resourceQuota = defineKind<ResourceQuotaInput>({
   group: '',
   version: 'v1',
   kind: 'ResourceQuota',

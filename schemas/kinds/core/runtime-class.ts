@@ -47,7 +47,7 @@ function validate({ metadata, handler, overhead, scheduling }: RuntimeClass): Fi
   return errors;
 }
 
-export const runtimeClass = defineKind({
+export const runtimeClass = defineKind<RuntimeClass>({
   group: 'node.k8s.io',
   version: 'v1',
   kind: 'RuntimeClass',

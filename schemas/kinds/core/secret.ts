@@ -98,7 +98,7 @@ function validateUpdate(next: Secret, previous: Secret): FieldError[] {
   return errors;
 }
 
-export const secret = defineKind({
+export const secret = defineKind<Secret>({
   group: '',
   version: 'v1',
   kind: 'Secret',

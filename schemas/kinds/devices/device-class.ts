@@ -28,7 +28,7 @@ function validate({ metadata, spec = {} }: DeviceClass): FieldError[] {
   return errors;
 }
 
-export const deviceClass = defineKind({
+export const deviceClass = defineKind<DeviceClass>({
   group: DEVICE_GROUP,
   version: 'v1',
   kind: 'DeviceClass',

@@ -27,7 +27,7 @@ function validate({ metadata, spec = {} }: ClaimTemplate): FieldError[] {
   return errors;
 }
 
-export const resourceClaimTemplate = defineKind({
+export const resourceClaimTemplate = defineKind<ClaimTemplate>({
   group: DEVICE_GROUP,
   version: 'v1',
   kind: 'ResourceClaimTemplate',

@@ -40,7 +40,7 @@ function stateCell({ metadata, status = {} }: ResourceClaim): string {
   return words.join(',');
 }
 
-export const resourceClaim = defineKind({
+export const resourceClaim = defineKind<ResourceClaim>({
   group: DEVICE_GROUP,
   version: 'v1',
   kind: 'ResourceClaim',

@@ -101,7 +101,7 @@ function validateUpdate({ spec: next = {} }: ResourceSlice, { spec: previous = {
   return errors;
 }
 
-export const resourceSlice = defineKind({
+export const resourceSlice = defineKind<ResourceSlice>({
   group: DEVICE_GROUP,
   version: 'v1',
   kind: 'ResourceSlice',

@@ -93,7 +93,7 @@ function availableCell({ status }: ApiService): string {
     : `${condition.status} (${condition.reason})`;
 }
 
-export const apiService = defineKind({
+export const apiService = defineKind<ApiService>({
   group: 'apiregistration.k8s.io',
   version: 'v1',
   kind: 'APIService',

@@ -1,27 +1,34 @@
 /** apiextensions.k8s.io/v1 CustomResourceDefinition. What it makes of objects is in ../custom. */
-import type { CustomResourceDefinition, DefinitionVersion } from '../../custom/definition.js';
+import type { CustomResourceDefinition } from '../../custom/definition.js';
 import { changedDefinitionErrors, newDefinitionErrors } from '../../custom/definition-rules.js';
 import { doomedDefinition } from '../../custom/terminating.js';
 import { checkNames } from '../../custom/name-rules.js';
 import { unknownFormats } from '../../custom/unknown-formats.js';
 import type { FieldError } from '../../errors.js';
 import { column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
+import type { Input } from '../input.js';
 import { STATUS } from '../pod/pod-path.js';
 
+interface Versioned {
+  readonly spec?: { readonly versions?: readonly { readonly name?: string; readonly storage?: boolean }[] };
+}
+
 /** Also before there are defaults. */
-function storageVersionOf({ spec }: Partial<CustomResourceDefinition>): string | undefined {
-  return spec?.versions?.find(({ storage }: DefinitionVersion) => storage)?.name;
+function storageVersionOf({ spec }: Versioned): string | undefined {
+  return spec?.versions?.find(({ storage }) => storage)?.name;
 }
 
 /** With the version that is stored now among those that ever were. */
-function storedVersions(definition: CustomResourceDefinition, before: readonly string[] = []): readonly string[] {
+function storedVersions(definition: Versioned, before: readonly string[] = []): readonly string[] {
   const stored = storageVersionOf(definition);
   return stored === undefined || before.includes(stored) ? before : [...before, stored];
 }
 
-function applyDefaults(definition: any): void {
-  definition.spec ??= {};
-  const { spec } = definition;
+/** The rules that prepare a write replace its `spec` or `status`. */
+type WritableDefinition = { -readonly [Field in keyof CustomResourceDefinition]: CustomResourceDefinition[Field] };
+
+function applyDefaults(definition: Input<Pick<CustomResourceDefinition, 'spec' | 'status'>>): void {
+  const spec = (definition.spec ??= {});
   spec.names ??= {};
   spec.versions ??= [];
   for (const version of spec.versions) version.name ??= '';
@@ -48,7 +55,7 @@ function warningsOf(definition: CustomResourceDefinition, previous?: CustomResou
   return formats.map((format) => `unrecognized format ${JSON.stringify(format)}`);
 }
 
-export const customResourceDefinition = defineKind({
+export const customResourceDefinition = defineKind<WritableDefinition>({
   group: 'apiextensions.k8s.io',
   version: 'v1',
   kind: 'CustomResourceDefinition',

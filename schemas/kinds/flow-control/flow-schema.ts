@@ -48,7 +48,7 @@ function validate({ metadata, spec = {} as Spec, status }: FlowSchema): FieldErr
   return errors;
 }
 
-export const flowSchema = defineKind({
+export const flowSchema = defineKind<FlowSchema>({
   group: 'flowcontrol.apiserver.k8s.io',
   version: 'v1',
   kind: 'FlowSchema',

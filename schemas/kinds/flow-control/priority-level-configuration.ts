@@ -133,7 +133,7 @@ function validate({ metadata, spec = {} as Spec, status }: PriorityLevel): Field
   return errors;
 }
 
-export const priorityLevelConfiguration = defineKind({
+export const priorityLevelConfiguration = defineKind<PriorityLevel>({
   group: 'flowcontrol.apiserver.k8s.io',
   version: 'v1',
   kind: 'PriorityLevelConfiguration',

@@ -133,7 +133,7 @@ function shown(list: readonly string[]): string {
   return list.length > SHOWN_MAX ? `${first} + ${list.length - SHOWN_MAX} more...` : first || '<unset>';
 }
 
-export const endpointSlice = defineKind({
+export const endpointSlice = defineKind<EndpointSlice>({
   group: 'discovery.k8s.io',
   version: 'v1',
   kind: 'EndpointSlice',

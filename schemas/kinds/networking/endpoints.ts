@@ -74,7 +74,7 @@ function shown(subsets: readonly Subset[]): string {
   return all.length > SHOWN_MAX ? `${first} + ${all.length - SHOWN_MAX} more...` : first;
 }
 
-export const endpoints = defineKind({
+export const endpoints = defineKind<Endpoints>({
   group: '',
   version: 'v1',
   kind: 'Endpoints',

@@ -75,7 +75,7 @@ function parametersText({ spec }: IngressClass): string {
   return `${apiGroup === undefined ? kind : `${kind}.${apiGroup}`}/${name}`;
 }
 
-export const ingressClass = defineKind({
+export const ingressClass = defineKind<IngressClass>({
   group: 'networking.k8s.io',
   version: 'v1',
   kind: 'IngressClass',

@@ -129,7 +129,7 @@ function hostsOf(rules: readonly Rule[]): string {
   return areAll ? shown.join(',') : `${shown.join(',')} + ${rules.length - HOSTS_SHOWN_MAX} more...`;
 }
 
-export const ingress = defineKind({
+export const ingress = defineKind<Ingress>({
   group: 'networking.k8s.io',
   version: 'v1',
   kind: 'Ingress',

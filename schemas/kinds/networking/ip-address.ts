@@ -47,7 +47,7 @@ const shared = {
 
 const ADDRESS_RULES = { namespaced: false, nameRule: canonicalIp };
 
-export const ipAddress = defineKind({
+export const ipAddress = defineKind<IpAddressObject>({
   ...shared,
   group: 'networking.k8s.io',
   kind: 'IPAddress',
@@ -63,7 +63,7 @@ export const ipAddress = defineKind({
  * One object for each port of the nodes that a Service holds, named after its number. Kubernetes keeps one bitmap of them, which says neither whose a port is nor lets two
  * writers take different ones at once. It is stored like any kind, but nobody outside is shown it.
  */
-export const nodePort = defineKind({
+export const nodePort = defineKind<IpAddressObject>({
   ...shared,
   group: 'troupe.dev',
   kind: 'NodePort',

@@ -121,7 +121,7 @@ function warningsOf({ spec = {} as PolicySpec }: NetworkPolicy): string[] {
   );
 }
 
-export const networkPolicy = defineKind({
+export const networkPolicy = defineKind<NetworkPolicy>({
   group: 'networking.k8s.io',
   version: 'v1',
   kind: 'NetworkPolicy',

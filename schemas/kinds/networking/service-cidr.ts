@@ -2,10 +2,10 @@
 import type { IServiceCIDR } from 'kubernetes-models/networking.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid, pushInvalid, required } from '../../meta/field-errors.js';
+import type { KubeObject } from '../../meta/object.js';
 import { DEFAULT_SERVICE_CIDR } from '../../network/service-ranges.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
-import type { KubeObject } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, keepMetadata, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { canonicalCidr, familyOf } from './ip-rules.js';
 
@@ -22,16 +22,24 @@ export function isReady({ metadata, status }: ServiceCidr): boolean {
 }
 
 /** The cluster's own range, with the one of the other family that `expected` adds; itself where it has both, and for any other object. */
-export function withSecondRange(existing: KubeObject, expected: { readonly [field: string]: any }): KubeObject {
+export function withSecondRange(
+  existing: KubeObject,
+  expected: {
+    readonly metadata: object;
+    readonly kind?: unknown;
+    readonly spec?: { readonly cidrs?: readonly string[] };
+  },
+): KubeObject {
   const { name } = existing.metadata;
-  if (expected['kind'] !== 'ServiceCIDR' || name !== DEFAULT_SERVICE_CIDR) return existing;
-  const [before, now] = [existing['spec'], expected['spec']];
-  return before.cidrs.length < now.cidrs.length
-    ? { ...existing, spec: { ...before, cidrs: [before.cidrs[0], now.cidrs[1]] } }
+  if (expected.kind !== 'ServiceCIDR' || name !== DEFAULT_SERVICE_CIDR) return existing;
+  const before: ServiceCidr['spec'] = existing['spec'];
+  const wanted = expected.spec?.cidrs ?? [];
+  return before.cidrs.length < wanted.length
+    ? { ...existing, spec: { ...before, cidrs: [before.cidrs[0], wanted[1]] } }
     : existing;
 }
 
-function cidrErrors({ spec }: KubeObject): FieldError[] {
+function cidrErrors({ spec }: ServiceCidr): FieldError[] {
   const cidrs: readonly string[] = spec?.cidrs ?? [];
   if (cidrs.length === 0) return [required(PATH, 'at least one CIDR required')];
   if (cidrs.length > CIDRS_MAX) return [invalid(PATH, spec, `may only hold up to ${CIDRS_MAX} values`)];
@@ -56,7 +64,7 @@ function validateUpdate(next: ServiceCidr, previous: ServiceCidr): FieldError[] 
   return errors;
 }
 
-export const serviceCidr = defineKind({
+export const serviceCidr = defineKind<ServiceCidr>({
   group: 'networking.k8s.io',
   version: 'v1',
   kind: 'ServiceCIDR',

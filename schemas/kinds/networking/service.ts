@@ -37,7 +37,7 @@ function cells(service: Service, nowMs: number): Cell[] {
   ];
 }
 
-export const service = defineKind({
+export const service = defineKind<Service>({
   group: '',
   version: 'v1',
   kind: 'Service',

@@ -1,7 +1,9 @@
 /** v1 Binding: an order to put a pod on a node. Never stored. */
+import type { IBinding } from 'kubernetes-models/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 
-export const binding = defineKind({
+export const binding = defineKind<InputObject<IBinding>>({
   group: '',
   version: 'v1',
   kind: 'Binding',

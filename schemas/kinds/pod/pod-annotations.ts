@@ -1,5 +1,7 @@
 /** Rules of the annotations that mean something in a pod. */
+import type { IPodSpec } from 'kubernetes-models/v1';
 import { forbidden, invalid } from '../../meta/field-errors.js';
+import type { Input } from '../input.js';
 import { parseDeletionCost } from './deletion-cost.js';
 import { checkDescendingPath, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
@@ -22,7 +24,7 @@ function checkSeccompName(errors: Errors, path: Path, key: string, profile: stri
   else errors.push(invalid(path.child(key), profile, 'must be a valid seccomp profile'));
 }
 
-function checkAppArmorName(errors: Errors, path: Path, key: string, profile: string, spec: any): void {
+function checkAppArmorName(errors: Errors, path: Path, key: string, profile: string, spec: Input<IPodSpec>): void {
   const name = key.slice(APPARMOR.length);
   let found = false;
   eachContainer(spec, SPEC, (container) => {
@@ -34,7 +36,7 @@ function checkAppArmorName(errors: Errors, path: Path, key: string, profile: str
   errors.push(invalid(path.key(key), profile, `invalid AppArmor profile name: ${JSON.stringify(profile)}`));
 }
 
-export function checkPodAnnotations(errors: Errors, path: Path, annotations: Annotations, spec: any): void {
+export function checkPodAnnotations(errors: Errors, path: Path, annotations: Annotations, spec: Input<IPodSpec>): void {
   for (const key in annotations) {
     const value = annotations[key]!;
     if (key === MIRROR && !spec.nodeName) {

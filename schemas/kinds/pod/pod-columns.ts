@@ -1,8 +1,10 @@
 /** What `kubectl get pods` shows, cell for cell as Kubernetes' own printer computes it. */
+import type { IContainerState, IContainerStateTerminated, IContainerStatus } from 'kubernetes-models/v1';
 import { ageOf, humanDuration } from '../../meta/human-duration.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { parseTime } from '../../meta/time.js';
 import { AGE_COLUMN, column, NAME_COLUMN, wideColumn } from '../define-kind.js';
+import type { Input, PodInput } from '../input.js';
 import type { Cell, Column } from '../kind.js';
 
 export const podColumns: readonly Column[] = [
@@ -26,18 +28,18 @@ interface Tally {
   restartedAt: number;
 }
 
-function noteRestart(tally: Tally, status: any): void {
+function noteRestart(tally: Tally, status: Input<IContainerStatus>): void {
   tally.restarts += status.restartCount ?? 0;
   const finishedAt = status.lastState?.terminated?.finishedAt;
   if (finishedAt) tally.restartedAt = Math.max(tally.restartedAt, parseTime(finishedAt) || 0);
 }
 
-function endReason({ reason, signal, exitCode = 0 }: any): string {
+function endReason({ reason, signal, exitCode = 0 }: Input<IContainerStateTerminated>): string {
   return reason || (signal ? `Signal:${signal}` : `ExitCode:${exitCode}`);
 }
 
 /** Why initialization is not over; undefined when this container does not hold it up. */
-function initReason(state: any, index: number, total: number): string {
+function initReason(state: Input<IContainerState> | undefined, index: number, total: number): string {
   if (state?.terminated) return `Init:${endReason(state.terminated)}`;
   const waiting = state?.waiting?.reason;
   if (waiting && waiting !== 'PodInitializing') return `Init:${waiting}`;
@@ -45,12 +47,12 @@ function initReason(state: any, index: number, total: number): string {
 }
 
 /** Walks the init containers. Returns whether the pod is still initializing, and the sidecars' restarts. */
-function tallyInit(tally: Tally, pod: any): { initializing: boolean; sidecars: Tally } {
-  const specs: readonly any[] = pod.spec.initContainers ?? [];
-  const statuses: readonly any[] = pod.status?.initContainerStatuses ?? [];
+function tallyInit(tally: Tally, pod: PodInput): { initializing: boolean; sidecars: Tally } {
+  const specs = pod.spec.initContainers ?? [];
+  const statuses = pod.status?.initContainerStatuses ?? [];
   const sidecars: Tally = { reason: '', ready: 0, restarts: 0, restartedAt: 0 };
   for (let i = 0; i < statuses.length; i++) {
-    const status = statuses[i];
+    const status = statuses[i]!;
     const isSidecar = specs.some(({ name, restartPolicy }) => name === status.name && restartPolicy === 'Always');
     noteRestart(tally, status);
     if (isSidecar) noteRestart(sidecars, status);
@@ -65,11 +67,11 @@ function tallyInit(tally: Tally, pod: any): { initializing: boolean; sidecars: T
   return { initializing: false, sidecars };
 }
 
-const hasCondition = (pod: any, wanted: string) =>
-  (pod.status?.conditions ?? []).some(({ type, status }: any) => type === wanted && status === 'True');
+const hasCondition = (pod: PodInput, wanted: string) =>
+  (pod.status?.conditions ?? []).some(({ type, status }) => type === wanted && status === 'True');
 
-function tallyMain(tally: Tally, pod: any): void {
-  const statuses: readonly any[] = pod.status?.containerStatuses ?? [];
+function tallyMain(tally: Tally, pod: PodInput): void {
+  const statuses = pod.status?.containerStatuses ?? [];
   let running = false;
   for (const status of statuses.toReversed()) {
     const { state } = status;
@@ -84,20 +86,18 @@ function tallyMain(tally: Tally, pod: any): void {
   if (tally.reason === 'Completed' && running) tally.reason = hasCondition(pod, 'Ready') ? 'Running' : 'NotReady';
 }
 
-function initialReason({ status = {} }: any): string {
-  const gated = status.conditions?.some(
-    ({ type, reason }: any) => type === 'PodScheduled' && reason === 'SchedulingGated',
-  );
+function initialReason({ status = {} }: PodInput): string {
+  const gated = status.conditions?.some(({ type, reason }) => type === 'PodScheduled' && reason === 'SchedulingGated');
   return gated ? 'SchedulingGated' : status.reason || status.phase || '';
 }
 
-function finalReason(pod: any, reason: string): string {
+function finalReason(pod: PodInput, reason: string): string {
   if (!pod.metadata.deletionTimestamp) return reason;
   if (pod.status?.reason === 'NodeLost') return 'Unknown';
   return isTerminalPhase(pod.status?.phase) ? reason : 'Terminating';
 }
 
-function tallyOf(pod: any): Tally {
+function tallyOf(pod: PodInput): Tally {
   const tally: Tally = { reason: initialReason(pod), ready: 0, restarts: 0, restartedAt: 0 };
   const { initializing, sidecars } = tallyInit(tally, pod);
   if (initializing && !hasCondition(pod, 'Initialized')) return tally;
@@ -107,17 +107,17 @@ function tallyOf(pod: any): Tally {
   return tally;
 }
 
-function gatesText(pod: any): string {
-  const gates: readonly any[] = pod.spec.readinessGates ?? [];
+function gatesText(pod: PodInput): string {
+  const gates = pod.spec.readinessGates ?? [];
   if (gates.length === 0) return '<none>';
-  const met = gates.filter(({ conditionType }) => hasCondition(pod, conditionType));
+  const met = gates.filter(({ conditionType = '' }) => hasCondition(pod, conditionType));
   return `${met.length}/${gates.length}`;
 }
 
-export function podCells(pod: any, nowMs: number): Cell[] {
+export function podCells(pod: PodInput, nowMs: number): Cell[] {
   const { spec, status = {}, metadata } = pod;
   const tally = tallyOf(pod);
-  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }: any) => restartPolicy === 'Always').length;
+  const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always').length;
   const { restarts, restartedAt } = tally;
   const since = restarts > 0 && restartedAt > 0 ? ` (${humanDuration(nowMs - restartedAt)} ago)` : '';
   return [

@@ -1,5 +1,7 @@
 /** Rules of when a container starts again: after it ended, and after its resources changed. */
+import type { IContainer, IContainerResizePolicy, IContainerRestartRule } from 'kubernetes-models/v1';
 import { duplicate, invalid, notSupported, required, tooMany } from '../../meta/field-errors.js';
+import type { Input } from '../input.js';
 import { checkOneOf, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
@@ -12,8 +14,8 @@ const RESIZE_POLICIES: readonly string[] = ['NotRequired', 'RestartContainer'];
 export function checkResizePolicy(
   errors: Errors,
   path: Path,
-  policies: readonly any[],
-  podRestartPolicy: string,
+  policies: readonly Input<IContainerResizePolicy>[],
+  podRestartPolicy: string | undefined,
 ): void {
   const seen = new Set<string>();
   policies.forEach(({ resourceName = '', restartPolicy = '' }, i) => {
@@ -33,7 +35,7 @@ const RULE_ACTIONS: readonly string[] = ['Restart', 'RestartAllContainers'];
 const EXIT_CODES_MAX = 255;
 const RULES_NEED_POLICY = 'must specify restartPolicy when restart rules are used';
 
-function checkRestartRules(errors: Errors, path: Path, rules: readonly any[]): void {
+function checkRestartRules(errors: Errors, path: Path, rules: readonly Input<IContainerRestartRule>[]): void {
   if (rules.length > RESTART_RULES_MAX) errors.push(tooMany(path, rules.length, RESTART_RULES_MAX));
   rules.forEach(({ action, exitCodes }, i) => {
     const rule = path.index(i);
@@ -41,13 +43,13 @@ function checkRestartRules(errors: Errors, path: Path, rules: readonly any[]): v
     const at = rule.child('exitCodes');
     if (!exitCodes) errors.push(required(at, 'must be specified'));
     else checkOneOf(errors, at, 'operator', exitCodes.operator ?? '', ['In', 'NotIn']);
-    if (exitCodes?.values?.length > EXIT_CODES_MAX)
+    if (exitCodes?.values && exitCodes.values.length > EXIT_CODES_MAX)
       errors.push(tooMany(at.child('values'), exitCodes.values.length, EXIT_CODES_MAX));
   });
 }
 
 /** `restartPolicy` and its rules, of the container itself, not of the pod. */
-export function checkRestart(errors: Errors, path: Path, container: any): void {
+export function checkRestart(errors: Errors, path: Path, container: Input<IContainer>): void {
   const { restartPolicy, restartPolicyRules } = container;
   if (restartPolicy !== undefined && !RESTART_POLICIES.includes(restartPolicy)) {
     errors.push(notSupported(path.child('restartPolicy'), restartPolicy, RESTART_POLICIES));
@@ -60,7 +62,7 @@ export function checkRestart(errors: Errors, path: Path, container: any): void {
 }
 
 /** Without a policy an init container's rules aren't looked at. */
-export function checkInitRestart(errors: Errors, path: Path, container: any): void {
+export function checkInitRestart(errors: Errors, path: Path, container: Input<IContainer>): void {
   if (container.restartPolicy !== undefined) checkRestart(errors, path, container);
   else if (container.restartPolicyRules?.length) errors.push(required(path.child('restartPolicy'), RULES_NEED_POLICY));
 }

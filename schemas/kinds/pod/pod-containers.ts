@@ -1,7 +1,9 @@
 /** Rules of containers, init containers and ephemeral containers. */
+import type { IContainer, IContainerPort, IEphemeralContainer, IPodSpec } from 'kubernetes-models/v1';
 import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
 import { portName, portNumber } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { ratcheted } from '../ratcheting.js';
 import { checkInitRestart, checkResizePolicy, checkRestart } from './pod-container-restarts.js';
 import { checkEnv, checkEnvFrom } from './pod-environment.js';
@@ -16,8 +18,8 @@ const MESSAGE_POLICIES: readonly string[] = ['FallbackToLogsOnError', 'File'];
 const PULL_POLICIES: readonly string[] = ['Always', 'IfNotPresent', 'Never'];
 const PROTOCOLS: readonly string[] = ['SCTP', 'TCP', 'UDP'];
 
-function checkPortName(errors: Errors, path: Path, ports: readonly any[], i: number): void {
-  const { name } = ports[i];
+function checkPortName(errors: Errors, path: Path, ports: readonly Input<IContainerPort>[], i: number): void {
+  const { name = '' } = ports[i]!;
   const messages = portName(name);
   if (messages.length > 0) pushInvalid(errors, path.index(i).child('name'), name, messages);
   else if (ports.findIndex((port) => port.name === name) < i) errors.push(duplicate(path.index(i).child('name'), name));
@@ -25,36 +27,36 @@ function checkPortName(errors: Errors, path: Path, ports: readonly any[], i: num
 
 const isPort = (port: number) => port > 0 && port <= 65535;
 
-function isOrdinaryPort(ports: readonly any[], i: number): boolean {
-  const { name, containerPort, hostPort, protocol } = ports[i];
+function isOrdinaryPort(ports: readonly Input<IContainerPort>[], i: number): boolean {
+  const { name, containerPort = 0, hostPort, protocol = '' } = ports[i]!;
   if (!isPort(containerPort) || (hostPort && !isPort(hostPort)) || !PROTOCOLS.includes(protocol)) return false;
   if (!name) return true;
-  for (let j = 0; j < i; j++) if (ports[j].name === name) return false;
+  for (let j = 0; j < i; j++) if (ports[j]!.name === name) return false;
   return isSimplePortName(name);
 }
 
-function checkPort(errors: Errors, path: Path, port: any): void {
+function checkPort(errors: Errors, path: Path, port: Input<IContainerPort>): void {
   if (!port.containerPort) errors.push(required(path.child('containerPort')));
   else pushInvalid(errors, path.child('containerPort'), port.containerPort, portNumber(port.containerPort));
   if (port.hostPort) pushInvalid(errors, path.child('hostPort'), port.hostPort, portNumber(port.hostPort));
   checkEnum(errors, path, 'protocol', port.protocol, PROTOCOLS);
 }
 
-function checkPorts(errors: Errors, container: Path, ports: readonly any[]): void {
+function checkPorts(errors: Errors, container: Path, ports: readonly Input<IContainerPort>[]): void {
   for (let i = 0; i < ports.length; i++) {
     if (isOrdinaryPort(ports, i)) continue;
-    if (ports[i].name) checkPortName(errors, container.child('ports'), ports, i);
-    checkPort(errors, container.child('ports').index(i), ports[i]);
+    if (ports[i]!.name) checkPortName(errors, container.child('ports'), ports, i);
+    checkPort(errors, container.child('ports').index(i), ports[i]!);
   }
 }
 
 /** Host ports must differ, over all the containers given. */
-function checkHostPorts(errors: Errors, list: Path, containers: readonly any[]): void {
+function checkHostPorts(errors: Errors, list: Path, containers: readonly Input<IContainer>[]): void {
   let seen: Set<string> | undefined;
   for (let c = 0; c < containers.length; c++) {
-    const ports: readonly any[] = containers[c].ports ?? [];
+    const ports = containers[c]!.ports ?? [];
     for (let i = 0; i < ports.length; i++) {
-      const { hostPort, hostIP = '', protocol } = ports[i];
+      const { hostPort, hostIP = '', protocol } = ports[i]!;
       if (!hostPort) continue;
       const key = `${protocol}/${hostIP}/${hostPort}`;
       seen ??= new Set();
@@ -65,7 +67,7 @@ function checkHostPorts(errors: Errors, list: Path, containers: readonly any[]):
 }
 
 /** What holds for containers of all sorts. */
-function checkCommon(errors: Errors, path: Path, container: any, scope: PodScope): void {
+function checkCommon(errors: Errors, path: Path, container: Input<IContainer>, scope: PodScope): void {
   if (!container.name) errors.push(required(path.child('name')));
   else checkLabel(errors, path, 'name', container.name);
   if (!container.image) errors.push(required(path.child('image')));
@@ -85,21 +87,21 @@ function checkCommon(errors: Errors, path: Path, container: any, scope: PodScope
   }
 }
 
-function isNameTaken(containers: readonly any[], i: number): boolean {
-  const { name = '' } = containers[i];
-  for (let j = 0; j < i; j++) if ((containers[j].name ?? '') === name) return true;
+function isNameTaken(containers: readonly Input<IContainer>[], i: number): boolean {
+  const { name = '' } = containers[i]!;
+  for (let j = 0; j < i; j++) if ((containers[j]!.name ?? '') === name) return true;
   return false;
 }
 
 export function checkContainers(
   errors: Errors,
   path: Path,
-  containers: readonly any[] | undefined,
+  containers: readonly Input<IContainer>[] | undefined,
   scope: PodScope,
 ): void {
   if (!containers?.length) return void errors.push(required(path));
   for (let i = 0; i < containers.length; i++) {
-    const container = containers[i];
+    const container = containers[i]!;
     const at = path.index(i);
     checkCommon(errors, at, container, scope);
     if (isNameTaken(containers, i)) errors.push(duplicate(at.child('name'), container.name ?? ''));
@@ -112,7 +114,7 @@ export function checkContainers(
 
 const SIDECAR_ONLY = ['lifecycle', 'livenessProbe', 'readinessProbe', 'startupProbe'] as const;
 
-function checkSidecar(errors: Errors, path: Path, container: any, scope: PodScope): void {
+function checkSidecar(errors: Errors, path: Path, container: Input<IContainer>, scope: PodScope): void {
   if (container.restartPolicy === 'Always') {
     if (container.lifecycle) checkLifecycle(errors, path, container, scope.gracePeriod);
     checkProbes(errors, path, container, scope.gracePeriod);
@@ -122,15 +124,15 @@ function checkSidecar(errors: Errors, path: Path, container: any, scope: PodScop
     if (!container[field]) continue;
     errors.push(forbidden(path.child(field), 'may not be set for init containers without restartPolicy=Always'));
   }
-  (container.resizePolicy as readonly any[] | undefined)?.forEach(({ restartPolicy }, i) => {
+  container.resizePolicy?.forEach(({ restartPolicy }, i) => {
     if (restartPolicy !== 'RestartContainer') return;
     const why = "must not be set to 'RestartContainer' for non-sidecar initContainers";
     errors.push(invalid(path.child('resizePolicy').index(i).child('restartPolicy'), restartPolicy, why));
   });
 }
 
-export function checkInitContainers(errors: Errors, path: Path, spec: any, scope: PodScope): void {
-  const containers: readonly any[] = spec.initContainers;
+export function checkInitContainers(errors: Errors, path: Path, spec: Input<IPodSpec>, scope: PodScope): void {
+  const containers = spec.initContainers ?? [];
   const names = new Set<string>((spec.containers ?? []).map(({ name = '' }) => name));
   containers.forEach((container, i) => {
     const at = path.index(i);
@@ -158,28 +160,28 @@ const FORBIDDEN_IN_EPHEMERAL = [
 const NOT_IN_EPHEMERAL = 'cannot be set for an Ephemeral Container';
 
 /** Every container has `resources`. */
-function isSet(value: any, field: string): boolean {
+function isSet(value: unknown, field: string): boolean {
   if (field === 'resources') return Object.keys(value ?? {}).length > 0;
   return Array.isArray(value) ? value.length > 0 : value !== undefined;
 }
 
-function checkEphemeralFields(errors: Errors, path: Path, container: any): void {
+function checkEphemeralFields(errors: Errors, path: Path, container: Input<IEphemeralContainer>): void {
   for (const field of FORBIDDEN_IN_EPHEMERAL) {
     if (isSet(container[field], field)) errors.push(forbidden(path.child(field), NOT_IN_EPHEMERAL));
   }
-  (container.volumeMounts as readonly any[] | undefined)?.forEach(({ subPath, subPathExpr }, i) => {
+  container.volumeMounts?.forEach(({ subPath, subPathExpr }, i) => {
     const mount = path.child('volumeMounts').index(i);
     if (subPath) errors.push(forbidden(mount.child('subPath'), NOT_IN_EPHEMERAL));
     if (subPathExpr) errors.push(forbidden(mount.child('subPathExpr'), NOT_IN_EPHEMERAL));
   });
 }
 
-export function checkEphemeralContainers(errors: Errors, path: Path, spec: any, scope: PodScope): void {
+export function checkEphemeralContainers(errors: Errors, path: Path, spec: Input<IPodSpec>, scope: PodScope): void {
   const others = new Set<string>(
     [...(spec.containers ?? []), ...(spec.initContainers ?? [])].map(({ name = '' }) => name),
   );
   const names = new Set(others);
-  (spec.ephemeralContainers as readonly any[]).forEach((container, i) => {
+  spec.ephemeralContainers?.forEach((container, i) => {
     const at = path.index(i);
     checkCommon(errors, at, container, scope);
     checkImageSpace(errors, at, container);
@@ -193,7 +195,7 @@ export function checkEphemeralContainers(errors: Errors, path: Path, spec: any, 
 }
 
 /** Only of pods: old templates may hold such images. */
-export function checkImageSpace(errors: Errors, path: Path, container: any): void {
+export function checkImageSpace(errors: Errors, path: Path, container: Input<IContainer>): void {
   const image: string = container.image ?? '';
   if (trimSpace(image).length === image.length) return;
   errors.push(ratcheted(invalid(path.child('image'), image, 'must not have leading or trailing whitespace')));

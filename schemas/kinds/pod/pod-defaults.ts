@@ -1,15 +1,24 @@
 /** Defaults of Pods and pod templates, as pkg/apis/core/v1/defaults.go sets them. All in place, all idempotent. */
-import type { Container, PodSpec, PodStatus } from '../../meta/object.js';
+import type {
+  IContainer,
+  IEnvVar,
+  IHTTPGetAction,
+  ILifecycle,
+  IPodSpec,
+  IPodStatus,
+  IProbe,
+} from 'kubernetes-models/v1';
+import type { Input } from '../input.js';
 import { pullPolicyOf } from './pod-image-pull-policy.js';
 import { canonicalizeResources, defaultPodLevelResources, defaultRequestsFromLimits } from './pod-resource-defaults.js';
 import { defaultVolume } from './pod-volume-defaults.js';
 
-function defaultHttpGet(action: any): void {
+function defaultHttpGet(action: Input<IHTTPGetAction>): void {
   if (!action.path) action.path = '/';
   if (!action.scheme) action.scheme = 'HTTP';
 }
 
-function defaultProbe(probe: any): void {
+function defaultProbe(probe: Input<IProbe>): void {
   if (!probe.timeoutSeconds) probe.timeoutSeconds = 1;
   if (!probe.periodSeconds) probe.periodSeconds = 10;
   if (!probe.successThreshold) probe.successThreshold = 1;
@@ -19,18 +28,18 @@ function defaultProbe(probe: any): void {
 }
 
 /** A container's own stop signal is only an alpha feature of 1.36, which drops it. */
-function dropStopSignal(container: any): void {
-  const { stopSignal: _, ...kept } = container.lifecycle;
+function dropStopSignal(container: Input<IContainer>): void {
+  const { stopSignal: _, ...kept } = container.lifecycle ?? {};
   if (Object.keys(kept).length > 0) container.lifecycle = kept;
   else delete container.lifecycle;
 }
 
-function defaultLifecycle(lifecycle: any): void {
+function defaultLifecycle(lifecycle: Input<ILifecycle>): void {
   if (lifecycle.postStart?.httpGet) defaultHttpGet(lifecycle.postStart.httpGet);
   if (lifecycle.preStop?.httpGet) defaultHttpGet(lifecycle.preStop.httpGet);
 }
 
-function defaultEnv(env: readonly any[]): void {
+function defaultEnv(env: readonly Input<IEnvVar>[]): void {
   for (const { valueFrom } of env) {
     if (!valueFrom) continue;
     if (valueFrom.fieldRef) valueFrom.fieldRef.apiVersion ||= 'v1';
@@ -40,7 +49,7 @@ function defaultEnv(env: readonly any[]): void {
 }
 
 /** The defaults of containers, init containers and ephemeral containers. */
-function defaultContainer(container: any): void {
+function defaultContainer(container: Input<IContainer>): void {
   if (!container.imagePullPolicy) container.imagePullPolicy = pullPolicyOf(container.image);
   if (!container.terminationMessagePath) container.terminationMessagePath = '/dev/termination-log';
   if (!container.terminationMessagePolicy) container.terminationMessagePolicy = 'File';
@@ -58,7 +67,7 @@ function defaultContainer(container: any): void {
 }
 
 /** `serviceAccount` is the old name; both are always the same. */
-function mirrorServiceAccount(spec: PodSpec): void {
+function mirrorServiceAccount(spec: Input<IPodSpec>): void {
   if (!spec.serviceAccountName && spec.serviceAccount) spec.serviceAccountName = spec.serviceAccount;
   if (spec.serviceAccountName && spec.serviceAccount !== spec.serviceAccountName) {
     spec.serviceAccount = spec.serviceAccountName;
@@ -66,7 +75,7 @@ function mirrorServiceAccount(spec: PodSpec): void {
 }
 
 /** What Pods and pod templates have in common. */
-function defaultPodSpec(spec: PodSpec): void {
+function defaultPodSpec(spec: Input<IPodSpec>): void {
   if (!spec.dnsPolicy) spec.dnsPolicy = 'ClusterFirst';
   if (!spec.restartPolicy) spec.restartPolicy = 'Always';
   spec.securityContext ??= {};
@@ -81,14 +90,14 @@ function defaultPodSpec(spec: PodSpec): void {
   if (spec.resources) canonicalizeResources(spec.resources);
 }
 
-function defaultHostPorts(containers: readonly Container[] | undefined): void {
+function defaultHostPorts(containers: readonly Input<IContainer>[] | undefined): void {
   for (const { ports } of containers ?? []) {
     if (ports) for (const port of ports) port.hostPort ||= port.containerPort;
   }
 }
 
 /** `podIP` is the first of `podIPs`, and what counts where they differ. */
-function mirrorAddresses(pod: { status?: PodStatus }): void {
+function mirrorAddresses(pod: { status?: Input<IPodStatus> }): void {
   const { podIP, podIPs } = pod.status!;
   const first = podIPs?.[0]?.ip;
   if (podIP && first !== podIP) pod.status = { ...pod.status, podIPs: [{ ip: podIP }] };
@@ -96,8 +105,8 @@ function mirrorAddresses(pod: { status?: PodStatus }): void {
 }
 
 /** Only of Pods, not of templates: what would otherwise show up in every workload. */
-export function defaultPod(pod: { spec: PodSpec; status?: PodStatus }): void {
-  pod.spec ??= {} as PodSpec;
+export function defaultPod(pod: { spec?: Input<IPodSpec>; status?: Input<IPodStatus> }): void {
+  pod.spec ??= {};
   const { spec } = pod;
   defaultPodSpec(spec);
   if (spec.containers) for (const { resources } of spec.containers) if (resources) defaultRequestsFromLimits(resources);
@@ -115,8 +124,8 @@ export function defaultPod(pod: { spec: PodSpec; status?: PodStatus }): void {
 }
 
 /** The defaults of the `spec.template` of a workload. */
-export function defaultPodTemplate(template: { metadata?: object; spec?: PodSpec }): void {
+export function defaultPodTemplate(template: { metadata?: object; spec?: Input<IPodSpec> }): void {
   template.metadata ??= {};
-  template.spec ??= {} as PodSpec;
+  template.spec ??= {};
   defaultPodSpec(template.spec);
 }

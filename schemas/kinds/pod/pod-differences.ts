@@ -14,7 +14,12 @@ const isObject = (value: unknown): value is Record<string, unknown> =>
 
 const fieldName = (key: string) => key.charAt(0).toUpperCase() + key.slice(1);
 
-function describe(before: Record<string, any>, after: Record<string, any>, indent: string, lines: string[]): void {
+function describe(
+  before: Record<string, unknown>,
+  after: Record<string, unknown>,
+  indent: string,
+  lines: string[],
+): void {
   const all = [...new Set([...Object.keys(before), ...Object.keys(after)])];
   const keys = all.filter((key) => before[key] !== undefined || after[key] !== undefined);
   const changed = keys.filter((key) => !deepEqual(before[key], after[key]));
@@ -36,7 +41,7 @@ function describe(before: Record<string, any>, after: Record<string, any>, inden
 /** At most 40 lines: the changed fields with `-` and `+`. */
 export function differencesOf(typeName: string, before: object, after: object): string {
   const lines: string[] = [];
-  describe(before as Record<string, any>, after as Record<string, any>, '\t', lines);
+  describe({ ...before }, { ...after }, '\t', lines);
   const kept = lines.length > LINES_MAX ? [...lines.slice(0, LINES_MAX), '  \t...'] : lines;
   return [`  ${typeName}{`, ...kept, '  }', ''].join('\n');
 }

@@ -1,6 +1,8 @@
 /** Rules of a pod's names: dnsConfig, hostAliases, and the addresses in them. */
+import type { IHostAlias, IPodDNSConfig } from 'kubernetes-models/v1';
 import { invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, underscoredSubdomain } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { looseIp } from '../networking/ip-rules.js';
 import { ratcheted } from '../ratcheting.js';
 import type { Errors } from './pod-field-rules.js';
@@ -30,7 +32,12 @@ function checkSearches(errors: Errors, path: Path, searches: readonly string[]):
   });
 }
 
-export function checkDns(errors: Errors, path: Path, dnsPolicy: string | undefined, config: any): void {
+export function checkDns(
+  errors: Errors,
+  path: Path,
+  dnsPolicy: string | undefined,
+  config: Input<IPodDNSConfig> | undefined,
+): void {
   if (dnsPolicy === 'None') {
     if (!config) return void errors.push(required(path, 'must provide `dnsConfig` when `dnsPolicy` is None'));
     if (!config.nameservers?.length) {
@@ -53,7 +60,7 @@ export function checkDns(errors: Errors, path: Path, dnsPolicy: string | undefin
   });
 }
 
-export function checkHostAliases(errors: Errors, path: Path, aliases: readonly any[]): void {
+export function checkHostAliases(errors: Errors, path: Path, aliases: readonly Input<IHostAlias>[]): void {
   aliases.forEach(({ ip = '', hostnames = [] }, i) => {
     const at = path.index(i);
     checkAddress(errors, at.child('ip'), ip);

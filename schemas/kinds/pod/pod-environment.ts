@@ -1,6 +1,16 @@
 /** Rules of `env` and `envFrom`. */
+import type {
+  IConfigMapEnvSource,
+  IConfigMapKeySelector,
+  IContainer,
+  IEnvFromSource,
+  IEnvVar,
+  IFileKeySelector,
+  IPodSpec,
+} from 'kubernetes-models/v1';
 import { invalid, notFound, pushInvalid, required } from '../../meta/field-errors.js';
 import { configMapKey, dns1123Subdomain, envVarName } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkFieldRef, checkResourceFieldRef, ENV_FIELDS } from './pod-field-refs.js';
 import { checkLabel, checkNoBacksteps, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
@@ -8,14 +18,14 @@ import { eachContainer } from './pod-windows.js';
 
 const SOURCES = '`fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`';
 
-function checkKeyRef(errors: Errors, path: Path, ref: any): void {
+function checkKeyRef(errors: Errors, path: Path, ref: Input<IConfigMapKeySelector>): void {
   const name: string = ref.name ?? '';
   pushInvalid(errors, path.child('name'), name, dns1123Subdomain(name));
   if (!ref.key) errors.push(required(path.child('key')));
   else pushInvalid(errors, path.child('key'), ref.key, configMapKey(ref.key));
 }
 
-function checkFileKeyRef(errors: Errors, path: Path, ref: any): void {
+function checkFileKeyRef(errors: Errors, path: Path, ref: Input<IFileKeySelector>): void {
   if (!ref.key) errors.push(required(path.child('key')));
   else pushInvalid(errors, path.child('key'), ref.key, envVarName(ref.key));
   if (!ref.volumeName) errors.push(required(path.child('volumeName')));
@@ -24,8 +34,8 @@ function checkFileKeyRef(errors: Errors, path: Path, ref: any): void {
   else checkNoBacksteps(errors, path, 'path', ref.path);
 }
 
-function checkValueFrom(errors: Errors, path: Path, variable: any): void {
-  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = variable.valueFrom;
+function checkValueFrom(errors: Errors, path: Path, variable: Input<IEnvVar>): void {
+  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = variable.valueFrom ?? {};
   let sources = 0;
   if (fieldRef && ++sources) checkFieldRef(errors, path.child('fieldRef'), fieldRef, ENV_FIELDS);
   if (resourceFieldRef && ++sources) {
@@ -40,21 +50,21 @@ function checkValueFrom(errors: Errors, path: Path, variable: any): void {
 }
 
 /** One good source and no value: nearly always, so it is asked before paths are made. */
-function isOrdinary({ value, valueFrom }: any): boolean {
-  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = valueFrom;
+function isOrdinary({ value, valueFrom }: Input<IEnvVar>): boolean {
+  const { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef } = valueFrom ?? {};
   if (value || resourceFieldRef || fileKeyRef) return false;
   if (fieldRef) {
     if (configMapKeyRef || secretKeyRef) return false;
-    return fieldRef.apiVersion === 'v1' && ENV_FIELDS.includes(fieldRef.fieldPath);
+    return fieldRef.apiVersion === 'v1' && ENV_FIELDS.includes(fieldRef.fieldPath ?? '');
   }
   if (!configMapKeyRef === !secretKeyRef) return false;
-  const { name = '', key = '' } = configMapKeyRef ?? secretKeyRef;
+  const { name = '', key = '' } = configMapKeyRef ?? secretKeyRef ?? {};
   return dns1123Subdomain(name).length === 0 && configMapKey(key).length === 0;
 }
 
-export function checkEnv(errors: Errors, container: Path, env: readonly any[]): void {
+export function checkEnv(errors: Errors, container: Path, env: readonly Input<IEnvVar>[]): void {
   for (let i = 0; i < env.length; i++) {
-    const variable = env[i];
+    const variable = env[i]!;
     if (!variable.name) errors.push(required(container.child('env').index(i).child('name')));
     else {
       const messages = envVarName(variable.name);
@@ -68,12 +78,12 @@ export function checkEnv(errors: Errors, container: Path, env: readonly any[]): 
   }
 }
 
-function checkObjectRef(errors: Errors, path: Path, ref: any): void {
+function checkObjectRef(errors: Errors, path: Path, ref: Input<IConfigMapEnvSource>): void {
   if (!ref.name) errors.push(required(path.child('name')));
   else pushInvalid(errors, path.child('name'), ref.name, dns1123Subdomain(ref.name));
 }
 
-export function checkEnvFrom(errors: Errors, container: Path, envFrom: readonly any[]): void {
+export function checkEnvFrom(errors: Errors, container: Path, envFrom: readonly Input<IEnvFromSource>[]): void {
   const list = container.child('envFrom');
   envFrom.forEach((source, i) => {
     const path = list.index(i);
@@ -86,15 +96,16 @@ export function checkEnvFrom(errors: Errors, container: Path, envFrom: readonly 
   });
 }
 
-const readsFiles = ({ env }: any): boolean => env?.some(({ valueFrom }: any) => valueFrom?.fileKeyRef) ?? false;
+const readsFiles = ({ env }: Input<IContainer>): boolean =>
+  env?.some(({ valueFrom }) => valueFrom?.fileKeyRef) ?? false;
 
 /** Variables are read only from files that the pod's own containers can have written. */
-export function checkFileVolumes(errors: Errors, path: Path, spec: any): void {
+export function checkFileVolumes(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   const { containers, initContainers, ephemeralContainers } = spec;
   if (![containers, initContainers, ephemeralContainers].some((list) => list?.some(readsFiles))) return;
-  const volumes = new Map<string, any>(spec.volumes?.map((volume: any) => [volume.name ?? '', volume]));
+  const volumes = new Map(spec.volumes?.map((volume) => [volume.name ?? '', volume]));
   eachContainer(spec, path, ({ env }, container) => {
-    env?.forEach(({ valueFrom }: any, i: number) => {
+    env?.forEach(({ valueFrom }, i) => {
       if (!valueFrom?.fileKeyRef) return;
       const { volumeName = '' } = valueFrom.fileKeyRef;
       const at = container.child('env').index(i).child('valueFrom').child('fileKeyRef').child('volumeName');

@@ -1,7 +1,9 @@
 /** References from environment variables and downward API files to a pod's own fields and resources. */
+import type { IObjectFieldSelector, IResourceFieldSelector } from 'kubernetes-models/v1';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { qualifiedName } from '../../meta/names.js';
 import { canonicalQuantity } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import type { Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
@@ -61,7 +63,12 @@ function conversionProblem(apiVersion: string, fieldPath: string): string | unde
   return `field label does not support subscript: ${fieldPath}`;
 }
 
-export function checkFieldRef(errors: Errors, path: Path, ref: any, fields: readonly string[]): void {
+export function checkFieldRef(
+  errors: Errors,
+  path: Path,
+  ref: Input<IObjectFieldSelector>,
+  fields: readonly string[],
+): void {
   if (!ref.apiVersion) return void errors.push(required(path.child('apiVersion')));
   if (!ref.fieldPath) return void errors.push(required(path.child('fieldPath')));
   if (ref.apiVersion === 'v1' && fields.includes(ref.fieldPath)) return;
@@ -104,7 +111,12 @@ function checkDivisor(errors: Errors, path: Path, resource: string, divisor: str
 }
 
 /** `inVolume`: a file names the container, an environment variable means its own. */
-export function checkResourceFieldRef(errors: Errors, path: Path, ref: any, inVolume: boolean): void {
+export function checkResourceFieldRef(
+  errors: Errors,
+  path: Path,
+  ref: Input<IResourceFieldSelector>,
+  inVolume: boolean,
+): void {
   const resource: string = ref.resource ?? '';
   if (inVolume && !ref.containerName) errors.push(required(path.child('containerName')));
   else if (!resource) errors.push(required(path.child('resource')));

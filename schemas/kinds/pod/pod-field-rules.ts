@@ -1,7 +1,9 @@
 /** Rules for single values that several parts of a PodSpec share. Each adds to `errors` what it finds. */
+import type { IVolume } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, portName, portNumber, qualifiedName, rangeMessage } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import type { Path } from './pod-path.js';
 
 export type Errors = FieldError[];
@@ -9,10 +11,10 @@ export type Errors = FieldError[];
 /** What a container's rules need to know of its pod. */
 export interface PodScope {
   /** The volumes without errors, by name. */
-  readonly volumes: ReadonlyMap<string, any>;
+  readonly volumes: ReadonlyMap<string, Input<IVolume>>;
   readonly claimNames: readonly string[];
   readonly gracePeriod: number | undefined;
-  readonly restartPolicy: string;
+  readonly restartPolicy: string | undefined;
   /** False when the pod has a user namespace of its own. */
   readonly hostUsers: boolean;
 }
@@ -47,12 +49,24 @@ export function checkFileMode(errors: Errors, path: Path, name: string, mode: nu
 }
 
 /** `value` is one of `supported`; absent is fine. */
-export function checkOneOf(errors: Errors, path: Path, name: string, value: any, supported: readonly string[]): void {
+export function checkOneOf(
+  errors: Errors,
+  path: Path,
+  name: string,
+  value: string | undefined,
+  supported: readonly string[],
+): void {
   if (value !== undefined && !supported.includes(value)) errors.push(notSupported(path.child(name), value, supported));
 }
 
 /** `value` is there and one of `supported`. */
-export function checkEnum(errors: Errors, path: Path, name: string, value: any, supported: readonly string[]): void {
+export function checkEnum(
+  errors: Errors,
+  path: Path,
+  name: string,
+  value: string | undefined,
+  supported: readonly string[],
+): void {
   if (!value) errors.push(required(path.child(name)));
   else if (!supported.includes(value)) errors.push(notSupported(path.child(name), value, supported));
 }

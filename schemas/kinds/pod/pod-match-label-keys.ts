@@ -1,8 +1,11 @@
 /** matchLabelKeys and mismatchLabelKeys become expressions of the selectors when a pod is created (KEP-3633, KEP-3243). */
+import type { IPodAffinityTerm, IPodSpec } from 'kubernetes-models/v1';
+import type { SelectorInput } from '../../meta/label-selector.js';
+import type { Input } from '../input.js';
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
-function extend(selector: any, keys: readonly string[] | undefined, operator: string, labels: Labels): void {
+function extend(selector: SelectorInput, keys: readonly string[] | undefined, operator: string, labels: Labels): void {
   for (const key of keys ?? []) {
     const value = labels?.[key];
     if (value === undefined) continue;
@@ -10,17 +13,20 @@ function extend(selector: any, keys: readonly string[] | undefined, operator: st
   }
 }
 
-function extendTerm(term: any, labels: Labels): void {
+function extendTerm(term: Input<IPodAffinityTerm> | undefined, labels: Labels): void {
   if (!term?.labelSelector) return; // No selector matches nothing, whatever is added.
   extend(term.labelSelector, term.matchLabelKeys, 'In', labels);
   extend(term.labelSelector, term.mismatchLabelKeys, 'NotIn', labels);
 }
 
 /** In place; once per pod, at its creation. */
-export function applyMatchLabelKeys(pod: any): void {
+export function applyMatchLabelKeys(pod: {
+  metadata: { labels?: Labels };
+  spec: Pick<Input<IPodSpec>, 'affinity' | 'topologySpreadConstraints'>;
+}): void {
   const { affinity, topologySpreadConstraints } = pod.spec;
   const { labels } = pod.metadata;
-  for (const kind of ['podAffinity', 'podAntiAffinity']) {
+  for (const kind of ['podAffinity', 'podAntiAffinity'] as const) {
     const rules = affinity?.[kind];
     for (const term of rules?.preferredDuringSchedulingIgnoredDuringExecution ?? [])
       extendTerm(term.podAffinityTerm, labels);

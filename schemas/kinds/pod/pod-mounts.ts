@@ -1,13 +1,15 @@
 /** Rules of `volumeMounts` and `volumeDevices`. */
+import type { IContainer, IVolumeDevice, IVolumeMount } from 'kubernetes-models/v1';
 import { forbidden, invalid, notFound, notSupported, required } from '../../meta/field-errors.js';
+import type { Input } from '../input.js';
 import { checkDescendingPath, type Errors, type PodScope } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
 const PROPAGATIONS: readonly string[] = ['Bidirectional', 'HostToContainer', 'None'];
 
-function checkPropagation(errors: Errors, list: Path, mount: any, container: any): void {
+function checkPropagation(errors: Errors, list: Path, mount: Input<IVolumeMount>, container: Input<IContainer>): void {
   const path = list.child('mountPropagation');
-  if (!PROPAGATIONS.includes(mount.mountPropagation)) {
+  if (!PROPAGATIONS.includes(mount.mountPropagation ?? '')) {
     errors.push(notSupported(path, mount.mountPropagation, PROPAGATIONS));
   }
   if (mount.mountPropagation === 'Bidirectional' && container.securityContext?.privileged !== true) {
@@ -15,7 +17,7 @@ function checkPropagation(errors: Errors, list: Path, mount: any, container: any
   }
 }
 
-function checkRecursiveReadOnly(errors: Errors, list: Path, mount: any): void {
+function checkRecursiveReadOnly(errors: Errors, list: Path, mount: Input<IVolumeMount>): void {
   const path = list.child('recursiveReadOnly');
   const mode = mount.recursiveReadOnly;
   if (mode === 'Disabled') return;
@@ -29,7 +31,7 @@ function checkRecursiveReadOnly(errors: Errors, list: Path, mount: any): void {
   }
 }
 
-function checkSubPaths(errors: Errors, list: Path, item: Path, mount: any): void {
+function checkSubPaths(errors: Errors, list: Path, item: Path, mount: Input<IVolumeMount>): void {
   const { subPath, subPathExpr } = mount;
   if (subPath) checkDescendingPath(errors, list, 'subPath', subPath);
   if (!subPathExpr) return;
@@ -39,17 +41,24 @@ function checkSubPaths(errors: Errors, list: Path, item: Path, mount: any): void
   checkDescendingPath(errors, list, 'subPathExpr', subPathExpr);
 }
 
-function isRepeated(mounts: readonly any[], i: number): boolean {
-  const { mountPath = '' } = mounts[i];
-  for (let j = 0; j < i; j++) if ((mounts[j].mountPath ?? '') === mountPath) return true;
+function isRepeated(mounts: readonly Input<IVolumeMount>[], i: number): boolean {
+  const { mountPath = '' } = mounts[i]!;
+  for (let j = 0; j < i; j++) if ((mounts[j]!.mountPath ?? '') === mountPath) return true;
   return false;
 }
 
 /** If several have the same name, only the last one counts. */
-const pathsByName = (list: readonly any[], field: 'devicePath' | 'mountPath'): ReadonlyMap<string, string> =>
-  new Map(list.map((item) => [item.name ?? '', item[field] ?? '']));
+const pathsByName = (
+  list: readonly (Input<IVolumeMount> & Input<IVolumeDevice>)[],
+  field: 'devicePath' | 'mountPath',
+): ReadonlyMap<string, string> => new Map(list.map((item) => [item.name ?? '', item[field] ?? '']));
 
-function checkAgainstDevices(errors: Errors, item: Path, mount: any, devices: readonly any[]): void {
+function checkAgainstDevices(
+  errors: Errors,
+  item: Path,
+  mount: Input<IVolumeMount>,
+  devices: readonly Input<IVolumeDevice>[],
+): void {
   const { name = '', mountPath = '' } = mount;
   const paths = pathsByName(devices, 'devicePath');
   if (paths.has(name)) errors.push(invalid(item.child('name'), name, 'must not already exist in volumeDevices'));
@@ -59,20 +68,20 @@ function checkAgainstDevices(errors: Errors, item: Path, mount: any, devices: re
 }
 
 /** Found, alone at its place, and nothing special: nearly always. */
-function isOrdinary(mounts: readonly any[], i: number, scope: PodScope): boolean {
-  const mount = mounts[i];
-  if (!mount.mountPath || !scope.volumes.has(mount.name) || (i > 0 && isRepeated(mounts, i))) return false;
+function isOrdinary(mounts: readonly Input<IVolumeMount>[], i: number, scope: PodScope): boolean {
+  const mount = mounts[i]!;
+  if (!mount.mountPath || !scope.volumes.has(mount.name ?? '') || (i > 0 && isRepeated(mounts, i))) return false;
   return !mount.subPath && !mount.subPathExpr && !mount.mountPropagation && mount.recursiveReadOnly === undefined;
 }
 
-export function checkVolumeMounts(errors: Errors, container: Path, owner: any, scope: PodScope): void {
-  const mounts: readonly any[] = owner.volumeMounts;
+export function checkVolumeMounts(errors: Errors, container: Path, owner: Input<IContainer>, scope: PodScope): void {
+  const mounts = owner.volumeMounts ?? [];
   for (let i = 0; i < mounts.length; i++) {
     if (!owner.volumeDevices && isOrdinary(mounts, i, scope)) continue;
-    const mount = mounts[i];
+    const mount = mounts[i]!;
     const item = () => container.child('volumeMounts').index(i);
     if (!mount.name) errors.push(required(item().child('name')));
-    if (!scope.volumes.has(mount.name)) errors.push(notFound(item().child('name'), mount.name ?? ''));
+    if (!scope.volumes.has(mount.name ?? '')) errors.push(notFound(item().child('name'), mount.name ?? ''));
     if (!mount.mountPath) errors.push(required(item().child('mountPath')));
     if (i > 0 && isRepeated(mounts, i)) {
       errors.push(invalid(item().child('mountPath'), mount.mountPath ?? '', 'must be unique'));
@@ -85,7 +94,7 @@ export function checkVolumeMounts(errors: Errors, container: Path, owner: any, s
   }
 }
 
-function checkDevicePath(errors: Errors, path: Path, device: any, seen: Set<string>): void {
+function checkDevicePath(errors: Errors, path: Path, device: Input<IVolumeDevice>, seen: Set<string>): void {
   const { devicePath = '' } = device;
   if (!devicePath) errors.push(required(path.child('devicePath')));
   if (seen.has(devicePath)) errors.push(invalid(path.child('devicePath'), devicePath, 'must be unique'));
@@ -96,11 +105,11 @@ function checkDevicePath(errors: Errors, path: Path, device: any, seen: Set<stri
   }
 }
 
-export function checkVolumeDevices(errors: Errors, container: Path, owner: any, scope: PodScope): void {
+export function checkVolumeDevices(errors: Errors, container: Path, owner: Input<IContainer>, scope: PodScope): void {
   const names = new Set<string>();
   const paths = new Set<string>();
   const mounts = pathsByName(owner.volumeMounts ?? [], 'mountPath');
-  (owner.volumeDevices as readonly any[]).forEach((device, i) => {
+  owner.volumeDevices?.forEach((device, i) => {
     const path = container.child('volumeDevices').index(i);
     const name: string = device.name ?? '';
     const volume = scope.volumes.get(name);

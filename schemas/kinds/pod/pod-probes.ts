@@ -1,12 +1,14 @@
 /** Rules of probes and lifecycle hooks. */
+import type { IContainer, IHTTPGetAction, ILifecycleHandler, IProbe, ISleepAction } from 'kubernetes-models/v1';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { httpHeaderName } from '../../meta/names.js';
+import type { Input, With } from '../input.js';
 import { checkNotNegative, checkOneOf, checkPortNumberOrName, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
 const SCHEMES: readonly string[] = ['HTTP', 'HTTPS'];
 
-function checkHttpGet(errors: Errors, path: Path, action: any): void {
+function checkHttpGet(errors: Errors, path: Path, action: Input<IHTTPGetAction>): void {
   if (!action.path) errors.push(required(path.child('path')));
   checkPortNumberOrName(errors, path, action.port);
   checkOneOf(errors, path, 'scheme', action.scheme, SCHEMES);
@@ -16,47 +18,56 @@ function checkHttpGet(errors: Errors, path: Path, action: any): void {
   }
 }
 
-function checkSleep(errors: Errors, path: Path, action: any, gracePeriod: number | undefined): void {
+function checkSleep(errors: Errors, path: Path, action: Input<ISleepAction>, gracePeriod: number | undefined): void {
   const seconds: number = action.seconds ?? 0;
   if (gracePeriod === undefined || (seconds >= 0 && seconds <= gracePeriod)) return;
   const why = `must be non-negative and less than terminationGracePeriodSeconds (${gracePeriod})`;
   errors.push(invalid(path, seconds, why));
 }
 
-function checkAction(errors: Errors, path: Path, name: string, action: any, gracePeriod: number | undefined): void {
+/** The actions of a probe and of a lifecycle hook. */
+type Handler = Pick<Input<IProbe & ILifecycleHandler>, 'exec' | 'httpGet' | 'tcpSocket' | 'grpc' | 'sleep'>;
+
+/** The handler has the action `name`. */
+function checkAction(
+  errors: Errors,
+  path: Path,
+  name: keyof Handler,
+  handler: Handler,
+  gracePeriod: number | undefined,
+): void {
   if (name === 'exec') {
-    if (!action.command?.length) errors.push(required(path.child('command')));
-  } else if (name === 'httpGet') checkHttpGet(errors, path, action);
-  else if (name === 'sleep') checkSleep(errors, path, action, gracePeriod);
-  else checkPortNumberOrName(errors, path, action.port);
+    if (!handler.exec?.command?.length) errors.push(required(path.child('command')));
+  } else if (name === 'httpGet') checkHttpGet(errors, path, handler.httpGet!);
+  else if (name === 'sleep') checkSleep(errors, path, handler.sleep!, gracePeriod);
+  else checkPortNumberOrName(errors, path, handler[name]?.port);
 }
 
 const PROBE_HANDLERS = ['exec', 'httpGet', 'tcpSocket', 'grpc'] as const;
 const HOOK_HANDLERS = ['exec', 'httpGet', 'tcpSocket', 'sleep'] as const;
 
-const isOrdinaryHttp = ({ httpGet, exec, tcpSocket, grpc, sleep }: any) =>
-  httpGet && !exec && !tcpSocket && !grpc && !sleep;
+/** The common case, which needs no search for its action. */
+const isOrdinaryHttp = (handler: Handler): handler is With<Handler, 'httpGet'> =>
+  Boolean(handler.httpGet) && !handler.exec && !handler.tcpSocket && !handler.grpc && !handler.sleep;
 
-/** Exactly one handler. */
 function checkHandler(
   errors: Errors,
   path: Path,
-  handler: any,
-  names: readonly string[],
+  handler: Handler,
+  names: readonly (keyof Handler)[],
   gracePeriod: number | undefined,
 ): void {
   if (isOrdinaryHttp(handler)) return checkHttpGet(errors, path.child('httpGet'), handler.httpGet);
   let handlers = 0;
   for (const name of names) {
-    const action = handler[name];
-    if (!action) continue;
+    if (!handler[name]) continue;
     if (handlers++ > 0) errors.push(forbidden(path.child(name), 'may not specify more than 1 handler type'));
-    else checkAction(errors, path.child(name), name, action, gracePeriod);
+    else checkAction(errors, path.child(name), name, handler, gracePeriod);
   }
   if (handlers === 0) errors.push(required(path, 'must specify a handler type'));
 }
 
-function checkProbe(errors: Errors, path: Path, probe: any, gracePeriod: number | undefined): void {
+function checkProbe(errors: Errors, path: Path, probe: Input<IProbe>, gracePeriod: number | undefined): void {
   checkHandler(errors, path, probe, PROBE_HANDLERS, gracePeriod);
   checkNotNegative(errors, path, 'initialDelaySeconds', probe.initialDelaySeconds);
   checkNotNegative(errors, path, 'timeoutSeconds', probe.timeoutSeconds);
@@ -69,14 +80,19 @@ function checkProbe(errors: Errors, path: Path, probe: any, gracePeriod: number 
   }
 }
 
-function checkSuccessThreshold(errors: Errors, path: Path, probe: any): void {
+function checkSuccessThreshold(errors: Errors, path: Path, probe: Input<IProbe>): void {
   if (probe.successThreshold !== 1) {
     errors.push(invalid(path.child('successThreshold'), probe.successThreshold, 'must be 1'));
   }
 }
 
 /** All three probes of a container that runs beside others. */
-export function checkProbes(errors: Errors, container: Path, owner: any, gracePeriod: number | undefined): void {
+export function checkProbes(
+  errors: Errors,
+  container: Path,
+  owner: Input<IContainer>,
+  gracePeriod: number | undefined,
+): void {
   const { livenessProbe, readinessProbe, startupProbe } = owner;
   if (livenessProbe) {
     const path = container.child('livenessProbe');
@@ -98,8 +114,13 @@ export function checkProbes(errors: Errors, container: Path, owner: any, gracePe
   }
 }
 
-export function checkLifecycle(errors: Errors, container: Path, owner: any, gracePeriod: number | undefined): void {
-  const { postStart, preStop } = owner.lifecycle;
+export function checkLifecycle(
+  errors: Errors,
+  container: Path,
+  owner: Input<IContainer>,
+  gracePeriod: number | undefined,
+): void {
+  const { postStart, preStop } = owner.lifecycle ?? {};
   const path = container.child('lifecycle');
   if (postStart) checkHandler(errors, path.child('postStart'), postStart, HOOK_HANDLERS, gracePeriod);
   if (preStop) checkHandler(errors, path.child('preStop'), preStop, HOOK_HANDLERS, gracePeriod);

@@ -1,6 +1,7 @@
 /** The quality-of-service class of a pod, which decides who is killed first when memory runs out. */
-import type { PodSpec } from '../../meta/object.js';
+import type { IPodSpec, IResourceRequirements } from 'kubernetes-models/v1';
 import { milliOf } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 
 export type QosClass = 'Guaranteed' | 'Burstable' | 'BestEffort';
 
@@ -17,7 +18,7 @@ const milliOr0 = (quantity: string | number | undefined) =>
   quantity === undefined ? 0 : Math.max(0, milliOf(quantity));
 
 /** A limit without a request is a request too, also before defaulting. */
-function addHolder(sums: Sums, resources: any): void {
+function addHolder(sums: Sums, resources: Input<IResourceRequirements> | undefined): void {
   const limits = resources?.limits;
   const requests = resources?.requests;
   const cpuLimit = milliOr0(limits?.cpu);
@@ -30,7 +31,7 @@ function addHolder(sums: Sums, resources: any): void {
 }
 
 /** Pure. Takes `status.qosClass` for nothing: the class follows from the spec alone. */
-export function qosClassOf(pod: { spec: PodSpec }): QosClass {
+export function qosClassOf(pod: { spec: Input<IPodSpec> }): QosClass {
   const { spec } = pod;
   const sums: Sums = { cpuRequest: 0, cpuLimit: 0, memoryRequest: 0, memoryLimit: 0, allLimited: true };
   // Also where the pod's own are empty, as Kubernetes has it.

@@ -1,6 +1,8 @@
 /** The resize subresource: cpu and memory of containers, and of a pod as a whole, in place (KEP-1287, KEP-5419). */
+import type { IContainer, IPodSpec, IResourceRequirements } from 'kubernetes-models/v1';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid } from '../../meta/field-errors.js';
+import type { Input, PodInput } from '../input.js';
 import type { TargetRules } from '../kind.js';
 import { MIRROR } from './pod-annotations.js';
 import type { Errors } from './pod-field-rules.js';
@@ -9,11 +11,14 @@ import { qosClassOf } from './pod-qos.js';
 import { validatePod } from './pod-validation.js';
 
 /** The old containers with the new resources; the new list itself where containers were added, removed or renamed, for validation to refuse. */
-function resized(next: readonly any[] | undefined, previous: readonly any[] | undefined): readonly any[] | undefined {
+function resized(
+  next: readonly Input<IContainer>[] | undefined,
+  previous: readonly Input<IContainer>[] | undefined,
+): readonly Input<IContainer>[] | undefined {
   if (!next?.length || !previous || next.length !== previous.length) return next;
-  if (next.some(({ name }, i) => name !== previous[i].name)) return next;
+  if (next.some(({ name }, i) => name !== previous[i]!.name)) return next;
   return previous.map((old, i) => {
-    const { resources, resizePolicy } = next[i];
+    const { resources, resizePolicy } = next[i]!;
     return { ...old, resources, resizePolicy };
   });
 }
@@ -23,7 +28,13 @@ function isRemoved(next: object = {}, previous: object = {}): boolean {
 }
 
 /** `of`: whose they are, in the words of the refusal. */
-function checkRemoved(errors: Errors, path: Path, of: string, next: any = {}, previous: any = {}): void {
+function checkRemoved(
+  errors: Errors,
+  path: Path,
+  of: string,
+  next: Input<IResourceRequirements> = {},
+  previous: Input<IResourceRequirements> = {},
+): void {
   for (const list of ['requests', 'limits'] as const)
     if (isRemoved(next[list], previous[list]))
       errors.push(forbidden(path.child(list), `${of}resource ${list} cannot be removed`));
@@ -35,24 +46,28 @@ function others(list: Record<string, unknown> | undefined): object {
   return rest;
 }
 
-const areOthersAlike = (after: any = {}, before: any = {}): boolean =>
+const areOthersAlike = (after: Input<IResourceRequirements> = {}, before: Input<IResourceRequirements> = {}): boolean =>
   deepEqual(others(after.limits), others(before.limits)) &&
   deepEqual(others(after.requests), others(before.requests)) &&
   deepEqual(after.claims, before.claims);
 
-function changesOnlyCpuAndMemory(next: any, previous: any): boolean {
+function changesOnlyCpuAndMemory(next: Input<IContainer>, previous: Input<IContainer>): boolean {
   const { resources: after, ...nextRest } = next;
   const { resources: before, ...previousRest } = previous;
   return deepEqual(nextRest, previousRest) && areOthersAlike(after, before);
 }
 
-function whyNever(previous: any): string | undefined {
+function whyNever(previous: PodInput): string | undefined {
   if (previous.metadata.annotations?.[MIRROR] !== undefined) return 'static pods cannot be resized';
   return previous.spec.os?.name === 'windows' ? 'windows pods cannot be resized' : undefined;
 }
 
 /** What all containers have together. */
-function checkWhole(errors: Errors, next: any, previous: any): void {
+function checkWhole(
+  errors: Errors,
+  next: Input<IResourceRequirements> | undefined,
+  previous: Input<IResourceRequirements> | undefined,
+): void {
   const path = SPEC.child('resources');
   if (previous && !next) {
     errors.push(forbidden(path, 'pod-level resources cannot be removed'));
@@ -63,11 +78,11 @@ function checkWhole(errors: Errors, next: any, previous: any): void {
     errors.push(forbidden(SPEC, 'only cpu and memory resources are mutable at pod-level'));
 }
 
-function checkInitContainer(errors: Errors, path: Path, next: any, previous: any): void {
+function checkInitContainer(errors: Errors, path: Path, next: Input<IContainer>, previous: Input<IContainer>): void {
   checkRemoved(errors, path.child('resources'), '', next.resources, previous.resources);
   if (!changesOnlyCpuAndMemory(next, previous))
     errors.push(forbidden(path, 'only cpu and memory resources for init or sidecar containers are mutable'));
-  const restarts = next.resizePolicy?.some((one: any) => one.restartPolicy === 'RestartContainer');
+  const restarts = next.resizePolicy?.some((one) => one.restartPolicy === 'RestartContainer');
   if (restarts && previous.restartPolicy !== 'Always' && !deepEqual(next, previous)) {
     const why = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
     errors.push(forbidden(path, why));
@@ -75,34 +90,39 @@ function checkInitContainer(errors: Errors, path: Path, next: any, previous: any
 }
 
 /** Whether each container is still in its place. */
-function areInPlace(errors: Errors, list: 'containers' | 'initContainers', next: any, previous: any): boolean {
-  const after: readonly any[] = next[list] ?? [];
-  const before: readonly any[] = previous[list] ?? [];
+function areInPlace(
+  errors: Errors,
+  list: 'containers' | 'initContainers',
+  next: Input<IPodSpec>,
+  previous: Input<IPodSpec>,
+): boolean {
+  const after = next[list] ?? [];
+  const before = previous[list] ?? [];
   const path = SPEC.child(list);
   if (after.length !== before.length) {
     errors.push(forbidden(path, `${list} may not be added or removed on resize`));
     return false;
   }
-  const moved = before.flatMap(({ name }, i) => (after[i].name === name ? [] : [i]));
+  const moved = before.flatMap(({ name }, i) => (after[i]!.name === name ? [] : [i]));
   for (const i of moved)
     errors.push(forbidden(path.index(i).child('name'), `${list} may not be renamed or reordered on resize`));
   return moved.length === 0;
 }
 
-function checkAll(errors: Errors, next: any, previous: any): void {
+function checkAll(errors: Errors, next: Input<IPodSpec>, previous: Input<IPodSpec>): void {
   const lists = ['containers', 'initContainers'] as const;
   if (lists.filter((list) => !areInPlace(errors, list, next, previous)).length > 0) return;
-  previous.initContainers?.forEach((old: any, i: number) => {
-    checkInitContainer(errors, SPEC.child('initContainers').index(i), next.initContainers[i], old);
+  previous.initContainers?.forEach((old, i) => {
+    checkInitContainer(errors, SPEC.child('initContainers').index(i), next.initContainers![i]!, old);
   });
-  previous.containers.forEach((old: any, i: number) => {
-    const now = next.containers[i];
+  previous.containers?.forEach((old, i) => {
+    const now = next.containers![i]!;
     checkRemoved(errors, SPEC.child('containers').index(i).child('resources'), '', now.resources, old.resources);
     if (!changesOnlyCpuAndMemory(now, old)) errors.push(forbidden(SPEC, 'only cpu and memory resources are mutable'));
   });
 }
 
-export const resizeRules: TargetRules = {
+export const resizeRules: TargetRules<PodInput> = {
   prepare(next, previous) {
     const containers = resized(next.spec.containers, previous.spec.containers);
     const initContainers = resized(next.spec.initContainers, previous.spec.initContainers);

@@ -1,6 +1,7 @@
 /** Resource lists: their canonical form, and the defaults between limits and requests, containers and pod. */
-import type { PodSpec } from '../../meta/object.js';
+import type { IPodSpec } from 'kubernetes-models/v1';
 import { addQuantities, canonicalQuantity, compareQuantities, milliOf, quantityOfMilli } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 
 export type ResourceList = Record<string, string | number>;
 
@@ -49,7 +50,7 @@ function raiseTo(total: ResourceList, list: ResourceList): void {
 }
 
 /** What the containers need together: the sum of those that run together, or the greatest need during initialization (KEP-753). */
-export function aggregateContainers(spec: PodSpec, which: 'limits' | 'requests'): ResourceList {
+export function aggregateContainers(spec: Input<IPodSpec>, which: 'limits' | 'requests'): ResourceList {
   const total: ResourceList = {};
   const sidecars: ResourceList = {};
   const initNeed: ResourceList = {};
@@ -76,7 +77,7 @@ export const isHugePages = (name: string) => name.startsWith('hugepages-');
 export const isPodLevelResource = (name: string) => name === 'cpu' || name === 'memory' || isHugePages(name);
 
 /** Pod-level requests default to what the containers need, else to the pod-level limits. */
-export function defaultPodLevelResources(spec: PodSpec): void {
+export function defaultPodLevelResources(spec: Input<IPodSpec>): void {
   const resources = spec.resources as Requirements;
   if (!resources.limits && !resources.requests) return;
   for (const [name, need] of Object.entries(aggregateContainers(spec, 'limits'))) {

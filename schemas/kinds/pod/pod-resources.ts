@@ -1,4 +1,5 @@
 /** Rules of resource requests and limits, of containers and of the pod. */
+import type { IPodSpec, IResourceClaim, IResourceRequirements } from 'kubernetes-models/v1';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label } from '../../meta/names.js';
 import {
@@ -9,7 +10,7 @@ import {
   valueOf,
   whyNoQuantity,
 } from '../../meta/quantity.js';
-import type { PodSpec } from '../../meta/object.js';
+import type { Input } from '../input.js';
 import { type Errors, NOT_NEGATIVE, type PodScope } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import {
@@ -65,7 +66,7 @@ function checkAgainstLimit(
   errors: Errors,
   path: Path,
   name: string,
-  request: any,
+  request: string | number,
   limits: ResourceList | undefined,
 ): void {
   const limit = limits?.[name];
@@ -137,7 +138,12 @@ function checkRequirements(errors: Errors, path: Path, resources: Requirements, 
   if (!names.some(isComputeResource)) errors.push(forbidden(path, 'HugePages require cpu or memory'));
 }
 
-function checkClaims(errors: Errors, path: Path, claims: readonly any[], known: readonly string[]): void {
+function checkClaims(
+  errors: Errors,
+  path: Path,
+  claims: readonly Input<IResourceClaim>[],
+  known: readonly string[],
+): void {
   const names = new Set<string>();
   claims.forEach(({ name, request }, i) => {
     const item = path.index(i);
@@ -154,7 +160,12 @@ function checkClaims(errors: Errors, path: Path, claims: readonly any[], known: 
   });
 }
 
-export function checkContainerResources(errors: Errors, path: Path, resources: any, scope: PodScope): void {
+export function checkContainerResources(
+  errors: Errors,
+  path: Path,
+  resources: Input<IResourceRequirements>,
+  scope: PodScope,
+): void {
   if (resources.limits || resources.requests) checkRequirements(errors, path, resources, checkContainerResourceName);
   if (resources.claims) checkClaims(errors, path.child('claims'), resources.claims, scope.claimNames);
 }
@@ -164,7 +175,7 @@ export function checkOverhead(errors: Errors, path: Path, overhead: ResourceList
   checkRequirements(errors, path, { limits: overhead }, checkContainerResourceName);
 }
 
-function checkConsistency(errors: Errors, path: Path, spec: PodSpec): void {
+function checkConsistency(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   const { requests = {}, limits = {} } = spec.resources as Requirements;
   for (const [name, need] of Object.entries(aggregateContainers(spec, 'requests'))) {
     const granted = requests[name];
@@ -198,10 +209,10 @@ function checkConsistency(errors: Errors, path: Path, spec: PodSpec): void {
 export function checkPodResources(
   errors: Errors,
   path: Path,
-  spec: PodSpec,
+  spec: Input<IPodSpec>,
   { claimNames }: Pick<PodScope, 'claimNames'>,
 ): void {
-  const resources = spec.resources as any;
+  const resources = spec.resources!;
   if (resources.claims)
     errors.push(forbidden(path.child('claims'), 'claims may not be set for Resources at pod-level'));
   checkRequirements(errors, path, resources, checkPodResourceName);

@@ -1,7 +1,19 @@
 /** Rules of what decides where a pod may run: affinity, spread, tolerations, gates. */
+import type {
+  IAffinity,
+  INodeAffinity,
+  INodeSelector,
+  INodeSelectorRequirement,
+  INodeSelectorTerm,
+  IPodAffinity,
+  IPodAffinityTerm,
+  IToleration,
+  ITopologySpreadConstraint,
+} from 'kubernetes-models/v1';
 import { duplicate, forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
-import { validateLabelSelector } from '../../meta/label-selector.js';
+import { validateLabelSelector, type SelectorInput } from '../../meta/label-selector.js';
 import { dns1123Label, dns1123Subdomain, labelValue, qualifiedName } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkOneOf, checkQualifiedName, type Errors, NOT_POSITIVE } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
@@ -9,7 +21,12 @@ const REQUIRED_TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
 const PREFERRED_TERMS = 'preferredDuringSchedulingIgnoredDuringExecution';
 const BAD_OPERATOR = 'not a valid selector operator';
 
-function checkNodeRequirement(errors: Errors, path: Path, requirement: any, checksValues: boolean): void {
+function checkNodeRequirement(
+  errors: Errors,
+  path: Path,
+  requirement: Input<INodeSelectorRequirement>,
+  checksValues: boolean,
+): void {
   const { key = '', operator = '', values = [] } = requirement;
   const at = () => path.child('values');
   if (operator === 'In' || operator === 'NotIn') {
@@ -31,7 +48,7 @@ function checkNodeRequirement(errors: Errors, path: Path, requirement: any, chec
   });
 }
 
-function checkNodeFieldRequirement(errors: Errors, path: Path, requirement: any): void {
+function checkNodeFieldRequirement(errors: Errors, path: Path, requirement: Input<INodeSelectorRequirement>): void {
   const { key = '', operator = '', values = [] } = requirement;
   if (operator !== 'In' && operator !== 'NotIn') errors.push(invalid(path.child('operator'), operator, BAD_OPERATOR));
   else if (values.length !== 1) {
@@ -47,20 +64,20 @@ function checkNodeFieldRequirement(errors: Errors, path: Path, requirement: any)
   });
 }
 
-function checkNodeTerm(errors: Errors, path: Path, term: any, checksValues: boolean): void {
-  term.matchExpressions?.forEach((requirement: any, i: number) => {
+function checkNodeTerm(errors: Errors, path: Path, term: Input<INodeSelectorTerm>, checksValues: boolean): void {
+  term.matchExpressions?.forEach((requirement, i) => {
     checkNodeRequirement(errors, path.child('matchExpressions').index(i), requirement, checksValues);
   });
-  term.matchFields?.forEach((requirement: any, i: number) => {
+  term.matchFields?.forEach((requirement, i) => {
     checkNodeFieldRequirement(errors, path.child('matchFields').index(i), requirement);
   });
 }
 
 /** Checks a selector of nodes: in pods where they may run, in volumes, claims and devices from where these can be used. */
-export function checkNodeSelector(errors: Errors, path: Path, { nodeSelectorTerms = [] }: any): void {
+export function checkNodeSelector(errors: Errors, path: Path, { nodeSelectorTerms = [] }: Input<INodeSelector>): void {
   const at = path.child('nodeSelectorTerms');
   if (nodeSelectorTerms.length === 0) errors.push(required(at, 'must have at least one node selector term'));
-  nodeSelectorTerms.forEach((term: any, i: number) => {
+  nodeSelectorTerms.forEach((term, i) => {
     checkNodeTerm(errors, at.index(i), term, true);
   });
 }
@@ -69,17 +86,22 @@ function checkWeight(errors: Errors, path: Path, weight = 0): void {
   if (weight <= 0 || weight > 100) errors.push(invalid(path.child('weight'), weight, 'must be in the range 1-100'));
 }
 
-export function checkNodeAffinity(errors: Errors, path: Path, affinity: any): void {
+export function checkNodeAffinity(errors: Errors, path: Path, affinity: Input<INodeAffinity>): void {
   const must = affinity[REQUIRED_TERMS];
   if (must) checkNodeSelector(errors, path.child(REQUIRED_TERMS), must);
-  affinity[PREFERRED_TERMS]?.forEach(({ weight, preference }: any, i: number) => {
+  affinity[PREFERRED_TERMS]?.forEach(({ weight, preference }, i) => {
     const at = path.child(PREFERRED_TERMS).index(i);
     checkWeight(errors, at, weight);
     checkNodeTerm(errors, at.child('preference'), preference ?? {}, false);
   });
 }
 
-function checkLabelKeys(errors: Errors, path: Path, keys: readonly string[] | undefined, selector: any): void {
+function checkLabelKeys(
+  errors: Errors,
+  path: Path,
+  keys: readonly string[] | undefined,
+  selector: SelectorInput | undefined,
+): void {
   if (!keys?.length) return;
   if (!selector) return void errors.push(forbidden(path, 'must not be specified when labelSelector is not set'));
   keys.forEach((key, i) => {
@@ -87,12 +109,13 @@ function checkLabelKeys(errors: Errors, path: Path, keys: readonly string[] | un
   });
 }
 
-function checkMatchLabelKeys(errors: Errors, path: Path, term: any): void {
+function checkMatchLabelKeys(errors: Errors, path: Path, term: Input<IPodAffinityTerm>): void {
   const { matchLabelKeys = [], mismatchLabelKeys = [], labelSelector } = term;
   checkLabelKeys(errors, path.child('matchLabelKeys'), matchLabelKeys, labelSelector);
   checkLabelKeys(errors, path.child('mismatchLabelKeys'), mismatchLabelKeys, labelSelector);
   const selected = new Set(Object.keys(labelSelector?.matchLabels ?? {}));
   for (const { key } of labelSelector?.matchExpressions ?? []) {
+    if (key === undefined) continue;
     // Creation has put each of matchLabelKeys in once: a second time it was there before.
     const index = matchLabelKeys.indexOf(key);
     if (index >= 0 && selected.has(key)) {
@@ -107,7 +130,7 @@ function checkMatchLabelKeys(errors: Errors, path: Path, term: any): void {
   });
 }
 
-function checkPodTerm(errors: Errors, path: Path, term: any): void {
+function checkPodTerm(errors: Errors, path: Path, term: Input<IPodAffinityTerm>): void {
   const { labelSelector, namespaceSelector, topologyKey = '' } = term;
   errors.push(...validateLabelSelector(labelSelector, String(path.child('labelSelector'))));
   errors.push(...validateLabelSelector(namespaceSelector, String(path.child('namespaceSelector'))));
@@ -117,18 +140,18 @@ function checkPodTerm(errors: Errors, path: Path, term: any): void {
   checkQualifiedName(errors, () => path.child('topologyKey'), topologyKey);
 }
 
-function checkPodAffinity(errors: Errors, path: Path, affinity: any): void {
-  affinity[REQUIRED_TERMS]?.forEach((term: any, i: number) => {
+function checkPodAffinity(errors: Errors, path: Path, affinity: Input<IPodAffinity>): void {
+  affinity[REQUIRED_TERMS]?.forEach((term, i) => {
     checkPodTerm(errors, path.child(REQUIRED_TERMS).index(i), term);
   });
-  affinity[PREFERRED_TERMS]?.forEach(({ weight, podAffinityTerm }: any, i: number) => {
+  affinity[PREFERRED_TERMS]?.forEach(({ weight, podAffinityTerm }, i) => {
     const at = path.child(PREFERRED_TERMS).index(i);
     checkWeight(errors, at, weight);
     checkPodTerm(errors, at.child('podAffinityTerm'), podAffinityTerm ?? {});
   });
 }
 
-export function checkAffinity(errors: Errors, path: Path, affinity: any): void {
+export function checkAffinity(errors: Errors, path: Path, affinity: Input<IAffinity>): void {
   const { nodeAffinity, podAffinity, podAntiAffinity } = affinity;
   if (nodeAffinity) checkNodeAffinity(errors, path.child('nodeAffinity'), nodeAffinity);
   if (podAffinity) checkPodAffinity(errors, path.child('podAffinity'), podAffinity);
@@ -138,7 +161,11 @@ export function checkAffinity(errors: Errors, path: Path, affinity: any): void {
 const UNSATISFIABLE: readonly string[] = ['DoNotSchedule', 'ScheduleAnyway'];
 const INCLUSION: readonly string[] = ['Honor', 'Ignore'];
 
-function checkMinDomains(errors: Errors, path: Path, { minDomains, whenUnsatisfiable }: any): void {
+function checkMinDomains(
+  errors: Errors,
+  path: Path,
+  { minDomains, whenUnsatisfiable }: Input<ITopologySpreadConstraint>,
+): void {
   if (minDomains === undefined) return;
   const at = path.child('minDomains');
   if (minDomains <= 0) errors.push(invalid(at, minDomains, NOT_POSITIVE));
@@ -147,7 +174,11 @@ function checkMinDomains(errors: Errors, path: Path, { minDomains, whenUnsatisfi
   errors.push(invalid(at, minDomains, why));
 }
 
-export function checkTopologySpread(errors: Errors, path: Path, constraints: readonly any[]): void {
+export function checkTopologySpread(
+  errors: Errors,
+  path: Path,
+  constraints: readonly Input<ITopologySpreadConstraint>[],
+): void {
   constraints.forEach((constraint, i) => {
     const at = path.index(i);
     const { maxSkew = 0, topologyKey = '', whenUnsatisfiable = '', labelSelector } = constraint;
@@ -156,7 +187,7 @@ export function checkTopologySpread(errors: Errors, path: Path, constraints: rea
     if (!UNSATISFIABLE.includes(whenUnsatisfiable)) {
       errors.push(notSupported(at.child('whenUnsatisfiable'), whenUnsatisfiable, UNSATISFIABLE));
     }
-    const isSame = (other: any) =>
+    const isSame = (other: Input<ITopologySpreadConstraint>) =>
       (other.topologyKey ?? '') === topologyKey && (other.whenUnsatisfiable ?? '') === whenUnsatisfiable;
     if (constraints.slice(i + 1).some(isSame)) {
       errors.push(duplicate(at.child('{topologyKey, whenUnsatisfiable}'), `{${topologyKey}, ${whenUnsatisfiable}}`));
@@ -182,9 +213,9 @@ function checkTolerationValue(errors: Errors, path: Path, operator: string, valu
   }
 }
 
-export function checkTolerations(errors: Errors, path: Path, tolerations: readonly any[]): void {
+export function checkTolerations(errors: Errors, path: Path, tolerations: readonly Input<IToleration>[]): void {
   for (let i = 0; i < tolerations.length; i++) {
-    const { key = '', operator = '', value = '', effect = '', tolerationSeconds } = tolerations[i];
+    const { key = '', operator = '', value = '', effect = '', tolerationSeconds } = tolerations[i]!;
     const at = path.index(i);
     if (key) checkQualifiedName(errors, () => at.child('key'), key);
     if (!key && operator !== 'Exists') {

@@ -1,7 +1,16 @@
 /** Rules of the security contexts of pods and containers. */
+import type {
+  IAppArmorProfile,
+  IPodSecurityContext,
+  IPodSpec,
+  ISeccompProfile,
+  ISecurityContext,
+  ISysctl,
+} from 'kubernetes-models/v1';
 import { trimSpace } from '../../go/strings.js';
 import { duplicate, forbidden, invalid, notSupported, required, tooLong } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
+import type { Input } from '../input.js';
 import { ratcheted } from '../ratcheting.js';
 import { checkDescendingPath, checkId, checkIds, checkOneOf, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
@@ -31,7 +40,7 @@ const SYSCTL_PATTERN = `^(${SYSCTL_SEGMENT}[\\./])*${SYSCTL_SEGMENT}$`;
 const SYSCTL = new RegExp(SYSCTL_PATTERN);
 const IPC_SYSCTLS = /^(kernel\.(msgmax|msgmnb|msgmni|sem|shm[a-z_]*)$|fs\.mqueue\.)/;
 
-function checkSeccomp(errors: Errors, path: Path, profile: any): void {
+function checkSeccomp(errors: Errors, path: Path, profile: Input<ISeccompProfile>): void {
   if (!profile.type) errors.push(required(path.child('type'), 'type is required when seccompProfile is set'));
   else if (!PROFILE_TYPES.includes(profile.type)) {
     errors.push(notSupported(path.child('type'), profile.type, PROFILE_TYPES));
@@ -58,7 +67,7 @@ function checkAppArmorLocalhost(errors: Errors, path: Path, profile: string | un
   if (profile.length > APPARMOR_PATH_MAX) errors.push(tooLong(path, '', APPARMOR_PATH_MAX));
 }
 
-function checkAppArmor(errors: Errors, path: Path, profile: any): void {
+function checkAppArmor(errors: Errors, path: Path, profile: Input<IAppArmorProfile>): void {
   const { type, localhostProfile } = profile;
   if (type === 'Localhost') checkAppArmorLocalhost(errors, path.child('localhostProfile'), localhostProfile);
   else if (!type) errors.push(required(path.child('type'), 'type is required when appArmorProfile is set'));
@@ -69,7 +78,7 @@ function checkAppArmor(errors: Errors, path: Path, profile: any): void {
   }
 }
 
-function checkHostSysctl(errors: Errors, path: Path, sysctl: string, spec: any): void {
+function checkHostSysctl(errors: Errors, path: Path, sysctl: string, spec: Input<IPodSpec>): void {
   const name = sysctl.replaceAll('/', '.');
   if (spec.hostNetwork && name.startsWith('net.')) {
     errors.push(invalid(path, sysctl, "may not be specified when 'hostNetwork' is true"));
@@ -78,7 +87,7 @@ function checkHostSysctl(errors: Errors, path: Path, sysctl: string, spec: any):
   }
 }
 
-function checkSysctls(errors: Errors, path: Path, sysctls: readonly any[], spec: any): void {
+function checkSysctls(errors: Errors, path: Path, sysctls: readonly Input<ISysctl>[], spec: Input<IPodSpec>): void {
   const names = new Set<string>();
   sysctls.forEach(({ name = '' }, i) => {
     const at = path.index(i).child('name');
@@ -91,7 +100,12 @@ function checkSysctls(errors: Errors, path: Path, sysctls: readonly any[], spec:
   });
 }
 
-export function checkPodSecurityContext(errors: Errors, path: Path, context: any, spec: any): void {
+export function checkPodSecurityContext(
+  errors: Errors,
+  path: Path,
+  context: Input<IPodSecurityContext>,
+  spec: Input<IPodSpec>,
+): void {
   checkId(errors, path, 'fsGroup', context.fsGroup);
   checkId(errors, path, 'runAsUser', context.runAsUser);
   checkId(errors, path, 'runAsGroup', context.runAsGroup);
@@ -109,7 +123,7 @@ export function checkPodSecurityContext(errors: Errors, path: Path, context: any
   checkOneOf(errors, path, 'seLinuxChangePolicy', context.seLinuxChangePolicy, ['Recursive']);
 }
 
-function checkEscalation(errors: Errors, path: Path, context: any): void {
+function checkEscalation(errors: Errors, path: Path, context: Input<ISecurityContext>): void {
   const shown = () => asGoStruct(context, SECURITY_CONTEXT);
   if (context.privileged) {
     errors.push(invalid(path, shown(), 'cannot set `allowPrivilegeEscalation` to false and `privileged` to true'));
@@ -120,7 +134,12 @@ function checkEscalation(errors: Errors, path: Path, context: any): void {
   }
 }
 
-export function checkSecurityContext(errors: Errors, path: Path, context: any, hostUsers: boolean): void {
+export function checkSecurityContext(
+  errors: Errors,
+  path: Path,
+  context: Input<ISecurityContext>,
+  hostUsers: boolean,
+): void {
   checkId(errors, path, 'runAsUser', context.runAsUser);
   checkId(errors, path, 'runAsGroup', context.runAsGroup);
   const { procMount } = context;
@@ -139,7 +158,7 @@ export function checkSecurityContext(errors: Errors, path: Path, context: any, h
 }
 
 /** A user namespace excludes the host's other namespaces. */
-export function checkHostUsers(errors: Errors, path: Path, spec: any): void {
+export function checkHostUsers(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.hostUsers !== false) return;
   const why = 'when `hostUsers` is false';
   if (spec.hostNetwork) errors.push(forbidden(path.child('hostNetwork'), why));

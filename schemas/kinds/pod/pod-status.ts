@@ -1,8 +1,10 @@
 /** The status of a pod: how it begins, and what may be written to it. */
+import type { IContainer, IContainerStatus, IPodCondition, IPodSpec, IPodStatus } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, forbidden, IMMUTABLE, invalid, pushInvalid } from '../../meta/field-errors.js';
 import { dns1123Subdomain, qualifiedName } from '../../meta/names.js';
+import type { Input, PodInput } from '../input.js';
 import { isIpv4 } from '../networking/ip-rules.js';
 import { checkPodAnnotationUpdate } from './pod-annotations.js';
 import { checkAddress } from './pod-dns.js';
@@ -13,7 +15,7 @@ import { qosClassOf } from './pod-qos.js';
 const GATED_MESSAGE = 'Scheduling is blocked due to non-empty scheduling gates';
 
 /** The status of a pod that is being created. */
-export function initialPodStatus(pod: any): object {
+export function initialPodStatus(pod: PodInput): object {
   const status = { phase: 'Pending', qosClass: qosClassOf(pod) };
   if (!pod.spec.schedulingGates?.length) return status;
   const gated = { type: 'PodScheduled', status: 'False', reason: 'SchedulingGated', message: GATED_MESSAGE };
@@ -21,7 +23,10 @@ export function initialPodStatus(pod: any): object {
 }
 
 /** Conditions that the writer left without an observedGeneration keep the one they had. */
-function withGenerations(conditions: readonly any[] | undefined, previous: readonly any[] | undefined) {
+function withGenerations(
+  conditions: readonly Input<IPodCondition>[] | undefined,
+  previous: readonly Input<IPodCondition>[] | undefined,
+) {
   if (!conditions || !previous || conditions === previous) return conditions;
   if (conditions.every(({ observedGeneration }) => observedGeneration)) return conditions;
   return conditions.map((condition) => {
@@ -32,7 +37,7 @@ function withGenerations(conditions: readonly any[] | undefined, previous: reado
 }
 
 /** In place on `next`: only the status, labels, annotations and finalizers are the writer's. */
-export function preparePodStatusUpdate(next: any, previous: any): void {
+export function preparePodStatusUpdate(next: PodInput, previous: PodInput): void {
   next.spec = previous.spec;
   next.metadata.ownerReferences = previous.metadata.ownerReferences;
   const { status = {} } = next;
@@ -56,9 +61,9 @@ export function preparePodStatusUpdate(next: any, previous: any): void {
 
 const SYSTEM_CONDITIONS: readonly string[] = ['PodScheduled', 'Ready', 'Initialized'];
 
-function checkConditions(errors: Errors, conditions: readonly any[]): void {
+function checkConditions(errors: Errors, conditions: readonly Input<IPodCondition>[]): void {
   for (let i = 0; i < conditions.length; i++) {
-    const { type = '' } = conditions[i];
+    const { type = '' } = conditions[i]!;
     if (SYSTEM_CONDITIONS.includes(type)) continue;
     const messages = qualifiedName(type);
     if (messages.length > 0) pushInvalid(errors, METADATA.child('conditions').index(i).child('Type'), type, messages);
@@ -69,10 +74,10 @@ function checkConditions(errors: Errors, conditions: readonly any[]): void {
 function checkTransitions(
   errors: Errors,
   field: string,
-  next: readonly any[] = [],
-  previous: readonly any[] = [],
-  restartPolicy: string,
-  sidecars: readonly string[],
+  next: readonly Input<IContainerStatus>[] = [],
+  previous: readonly Input<IContainerStatus>[] = [],
+  restartPolicy: string | undefined,
+  sidecars: readonly (string | undefined)[],
 ): void {
   if (restartPolicy === 'Always' || next === previous) return;
   previous.forEach(({ name, state }, i) => {
@@ -87,9 +92,9 @@ function checkTransitions(
 }
 
 /** The containers whose own policy lets them start again. */
-function restartable(containers: readonly any[] = []): string[] {
+function restartable(containers: readonly Input<IContainer>[] = []): (string | undefined)[] {
   return containers
-    .filter((one) => (one.restartPolicy && one.restartPolicy !== 'Never') || one.restartPolicyRules?.length > 0)
+    .filter((one) => (one.restartPolicy && one.restartPolicy !== 'Never') || one.restartPolicyRules?.length)
     .map(({ name }) => name);
 }
 
@@ -107,7 +112,7 @@ function checkAddresses(errors: Errors, path: Path, list: readonly { ip?: string
   });
 }
 
-function checkUsers(errors: Errors, field: string, statuses: readonly any[] | undefined): void {
+function checkUsers(errors: Errors, field: string, statuses: readonly Input<IContainerStatus>[] | undefined): void {
   statuses?.forEach(({ user }, i) => {
     if (!user?.linux) return;
     const path = STATUS.child(field).index(i).child('linux');
@@ -117,12 +122,17 @@ function checkUsers(errors: Errors, field: string, statuses: readonly any[] | un
   });
 }
 
-const canRestartAll = ({ initContainers = [], containers = [] }: any): boolean =>
+const canRestartAll = ({ initContainers = [], containers = [] }: Input<IPodSpec>): boolean =>
   [...initContainers, ...containers].some((one) =>
-    one.restartPolicyRules?.some(({ action }: any) => action === 'RestartAllContainers'),
+    one.restartPolicyRules?.some(({ action }) => action === 'RestartAllContainers'),
   );
 
-function checkStatusLists(errors: Errors, status: any, before: any, spec: any): void {
+function checkStatusLists(
+  errors: Errors,
+  status: Input<IPodStatus>,
+  before: Input<IPodStatus>,
+  spec: Input<IPodSpec>,
+): void {
   const always = restartable(spec.containers);
   const sidecars = restartable(spec.initContainers);
   const restartPolicy = canRestartAll(spec) ? 'Always' : spec.restartPolicy;
@@ -141,7 +151,7 @@ function checkStatusLists(errors: Errors, status: any, before: any, spec: any): 
 }
 
 /** Rules of a change through /status. */
-export function validatePodStatusUpdate(next: any, previous: any): FieldError[] {
+export function validatePodStatusUpdate(next: PodInput, previous: PodInput): FieldError[] {
   const errors: Errors = [];
   const { annotations } = next.metadata;
   checkPodAnnotationUpdate(errors, METADATA.child('annotations'), annotations, previous.metadata.annotations);
@@ -158,7 +168,7 @@ export function validatePodStatusUpdate(next: any, previous: any): FieldError[] 
   checkStatusLists(errors, status, before, previous.spec);
   if (status.podIPs) checkAddresses(errors, STATUS.child('podIPs'), status.podIPs);
   if (status.hostIPs?.length) {
-    const first = status.hostIPs[0].ip;
+    const first = status.hostIPs[0]!.ip;
     const at = STATUS.child('hostIPs');
     if (status.hostIP !== first) errors.push(invalid(at.index(0).child('ip'), first, 'must be equal to `hostIP`'));
     checkAddresses(errors, at, status.hostIPs);

@@ -1,9 +1,11 @@
 /** v1 PodTemplate: a template that stands for itself. */
+import type { IPodTemplate } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { formatLabels } from '../../meta/label-selector.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 import { defaultPodTemplate } from './pod-defaults.js';
 import { Path } from './pod-path.js';
 import { checkPodTemplate } from './pod-validation.js';
@@ -12,13 +14,13 @@ import { containerCells, templateWarnings } from '../apps/workload-template.js';
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const TEMPLATE = Path.of('template');
 
-function validate({ metadata, template }: any): FieldError[] {
+function validate({ metadata, template }: InputObject<IPodTemplate>): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
-  checkPodTemplate(errors, TEMPLATE, template);
+  checkPodTemplate(errors, TEMPLATE, template ?? {});
   return errors;
 }
 
-export const podTemplate = defineKind({
+export const podTemplate = defineKind<InputObject<IPodTemplate>>({
   group: '',
   version: 'v1',
   kind: 'PodTemplate',

@@ -1,9 +1,11 @@
 /** What may change in a pod that exists: nearly nothing. */
+import type { IContainer, INodeAffinity, IPodSchedulingGate, IPodSpec, IToleration } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { trimSpace } from '../../go/strings.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { rangeMessage } from '../../meta/names.js';
+import type { Input, PodInput } from '../input.js';
 import { ratcheted } from '../ratcheting.js';
 import { checkPodAnnotationUpdate } from './pod-annotations.js';
 import { differencesOf } from './pod-differences.js';
@@ -22,8 +24,8 @@ const UPDATABLE = [
 function checkContainerImages(
   errors: Errors,
   path: Path,
-  next: readonly any[] = [],
-  previous: readonly any[] = [],
+  next: readonly Input<IContainer>[] = [],
+  previous: readonly Input<IContainer>[] = [],
 ): boolean {
   if (next.length !== previous.length) {
     errors.push(forbidden(path, 'pod updates may not add or remove containers'));
@@ -55,7 +57,11 @@ function checkDeadline(errors: Errors, next: number | undefined, previous: numbe
   return false;
 }
 
-function checkTolerationsKept(errors: Errors, next: readonly any[] = [], previous: readonly any[] = []): void {
+function checkTolerationsKept(
+  errors: Errors,
+  next: readonly Input<IToleration>[] = [],
+  previous: readonly Input<IToleration>[] = [],
+): void {
   if (next === previous) return;
   for (const old of previous) {
     const { tolerationSeconds: _, ...rest } = old;
@@ -67,7 +73,11 @@ function checkTolerationsKept(errors: Errors, next: readonly any[] = [], previou
   }
 }
 
-function checkGatesOnlyRemoved(errors: Errors, next: readonly any[] = [], previous: readonly any[] = []): void {
+function checkGatesOnlyRemoved(
+  errors: Errors,
+  next: readonly Input<IPodSchedulingGate>[] = [],
+  previous: readonly Input<IPodSchedulingGate>[] = [],
+): void {
   next.forEach(({ name }, i) => {
     if (previous.some((gate) => gate.name === name)) return;
     const why = `only deletion is allowed, but found new scheduling gate '${name}'`;
@@ -75,14 +85,17 @@ function checkGatesOnlyRemoved(errors: Errors, next: readonly any[] = [], previo
   });
 }
 
-const withImagesOf = (next: readonly any[] | undefined, previous: readonly any[] | undefined) =>
+const withImagesOf = (
+  next: readonly Input<IContainer>[] | undefined,
+  previous: readonly Input<IContainer>[] | undefined,
+) =>
   next?.map((container, i) => {
     const image = previous?.[i]?.image;
     return container.image === image ? container : { ...container, image };
   });
 
 /** `next` with the old values of what may change. */
-function masked(next: any, previous: any): any {
+function masked(next: Input<IPodSpec>, previous: Input<IPodSpec>): Input<IPodSpec> {
   const spec = {
     ...next,
     containers: withImagesOf(next.containers, previous.containers),
@@ -91,20 +104,24 @@ function masked(next: any, previous: any): any {
     schedulingGates: previous.schedulingGates,
     tolerations: previous.tolerations,
   };
-  if (previous.terminationGracePeriodSeconds < 0 && next.terminationGracePeriodSeconds === 1) {
+  if ((previous.terminationGracePeriodSeconds ?? 0) < 0 && next.terminationGracePeriodSeconds === 1) {
     spec.terminationGracePeriodSeconds = previous.terminationGracePeriodSeconds;
   }
   return spec;
 }
 
-function isExtended(next: readonly any[] = [], previous: readonly any[] = []): boolean {
+function isExtended(next: readonly unknown[] = [], previous: readonly unknown[] = []): boolean {
   return next.length >= previous.length && deepEqual(next.slice(0, previous.length), previous);
 }
 
-function checkTermsExtended(errors: Errors, next: any, previous: any): void {
+function checkTermsExtended(
+  errors: Errors,
+  next: Input<INodeAffinity> | undefined,
+  previous: Input<INodeAffinity> | undefined,
+): void {
   const field = 'requiredDuringSchedulingIgnoredDuringExecution';
-  const before: readonly any[] = previous?.[field]?.nodeSelectorTerms ?? [];
-  const after: readonly any[] = next?.[field]?.nodeSelectorTerms ?? [];
+  const before = previous?.[field]?.nodeSelectorTerms ?? [];
+  const after = next?.[field]?.nodeSelectorTerms ?? [];
   if (before.length === 0) return;
   const at = SPEC.child('affinity').child('nodeAffinity').child(field).child('nodeSelectorTerms');
   if (before.length !== after.length) {
@@ -112,7 +129,7 @@ function checkTermsExtended(errors: Errors, next: any, previous: any): void {
     return;
   }
   before.forEach((term, i) => {
-    const now = after[i];
+    const now = after[i]!;
     const wasEmpty = !term.matchExpressions?.length && !term.matchFields?.length;
     const isEmpty = !now.matchExpressions?.length && !now.matchFields?.length;
     const isGood =
@@ -124,7 +141,7 @@ function checkTermsExtended(errors: Errors, next: any, previous: any): void {
 }
 
 /** While a pod has scheduling gates, an update may narrow down where it can go. */
-function maskGated(errors: Errors, spec: any, previous: any): void {
+function maskGated(errors: Errors, spec: Input<IPodSpec>, previous: Input<IPodSpec>): void {
   const { nodeSelector = {} } = spec;
   for (const [key, value] of Object.entries(previous.nodeSelector ?? {})) {
     if (nodeSelector[key] === value) continue;
@@ -141,7 +158,7 @@ function maskGated(errors: Errors, spec: any, previous: any): void {
 }
 
 /** Rules of a change through the main resource. */
-export function validatePodUpdate(next: any, previous: any): FieldError[] {
+export function validatePodUpdate(next: PodInput, previous: PodInput): FieldError[] {
   const errors: FieldError[] = [];
   const { annotations } = next.metadata;
   checkPodAnnotationUpdate(errors, METADATA.child('annotations'), annotations, previous.metadata.annotations);

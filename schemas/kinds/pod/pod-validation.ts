@@ -1,10 +1,19 @@
 /** Rules of a whole PodSpec, of Pods and of pod templates, in Kubernetes' order and words (pkg/apis/core/validation). */
+import type {
+  IContainer,
+  IPodReadinessGate,
+  IPodResourceClaim,
+  IPodSpec,
+  IPodTemplateSpec,
+  IVolume,
+} from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { asGoStruct, type GoStruct } from '../../meta/go-struct.js';
 import { validateLabels } from '../../meta/label-selector.js';
 import { validateAnnotations, validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Label, dns1123Subdomain, qualifiedName, rangeMessage } from '../../meta/names.js';
+import type { Input, PodInput } from '../input.js';
 import { checkPodAnnotations } from './pod-annotations.js';
 import { checkContainers, checkEphemeralContainers, checkImageSpace, checkInitContainers } from './pod-containers.js';
 import { checkDns, checkHostAliases } from './pod-dns.js';
@@ -24,7 +33,11 @@ const CLAIM_SOURCES = 'must specify one of: `resourceClaimName`, `resourceClaimT
 const CLAIM: GoStruct = { Name: '', ResourceClaimName: null, ResourceClaimTemplateName: null };
 const NO_NAMES: readonly string[] = [];
 
-function checkResourceClaims(errors: Errors, path: Path, claims: readonly any[]): readonly string[] {
+function checkResourceClaims(
+  errors: Errors,
+  path: Path,
+  claims: readonly Input<IPodResourceClaim>[],
+): readonly string[] {
   const names: string[] = [];
   claims.forEach((claim, i) => {
     const at = path.index(i);
@@ -47,9 +60,14 @@ function checkResourceClaims(errors: Errors, path: Path, claims: readonly any[])
 }
 
 /** On the host's network each container port is a host port; templates may leave that to the pod's defaults. */
-function checkHostNetworkPorts(errors: Errors, path: Path, containers: readonly any[], isPod: boolean): void {
+function checkHostNetworkPorts(
+  errors: Errors,
+  path: Path,
+  containers: readonly Input<IContainer>[],
+  isPod: boolean,
+): void {
   containers.forEach(({ ports }, c) => {
-    ports?.forEach(({ hostPort = 0, containerPort = 0 }: any, i: number) => {
+    ports?.forEach(({ hostPort = 0, containerPort = 0 }, i) => {
       if ((!isPod && hostPort === 0) || hostPort === containerPort) return;
       const at = path.index(c).child('ports').index(i).child('hostPort');
       errors.push(invalid(at, hostPort, 'must match `containerPort` when `hostNetwork` is true'));
@@ -57,13 +75,13 @@ function checkHostNetworkPorts(errors: Errors, path: Path, containers: readonly 
   });
 }
 
-function checkReadinessGates(errors: Errors, path: Path, gates: readonly any[]): void {
+function checkReadinessGates(errors: Errors, path: Path, gates: readonly Input<IPodReadinessGate>[]): void {
   gates.forEach(({ conditionType = '' }, i) => {
     pushInvalid(errors, path.index(i).child('conditionType'), conditionType, qualifiedName(conditionType));
   });
 }
 
-function checkNames(errors: Errors, path: Path, spec: any): void {
+function checkNames(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.hostnameOverride !== undefined) checkHostnameOverride(errors, path, spec);
   if (spec.serviceAccountName) checkSubdomain(errors, path, 'serviceAccountName', spec.serviceAccountName);
   if (spec.nodeName) checkSubdomain(errors, path, 'nodeName', spec.nodeName);
@@ -75,8 +93,8 @@ function checkNames(errors: Errors, path: Path, spec: any): void {
   if (spec.subdomain) checkLabel(errors, path, 'subdomain', spec.subdomain);
 }
 
-function checkHostnameOverride(errors: Errors, path: Path, spec: any): void {
-  const { hostnameOverride: name } = spec;
+function checkHostnameOverride(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
+  const { hostnameOverride: name = '' } = spec;
   const at = path.child('hostnameOverride');
   if (spec.setHostnameAsFQDN) errors.push(forbidden(at, 'may not be specified when setHostnameAsFQDN is true'));
   if (spec.hostNetwork) errors.push(forbidden(at, 'may not be specified when hostNetwork is true'));
@@ -91,7 +109,7 @@ function checkHostnameOverride(errors: Errors, path: Path, spec: any): void {
 }
 
 /** The rest of the spec, rare enough to be looked at only where it is set. */
-function checkPlacementAndPriority(errors: Errors, path: Path, spec: any): void {
+function checkPlacementAndPriority(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (spec.tolerations) checkTolerations(errors, path.child('tolerations'), spec.tolerations);
   if (spec.hostAliases) checkHostAliases(errors, path.child('hostAliases'), spec.hostAliases);
   if (spec.priorityClassName) checkSubdomain(errors, path, 'priorityClassName', spec.priorityClassName);
@@ -103,7 +121,7 @@ function checkPlacementAndPriority(errors: Errors, path: Path, spec: any): void 
   if (spec.os) checkOs(errors, path, spec);
 }
 
-function checkSpecMiddle(errors: Errors, path: Path, spec: any, isPod: boolean): void {
+function checkSpecMiddle(errors: Errors, path: Path, spec: Input<IPodSpec>, isPod: boolean): void {
   if (spec.hostNetwork) checkHostNetworkPorts(errors, path.child('containers'), spec.containers ?? [], isPod);
   checkEnum(errors, path, 'restartPolicy', spec.restartPolicy, RESTART_POLICIES);
   checkEnum(errors, path, 'dnsPolicy', spec.dnsPolicy, DNS_POLICIES);
@@ -125,7 +143,13 @@ function checkSpecMiddle(errors: Errors, path: Path, spec: any, isPod: boolean):
 }
 
 /** `podName` names a pod's ephemeral claims; undefined in templates. `isPod` is false for templates. */
-function checkPodSpec(errors: Errors, path: Path, spec: any, podName: string | undefined, isPod: boolean): void {
+function checkPodSpec(
+  errors: Errors,
+  path: Path,
+  spec: Input<IPodSpec>,
+  podName: string | undefined,
+  isPod: boolean,
+): void {
   if (spec.terminationGracePeriodSeconds === undefined) {
     errors.push(required(path.child('terminationGracePeriodSeconds')));
   }
@@ -149,9 +173,9 @@ function checkPodSpec(errors: Errors, path: Path, spec: any, podName: string | u
 }
 
 /** Tokens need an account. */
-function checkTokenAccount(errors: Errors, volumes: readonly any[]): void {
+function checkTokenAccount(errors: Errors, volumes: readonly Input<IVolume>[]): void {
   volumes.forEach(({ projected }, v) => {
-    projected?.sources?.forEach((source: any, s: number) => {
+    projected?.sources?.forEach((source, s) => {
       if (!source.serviceAccountToken) return;
       const at = SPEC.child('volumes')
         .index(v)
@@ -169,12 +193,12 @@ const ANNOTATIONS = METADATA.child('annotations');
 const CONTAINERS = SPEC.child('containers');
 const INIT_CONTAINERS = SPEC.child('initContainers');
 
-function checkImages(errors: Errors, path: Path, containers: readonly any[]): void {
-  for (let i = 0; i < containers.length; i++) checkImageSpace(errors, path.index(i), containers[i]);
+function checkImages(errors: Errors, path: Path, containers: readonly Input<IContainer>[]): void {
+  for (let i = 0; i < containers.length; i++) checkImageSpace(errors, path.index(i), containers[i]!);
 }
 
 /** A pod that has its defaults. */
-export function validatePod(pod: any): FieldError[] {
+export function validatePod(pod: PodInput): FieldError[] {
   const errors = validateObjectMeta(pod.metadata, RULES);
   const spec = pod.spec ?? {};
   if (pod.metadata.annotations) checkPodAnnotations(errors, ANNOTATIONS, pod.metadata.annotations, spec);
@@ -186,7 +210,7 @@ export function validatePod(pod: any): FieldError[] {
 }
 
 /** What holds only at the creation of a pod. */
-export function validatePodCreate(pod: any): FieldError[] {
+export function validatePodCreate(pod: PodInput): FieldError[] {
   const errors: FieldError[] = [];
   if (pod.spec.ephemeralContainers?.length) {
     errors.push(forbidden(SPEC.child('ephemeralContainers'), 'cannot be set on create'));
@@ -198,13 +222,18 @@ export function validatePodCreate(pod: any): FieldError[] {
 }
 
 /** Checks the template of a workload whose pods run for ever. `kind` is the name of the workload in Kubernetes' message. */
-export function checkLastingTemplate(errors: Errors, path: Path, template: any, kind = 'ReplicaSet'): void {
+export function checkLastingTemplate(
+  errors: Errors,
+  path: Path,
+  template: Input<IPodTemplateSpec>,
+  kind = 'ReplicaSet',
+): void {
   checkPodTemplate(errors, path, template);
   checkLasting(errors, path, template, kind);
 }
 
 /** That the template's pods run for ever. */
-export function checkLasting(errors: Errors, path: Path, template: any, kind: string): void {
+export function checkLasting(errors: Errors, path: Path, template: Input<IPodTemplateSpec>, kind: string): void {
   const { restartPolicy, activeDeadlineSeconds } = template.spec ?? {};
   const spec = path.child('spec');
   if (restartPolicy && restartPolicy !== 'Always') {
@@ -217,7 +246,7 @@ export function checkLasting(errors: Errors, path: Path, template: any, kind: st
 }
 
 /** Checks any template that pods are made from. */
-export function checkPodTemplate(errors: Errors, path: Path, template: any): void {
+export function checkPodTemplate(errors: Errors, path: Path, template: Input<IPodTemplateSpec>): void {
   const { labels, annotations } = template.metadata ?? {};
   const spec = template.spec ?? {};
   if (labels) validateLabels(errors, labels, path.child('labels'));

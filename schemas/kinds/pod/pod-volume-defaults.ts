@@ -1,22 +1,31 @@
 /** Defaults of a pod's volumes. */
+import type {
+  IAzureDiskVolumeSource,
+  IDownwardAPIVolumeFile,
+  IEmptyDirVolumeSource,
+  IProjectedVolumeSource,
+  IRBDVolumeSource,
+  IVolume,
+} from 'kubernetes-models/v1';
 import { canonicalQuantity } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import { pullPolicyOf } from './pod-image-pull-policy.js';
 
 const MODE = 0o644;
 
-function defaultSizeLimit(emptyDir: any): void {
-  const canonical = canonicalQuantity(emptyDir.sizeLimit);
+function defaultSizeLimit(emptyDir: Input<IEmptyDirVolumeSource>): void {
+  const canonical = canonicalQuantity(emptyDir.sizeLimit ?? '');
   if (canonical !== undefined && canonical !== emptyDir.sizeLimit) emptyDir.sizeLimit = canonical;
 }
 
-function defaultDownwardItems(items: readonly any[] | undefined): void {
+function defaultDownwardItems(items: readonly Input<IDownwardAPIVolumeFile>[] | undefined): void {
   for (const item of items ?? []) {
     if (item.fieldRef) item.fieldRef.apiVersion ||= 'v1';
     if (item.resourceFieldRef) item.resourceFieldRef.divisor ??= '0';
   }
 }
 
-function defaultProjected(projected: any): void {
+function defaultProjected(projected: Input<IProjectedVolumeSource>): void {
   projected.defaultMode ??= MODE;
   for (const source of projected.sources ?? []) {
     if (source.serviceAccountToken) source.serviceAccountToken.expirationSeconds ??= 3600;
@@ -24,21 +33,21 @@ function defaultProjected(projected: any): void {
   }
 }
 
-function defaultAzureDisk(disk: any): void {
+function defaultAzureDisk(disk: Input<IAzureDiskVolumeSource>): void {
   disk.cachingMode ??= 'ReadWrite';
   disk.kind ??= 'Shared';
   disk.fsType ??= 'ext4';
   disk.readOnly ??= false;
 }
 
-function defaultRbd(rbd: any): void {
+function defaultRbd(rbd: Input<IRBDVolumeSource>): void {
   rbd.pool ||= 'rbd';
   rbd.user ||= 'admin';
   rbd.keyring ||= '/etc/ceph/keyring';
 }
 
 /** The defaults of the volume types that pods and PersistentVolumes have in common. */
-export function defaultVolumeSource(volume: any): void {
+export function defaultVolumeSource(volume: Input<IVolume>): void {
   if (volume.hostPath) volume.hostPath.type ??= '';
   if (volume.iscsi) volume.iscsi.iscsiInterface ||= 'default';
   if (volume.rbd) defaultRbd(volume.rbd);
@@ -50,9 +59,9 @@ export function defaultVolumeSource(volume: any): void {
 }
 
 /** A volume without a source is an emptyDir. */
-export function defaultVolume(volume: any): void {
+export function defaultVolume(volume: Input<IVolume>): void {
   let sources = 0;
-  for (const field in volume) if (field !== 'name' && volume[field] != null) sources++;
+  for (const field in volume) if (field !== 'name' && volume[field as keyof IVolume] != null) sources++;
   if (sources === 0) volume.emptyDir = {};
   if (volume.emptyDir?.sizeLimit !== undefined) defaultSizeLimit(volume.emptyDir);
   if (volume.configMap) volume.configMap.defaultMode ??= MODE;

@@ -1,6 +1,19 @@
 /** Rules of the volumes that a node makes by itself, from its own disk and from objects of the cluster. */
+import type {
+  IConfigMapVolumeSource,
+  IDownwardAPIVolumeFile,
+  IDownwardAPIVolumeSource,
+  IEmptyDirVolumeSource,
+  IGitRepoVolumeSource,
+  IHostPathVolumeSource,
+  IImageVolumeSource,
+  IKeyToPath,
+  IPersistentVolumeClaimVolumeSource,
+  ISecretVolumeSource,
+} from 'kubernetes-models/v1';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, valueOf } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import { checkFieldRef, checkResourceFieldRef, VOLUME_FIELDS } from './pod-field-refs.js';
 import {
   checkEnum,
@@ -23,13 +36,13 @@ const HOST_PATH_TYPES: readonly string[] = [
   'Socket',
 ];
 
-export function checkEmptyDir(errors: Errors, path: Path, { sizeLimit }: any): void {
+export function checkEmptyDir(errors: Errors, path: Path, { sizeLimit }: Input<IEmptyDirVolumeSource>): void {
   if (sizeLimit !== undefined && (canonicalQuantity(sizeLimit) === undefined || valueOf(sizeLimit) < 0)) {
     errors.push(forbidden(path.child('sizeLimit'), 'SizeLimit field must be a valid resource quantity'));
   }
 }
 
-export function checkHostPath(errors: Errors, path: Path, source: any): void {
+export function checkHostPath(errors: Errors, path: Path, source: Input<IHostPathVolumeSource>): void {
   if (!source.path) return void errors.push(required(path.child('path')));
   checkNoBacksteps(errors, path, 'path', source.path);
   if (source.type !== undefined && !HOST_PATH_TYPES.includes(source.type)) {
@@ -37,48 +50,52 @@ export function checkHostPath(errors: Errors, path: Path, source: any): void {
   }
 }
 
-export function checkGitRepo(errors: Errors, path: Path, { repository, directory = '' }: any): void {
+export function checkGitRepo(
+  errors: Errors,
+  path: Path,
+  { repository, directory = '' }: Input<IGitRepoVolumeSource>,
+): void {
   checkRequired(errors, path, 'repository', repository);
   if (directory.startsWith('/')) errors.push(invalid(path.child('directory'), directory, 'must be a relative path'));
   checkNoBacksteps(errors, path, 'directory', directory);
 }
 
 /** One `{key, path, mode}` of a secret, a configMap or a projection. */
-export function checkKeyToPath(errors: Errors, path: Path, item: any): void {
+export function checkKeyToPath(errors: Errors, path: Path, item: Input<IKeyToPath>): void {
   checkRequired(errors, path, 'key', item.key);
   checkRequired(errors, path, 'path', item.path);
   checkLocalPath(errors, path, 'path', item.path ?? '');
   checkFileMode(errors, path, 'mode', item.mode);
 }
 
-function checkItems(errors: Errors, path: Path, source: any): void {
+function checkItems(errors: Errors, path: Path, source: Input<IConfigMapVolumeSource>): void {
   checkFileMode(errors, path, 'defaultMode', source.defaultMode);
-  (source.items as readonly any[] | undefined)?.forEach((item, i) => {
+  source.items?.forEach((item, i) => {
     checkKeyToPath(errors, path.child('items').index(i), item);
   });
 }
 
-export function checkSecret(errors: Errors, path: Path, source: any): void {
+export function checkSecret(errors: Errors, path: Path, source: Input<ISecretVolumeSource>): void {
   checkRequired(errors, path, 'secretName', source.secretName);
   checkItems(errors, path, source);
 }
 
-export function checkConfigMap(errors: Errors, path: Path, source: any): void {
+export function checkConfigMap(errors: Errors, path: Path, source: Input<IConfigMapVolumeSource>): void {
   checkRequired(errors, path, 'name', source.name);
   checkItems(errors, path, source);
 }
 
-export function checkClaim(errors: Errors, path: Path, source: any): void {
+export function checkClaim(errors: Errors, path: Path, source: Input<IPersistentVolumeClaimVolumeSource>): void {
   checkRequired(errors, path, 'claimName', source.claimName);
 }
 
-export function checkImage(errors: Errors, path: Path, source: any, isPod: boolean): void {
+export function checkImage(errors: Errors, path: Path, source: Input<IImageVolumeSource>, isPod: boolean): void {
   if (isPod) checkRequired(errors, path, 'reference', source.reference);
   checkEnum(errors, path, 'pullPolicy', source.pullPolicy, ['Always', 'IfNotPresent', 'Never']);
 }
 
 /** One file of a downward API volume or projection. Kubernetes' paths leave out its index. */
-export function checkDownwardFile(errors: Errors, path: Path, file: any): void {
+export function checkDownwardFile(errors: Errors, path: Path, file: Input<IDownwardAPIVolumeFile>): void {
   checkRequired(errors, path, 'path', file.path);
   checkLocalPath(errors, path, 'path', file.path ?? '');
   if (file.fieldRef) {
@@ -94,7 +111,7 @@ export function checkDownwardFile(errors: Errors, path: Path, file: any): void {
   checkFileMode(errors, path, 'mode', file.mode);
 }
 
-export function checkDownwardApi(errors: Errors, path: Path, source: any): void {
+export function checkDownwardApi(errors: Errors, path: Path, source: Input<IDownwardAPIVolumeSource>): void {
   checkFileMode(errors, path, 'defaultMode', source.defaultMode);
   for (const file of source.items ?? []) checkDownwardFile(errors, path, file);
 }

@@ -1,6 +1,15 @@
 /** Rules of projected volumes and of ephemeral claims. */
+import type {
+  IClusterTrustBundleProjection,
+  IConfigMapProjection,
+  IEphemeralVolumeSource,
+  IProjectedVolumeSource,
+  IServiceAccountTokenProjection,
+  IVolumeProjection,
+} from 'kubernetes-models/v1';
 import { forbidden, invalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector, validateLabels } from '../../meta/label-selector.js';
+import type { Input } from '../input.js';
 import { checkClaimSpec } from '../storage/claim-spec.js';
 import { checkFileMode, checkLocalPath, checkRequired, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
@@ -9,32 +18,44 @@ import { checkDownwardFile, checkKeyToPath } from './pod-volume-local.js';
 const TOKEN_SECONDS_MIN = 600;
 const TOKEN_SECONDS_MAX = 2 ** 32;
 
-function notePath(errors: Errors, volume: Path, seen: Set<string>, file: string | undefined, shown: string): void {
+function notePath(
+  errors: Errors,
+  volume: Path,
+  seen: Set<string>,
+  file: string | undefined,
+  shown: string | undefined,
+): void {
   if (!file) return;
   if (seen.has(file)) errors.push(invalid(volume, shown, 'conflicting duplicate paths'));
   seen.add(file);
 }
 
-function checkKeys(errors: Errors, volume: Path, path: Path, source: any, seen: Set<string>): void {
+function checkKeys(
+  errors: Errors,
+  volume: Path,
+  path: Path,
+  source: Input<IConfigMapProjection>,
+  seen: Set<string>,
+): void {
   checkRequired(errors, path, 'name', source.name);
-  (source.items as readonly any[] | undefined)?.forEach((item, i) => {
+  source.items?.forEach((item, i) => {
     checkKeyToPath(errors, path.child('items').index(i), item);
     notePath(errors, volume, seen, item.path, source.name ?? '');
   });
 }
 
-function checkToken(errors: Errors, volume: Path, path: Path, token: any): void {
+function checkToken(errors: Errors, volume: Path, path: Path, token: Input<IServiceAccountTokenProjection>): void {
   const seconds = token.expirationSeconds;
   const at = () => path.child('expirationSeconds');
-  if (seconds < TOKEN_SECONDS_MIN)
+  if (seconds !== undefined && seconds < TOKEN_SECONDS_MIN)
     errors.push(invalid(at(), seconds, 'may not specify a duration less than 10 minutes'));
-  if (seconds > TOKEN_SECONDS_MAX)
+  if (seconds !== undefined && seconds > TOKEN_SECONDS_MAX)
     errors.push(invalid(at(), seconds, 'may not specify a duration larger than 2^32 seconds'));
   if (!token.path) errors.push(required(volume.child('path')));
   else checkLocalPath(errors, volume, 'path', token.path);
 }
 
-function checkTrustBundle(errors: Errors, path: Path, bundle: any): void {
+function checkTrustBundle(errors: Errors, path: Path, bundle: Input<IClusterTrustBundleProjection>): void {
   const { name, signerName } = bundle;
   if (name !== undefined && signerName !== undefined) {
     errors.push(invalid(path, bundle, 'only one of name and signerName may be used'));
@@ -54,7 +75,13 @@ function checkTrustBundle(errors: Errors, path: Path, bundle: any): void {
   else checkLocalPath(errors, path, 'path', bundle.path);
 }
 
-function checkSource(errors: Errors, volume: Path, path: Path, source: any, seen: Set<string>): void {
+function checkSource(
+  errors: Errors,
+  volume: Path,
+  path: Path,
+  source: Input<IVolumeProjection>,
+  seen: Set<string>,
+): void {
   const { secret, configMap, downwardAPI, serviceAccountToken, clusterTrustBundle } = source;
   let sources = 0;
   if (secret && ++sources) checkKeys(errors, volume, path.child('secret'), secret, seen);
@@ -75,17 +102,21 @@ function checkSource(errors: Errors, volume: Path, path: Path, source: any, seen
   if (sources > 1) errors.push(forbidden(path, 'may not specify more than 1 volume type per source'));
 }
 
-export function checkProjected(errors: Errors, path: Path, projected: any): void {
+export function checkProjected(errors: Errors, path: Path, projected: Input<IProjectedVolumeSource>): void {
   checkFileMode(errors, path, 'defaultMode', projected.defaultMode);
   const seen = new Set<string>();
-  const sources: readonly any[] = projected.sources ?? [];
+  const sources = projected.sources ?? [];
   for (let i = 0; i < sources.length; i++) {
-    checkSource(errors, path, path.child('sources').index(i), sources[i], seen);
+    checkSource(errors, path, path.child('sources').index(i), sources[i]!, seen);
   }
 }
 
 /** A claim that lives as long as the pod. */
-export function checkEphemeral(errors: Errors, path: Path, { volumeClaimTemplate: template }: any): void {
+export function checkEphemeral(
+  errors: Errors,
+  path: Path,
+  { volumeClaimTemplate: template }: Input<IEphemeralVolumeSource>,
+): void {
   const at = path.child('volumeClaimTemplate');
   if (!template) return void errors.push(required(at));
   for (const field of Object.keys(template.metadata ?? {})) {

@@ -1,16 +1,31 @@
 /** Rules of the volumes that live on storage systems. Most are remains of in-tree drivers that templates may still name. */
+import type {
+  IAWSElasticBlockStoreVolumeSource,
+  IAzureDiskVolumeSource,
+  ICSIVolumeSource,
+  ICinderVolumeSource,
+  IFCVolumeSource,
+  IFlexVolumeSource,
+  IFlockerVolumeSource,
+  IGCEPersistentDiskVolumeSource,
+  IISCSIVolumeSource,
+  ILocalObjectReference,
+  INFSVolumeSource,
+  IQuobyteVolumeSource,
+  IStorageOSVolumeSource,
+} from 'kubernetes-models/v1';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain, rangeMessage } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkCsiDriverName } from '../storage/csi-driver-name.js';
 import { checkLabel, checkRequired, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
-type Rule = (errors: Errors, path: Path, source: any) => void;
+type Rule<Source> = (errors: Errors, path: Path, source: Input<Source>) => void;
 
-/** Only that these fields are there. */
 const needs =
-  (...fields: readonly string[]): Rule =>
-  (errors, path, source) => {
+  <Field extends string>(...fields: readonly Field[]) =>
+  (errors: Errors, path: Path, source: Partial<Record<Field, string | readonly string[]>>): void => {
     for (const field of fields) checkRequired(errors, path, field, source[field]?.length);
   };
 
@@ -21,21 +36,26 @@ function checkPartition(errors: Errors, path: Path, partition = 0): void {
   if (partition < 0 || partition > 255) errors.push(invalid(path.child('partition'), partition, PARTITION));
 }
 
-function checkSecretName(errors: Errors, path: Path, ref: any, field = 'secretRef'): void {
+function checkSecretName(
+  errors: Errors,
+  path: Path,
+  ref: Input<ILocalObjectReference> | undefined,
+  field = 'secretRef',
+): void {
   if (ref && !ref.name) errors.push(required(path.child(field).child('name')));
 }
 
-const checkGceDisk: Rule = (errors, path, source) => {
+const checkGceDisk: Rule<IGCEPersistentDiskVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'pdName', source.pdName);
   checkPartition(errors, path, source.partition);
 };
 
-const checkAwsDisk: Rule = (errors, path, source) => {
+const checkAwsDisk: Rule<IAWSElasticBlockStoreVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'volumeID', source.volumeID);
   checkPartition(errors, path, source.partition);
 };
 
-const checkNfs: Rule = (errors, path, source) => {
+const checkNfs: Rule<INFSVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'server', source.server);
   checkRequired(errors, path, 'path', source.path);
   if (!source.path?.startsWith('/')) {
@@ -51,7 +71,7 @@ function checkInitiator(errors: Errors, path: Path, name: string): void {
   else if (!INITIATOR.test(name)) errors.push(invalid(path, name, 'must be valid format'));
 }
 
-const checkIscsi: Rule = (errors, path, source) => {
+const checkIscsi: Rule<IISCSIVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'targetPortal', source.targetPortal);
   if (!source.iqn) errors.push(required(path.child('iqn')));
   else checkInitiator(errors, path.child('iqn'), source.iqn);
@@ -63,7 +83,7 @@ const checkIscsi: Rule = (errors, path, source) => {
   if (source.initiatorName !== undefined) checkInitiator(errors, path.child('initiatorname'), source.initiatorName);
 };
 
-const checkFlocker: Rule = (errors, path, { datasetName = '', datasetUUID = '' }) => {
+const checkFlocker: Rule<IFlockerVolumeSource> = (errors, path, { datasetName = '', datasetUUID = '' }) => {
   if (!datasetName && !datasetUUID) errors.push(required(path, 'one of datasetName and datasetUUID is required'));
   if (datasetName && datasetUUID) {
     errors.push(invalid(path, 'resource', 'datasetName and datasetUUID can not be specified simultaneously'));
@@ -71,15 +91,15 @@ const checkFlocker: Rule = (errors, path, { datasetName = '', datasetUUID = '' }
   if (datasetName.includes('/')) errors.push(invalid(path.child('datasetName'), datasetName, "must not contain '/'"));
 };
 
-const checkCinder: Rule = (errors, path, source) => {
+const checkCinder: Rule<ICinderVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'volumeID', source.volumeID);
   checkSecretName(errors, path, source.secretRef);
 };
 
-const checkQuobyte: Rule = (errors, path, source) => {
+const checkQuobyte: Rule<IQuobyteVolumeSource> = (errors, path, source) => {
   const pairs = 'must be a host:port pair or multiple pairs separated by commas';
   if (!source.registry) errors.push(required(path.child('registry'), pairs));
-  else if (source.tenant?.length >= 65) {
+  else if ((source.tenant?.length ?? 0) >= 65) {
     errors.push(required(path.child('tenant'), 'must be a UUID and may not exceed a length of 64 characters'));
   } else {
     for (const pair of source.registry.split(',')) {
@@ -90,7 +110,7 @@ const checkQuobyte: Rule = (errors, path, source) => {
   checkRequired(errors, path, 'volume', source.volume);
 };
 
-const checkFc: Rule = (errors, path, { targetWWNs = [], wwids = [], lun }) => {
+const checkFc: Rule<IFCVolumeSource> = (errors, path, { targetWWNs = [], wwids = [], lun }) => {
   const at = path.child('targetWWNs');
   if (targetWWNs.length === 0 && wwids.length === 0) {
     errors.push(required(at, 'must specify either targetWWNs or wwids, but not both'));
@@ -103,7 +123,7 @@ const checkFc: Rule = (errors, path, { targetWWNs = [], wwids = [], lun }) => {
   else if (lun < 0 || lun > 255) errors.push(invalid(path.child('lun'), lun, LUN));
 };
 
-const checkFlexVolume: Rule = (errors, path, source) => {
+const checkFlexVolume: Rule<IFlexVolumeSource> = (errors, path, source) => {
   checkRequired(errors, path, 'driver', source.driver);
   for (const key of Object.keys(source.options ?? {})) {
     const domain = `.${key.split('/')[0]!.toLowerCase()}`;
@@ -118,7 +138,7 @@ const DISK_KINDS: readonly string[] = ['Dedicated', 'Managed', 'Shared'];
 const MANAGED_URI = '/subscriptions/{sub-id}/resourcegroups/{group-name}/providers/microsoft.compute/disks/{disk-id}';
 const BLOB_URI = 'https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd';
 
-const checkAzureDisk: Rule = (errors, path, { diskName, diskURI = '', cachingMode, kind }) => {
+const checkAzureDisk: Rule<IAzureDiskVolumeSource> = (errors, path, { diskName, diskURI = '', cachingMode, kind }) => {
   checkRequired(errors, path, 'diskName', diskName);
   checkRequired(errors, path, 'diskURI', diskURI);
   if (cachingMode !== undefined && !CACHING.includes(cachingMode)) {
@@ -132,14 +152,14 @@ const checkAzureDisk: Rule = (errors, path, { diskName, diskURI = '', cachingMod
   }
 };
 
-const checkStorageOs: Rule = (errors, path, source) => {
+const checkStorageOs: Rule<IStorageOSVolumeSource> = (errors, path, source) => {
   if (!source.volumeName) errors.push(required(path.child('volumeName')));
   else checkLabel(errors, path, 'volumeName', source.volumeName);
   if (source.volumeNamespace) checkLabel(errors, path, 'volumeNamespace', source.volumeNamespace);
   checkSecretName(errors, path, source.secretRef);
 };
 
-const checkCsi: Rule = (errors, path, { driver, nodePublishSecretRef }) => {
+const checkCsi: Rule<ICSIVolumeSource> = (errors, path, { driver, nodePublishSecretRef }) => {
   checkCsiDriverName(errors, path.child('driver'), driver);
   checkSecretName(errors, path, nodePublishSecretRef, 'nodePublishSecretRef');
   const name = nodePublishSecretRef?.name;
@@ -167,4 +187,4 @@ export const REMOTE_SOURCES = {
   storageos: checkStorageOs,
   scaleIO: needs('gateway', 'system', 'volumeName'),
   csi: checkCsi,
-} satisfies Record<string, Rule>;
+};

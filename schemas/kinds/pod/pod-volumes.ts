@@ -1,49 +1,53 @@
 /** Rules of a pod's volumes. */
+import type { IVolume } from 'kubernetes-models/v1';
 import { duplicate, forbidden, invalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkLabel, type Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 import { checkEphemeral, checkProjected } from './pod-volume-projections.js';
 import { REMOTE_SOURCES } from './pod-volume-remote.js';
 import * as local from './pod-volume-local.js';
 
-type SourceRule = (errors: Errors, path: Path, source: any, isPod: boolean) => void;
+type Sources = Required<Omit<Input<IVolume>, 'name'>>;
+type SourceField = keyof Sources;
+type SourceRule<Source> = (errors: Errors, path: Path, source: Source, isPod: boolean) => void;
 
 /** In the order in which Kubernetes looks at them. */
-const SOURCES: readonly (readonly [field: string, rule: SourceRule])[] = [
-  ['emptyDir', local.checkEmptyDir],
-  ['hostPath', local.checkHostPath],
-  ['gitRepo', local.checkGitRepo],
-  ['gcePersistentDisk', REMOTE_SOURCES.gcePersistentDisk],
-  ['awsElasticBlockStore', REMOTE_SOURCES.awsElasticBlockStore],
-  ['secret', local.checkSecret],
-  ['nfs', REMOTE_SOURCES.nfs],
-  ['iscsi', REMOTE_SOURCES.iscsi],
-  ['glusterfs', REMOTE_SOURCES.glusterfs],
-  ['flocker', REMOTE_SOURCES.flocker],
-  ['persistentVolumeClaim', local.checkClaim],
-  ['rbd', REMOTE_SOURCES.rbd],
-  ['cinder', REMOTE_SOURCES.cinder],
-  ['cephfs', REMOTE_SOURCES.cephfs],
-  ['quobyte', REMOTE_SOURCES.quobyte],
-  ['downwardAPI', local.checkDownwardApi],
-  ['fc', REMOTE_SOURCES.fc],
-  ['flexVolume', REMOTE_SOURCES.flexVolume],
-  ['configMap', local.checkConfigMap],
-  ['azureFile', REMOTE_SOURCES.azureFile],
-  ['vsphereVolume', REMOTE_SOURCES.vsphereVolume],
-  ['photonPersistentDisk', REMOTE_SOURCES.photonPersistentDisk],
-  ['portworxVolume', REMOTE_SOURCES.portworxVolume],
-  ['azureDisk', REMOTE_SOURCES.azureDisk],
-  ['storageos', REMOTE_SOURCES.storageos],
-  ['projected', checkProjected],
-  ['scaleIO', REMOTE_SOURCES.scaleIO],
-  ['csi', REMOTE_SOURCES.csi],
-  ['ephemeral', checkEphemeral],
-  ['image', local.checkImage],
-];
-const RULES = new Map(SOURCES);
-const ORDER = new Map(SOURCES.map(([field], i) => [field, i]));
+const RULES: { readonly [Field in SourceField]: SourceRule<Sources[Field]> } = {
+  emptyDir: local.checkEmptyDir,
+  hostPath: local.checkHostPath,
+  gitRepo: local.checkGitRepo,
+  gcePersistentDisk: REMOTE_SOURCES.gcePersistentDisk,
+  awsElasticBlockStore: REMOTE_SOURCES.awsElasticBlockStore,
+  secret: local.checkSecret,
+  nfs: REMOTE_SOURCES.nfs,
+  iscsi: REMOTE_SOURCES.iscsi,
+  glusterfs: REMOTE_SOURCES.glusterfs,
+  flocker: REMOTE_SOURCES.flocker,
+  persistentVolumeClaim: local.checkClaim,
+  rbd: REMOTE_SOURCES.rbd,
+  cinder: REMOTE_SOURCES.cinder,
+  cephfs: REMOTE_SOURCES.cephfs,
+  quobyte: REMOTE_SOURCES.quobyte,
+  downwardAPI: local.checkDownwardApi,
+  fc: REMOTE_SOURCES.fc,
+  flexVolume: REMOTE_SOURCES.flexVolume,
+  configMap: local.checkConfigMap,
+  azureFile: REMOTE_SOURCES.azureFile,
+  vsphereVolume: REMOTE_SOURCES.vsphereVolume,
+  photonPersistentDisk: REMOTE_SOURCES.photonPersistentDisk,
+  portworxVolume: REMOTE_SOURCES.portworxVolume,
+  azureDisk: REMOTE_SOURCES.azureDisk,
+  storageos: REMOTE_SOURCES.storageos,
+  projected: checkProjected,
+  scaleIO: REMOTE_SOURCES.scaleIO,
+  csi: REMOTE_SOURCES.csi,
+  ephemeral: checkEphemeral,
+  image: local.checkImage,
+};
+const ORDER = new Map(Object.keys(RULES).map((field, i) => [field, i]));
+const isSourceField = (field: string): field is SourceField => ORDER.has(field);
 /** Where Kubernetes' error path is not the field's own name. */
 const SPELLINGS: Record<string, string> = { gcePersistentDisk: 'persistentDisk' };
 /** The same where a field is one too many. */
@@ -51,19 +55,19 @@ const REFUSED_AS: Record<string, string> = { cephfs: 'cephFS', downwardAPI: 'dow
 const ONE_TYPE = 'may not specify more than 1 volume type';
 
 /** The only source that is set; undefined when there are none or several. */
-function onlySourceOf(volume: any): string | undefined {
-  let only: string | undefined;
+function onlySourceOf(volume: Input<IVolume>): SourceField | undefined {
+  let only: SourceField | undefined;
   for (const field in volume) {
-    if (field === 'name' || volume[field] == null || !RULES.has(field)) continue;
+    if (field === 'name' || !isSourceField(field) || volume[field] == null) continue;
     if (only) return undefined;
     only = field;
   }
   return only;
 }
 
-function sourcesOf(volume: any): string[] {
-  const fields: string[] = [];
-  for (const field in volume) if (volume[field] != null && RULES.has(field)) fields.push(field);
+function sourcesOf(volume: Input<IVolume>): SourceField[] {
+  const fields: SourceField[] = [];
+  for (const field in volume) if (isSourceField(field) && volume[field] != null) fields.push(field);
   return fields.length < 2 ? fields : fields.sort((a, b) => ORDER.get(a)! - ORDER.get(b)!);
 }
 
@@ -75,12 +79,28 @@ function checkClaimName(errors: Errors, path: Path, podName: string | undefined,
   }
 }
 
-function checkSources(errors: Errors, path: Path, volume: any, podName: string | undefined, isPod: boolean): void {
+function checkSource<Field extends SourceField>(
+  errors: Errors,
+  path: Path,
+  field: Field,
+  source: Sources[Field],
+  isPod: boolean,
+): void {
+  RULES[field](errors, path.child(SPELLINGS[field] ?? field), source, isPod);
+}
+
+function checkSources(
+  errors: Errors,
+  path: Path,
+  volume: Input<IVolume>,
+  podName: string | undefined,
+  isPod: boolean,
+): void {
   const only = onlySourceOf(volume);
   const [first, ...others] = only ? [only] : sourcesOf(volume);
   if (!first) return void errors.push(required(path, 'must specify a volume type'));
-  RULES.get(first)!(errors, path.child(SPELLINGS[first] ?? first), volume[first], isPod);
-  if (first === 'iscsi' && volume.iscsi.initiatorName && `${volume.name}:${volume.iscsi.targetPortal}`.length > 64) {
+  checkSource(errors, path, first, volume[first]!, isPod);
+  if (first === 'iscsi' && volume.iscsi?.initiatorName && `${volume.name}:${volume.iscsi.targetPortal}`.length > 64) {
     const why =
       'Total length of <volume name>:<iscsi.targetPortal> must be under 64 characters if iscsi.initiatorName is specified.';
     errors.push(invalid(path.child('name'), volume.name, why));
@@ -89,12 +109,12 @@ function checkSources(errors: Errors, path: Path, volume: any, podName: string |
   for (const other of others) errors.push(forbidden(path.child(REFUSED_AS[other] ?? other), ONE_TYPE));
 }
 
-const NO_VOLUMES: ReadonlyMap<string, any> = new Map();
+const NO_VOLUMES: ReadonlyMap<string, Input<IVolume>> = new Map();
 
 function checkClaimReference(
   errors: Errors,
   path: Path,
-  volumes: readonly any[],
+  volumes: readonly Input<IVolume>[],
   claim: string,
   podName: string,
 ): void {
@@ -107,21 +127,21 @@ function checkClaimReference(
 export function checkVolumes(
   errors: Errors,
   path: Path,
-  volumes: readonly any[] | undefined,
+  volumes: readonly Input<IVolume>[] | undefined,
   podName: string | undefined,
   isPod: boolean,
-): ReadonlyMap<string, any> {
+): ReadonlyMap<string, Input<IVolume>> {
   if (!volumes?.length) return NO_VOLUMES;
-  const good = new Map<string, any>();
+  const good = new Map<string, Input<IVolume>>();
   for (let i = 0; i < volumes.length; i++) {
-    const volume = volumes[i];
+    const volume = volumes[i]!;
     const before = errors.length;
     const at = path.index(i);
     checkSources(errors, at, volume, podName, isPod);
     if (!volume.name) errors.push(required(at.child('name')));
     else checkLabel(errors, at, 'name', volume.name);
-    if (good.has(volume.name)) errors.push(duplicate(at.child('name'), volume.name));
-    if (errors.length === before) good.set(volume.name, volume);
+    if (good.has(volume.name ?? '')) errors.push(duplicate(at.child('name'), volume.name));
+    if (errors.length === before) good.set(volume.name ?? '', volume);
     const claim = volume.persistentVolumeClaim?.claimName;
     if (claim && podName) checkClaimReference(errors, at, volumes, claim, podName);
   }

@@ -1,6 +1,15 @@
 /** Warnings about pods and templates that are legal but hardly meant. */
+import type {
+  IContainer,
+  IContainerPort,
+  IEnvVar,
+  IPodSpec,
+  IResourceRequirements,
+  IVolume,
+} from 'kubernetes-models/v1';
 import { dns1123Label } from '../../meta/names.js';
 import { milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import type { Input, PodInput } from '../input.js';
 import { type Path, SPEC } from './pod-path.js';
 import { unsupportedFieldWarnings } from './pod-unsupported-fields.js';
 import { eachContainer } from './pod-windows.js';
@@ -17,7 +26,7 @@ const DEPRECATED_VOLUMES: Record<string, string> = {
   rbd: 'deprecated in v1.28, non-functional in v1.31+',
 };
 
-function warnVolumes(warnings: string[], path: Path, volumes: readonly any[]): void {
+function warnVolumes(warnings: string[], path: Path, volumes: readonly Input<IVolume>[]): void {
   volumes.forEach((volume, i) => {
     for (const field in volume) {
       const text = DEPRECATED_VOLUMES[field];
@@ -26,11 +35,11 @@ function warnVolumes(warnings: string[], path: Path, volumes: readonly any[]): v
   });
 }
 
-function warnEnv(warnings: string[], path: Path, env: readonly any[]): void {
+function warnEnv(warnings: string[], path: Path, env: readonly Input<IEnvVar>[]): void {
   for (let i = 1; i < env.length; i++) {
-    const { name, value } = env[i];
+    const { name, value } = env[i]!;
     for (let j = i - 1; j >= 0; j--) {
-      if (env[j].name !== name) continue;
+      if (env[j]!.name !== name) continue;
       if (value?.includes(`$(${name})`)) break; // It builds on the one before.
       const text = `hides previous definition of ${JSON.stringify(name)}, which may be dropped when using apply`;
       warnings.push(`${path.child('env').index(i)}: ${text}`);
@@ -39,10 +48,10 @@ function warnEnv(warnings: string[], path: Path, env: readonly any[]): void {
   }
 }
 
-function warnResources(warnings: string[], path: Path, resources: any): void {
-  for (const which of ['limits', 'requests']) {
+function warnResources(warnings: string[], path: Path, resources: Input<IResourceRequirements>): void {
+  for (const which of ['limits', 'requests'] as const) {
     for (const name of ['memory', 'ephemeral-storage']) {
-      const quantity = resources?.[which]?.[name];
+      const quantity = resources[which]?.[name];
       if (quantity === undefined || whyNoQuantity(quantity) || milliOf(quantity) % 1000 === 0) continue;
       const at = path.child('resources').child(which).key(name);
       warnings.push(`${at}: fractional byte value ${JSON.stringify(String(quantity))} is invalid, must be an integer`);
@@ -50,19 +59,20 @@ function warnResources(warnings: string[], path: Path, resources: any): void {
   }
 }
 
-function warnPorts(warnings: string[], path: Path, ports: readonly any[]): void {
+function warnPorts(warnings: string[], path: Path, ports: readonly Input<IContainerPort>[]): void {
   ports.forEach((port, i) => {
-    const isSame = (other: any) => other.containerPort === port.containerPort && other.protocol === port.protocol;
+    const isSame = (other: Input<IContainerPort>) =>
+      other.containerPort === port.containerPort && other.protocol === port.protocol;
     const first = ports.findIndex(isSame);
-    if (first === i || port.hostPort || ports[first].hostPort) return;
+    if (first === i || port.hostPort || ports[first]?.hostPort) return;
     const at = path.child('ports');
     warnings.push(`${at.index(i)}: duplicate port definition with ${at.index(first)}`);
   });
 }
 
-function warnContainer(warnings: string[], path: Path, container: any): void {
-  if (container.env?.length > 1) warnEnv(warnings, path, container.env);
-  if (container.ports?.length > 1) warnPorts(warnings, path, container.ports);
+function warnContainer(warnings: string[], path: Path, container: Input<IContainer>): void {
+  if (container.env && container.env.length > 1) warnEnv(warnings, path, container.env);
+  if (container.ports && container.ports.length > 1) warnPorts(warnings, path, container.ports);
   if (container.resources) warnResources(warnings, path, container.resources);
 }
 
@@ -73,20 +83,20 @@ function warnSecrets(warnings: string[], path: Path, secrets: readonly { name?: 
 }
 
 /** Warnings about the PodSpec at `path`, which is `spec` or `spec.template.spec`. */
-export function podSpecWarnings(path: Path, spec: any): string[] {
+export function podSpecWarnings(path: Path, spec: Input<IPodSpec> | undefined): string[] {
   const warnings: string[] = [];
   if (!spec) return warnings;
   if (spec.volumes) warnVolumes(warnings, path.child('volumes'), spec.volumes);
   if (spec.imagePullSecrets) warnSecrets(warnings, path.child('imagePullSecrets'), spec.imagePullSecrets);
   eachContainer(spec, path, (container, at) => warnContainer(warnings, at, container));
-  if (spec.terminationGracePeriodSeconds < 0) {
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0) {
     const text = 'must be >= 0; negative values are invalid and will be treated as 1';
     warnings.push(`${path.child('terminationGracePeriodSeconds')}: ${text}`);
   }
   return warnings;
 }
 
-export function podWarnings(pod: any): string[] {
+export function podWarnings(pod: PodInput): string[] {
   const warnings = [...podSpecWarnings(SPEC, pod.spec), ...unsupportedFieldWarnings(pod)];
   const messages = dns1123Label(pod.metadata.name);
   if (messages.length === 0) return warnings;

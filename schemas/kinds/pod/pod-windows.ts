@@ -1,6 +1,8 @@
 /** What `spec.os` and windowsOptions allow and forbid. Troupe's nodes run Linux, but templates may say otherwise. */
+import type { IContainer, IPodSpec, IWindowsSecurityContextOptions } from 'kubernetes-models/v1';
 import { forbidden, invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import type { Errors } from './pod-field-rules.js';
 import type { Path } from './pod-path.js';
 
@@ -8,9 +10,13 @@ const GMSA_SPEC_BYTES_MAX = 64 * 1024;
 const CONTAINER_LISTS = ['initContainers', 'containers', 'ephemeralContainers'] as const;
 
 /** All containers of any sort with their paths, init containers first. */
-export function eachContainer(spec: any, path: Path, visit: (container: any, path: Path) => void): void {
+export function eachContainer(
+  spec: Input<IPodSpec>,
+  path: Path,
+  visit: (container: Input<IContainer>, path: Path) => void,
+): void {
   for (const list of CONTAINER_LISTS) {
-    const containers: readonly any[] | undefined = spec[list];
+    const containers = spec[list];
     containers?.forEach((container, i) => {
       visit(container, path.child(list).index(i));
     });
@@ -34,29 +40,34 @@ function userNameProblem(userName: string): string | undefined {
   return undefined;
 }
 
-export function checkWindowsOptions(errors: Errors, path: Path, options: any): void {
+export function checkWindowsOptions(errors: Errors, path: Path, options: Input<IWindowsSecurityContextOptions>): void {
   const { gmsaCredentialSpecName: name, gmsaCredentialSpec: spec, runAsUserName } = options;
   if (name !== undefined) pushInvalid(errors, path.child('gmsaCredentialSpecName'), name, dns1123Subdomain(name));
   if (spec === '')
     errors.push(invalid(path.child('gmsaCredentialSpec'), spec, 'gmsaCredentialSpec cannot be an empty string'));
-  else if (spec?.length > GMSA_SPEC_BYTES_MAX) {
+  else if (spec !== undefined && spec.length > GMSA_SPEC_BYTES_MAX) {
     errors.push(invalid(path.child('gmsaCredentialSpec'), spec, 'gmsaCredentialSpec size must be under 64 KiB'));
   }
   const problem = runAsUserName === undefined ? undefined : userNameProblem(runAsUserName);
   if (problem) errors.push(invalid(path.child('runAsUserName'), runAsUserName, problem));
 }
 
-const namesWindows = (holder: any) => holder.securityContext?.windowsOptions !== undefined;
+/** A pod's spec or a container. */
+interface HasSecurityContext {
+  readonly securityContext?: { readonly windowsOptions?: object };
+}
+
+const namesWindows = (holder: HasSecurityContext) => holder.securityContext?.windowsOptions !== undefined;
 
 /** Whether anything of the pod speaks of Windows. */
-function mentionsWindows(spec: any): boolean {
+function mentionsWindows(spec: Input<IPodSpec>): boolean {
   if (namesWindows(spec)) return true;
   for (const list of CONTAINER_LISTS) if (spec[list]?.some(namesWindows)) return true;
   return false;
 }
 
 /** Host-process containers: all or none, and on the host's network. */
-export function checkHostProcess(errors: Errors, path: Path, spec: any): void {
+export function checkHostProcess(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   if (!mentionsWindows(spec)) return;
   const ofPod: boolean | undefined = spec.securityContext?.windowsOptions?.hostProcess;
   let total = 0;
@@ -81,15 +92,15 @@ export function checkHostProcess(errors: Errors, path: Path, spec: any): void {
   }
 }
 
-function forbidSet(errors: Errors, path: Path, holder: any, fields: readonly string[]): void {
+function forbidSet<T>(errors: Errors, path: Path, holder: T | undefined, fields: readonly (keyof T & string)[]): void {
   for (const field of fields) {
     if (holder?.[field]) errors.push(forbidden(path.child(field), 'cannot be set for a windows pod'));
   }
 }
 
-function checkLinux(errors: Errors, path: Path, spec: any): void {
+function checkLinux(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   const why = 'windows options cannot be set for a linux pod';
-  const visit = (holder: any, at: Path) => {
+  const visit = (holder: HasSecurityContext, at: Path) => {
     if (holder.securityContext?.windowsOptions) {
       errors.push(forbidden(at.child('securityContext').child('windowsOptions'), why));
     }
@@ -110,7 +121,7 @@ const LINUX_ONLY_POD = [
   'supplementalGroups',
   'supplementalGroupsPolicy',
   'seLinuxChangePolicy',
-];
+] as const;
 const LINUX_ONLY_CONTAINER = [
   'appArmorProfile',
   'seLinuxOptions',
@@ -122,9 +133,9 @@ const LINUX_ONLY_CONTAINER = [
   'procMount',
   'runAsUser',
   'runAsGroup',
-];
+] as const;
 
-function checkWindows(errors: Errors, path: Path, spec: any): void {
+function checkWindows(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
   forbidSet(errors, path, spec, ['hostPID', 'hostIPC', 'shareProcessNamespace']);
   if (spec.hostUsers !== undefined) errors.push(forbidden(path.child('hostUsers'), 'cannot be set for a windows pod'));
   forbidSet(errors, path.child('securityContext'), spec.securityContext, LINUX_ONLY_POD);
@@ -133,8 +144,8 @@ function checkWindows(errors: Errors, path: Path, spec: any): void {
   });
 }
 
-export function checkOs(errors: Errors, path: Path, spec: any): void {
-  const name: string | undefined = spec.os.name;
+export function checkOs(errors: Errors, path: Path, spec: Input<IPodSpec>): void {
+  const name = spec.os?.name;
   if (!name) errors.push(required(path.child('os').child('name')));
   else if (name === 'linux') checkLinux(errors, path, spec);
   else if (name === 'windows') checkWindows(errors, path, spec);

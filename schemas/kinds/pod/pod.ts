@@ -1,7 +1,7 @@
 /** Pods: what Troupe knows about them, in one place. The rules are in the files beside this one. */
-import type { KubeObject } from '../../meta/object.js';
 import { isTerminalPhase } from '../../meta/pod-phase.js';
 import { defineKind, STATUS_VERBS } from '../define-kind.js';
+import type { PodInput } from '../input.js';
 import type { Subresource } from '../kind.js';
 import { podCells, podColumns } from './pod-columns.js';
 import { defaultPod } from './pod-defaults.js';
@@ -29,14 +29,13 @@ const subresources: readonly Subresource[] = [
 ];
 
 /** Unbound and ended pods go at once; a negative period counts as 1. */
-function graceSecondsOf(object: KubeObject): number {
-  const { spec, status } = object;
+function graceSecondsOf({ spec, status }: PodInput): number {
   if (!spec?.nodeName || isTerminalPhase(status?.phase)) return 0;
   const seconds = spec.terminationGracePeriodSeconds ?? 0;
   return seconds < 0 ? 1 : seconds;
 }
 
-export const pod = defineKind({
+export const pod = defineKind<PodInput>({
   group: '',
   version: 'v1',
   kind: 'Pod',
@@ -56,7 +55,7 @@ export const pod = defineKind({
     'spec.hostNetwork': ({ spec }) => String(spec?.hostNetwork === true),
     'status.phase': ({ status }) => status?.phase ?? '',
     'status.podIP': ({ status }) => status?.podIPs?.[0]?.ip ?? status?.podIP ?? '',
-    'status.podIPs': ({ status }) => (status?.podIPs ?? []).map(({ ip }: { ip: string }) => ip).join(','),
+    'status.podIPs': ({ status }) => (status?.podIPs ?? []).map(({ ip }) => ip).join(','),
     'status.nominatedNodeName': ({ status }) => status?.nominatedNodeName ?? '',
   },
 

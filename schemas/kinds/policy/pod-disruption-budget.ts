@@ -52,7 +52,7 @@ function validateStatusUpdate({ status }: PodDisruptionBudget): FieldError[] {
   return errors;
 }
 
-export const podDisruptionBudget = defineKind({
+export const podDisruptionBudget = defineKind<PodDisruptionBudget>({
   group: 'policy',
   version: 'v1',
   kind: 'PodDisruptionBudget',

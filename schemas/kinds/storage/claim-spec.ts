@@ -1,9 +1,11 @@
 /** The spec of a claim to a volume: of PersistentVolumeClaims, of a StatefulSet's templates, of a pod's ephemeral volumes. */
+import type { IPersistentVolumeClaimSpec, ITypedObjectReference } from 'kubernetes-models/v1';
 import { invalid, notSupported, pushInvalid, required } from '../../meta/field-errors.js';
 import { validateLabelSelector } from '../../meta/label-selector.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import type { PersistentVolumeClaim } from '../../meta/object.js';
 import { canonicalQuantity, milliOf, whyNoQuantity } from '../../meta/quantity.js';
+import type { HasMetadata, Input } from '../input.js';
 import { checkAccessModes } from './access-modes.js';
 import { checkRequired, type Errors, NOT_POSITIVE } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
@@ -16,14 +18,14 @@ export const VOLUME_MODES: readonly string[] = ['Block', 'Filesystem'];
 export const STORAGE_CLASS_ANNOTATION = 'volume.beta.kubernetes.io/storage-class';
 
 /** The name of the storage class of a volume or a claim; '' if it has none. */
-export const storageClassOf = ({ metadata, spec }: any): string =>
-  metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? spec.storageClassName ?? '';
+export const storageClassOf = ({ metadata, spec }: HasMetadata & { spec?: { storageClassName?: string } }): string =>
+  metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? spec?.storageClassName ?? '';
 
 /** Also where that is "", which asks for a volume without a class. */
 export const namesClass = ({ metadata, spec }: PersistentVolumeClaim): boolean =>
   spec.storageClassName !== undefined || metadata.annotations?.[STORAGE_CLASS_ANNOTATION] !== undefined;
 
-export function defaultClaimSpec(spec: any): void {
+export function defaultClaimSpec(spec: Input<IPersistentVolumeClaimSpec>): void {
   spec.volumeMode ??= 'Filesystem';
   if (spec.resources) canonicalizeResources(spec.resources);
 }
@@ -40,7 +42,11 @@ export function checkClassName(errors: Errors, path: Path, field: string, name: 
   if (name) pushInvalid(errors, path.child(field), name, dns1123Subdomain(name));
 }
 
-function checkSource(errors: Errors, path: Path, { name, kind, apiGroup, namespace }: any): void {
+function checkSource(
+  errors: Errors,
+  path: Path,
+  { name, kind, apiGroup, namespace }: Input<ITypedObjectReference>,
+): void {
   checkRequired(errors, path, 'name', name);
   checkRequired(errors, path, 'kind', kind);
   if (apiGroup) pushInvalid(errors, path.child('apiGroup'), apiGroup, dns1123Subdomain(apiGroup));
@@ -51,7 +57,11 @@ function checkSource(errors: Errors, path: Path, { name, kind, apiGroup, namespa
 }
 
 /** The same source has an old and a new name; only the new one reaches other namespaces. */
-function checkSources(errors: Errors, path: Path, { dataSource, dataSourceRef }: any): void {
+function checkSources(
+  errors: Errors,
+  path: Path,
+  { dataSource, dataSourceRef }: Input<IPersistentVolumeClaimSpec>,
+): void {
   if (dataSource) checkSource(errors, path.child('dataSource'), dataSource);
   if (!dataSourceRef) return;
   checkSource(errors, path.child('dataSourceRef'), dataSourceRef);
@@ -66,7 +76,7 @@ function checkSources(errors: Errors, path: Path, { dataSource, dataSourceRef }:
   else if (!isSame) errors.push(invalid(path, shown, 'must match dataSourceRef'));
 }
 
-export function checkClaimSpec(errors: Errors, path: Path, spec: any): void {
+export function checkClaimSpec(errors: Errors, path: Path, spec: Input<IPersistentVolumeClaimSpec>): void {
   const { accessModes = [], selector, resources, volumeMode } = spec;
   const modesAt = path.child('accessModes');
   if (accessModes.length === 0) errors.push(required(modesAt, 'at least 1 access mode is required'));
@@ -82,9 +92,9 @@ export function checkClaimSpec(errors: Errors, path: Path, spec: any): void {
 }
 
 /** Sizes of less than a byte. */
-export function claimSpecWarnings(path: Path, { resources = {} }: any): string[] {
+export function claimSpecWarnings(path: Path, { resources = {} }: Input<IPersistentVolumeClaimSpec>): string[] {
   const warnings: string[] = [];
-  for (const which of ['requests', 'limits']) {
+  for (const which of ['requests', 'limits'] as const) {
     const size = resources[which]?.storage;
     if (size === undefined || whyNoQuantity(size) || milliOf(size) % 1000 === 0) continue;
     const at = path.child('resources').child(which).key('storage');

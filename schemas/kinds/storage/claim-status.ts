@@ -3,6 +3,7 @@ import type { FieldError } from '../../errors.js';
 import { invalid, notSupported, pushInvalid } from '../../meta/field-errors.js';
 import { qualifiedName } from '../../meta/names.js';
 import { valueOf } from '../../meta/quantity.js';
+import type { ClaimInput } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { type Path, STATUS } from '../pod/pod-path.js';
 import type { ResourceList } from '../pod/pod-resource-defaults.js';
@@ -31,7 +32,7 @@ function checkAmounts(errors: Errors, path: Path, list: ResourceList | undefined
   }
 }
 
-export function validateClaimStatus({ status = {} }: any): FieldError[] {
+export function validateClaimStatus({ status = {} }: ClaimInput): FieldError[] {
   const errors: Errors = [];
   const { capacity, allocatedResources, allocatedResourceStatuses = {} } = status;
   checkAmounts(errors, STATUS.child('capacity'), capacity);

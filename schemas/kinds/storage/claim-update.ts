@@ -1,18 +1,21 @@
 /** What may change in a PersistentVolumeClaim that exists: its volume once, and of a bound one its size and attributes. */
+import type { IPersistentVolumeClaimSpec } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';
 import { compareQuantities } from '../../meta/quantity.js';
+import type { ClaimInput, Input } from '../input.js';
 import { STORAGE_CLASS_ANNOTATION } from './claim-spec.js';
 import { differencesOf } from '../pod/pod-differences.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { METADATA, SPEC } from '../pod/pod-path.js';
 
 const ATTRIBUTES = SPEC.child('volumeAttributesClassName');
-const annotatedClass = ({ metadata }: any): string | undefined => metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
+const annotatedClass = ({ metadata }: ClaimInput): string | undefined =>
+  metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
 
 /** A claim without a class may get one: the one that its annotation names, if it has that. */
-function isClassChosen(next: any, previous: any): boolean {
+function isClassChosen(next: ClaimInput, previous: ClaimInput): boolean {
   const { storageClassName: name } = next.spec;
   if (name === undefined || previous.spec.storageClassName !== undefined) return false;
   const annotated = annotatedClass(previous);
@@ -20,7 +23,7 @@ function isClassChosen(next: any, previous: any): boolean {
 }
 
 /** The new spec with the old values of what may change. */
-function masked(next: any, previous: any): any {
+function masked(next: ClaimInput, previous: ClaimInput): Input<IPersistentVolumeClaimSpec> {
   const spec = { ...next.spec };
   const { spec: old, status } = previous;
   if (!old.volumeName) spec.volumeName = old.volumeName;
@@ -28,16 +31,19 @@ function masked(next: any, previous: any): any {
   if (status?.phase !== 'Bound') return spec;
   const { requests } = spec.resources ?? {};
   if (requests) {
-    spec.resources = { ...spec.resources, requests: { ...requests, storage: old.resources?.requests?.storage } };
+    const { storage: _, ...others } = requests;
+    const storage = old.resources?.requests?.['storage'];
+    spec.resources = { ...spec.resources, requests: storage === undefined ? others : { ...requests, storage } };
   }
   spec.volumeAttributesClassName = old.volumeAttributesClassName;
   return spec;
 }
 
-const storageOf = (resources: any): string | number => resources?.storage ?? '0';
+const storageOf = (resources: Readonly<Record<string, string | number>> | undefined): string | number =>
+  resources?.storage ?? '0';
 
 /** Smaller is possible only while the volume has not grown yet. */
-function checkShrinking(errors: Errors, next: any, previous: any): void {
+function checkShrinking(errors: Errors, next: ClaimInput, previous: ClaimInput): void {
   const size = storageOf(next.spec.resources?.requests);
   if (compareQuantities(size, storageOf(previous.spec.resources?.requests)) >= 0) return;
   if (compareQuantities(size, storageOf(previous.status?.capacity)) > 0) return;
@@ -45,7 +51,7 @@ function checkShrinking(errors: Errors, next: any, previous: any): void {
   errors.push(forbidden(at, 'field can not be less than status.capacity'));
 }
 
-function checkAttributes(errors: Errors, next: any, { spec, status }: any): void {
+function checkAttributes(errors: Errors, next: ClaimInput, { spec, status }: ClaimInput): void {
   const { volumeAttributesClassName: name } = next.spec;
   if (name === spec.volumeAttributesClassName || status?.currentVolumeAttributesClassName === undefined) return;
   if (name) return;
@@ -54,7 +60,7 @@ function checkAttributes(errors: Errors, next: any, { spec, status }: any): void
   errors.push(forbidden(ATTRIBUTES, why));
 }
 
-export function validateClaimChange(next: any, previous: any): FieldError[] {
+export function validateClaimChange(next: ClaimInput, previous: ClaimInput): FieldError[] {
   const errors: Errors = [];
   const [annotated, before] = [annotatedClass(next), annotatedClass(previous)];
   const isMoved = annotated === undefined && before !== undefined && isClassChosen(next, previous);

@@ -1,13 +1,17 @@
 /** storage.k8s.io/v1 CSIDriver: what the cluster must know of a storage driver. */
+import type { ICSIDriver, ITokenRequest } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, notSupported } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import { SPEC } from '../pod/pod-path.js';
 import { judgedFirst } from '../update-order.js';
+
+type CsiDriverInput = DefaultedObject<ICSIDriver>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const FS_GROUP_POLICIES: readonly string[] = ['File', 'None', 'ReadWriteOnceWithFSType'];
@@ -16,7 +20,7 @@ const TOKEN_SECONDS_MIN = 600;
 const TOKEN_SECONDS_MAX = 2 ** 32;
 const UPDATE_SECONDS_MIN = 10;
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<ICSIDriver>): void {
   const spec = (object.spec ??= {});
   spec.attachRequired ??= true;
   spec.podInfoOnMount ??= false;
@@ -28,41 +32,41 @@ function applyDefaults(object: any): void {
 }
 
 /** Behind a feature gate that is closed by default: it is not taken from anybody. */
-function dropPrevention(object: any, previous?: any): void {
+function dropPrevention(object: CsiDriverInput, previous?: CsiDriverInput): void {
   if (object.spec?.preventPodSchedulingIfMissing === undefined) return;
   if (previous?.spec.preventPodSchedulingIfMissing !== undefined) return;
   const { preventPodSchedulingIfMissing: _, ...spec } = object.spec;
   object.spec = spec;
 }
 
-function checkTokens(errors: Errors, requests: readonly any[]): void {
+function checkTokens(errors: Errors, requests: readonly Input<ITokenRequest>[]): void {
   const audiences = new Set<string>();
   requests.forEach(({ audience = '', expirationSeconds: seconds }, i) => {
     const path = SPEC.child('tokenRequests').index(i);
     const at = path.child('expirationSeconds');
     if (audiences.has(audience)) return void errors.push(duplicate(path.child('audience'), audience));
     audiences.add(audience);
-    if (seconds < TOKEN_SECONDS_MIN) {
+    if (seconds !== undefined && seconds < TOKEN_SECONDS_MIN) {
       errors.push(invalid(at, seconds, 'may not specify a duration less than 10 minutes'));
     }
-    if (seconds > TOKEN_SECONDS_MAX) {
+    if (seconds !== undefined && seconds > TOKEN_SECONDS_MAX) {
       errors.push(invalid(at, seconds, 'may not specify a duration larger than 2^32 seconds'));
     }
   });
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: CsiDriverInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
-  const { fsGroupPolicy, tokenRequests = [], serviceAccountTokenInSecrets: inSecrets } = spec;
+  const { fsGroupPolicy = '', tokenRequests = [], serviceAccountTokenInSecrets: inSecrets } = spec;
   const { nodeAllocatableUpdatePeriodSeconds: period } = spec;
   if (!FS_GROUP_POLICIES.includes(fsGroupPolicy)) {
     errors.push(notSupported(SPEC.child('fsGroupPolicy'), fsGroupPolicy, FS_GROUP_POLICIES));
   }
   checkTokens(errors, tokenRequests);
-  for (const mode of spec.volumeLifecycleModes) {
+  for (const mode of spec.volumeLifecycleModes ?? []) {
     if (!MODES.includes(mode)) errors.push(notSupported(SPEC.child('volumeLifecycleModes'), mode, MODES));
   }
-  if (period < UPDATE_SECONDS_MIN) {
+  if (period !== undefined && period < UPDATE_SECONDS_MIN) {
     const why = `must be greater than or equal to ${UPDATE_SECONDS_MIN} seconds`;
     errors.push(invalid(SPEC.child('nodeAllocatableUpdatePeriodSeconds'), period, why));
   }
@@ -74,9 +78,9 @@ function validate({ metadata, spec }: any): FieldError[] {
 }
 
 /** By the name that Kubernetes' messages have for them. */
-const FOR_LIFE = { attachedRequired: 'attachRequired', volumeLifecycleModes: 'volumeLifecycleModes' };
+const FOR_LIFE = { attachedRequired: 'attachRequired', volumeLifecycleModes: 'volumeLifecycleModes' } as const;
 
-const validateChange = ({ spec: next }: any, { spec: previous }: any): FieldError[] =>
+const validateChange = ({ spec: next }: CsiDriverInput, { spec: previous }: CsiDriverInput): FieldError[] =>
   Object.entries(FOR_LIFE)
     .filter(([, field]) => !deepEqual(next[field], previous[field]))
     .map(([shown, field]) => invalid(SPEC.child(shown), next[field], IMMUTABLE));
@@ -84,7 +88,7 @@ const validateChange = ({ spec: next }: any, { spec: previous }: any): FieldErro
 const RECOMMENDED =
   'spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent possible logging of tokens in volume attributes';
 
-export const csiDriver = defineKind({
+export const csiDriver = defineKind<CsiDriverInput>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'CSIDriver',
@@ -121,7 +125,7 @@ export const csiDriver = defineKind({
     spec.attachRequired ?? true,
     spec.podInfoOnMount ?? false,
     spec.storageCapacity ?? false,
-    spec.tokenRequests?.map(({ audience = '' }: any) => audience).join(',') ?? '<unset>',
+    spec.tokenRequests?.map(({ audience = '' }) => audience).join(',') ?? '<unset>',
     spec.requiresRepublish ?? false,
     spec.volumeLifecycleModes?.join(',') || '<none>',
     ageCell({ metadata }, nowMs),

@@ -1,14 +1,18 @@
 /** storage.k8s.io/v1 CSINode: which storage drivers a node has. */
+import type { ICSINode, ICSINodeDriver } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { Input, InputObject } from '../input.js';
 import { checkCsiDriverName } from './csi-driver-name.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { checkNotNegative, checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { type Path, SPEC } from '../pod/pod-path.js';
 import { judgedFirst } from '../update-order.js';
+
+type CsiNodeInput = InputObject<ICSINode>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const DRIVERS = SPEC.child('drivers');
@@ -22,7 +26,7 @@ function checkKeys(errors: Errors, path: Path, keys: readonly string[]): void {
   });
 }
 
-function checkDriver(errors: Errors, path: Path, driver: any): void {
+function checkDriver(errors: Errors, path: Path, driver: Input<ICSINodeDriver>): void {
   const { nodeID = '', allocatable } = driver;
   const at = path.child('nodeID');
   checkCsiDriverName(errors, path.child('name'), driver.name);
@@ -31,9 +35,9 @@ function checkDriver(errors: Errors, path: Path, driver: any): void {
   checkNotNegative(errors, path.child('allocatable'), 'count', allocatable?.count);
 }
 
-const driversOf = ({ spec }: any): readonly any[] => spec?.drivers ?? [];
+const driversOf = ({ spec }: CsiNodeInput): readonly Input<ICSINodeDriver>[] => spec?.drivers ?? [];
 
-function validate(object: any): FieldError[] {
+function validate(object: CsiNodeInput): FieldError[] {
   const errors = validateObjectMeta(object.metadata, RULES);
   const names = new Set<string>();
   driversOf(object).forEach((driver, i) => {
@@ -48,15 +52,16 @@ function validate(object: any): FieldError[] {
 }
 
 /** Drivers come and go; one that stays may only have room for more or fewer volumes. */
-function validateChange(next: any, previous: any): FieldError[] {
+function validateChange(next: CsiNodeInput, previous: CsiNodeInput): FieldError[] {
   return driversOf(previous).flatMap(({ allocatable: _before, ...before }) => {
     const now = driversOf(next).find(({ name }) => name === before.name);
-    const { allocatable: _now, ...rest } = now ?? before;
+    if (!now) return [];
+    const { allocatable: _now, ...rest } = now;
     return deepEqual(rest, before) ? [] : [invalid(DRIVERS, rest, IMMUTABLE)];
   });
 }
 
-export const csiNode = defineKind({
+export const csiNode = defineKind<CsiNodeInput>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'CSINode',

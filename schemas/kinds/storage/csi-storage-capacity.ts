@@ -1,4 +1,5 @@
 /** storage.k8s.io/v1 CSIStorageCapacity: how much of a class is left for some nodes. */
+import type { ICSIStorageCapacity } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { IMMUTABLE, invalid, pushInvalid } from '../../meta/field-errors.js';
@@ -8,14 +9,17 @@ import { dns1123Subdomain } from '../../meta/names.js';
 import { milliOf } from '../../meta/quantity.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import { nodeExpressionWarnings, nodeLabelDeprecation } from '../core/node-label-warnings.js';
+import type { InputObject } from '../input.js';
 import { NOT_NEGATIVE } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
 import { judgedFirst } from '../update-order.js';
 
+type CsiStorageCapacityInput = InputObject<ICSIStorageCapacity>;
+
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const TOPOLOGY = Path.of('nodeTopology');
 
-function validate({ metadata, nodeTopology, storageClassName = '', capacity }: any): FieldError[] {
+function validate({ metadata, nodeTopology, storageClassName = '', capacity }: CsiStorageCapacityInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   errors.push(...validateLabelSelector(nodeTopology, 'nodeTopology'));
   pushInvalid(errors, 'storageClassName', storageClassName, dns1123Subdomain(storageClassName));
@@ -23,12 +27,12 @@ function validate({ metadata, nodeTopology, storageClassName = '', capacity }: a
   return errors;
 }
 
-const validateChange = (next: any, previous: any): FieldError[] =>
-  ['nodeTopology', 'storageClassName']
+const validateChange = (next: CsiStorageCapacityInput, previous: CsiStorageCapacityInput): FieldError[] =>
+  (['nodeTopology', 'storageClassName'] as const)
     .filter((field) => !deepEqual(next[field], previous[field]))
     .map((field) => invalid(field, next[field], IMMUTABLE));
 
-function warningsOf({ nodeTopology }: any): string[] {
+function warningsOf({ nodeTopology }: CsiStorageCapacityInput): string[] {
   if (!nodeTopology) return [];
   const labels = Object.keys(nodeTopology.matchLabels ?? {}).flatMap((key) => {
     const deprecation = nodeLabelDeprecation(key);
@@ -37,7 +41,7 @@ function warningsOf({ nodeTopology }: any): string[] {
   return [...nodeExpressionWarnings(TOPOLOGY, nodeTopology), ...labels];
 }
 
-export const csiStorageCapacity = defineKind({
+export const csiStorageCapacity = defineKind<CsiStorageCapacityInput>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'CSIStorageCapacity',

@@ -1,7 +1,9 @@
 /** v1 PersistentVolumeClaim. */
+import type { IPersistentVolumeClaim } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
+import type { DefaultedObject, InputObject } from '../input.js';
 import { shortAccessModes } from './access-modes.js';
 import { withSources } from './claim-sources.js';
 import {
@@ -19,9 +21,11 @@ import { canonicalizeResources } from '../pod/pod-resource-defaults.js';
 import { STATUS_APART } from '../status-apart.js';
 import { judgedFirst } from '../update-order.js';
 
+type PersistentVolumeClaimInput = DefaultedObject<IPersistentVolumeClaim>;
+
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IPersistentVolumeClaim>): void {
   object.spec ??= {};
   defaultClaimSpec(object.spec);
   const status = (object.status ??= {});
@@ -29,20 +33,20 @@ function applyDefaults(object: any): void {
   for (const list of [status.capacity, status.allocatedResources]) if (list) canonicalizeResources({ limits: list });
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: PersistentVolumeClaimInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkClaimSpec(errors, SPEC, spec);
   return errors;
 }
 
-function warningsOf({ metadata, spec }: any): string[] {
+function warningsOf({ metadata, spec }: PersistentVolumeClaimInput): string[] {
   const warnings = claimSpecWarnings(SPEC, spec);
   if (metadata.annotations?.[STORAGE_CLASS_ANNOTATION] === undefined) return warnings;
   const text = 'deprecated since v1.8; use "storageClassName" attribute instead';
   return [`metadata.annotations[${STORAGE_CLASS_ANNOTATION}]: ${text}`, ...warnings];
 }
 
-export const persistentVolumeClaim = defineKind({
+export const persistentVolumeClaim = defineKind<PersistentVolumeClaimInput>({
   group: '',
   version: 'v1',
   kind: 'PersistentVolumeClaim',

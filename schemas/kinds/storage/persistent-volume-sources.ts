@@ -1,22 +1,26 @@
 /** The volume that a PersistentVolume stands for. Most types are those of pods, with secrets that name their namespace. */
+import type { IPersistentVolumeSpec, ISecretReference } from 'kubernetes-models/v1';
 import { forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
+import type { Input } from '../input.js';
 import { checkCsiDriverName } from './csi-driver-name.js';
 import { checkNoBacksteps, checkRequired, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkHostPath } from '../pod/pod-volume-local.js';
 import { REMOTE_SOURCES } from '../pod/pod-volume-remote.js';
 
-type Rule = (errors: Errors, path: Path, source: any, name: string) => void;
+type Spec = Required<Input<IPersistentVolumeSpec>>;
+type SourceField = keyof typeof REMOTE_SOURCES | 'hostPath' | 'local';
+type Rule<Field extends SourceField> = (errors: Errors, path: Path, source: Spec[Field], name: string) => void;
 
 const withSecretNamespace =
-  (rule: Rule): Rule =>
+  <Field extends 'cinder' | 'storageos'>(rule: Rule<Field>): Rule<Field> =>
   (errors, path, source, name) => {
     rule(errors, path, source, name);
     if (source.secretRef) checkRequired(errors, path.child('secretRef'), 'namespace', source.secretRef.namespace);
   };
 
-const checkGlusterfs: Rule = (errors, path, source) => {
+const checkGlusterfs: Rule<'glusterfs'> = (errors, path, source) => {
   const { endpointsNamespace: namespace } = source;
   REMOTE_SOURCES.glusterfs(errors, path, source);
   if (namespace === undefined) return;
@@ -26,7 +30,7 @@ const checkGlusterfs: Rule = (errors, path, source) => {
   else pushInvalid(errors, at, namespace, dns1123Label(namespace));
 };
 
-const checkIscsi: Rule = (errors, path, source, name) => {
+const checkIscsi: Rule<'iscsi'> = (errors, path, source, name) => {
   const { initiatorName, targetPortal = '' } = source;
   REMOTE_SOURCES.iscsi(errors, path, source);
   if (initiatorName === undefined || `${name}:${targetPortal}`.length <= 64) return;
@@ -35,17 +39,17 @@ const checkIscsi: Rule = (errors, path, source, name) => {
   errors.push(invalid(path.child('targetportal'), targetPortal, why));
 };
 
-const checkAzureFile: Rule = (errors, path, source) => {
+const checkAzureFile: Rule<'azureFile'> = (errors, path, source) => {
   REMOTE_SOURCES.azureFile(errors, path, source);
   if (source.secretNamespace === '') errors.push(required(path.child('secretNamespace')));
 };
 
-const checkLocal: Rule = (errors, path, source) => {
+const checkLocal: Rule<'local'> = (errors, path, source) => {
   if (!source.path) errors.push(required(path.child('path')));
   else checkNoBacksteps(errors, path, 'path', source.path);
 };
 
-function checkSecret(errors: Errors, path: Path, { name, namespace }: any): void {
+function checkSecret(errors: Errors, path: Path, { name, namespace }: Input<ISecretReference>): void {
   if (!name) errors.push(required(path.child('name')));
   else pushInvalid(errors, path.child('name'), name, dns1123Subdomain(name));
   if (!namespace) errors.push(required(path.child('namespace')));
@@ -57,16 +61,16 @@ const CSI_SECRETS = [
   'controllerExpandSecretRef',
   'nodePublishSecretRef',
   'nodeExpandSecretRef',
-];
+] as const;
 
-const checkCsi: Rule = (errors, path, source) => {
+const checkCsi: Rule<'csi'> = (errors, path, source) => {
   checkCsiDriverName(errors, path.child('driver'), source.driver);
   checkRequired(errors, path, 'volumeHandle', source.volumeHandle);
   for (const field of CSI_SECRETS) if (source[field]) checkSecret(errors, path.child(field), source[field]);
 };
 
 /** In the order in which Kubernetes looks at them. */
-const SOURCES: Readonly<Record<string, Rule>> = {
+const SOURCES: { readonly [Field in SourceField]: Rule<Field> } = {
   hostPath: checkHostPath,
   gcePersistentDisk: REMOTE_SOURCES.gcePersistentDisk,
   awsElasticBlockStore: REMOTE_SOURCES.awsElasticBlockStore,
@@ -77,7 +81,7 @@ const SOURCES: Readonly<Record<string, Rule>> = {
   quobyte: REMOTE_SOURCES.quobyte,
   cephfs: REMOTE_SOURCES.cephfs,
   iscsi: checkIscsi,
-  cinder: withSecretNamespace(REMOTE_SOURCES.cinder),
+  cinder: withSecretNamespace<'cinder'>(REMOTE_SOURCES.cinder),
   fc: REMOTE_SOURCES.fc,
   flexVolume: REMOTE_SOURCES.flexVolume,
   azureFile: checkAzureFile,
@@ -87,27 +91,41 @@ const SOURCES: Readonly<Record<string, Rule>> = {
   azureDisk: REMOTE_SOURCES.azureDisk,
   scaleIO: REMOTE_SOURCES.scaleIO,
   local: checkLocal,
-  storageos: withSecretNamespace(REMOTE_SOURCES.storageos),
+  storageos: withSecretNamespace<'storageos'>(REMOTE_SOURCES.storageos),
   csi: checkCsi,
 };
+const SOURCE_FIELDS = Object.keys(SOURCES) as SourceField[];
+
+const sourceFieldsOf = (spec: Input<IPersistentVolumeSpec>) =>
+  SOURCE_FIELDS.filter((field) => spec[field] !== undefined);
+
+function checkSource<Field extends SourceField>(
+  errors: Errors,
+  path: Path,
+  field: Field,
+  source: Spec[Field],
+  name: string,
+): void {
+  SOURCES[field](errors, path, source, name);
+}
+
 /** Where Kubernetes' error path is not the field's own name. */
 const SPELLINGS: Readonly<Record<string, string>> = { gcePersistentDisk: 'persistentDisk' };
 
 /** The part of a PersistentVolume's spec that says what the volume is. */
-export function sourceOf(spec: any): Record<string, any> {
-  const fields = Object.keys(SOURCES).filter((field) => spec[field] !== undefined);
-  return Object.fromEntries(fields.map((field) => [field, spec[field]]));
+export function sourceOf(spec: Input<IPersistentVolumeSpec>): Record<string, unknown> {
+  return Object.fromEntries(sourceFieldsOf(spec).map((field) => [field, spec[field]]));
 }
 
 /** `name` is the volume's. */
-export function checkVolumeSource(errors: Errors, path: Path, spec: any, name: string): void {
-  const [first, ...others] = Object.keys(sourceOf(spec));
+export function checkVolumeSource(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
+  const [first, ...others] = sourceFieldsOf(spec);
   if (!first) return void errors.push(required(path, 'must specify a volume type'));
-  SOURCES[first]!(errors, path.child(SPELLINGS[first] ?? first), spec[first], name);
+  checkSource(errors, path.child(SPELLINGS[first] ?? first), first, spec[first]!, name);
   for (const other of others) {
     const at = path.child(other === 'cephfs' ? 'cephFS' : other);
     // Kubernetes doesn't mind this one beside others.
-    if (other === 'flexVolume') SOURCES[other]!(errors, at, spec[other], name);
+    if (other === 'flexVolume') checkSource(errors, at, other, spec[other]!, name);
     else errors.push(forbidden(at, 'may not specify more than 1 volume type'));
   }
 }

@@ -1,6 +1,8 @@
 /** The spec of a PersistentVolume, also where a VolumeAttachment carries one inline. */
+import type { IPersistentVolumeSpec, IVolumeNodeAffinity } from 'kubernetes-models/v1';
 import { forbidden, invalid, notSupported, required } from '../../meta/field-errors.js';
 import { canonicalQuantity, milliOf } from '../../meta/quantity.js';
+import type { Input } from '../input.js';
 import { checkAccessModes } from './access-modes.js';
 import { checkClassName, VOLUME_MODES } from './claim-spec.js';
 import { checkVolumeSource, sourceOf } from './persistent-volume-sources.js';
@@ -28,14 +30,14 @@ function checkCapacity(errors: Errors, path: Path, capacity: ResourceList = {}):
   }
 }
 
-function checkAffinity(errors: Errors, path: Path, { required: selector }: any): void {
+function checkAffinity(errors: Errors, path: Path, { required: selector }: Input<IVolumeNodeAffinity>): void {
   const at = path.child('required');
   if (selector) checkNodeSelector(errors, at, selector);
   else errors.push(required(at, 'must specify required node constraints'));
 }
 
 /** What depends on the type of the volume. */
-function checkTyped(errors: Errors, path: Path, spec: any, name: string): void {
+function checkTyped(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
   const { local, hostPath, nodeAffinity, persistentVolumeReclaimPolicy: policy } = spec;
   checkVolumeSource(errors, path, spec, name);
   const isLocal = local && Object.keys(sourceOf(spec))[0] === 'local';
@@ -47,7 +49,11 @@ function checkTyped(errors: Errors, path: Path, spec: any, name: string): void {
   }
 }
 
-function checkAttributesClass(errors: Errors, path: Path, { volumeAttributesClassName: name, csi }: any): void {
+function checkAttributesClass(
+  errors: Errors,
+  path: Path,
+  { volumeAttributesClassName: name, csi }: Input<IPersistentVolumeSpec>,
+): void {
   if (name === undefined) return;
   const at = path.child('volumeAttributesClassName');
   if (name === '') errors.push(required(at, 'an empty string is disallowed'));
@@ -56,7 +62,7 @@ function checkAttributesClass(errors: Errors, path: Path, { volumeAttributesClas
 }
 
 /** `name` is the volume's. */
-export function checkVolumeSpec(errors: Errors, path: Path, spec: any, name: string): void {
+export function checkVolumeSpec(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>, name: string): void {
   const { persistentVolumeReclaimPolicy: policy, nodeAffinity, volumeMode } = spec;
   checkModes(errors, path.child('accessModes'), spec.accessModes);
   checkCapacity(errors, path.child('capacity'), spec.capacity);
@@ -73,7 +79,7 @@ export function checkVolumeSpec(errors: Errors, path: Path, spec: any, name: str
 }
 
 /** A volume of a pod that was once in-tree and is now attached by a driver. */
-export function checkInlineVolumeSpec(errors: Errors, path: Path, spec: any): void {
+export function checkInlineVolumeSpec(errors: Errors, path: Path, spec: Input<IPersistentVolumeSpec>): void {
   const context = 'in the context of inline volumes';
   const refuse = (field: string) => errors.push(forbidden(path.child(field), `may not be specified ${context}`));
   const { persistentVolumeReclaimPolicy: policy, volumeMode } = spec;

@@ -1,11 +1,13 @@
 /** Warnings about PersistentVolumes: what is old, or no longer there. */
+import type { IPersistentVolume } from 'kubernetes-models/v1';
+import type { DefaultedObject } from '../input.js';
 import { STORAGE_CLASS_ANNOTATION } from './claim-spec.js';
 import { nodeExpressionWarnings } from '../core/node-label-warnings.js';
 import { SPEC } from '../pod/pod-path.js';
 
 export const MOUNT_OPTIONS = 'volume.beta.kubernetes.io/mount-options';
 
-const DEPRECATED: Readonly<Record<string, string>> = {
+const DEPRECATED = {
   cephfs: 'cephfs: deprecated in v1.28, non-functional in v1.31+',
   photonPersistentDisk: 'photonPersistentDisk: deprecated in v1.11, non-functional in v1.16+',
   scaleIO: 'scaleIO: deprecated in v1.16, non-functional in v1.22+',
@@ -14,7 +16,10 @@ const DEPRECATED: Readonly<Record<string, string>> = {
   rbd: 'rbd: deprecated in v1.28, non-functional in v1.31+',
 };
 
-export function persistentVolumeWarnings({ metadata: { annotations = {} }, spec }: any): string[] {
+export function persistentVolumeWarnings({
+  metadata: { annotations = {} },
+  spec,
+}: DefaultedObject<IPersistentVolume>): string[] {
   const warnings: string[] = [];
   const note = (key: string, text: string) => {
     if (annotations[key] !== undefined) warnings.push(`metadata.annotations[${key}]: ${text}`);
@@ -27,9 +32,10 @@ export function persistentVolumeWarnings({ metadata: { annotations = {} }, spec 
     warnings.push(`spec.persistentVolumeReclaimPolicy: ${text}`);
   }
   const terms = SPEC.child('nodeAffinity').child('required').child('nodeSelectorTerms');
-  spec.nodeAffinity?.required?.nodeSelectorTerms?.forEach((term: any, i: number) => {
+  spec.nodeAffinity?.required?.nodeSelectorTerms?.forEach((term, i) => {
     warnings.push(...nodeExpressionWarnings(terms.index(i), term));
   });
-  for (const field in DEPRECATED) if (spec[field]) warnings.push(`spec.${DEPRECATED[field]}`);
+  for (const field of Object.keys(DEPRECATED) as (keyof typeof DEPRECATED)[])
+    if (spec[field]) warnings.push(`spec.${DEPRECATED[field]}`);
   return warnings;
 }

@@ -1,10 +1,17 @@
 /** v1 PersistentVolume. */
+import type {
+  IPersistentVolume,
+  IPersistentVolumeSpec,
+  IPersistentVolumeStatus,
+  IVolumeNodeAffinity,
+} from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { formatTime } from '../../meta/time.js';
+import type { DefaultedObject, Input, InputObject } from '../input.js';
 import { shortAccessModes } from './access-modes.js';
 import { storageClassOf } from './claim-spec.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS, wideColumn } from '../define-kind.js';
@@ -20,6 +27,8 @@ import { canonicalizeResources } from '../pod/pod-resource-defaults.js';
 import { defaultVolumeSource } from '../pod/pod-volume-defaults.js';
 import { STATUS_APART } from '../status-apart.js';
 import { judgedFirst } from '../update-order.js';
+
+type PersistentVolumeInput = DefaultedObject<IPersistentVolume>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 /** What can be mounted with options. */
@@ -37,9 +46,9 @@ const MOUNTED = [
   'vsphereVolume',
   'azureDisk',
   'photonPersistentDisk',
-];
+] as const;
 
-function applyDefaults(object: any): void {
+function applyDefaults(object: InputObject<IPersistentVolume>): void {
   const spec = (object.spec ??= {});
   object.status ??= {};
   object.status.phase ||= 'Pending';
@@ -49,7 +58,7 @@ function applyDefaults(object: any): void {
   defaultVolumeSource(spec);
 }
 
-function validate({ metadata, spec }: any): FieldError[] {
+function validate({ metadata, spec }: PersistentVolumeInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkVolumeSpec(errors, SPEC, spec, metadata.name ?? '');
   if (metadata.annotations?.[MOUNT_OPTIONS] !== undefined && !MOUNTED.some((field) => spec[field])) {
@@ -60,24 +69,33 @@ function validate({ metadata, spec }: any): FieldError[] {
 }
 
 /** A secret for growing may still be named later. */
-function withoutNewExpandSecret(next: any, previous: any): any {
+function withoutNewExpandSecret(
+  next: Input<IPersistentVolumeSpec>,
+  previous: Input<IPersistentVolumeSpec>,
+): Input<IPersistentVolumeSpec> {
   const isNew = previous.csi && !previous.csi.controllerExpandSecretRef && next.csi?.controllerExpandSecretRef;
   return isNew ? { ...next, csi: { ...next.csi, controllerExpandSecretRef: undefined } } : next;
 }
 
 /** The old affinity, with the stable names of labels where the new one has moved to them. */
-function movedAffinity(next: any, previous: any): any {
-  const terms = previous.required?.nodeSelectorTerms?.map((term: any, i: number) => {
+function movedAffinity(
+  next: Input<IVolumeNodeAffinity> | undefined,
+  previous: Input<IVolumeNodeAffinity>,
+): Input<IVolumeNodeAffinity> {
+  const terms = previous.required?.nodeSelectorTerms?.map((term, i) => {
     const now = next?.required?.nodeSelectorTerms?.[i]?.matchExpressions;
-    const matchExpressions = term.matchExpressions?.map((expression: any, k: number) =>
-      stableNodeLabel(expression.key) === now?.[k]?.key ? { ...expression, key: now[k].key } : expression,
+    const matchExpressions = term.matchExpressions?.map((expression, k) =>
+      stableNodeLabel(expression.key ?? '') === now?.[k]?.key ? { ...expression, key: now?.[k]?.key } : expression,
     );
     return { ...term, matchExpressions };
   });
   return { ...previous, required: { ...previous.required, nodeSelectorTerms: terms } };
 }
 
-function validateChange({ spec: next }: any, { spec: previous }: any): FieldError[] {
+function validateChange(
+  { spec: next }: PersistentVolumeInput,
+  { spec: previous }: PersistentVolumeInput,
+): FieldError[] {
   const errors: Errors = [];
   const [now, before] = [sourceOf(withoutNewExpandSecret(next, previous)), sourceOf(previous)];
   if (!deepEqual(now, before)) {
@@ -98,14 +116,18 @@ function validateChange({ spec: next }: any, { spec: previous }: any): FieldErro
 }
 
 /** When the phase last changed: as the client says, else now. */
-function withTransitionTime(status: any = {}, previous: any = {}, nowMs: number): any {
+function withTransitionTime(
+  status: Input<IPersistentVolumeStatus> = {},
+  previous: Input<IPersistentVolumeStatus> = {},
+  nowMs: number,
+): Input<IPersistentVolumeStatus> {
   const { lastPhaseTransitionTime: before } = previous;
   const said = status.lastPhaseTransitionTime ?? before;
   const isChanged = status.phase !== previous.phase && said === before;
   return { ...status, lastPhaseTransitionTime: isChanged ? formatTime(nowMs) : said };
 }
 
-export const persistentVolume = defineKind({
+export const persistentVolume = defineKind<PersistentVolumeInput>({
   group: '',
   version: 'v1',
   kind: 'PersistentVolume',

@@ -1,4 +1,6 @@
 /** storage.k8s.io/v1 StorageClass. */
+import type { IStorageClass } from 'kubernetes-models/storage.k8s.io/v1';
+import type { ITopologySelectorTerm } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { duplicate, IMMUTABLE, invalid, notSupported, required } from '../../meta/field-errors.js';
@@ -6,12 +8,15 @@ import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import type { KubeObject, StorageClass } from '../../meta/object.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { Input, InputObject } from '../input.js';
 import { isMarked, newestDefault } from '../newest-default.js';
 import { nodeLabelDeprecation } from '../core/node-label-warnings.js';
 import { checkQualifiedName, type Errors } from '../pod/pod-field-rules.js';
 import { Path } from '../pod/pod-path.js';
 import { checkParameters, checkProvisioner } from './provisioner-rules.js';
 import { judgedFirst } from '../update-order.js';
+
+type StorageClassInput = InputObject<IStorageClass>;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const TOPOLOGIES = Path.of('allowedTopologies');
@@ -30,9 +35,9 @@ export const waitsForConsumer = (storageClass: StorageClass | undefined): boolea
 export const defaultClassOf = (classes: readonly StorageClass[]): StorageClass | undefined =>
   newestDefault(classes, DEFAULT_MARKS);
 
-function checkTerm(errors: Errors, path: Path, { matchLabelExpressions = [] }: any): void {
+function checkTerm(errors: Errors, path: Path, { matchLabelExpressions = [] }: Input<ITopologySelectorTerm>): void {
   const keys = new Set<string>();
-  matchLabelExpressions.forEach(({ key = '', values = [] }: any, i: number) => {
+  matchLabelExpressions.forEach(({ key = '', values = [] }, i) => {
     const at = path.child('matchLabelExpressions').index(i);
     if (values.length === 0) errors.push(required(at.child('values')));
     values.forEach((value: string, k: number) => {
@@ -45,10 +50,10 @@ function checkTerm(errors: Errors, path: Path, { matchLabelExpressions = [] }: a
 }
 
 /** The same in whatever order it is written. */
-const meaningOf = ({ matchLabelExpressions = [] }: any): object =>
-  Object.fromEntries(matchLabelExpressions.map(({ key = '', values = [] }: any) => [key, values.toSorted()]));
+const meaningOf = ({ matchLabelExpressions = [] }: Input<ITopologySelectorTerm>): object =>
+  Object.fromEntries(matchLabelExpressions.map(({ key = '', values = [] }) => [key, values.toSorted()]));
 
-function checkTopologies(errors: Errors, terms: readonly any[]): void {
+function checkTopologies(errors: Errors, terms: readonly Input<ITopologySelectorTerm>[]): void {
   const meanings = terms.map(meaningOf);
   terms.forEach((term, i) => {
     checkTerm(errors, TOPOLOGIES.index(i), term);
@@ -59,7 +64,7 @@ function checkTopologies(errors: Errors, terms: readonly any[]): void {
   });
 }
 
-function validate({ metadata, ...object }: any): FieldError[] {
+function validate({ metadata, ...object }: StorageClassInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { reclaimPolicy, volumeBindingMode: mode } = object;
   checkProvisioner(errors, 'provisioner', object.provisioner);
@@ -74,16 +79,16 @@ function validate({ metadata, ...object }: any): FieldError[] {
   return errors;
 }
 
-const FOR_LIFE = ['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'];
+const FOR_LIFE = ['parameters', 'provisioner', 'reclaimPolicy', 'volumeBindingMode'] as const;
 
-const validateChange = (next: any, previous: any): FieldError[] =>
+const validateChange = (next: StorageClassInput, previous: StorageClassInput): FieldError[] =>
   FOR_LIFE.filter((field) => !deepEqual(next[field], previous[field])).map((field) =>
     invalid(field, next[field], IMMUTABLE),
   );
 
-function warningsOf({ allowedTopologies = [] }: any): string[] {
-  return allowedTopologies.flatMap(({ matchLabelExpressions = [] }: any, i: number) =>
-    matchLabelExpressions.flatMap(({ key }: any, k: number) => {
+function warningsOf({ allowedTopologies = [] }: StorageClassInput): string[] {
+  return allowedTopologies.flatMap(({ matchLabelExpressions = [] }, i) =>
+    matchLabelExpressions.flatMap(({ key = '' }, k) => {
       const deprecation = nodeLabelDeprecation(key);
       const at = TOPOLOGIES.index(i).child('matchLabelExpressions').index(k).child('key');
       return deprecation ? [`${at}: ${deprecation}`] : [];
@@ -91,7 +96,7 @@ function warningsOf({ allowedTopologies = [] }: any): string[] {
   );
 }
 
-export const storageClass = defineKind({
+export const storageClass = defineKind<StorageClassInput>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'StorageClass',

@@ -1,9 +1,16 @@
 /** storage.k8s.io/v1 VolumeAttachment: that a volume should be attached to a node, and whether it is. */
+import type {
+  IVolumeAttachment,
+  IVolumeAttachmentSource,
+  IVolumeAttachmentStatus,
+  IVolumeError,
+} from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, IMMUTABLE, invalid, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain, rangeMessage } from '../../meta/names.js';
+import type { Input, InputObject } from '../input.js';
 import { checkCsiDriverName } from './csi-driver-name.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';
 import { checkInlineVolumeSpec } from './persistent-volume-spec.js';
@@ -13,12 +20,17 @@ import { defaultVolumeSource } from '../pod/pod-volume-defaults.js';
 import { STATUS_APART } from '../status-apart.js';
 import { judgedFirst } from '../update-order.js';
 
+type VolumeAttachmentInput = InputObject<IVolumeAttachment>;
+
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const SOURCE = SPEC.child('source');
 const METADATA_BYTES_MAX = 256 * 1024;
 const MESSAGE_BYTES_MAX = 1024;
 
-function checkSource(errors: Errors, { inlineVolumeSpec: inline, persistentVolumeName: name }: any): void {
+function checkSource(
+  errors: Errors,
+  { inlineVolumeSpec: inline, persistentVolumeName: name }: Input<IVolumeAttachmentSource>,
+): void {
   const why = 'must specify exactly one of inlineVolumeSpec and persistentVolumeName';
   if (inline && name !== undefined) errors.push(forbidden(SOURCE, why));
   else if (inline) checkInlineVolumeSpec(errors, SOURCE.child('inlineVolumeSpec'), inline);
@@ -28,15 +40,19 @@ function checkSource(errors: Errors, { inlineVolumeSpec: inline, persistentVolum
   }
 }
 
-function checkError(errors: Errors, field: string, error: any): void {
+function checkError(errors: Errors, field: string, error: Input<IVolumeError> | undefined): void {
   const { message = '', errorCode } = error ?? {};
   const path = STATUS.child(field);
   // Kubernetes' message names the wrong limit.
   if (message.length > MESSAGE_BYTES_MAX) errors.push(tooLong(path.child('message'), '', METADATA_BYTES_MAX));
-  if (errorCode < 0) errors.push(invalid(path.child('errorCode'), errorCode, rangeMessage(0, INT32_MAX)));
+  if (errorCode !== undefined && errorCode < 0)
+    errors.push(invalid(path.child('errorCode'), errorCode, rangeMessage(0, INT32_MAX)));
 }
 
-function checkStatus(errors: Errors, { attachmentMetadata = {}, attachError, detachError }: any): void {
+function checkStatus(
+  errors: Errors,
+  { attachmentMetadata = {}, attachError, detachError }: Input<IVolumeAttachmentStatus>,
+): void {
   let bytesTotal = 0;
   for (const [key, value] of Object.entries<string>(attachmentMetadata)) {
     bytesTotal += Buffer.byteLength(key) + Buffer.byteLength(value);
@@ -48,7 +64,7 @@ function checkStatus(errors: Errors, { attachmentMetadata = {}, attachError, det
   checkError(errors, 'detachError', detachError);
 }
 
-function validate({ metadata, spec = {}, status = {} }: any): FieldError[] {
+function validate({ metadata, spec = {}, status = {} }: VolumeAttachmentInput): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   const { attacher, nodeName = '', source = {} } = spec;
   const { persistentVolumeName: name } = source;
@@ -60,10 +76,10 @@ function validate({ metadata, spec = {}, status = {} }: any): FieldError[] {
   return errors;
 }
 
-const validateChange = (next: any, previous: any): FieldError[] =>
+const validateChange = (next: VolumeAttachmentInput, previous: VolumeAttachmentInput): FieldError[] =>
   deepEqual(next.spec, previous.spec) ? [] : [invalid(SPEC, next.spec, IMMUTABLE)];
 
-export const volumeAttachment = defineKind({
+export const volumeAttachment = defineKind<VolumeAttachmentInput>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'VolumeAttachment',

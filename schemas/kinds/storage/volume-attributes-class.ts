@@ -1,15 +1,17 @@
 /** storage.k8s.io/v1 VolumeAttributesClass: what of a volume can be changed while it is in use. */
+import type { IVolumeAttributesClass } from 'kubernetes-models/storage.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { forbidden, required } from '../../meta/field-errors.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-kind.js';
+import type { InputObject } from '../input.js';
 import { checkParameters, checkProvisioner } from './provisioner-rules.js';
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 
-function validate({ metadata, driverName, parameters }: any): FieldError[] {
+function validate({ metadata, driverName, parameters }: InputObject<IVolumeAttributesClass>): FieldError[] {
   const errors = validateObjectMeta(metadata, RULES);
   checkProvisioner(errors, 'driverName', driverName);
   checkParameters(errors, parameters);
@@ -19,7 +21,7 @@ function validate({ metadata, driverName, parameters }: any): FieldError[] {
   return errors;
 }
 
-export const volumeAttributesClass = defineKind({
+export const volumeAttributesClass = defineKind<InputObject<IVolumeAttributesClass>>({
   group: 'storage.k8s.io',
   version: 'v1',
   kind: 'VolumeAttributesClass',
@@ -29,7 +31,7 @@ export const volumeAttributesClass = defineKind({
   schema: 'io.k8s.api.storage.v1.VolumeAttributesClass',
   validate,
   validateUpdate: (next, previous) =>
-    ['driverName', 'parameters']
+    (['driverName', 'parameters'] as const)
       .filter((field) => !deepEqual(next[field], previous[field]))
       .map((field) => forbidden(field, `updates to ${field} are forbidden.`)),
   columns: [NAME_COLUMN, column('DriverName', 'The driver whose volumes are meant.'), AGE_COLUMN],

@@ -51,7 +51,7 @@ export const builtInObjects: Mechanism<KubeObject> = {
     const kind = builtInKinds.find((one) => one.kind === object.kind && apiVersionOf(one) === object.apiVersion)!;
     const { object: decoded, error } = structureOf(object, kind.schema, 'Ignore');
     if (error !== undefined) return 'refused';
-    const whole = structuredClone(decoded);
+    const whole = structuredClone(decoded) as KubeObject;
     kind.applyDefaults(whole);
     return said(whole);
   },

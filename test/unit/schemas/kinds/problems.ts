@@ -1,5 +1,6 @@
 /** Judging objects of any kind as the resource actor does, in tests of this folder. */
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { textsOf } from './texts-of.js';
 
 export const NOW = Date.parse('2026-01-01T00:05:00Z');
@@ -18,7 +19,7 @@ export function created(kind: KindDefinition, fields: object, metadata: object =
       ...metadata,
     },
     ...fields,
-  });
+  }) as KubeObject;
   kind.prepareForCreate?.(object, CONTEXT);
   kind.applyDefaults(object);
   return object;

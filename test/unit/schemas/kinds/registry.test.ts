@@ -18,6 +18,7 @@ import {
   kinds,
 } from '../../../../schemas/kinds/registry.js';
 import type { FieldError } from '../../../../schemas/errors.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
 
 const texts = (errors: FieldError[] = []) => errors.map(({ field, message }) => `${field}: ${message}`);
 
@@ -38,7 +39,7 @@ test('every kind has as many cells as columns, also for an object without a stat
   const spec = { containers: [], selector: {}, template: { spec: { containers: [] } } };
   for (const kind of kinds.filter(({ stored }) => stored)) {
     const object = { apiVersion: 'v1', kind: kind.kind, metadata: { name: 'x', namespace: 'default' }, spec };
-    t.is(kind.cells(object, 0).length, kind.columns.length, kind.kind);
+    t.is(kind.cells(object as unknown as KubeObject, 0).length, kind.columns.length, kind.kind);
   }
 });
 

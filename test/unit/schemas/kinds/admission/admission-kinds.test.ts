@@ -30,7 +30,7 @@ const aWebhook = (some: object = {}) => ({
   ...some,
 });
 
-function judged(kind: KindDefinition, fields: object): string[] {
+function judged(kind: KindDefinition<object>, fields: object): string[] {
   const object = structuredClone({ metadata, ...fields });
   kind.applyDefaults(object);
   return textsOf(kind.validate(object));

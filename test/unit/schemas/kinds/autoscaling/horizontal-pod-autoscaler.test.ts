@@ -1,6 +1,7 @@
 import test from 'ava';
 import { horizontalPodAutoscaler as kind } from '../../../../../schemas/kinds/autoscaling/horizontal-pod-autoscaler.js';
 import { horizontalPodAutoscalerV1 as v1 } from '../../../../../schemas/kinds/autoscaling/horizontal-pod-autoscaler-v1.js';
+import type { KubeObject } from '../../../../../schemas/meta/object.js';
 import { created, NOW, problemsOf, reported } from '../problems.js';
 
 const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
@@ -91,7 +92,7 @@ test('what kubectl autoscale sends as autoscaling/v1 is stored as v2, and broken
     metadata: { name: 'web', annotations },
     spec: { scaleTargetRef, maxReplicas: 3, targetCPUUtilizationPercentage: 70 },
   };
-  const stored = v1.conversion!.toStored(sent);
+  const stored = v1.conversion!.toStored(sent as unknown as KubeObject);
   t.is(stored.apiVersion, 'autoscaling/v2');
   t.deepEqual(stored.metadata.annotations, { mine: 'kept' });
   t.deepEqual(stored['spec'], { scaleTargetRef, maxReplicas: 3, metrics: [cpu(70)] });

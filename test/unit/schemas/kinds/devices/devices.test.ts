@@ -10,7 +10,7 @@ const nowMs = Date.parse('2026-01-01T00:05:00Z');
 const times = { creationTimestamp: '2026-01-01T00:00:00Z' };
 const metadata = { name: 'gpu', namespace: 'default', ...times };
 
-function made(kind: KindDefinition, object: object): any {
+function made(kind: KindDefinition<object>, object: object): any {
   const copy = structuredClone(object);
   kind.prepareForCreate?.(copy, { nowMs, uuid: () => 'u' });
   kind.applyDefaults(copy);

@@ -12,15 +12,15 @@ import type { FieldError } from '../../../../../schemas/errors.js';
 
 const texts = (errors: readonly FieldError[] = []) => errors.map(({ field, message }) => `${field}: ${message}`);
 
-function made(kind: KindDefinition, fields: object, name = 'x'): any {
+function made(kind: KindDefinition<object>, fields: object, name = 'x'): any {
   const metadata = { name, ...(kind.namespaced ? { namespace: 'default' } : {}) };
   const object = { metadata, ...structuredClone(fields) };
-  kind.prepareForCreate?.(object as never, { nowMs: 0, uuid: () => '' });
+  kind.prepareForCreate?.(object, { nowMs: 0, uuid: () => '' });
   kind.applyDefaults(object);
   return object;
 }
 
-function problems(kind: KindDefinition, fields: object, name?: string): string[] {
+function problems(kind: KindDefinition<object>, fields: object, name?: string): string[] {
   const object = made(kind, fields, name);
   return texts([...kind.validate(object), ...(kind.validateCreate?.(object) ?? [])]);
 }
