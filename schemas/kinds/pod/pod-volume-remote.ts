@@ -64,7 +64,8 @@ const checkNfs: Rule<INFSVolumeSource> = (errors, path, source) => {
 };
 
 const isInitiator = (name: string) => /^(iqn|eui|naa)/.test(name);
-const INITIATOR = /iqn\.\d{4}-\d{2}\.([A-Za-z0-9\-.]+)(:[^,;*&$|\s]+)$|^eui.[A-Za-z0-9]{16}$|^naa.[A-Za-z0-9]{32}$/;
+const INITIATOR =
+  /iqn\.\d{4}-\d{2}\.([A-Za-z0-9\-.]+)(:[^,;*&$|\t\n\f\r ]+)$|^eui.[A-Za-z0-9]{16}$|^naa.[A-Za-z0-9]{32}$/;
 
 function checkInitiator(errors: Errors, path: Path, name: string): void {
   if (!isInitiator(name)) errors.push(invalid(path, name, 'must be valid format starting with iqn, eui, or naa'));
