@@ -15,6 +15,7 @@ import { movingIn } from './moving-in.js';
 import { movingVolumes } from './moving-volumes.js';
 import { newAddress, newAddressOfThree } from './new-address.js';
 import { recovery } from './recovery.js';
+import { releasedBackup } from './released-backup.js';
 import { settings, settingsOfThree } from './settings.js';
 import { sharedAddresses } from './shared-addresses.js';
 import { status } from './status.js';
@@ -35,6 +36,7 @@ const stories: Readonly<Record<string, Story>> = {
   'new-address': newAddress,
   'new-address-of-three': newAddressOfThree,
   recovery,
+  'released-backup': releasedBackup,
   settings,
   'settings-of-three': settingsOfThree,
   'shared-addresses': sharedAddresses,

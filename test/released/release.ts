@@ -1,6 +1,6 @@
 /** What released versions stored: one folder beside this file for each, named after the commit that wrote it. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -18,8 +18,15 @@ export const releases: readonly string[] = readdirSync(folder, { withFileTypes: 
 
 export const folderOf = (release: string): string => path.join(folder, release);
 
+const backupFile = (release: string): string => path.join(folder, release, 'cluster.backup.gz');
+
+/** The first release had no `troupe backup`. */
+export const releasesWithBackup: readonly string[] = releases.filter((release) => existsSync(backupFile(release)));
+
+export const backupOf = (release: string): Buffer => gunzipSync(readFileSync(backupFile(release)));
+
 /** Every listable object as the release's own API told it before it stopped. */
-export function objectsOf(release: string, setting: Setting): StoredObject[] {
+export function objectsOf(release: string, setting: Setting | 'backup'): StoredObject[] {
   const json = gunzipSync(readFileSync(path.join(folder, release, `${setting}.json.gz`)));
   const { items } = JSON.parse(json.toString()) as { items: StoredObject[] };
   // Components have no identity: they are asked how they are, not stored.

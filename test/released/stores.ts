@@ -21,9 +21,21 @@ export async function withoutControllers(
   release: string,
   setting: Setting,
 ): Promise<ControlPlane> {
-  const incarnation = 'opened-later~1';
-  const ports = { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), incarnation };
-  const store = await (setting === 'redis' ? openRedis : openLmdb)(t, release, ports);
+  if (setting === 'redis') return controlPlaneOnRedis(t, await releasedRedis(release), 'troupe');
+  const ports = newPorts();
+  return controlPlaneOn(t, await openLmdb(t, release, ports), ports);
+}
+
+const newPorts = () => ({
+  clock: new SystemClock(),
+  random: new SystemRandom(),
+  turn: new SystemTurn(),
+  incarnation: 'opened-later~1',
+});
+
+type Ports = ReturnType<typeof newPorts>;
+
+async function controlPlaneOn(t: ExecutionContext, store: SnapshotStore, ports: Ports): Promise<ControlPlane> {
   const plane = new ControlPlane({
     ...ports,
     store,
@@ -35,13 +47,7 @@ export async function withoutControllers(
   return plane;
 }
 
-interface StorePorts {
-  readonly clock: SystemClock;
-  readonly turn: SystemTurn;
-  readonly incarnation: string;
-}
-
-async function openLmdb(t: ExecutionContext, release: string, ports: StorePorts): Promise<SnapshotStore> {
+async function openLmdb(t: ExecutionContext, release: string, ports: Ports): Promise<SnapshotStore> {
   const folder = unpack(release, 'embedded');
   const directory = path.join(folder, 'data', 'store');
   const store = await LmdbStore.open({ ...ports, directory, onFatal: (error) => t.fail(error.message) });
@@ -52,22 +58,28 @@ async function openLmdb(t: ExecutionContext, release: string, ports: StorePorts)
   return store;
 }
 
-async function openRedis(t: ExecutionContext, release: string, { incarnation }: StorePorts): Promise<SnapshotStore> {
-  const server = await releasedRedis(release);
+/** The server is stopped with the test. */
+export async function controlPlaneOnRedis(t: ExecutionContext, server: RedisServer, cluster: string) {
   t.teardown(() => server.end());
-  const store = await openRedisStore(server, { incarnation, cluster: 'troupe' });
+  const ports = newPorts();
+  const store = await openRedisStore(server, { incarnation: ports.incarnation, cluster });
   t.teardown(() => store.close());
   await store.raise(await store.types(), 0); // As the first host does after Redis was restarted.
-  return store;
+  return controlPlaneOn(t, store, ports);
 }
 
 /** A Redis that has loaded what the release stored in one. */
 export async function releasedRedis(release: string): Promise<RedisServer> {
   const folder = unpack(release, 'redis');
+  const server = await loadedRedis(path.join(folder, 'appendonlydir'));
+  rmSync(folder, { recursive: true });
+  return server;
+}
+
+export async function loadedRedis(appendOnlyDirectory: string): Promise<RedisServer> {
   const server = await RedisServer.start();
   await server.kill();
-  server.restore(path.join(folder, 'appendonlydir'));
-  rmSync(folder, { recursive: true });
+  server.restore(appendOnlyDirectory);
   await server.start();
   await server.control.ping(); // Answered once everything is loaded.
   return server;

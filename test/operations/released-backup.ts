@@ -1,0 +1,23 @@
+/** `troupe restore` of today starts the cluster that a released version backed up. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { okIn } from '../harness/typed-in-machine.js';
+import { backupOf, objectsOf, releasesWithBackup } from '../released/release.js';
+import { ask, simulated, type Story, write } from './story.js';
+
+export const releasedBackup: Story = async ({ machines }, progress) => {
+  const machine = machines[0]!;
+  for (const release of releasesWithBackup) {
+    writeFileSync(machine.fileIn('var/lib/cluster.backup'), backupOf(release));
+    await progress.step(`restore of ${release}`, () =>
+      okIn(machine, 'restore', '/var/lib/cluster.backup', ...simulated),
+    );
+    for (const kind of ['ConfigMap', 'Secret', 'Deployment', 'Service']) {
+      const listed = await ask(machine, 'get', `${kind.toLowerCase()}s`, '-A', '-o', 'json');
+      for (const { metadata } of objectsOf(release, 'backup').filter((object) => object['kind'] === kind))
+        assert.ok(listed.includes(metadata.uid), `${kind} ${metadata.name}`);
+    }
+    await write(machine, 'after');
+    await okIn(machine, 'reset', '--yes');
+  }
+};

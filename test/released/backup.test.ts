@@ -1,0 +1,43 @@
+/** A file that `troupe backup` of a released version wrote is still accepted, and holds every object. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { checkedBackup, keptSecrets } from '../../cli/backup/backup-file.js';
+import { whyOtherFormat } from '../../schemas/release.js';
+import { whyNoRedis } from '../harness/redis-server.js';
+import { aGateway } from '../unit/gateway/on-stage.js';
+import { allObjects } from './all-objects.js';
+import { changesOf } from './changes.js';
+import { backupOf, objectsOf, releasesWithBackup } from './release.js';
+import { controlPlaneOnRedis, loadedRedis } from './stores.js';
+
+const why = whyNoRedis();
+const check = why ? (title: string) => test.skip(`${title} (skipped: ${why})`, () => {}) : test;
+
+test('there is a released backup', (t) => t.true(releasesWithBackup.includes('cc81587')));
+
+for (const release of releasesWithBackup)
+  check(`the backup of ${release} has its keys and every object as it was`, async (t) => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'troupe-released-'));
+    t.teardown(() => rmSync(folder, { recursive: true, force: true }));
+    const file = path.join(folder, 'cluster.backup');
+    writeFileSync(file, backupOf(release));
+    const { facts, storeAt } = await checkedBackup(file);
+    t.is(whyOtherFormat(facts.format!), undefined);
+    for (const name of keptSecrets) t.truthy(facts.secrets[name], name);
+
+    const store = path.join(folder, 'appendonlydir');
+    mkdirSync(store);
+    writeFileSync(path.join(store, 'appendonly.aof.1.base.rdb'), readFileSync(file).subarray(storeAt));
+    writeFileSync(path.join(store, 'appendonly.aof.manifest'), 'file appendonly.aof.1.base.rdb seq 1 type b\n');
+    const plane = await controlPlaneOnRedis(t, await loadedRedis(store), facts.fleet.cluster);
+    const before = objectsOf(release, 'backup');
+    t.true(before.length > 100);
+    // The list was taken just after the backup, while the nodes went on renewing their leases.
+    const changes = changesOf(before, await allObjects(aGateway(plane)));
+    t.deepEqual(
+      changes.filter((line) => !/^Lease \S+ spec\.renewTime$/.test(line)),
+      [],
+    );
+  });
