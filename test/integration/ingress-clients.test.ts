@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { ExecutionContext } from 'ava';
 import { certificateFor } from '../harness/edge-stand.js';
-import { echoOf, proxyTest, serveSite } from '../harness/ingress-site.js';
+import { echoOf, proxyTest, type SiteOptions, serveSite } from '../harness/ingress-site.js';
 
 function tlsSecret(name: string) {
   const { chain, key } = certificateFor(name);
@@ -76,7 +76,7 @@ proxyTest('each request has an id, and a client may choose it', async (t) => {
 });
 
 proxyTest('a certificate redirects every Ingress of its host to HTTPS, with HSTS', async (t) => {
-  const options = {
+  const options: SiteOptions = {
     ingresses: [
       { spec: withTls('a.example') },
       { path: '/api', namespace: 'other', annotations: { 'auth-type': 'basic', 'auth-secret': 'users' } },

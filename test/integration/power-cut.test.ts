@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { type CutOptions, type CutReport, cutPower } from '../harness/power-cut/cut-power.js';
 import { writeImage } from '../harness/power-cut/image-checker.js';
+import { keyLosses } from '../harness/power-cut/key-losses.js';
 import { type LifeSpec, record, type Recording } from '../harness/power-cut/recording.js';
 import { findStrace } from '../harness/power-cut/strace.js';
 
@@ -94,4 +95,13 @@ check('a store that does not wait for its flush is found to lose acknowledged co
     problems.some((problem) => / lost: \S+ ends at revision \d+, and \d+ was acknowledged/.test(problem)),
     problems.join('\n'),
   );
+});
+
+check('a power cut leaves every key and state file whole, and never takes back a finished write', async (t) => {
+  t.deepEqual(await keyLosses(strace, newFolder(t)), { acknowledged: 6, problems: [] });
+});
+
+check('a key that is renamed without a flush is found to be at risk', async (t) => {
+  const { problems } = await keyLosses(strace, newFolder(t), 'unflushed');
+  t.deepEqual(problems, ['key can be left empty or torn', 'key can be lost after its write returned']);
 });
