@@ -78,8 +78,8 @@ export function settingCatalog(): ReadonlyMap<string, Setting> {
   if (catalog) return catalog;
   const commands = processCommands();
   const settings = new Map<string, Setting>();
-  // The help text of `up` comes first, because it says nothing about keeping several processes alike.
-  for (const option of [commands.up, commands.host, commands.gateway, commands.node].flatMap((one) => one.options)) {
+  // `node` has the defaults of a fleet's agents, and the help of `up` says nothing about keeping several processes alike.
+  for (const option of [commands.node, commands.up, commands.host, commands.gateway].flatMap((one) => one.options)) {
     const flag = option.long!;
     const roles = processRoles.filter((role) => commands[role].options.some(({ long }) => long === flag));
     if (roles.length === 0 || settings.has(flag) || flag in excludedFlags || flag in flagAliases) continue;

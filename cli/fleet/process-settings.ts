@@ -42,7 +42,7 @@ export function changedFlags(before: SettingValues, after: SettingValues): reado
 
 export const withoutFiles = (flags: SettingFlags = {}): SettingValues => ({ flags, files: {} });
 
-export interface ProcessSettings {
+interface ProcessSettings {
   readonly args: readonly string[];
   /** To be written into the process's directory. */
   readonly files: Readonly<Record<string, string>>;

@@ -32,8 +32,9 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
   return problems;
 }
 
-/** The processes store these flags' values themselves, as their help says. */
-const isRemembered = (flag: string): boolean =>
+/** The processes store these flags' values themselves: those of the ingress proxy, and those whose help says so. */
+export const isRemembered = (flag: string): boolean =>
+  flag.startsWith('--edge') ||
   /default: .*\b(last|previous) start/.test(settingCatalog().get(flag)?.option.description ?? '');
 
 function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {

@@ -8,7 +8,7 @@ import type { SettingsStatus } from './settings-client.js';
 const pollMs = 200;
 const readyTimeoutMs = 120_000;
 
-export interface RolloutPorts {
+interface RolloutPorts {
   readonly monotonic: () => number;
   readonly pause: (ms: number) => Promise<void>;
   readonly push: (machine: string, settings: FleetSettings) => Promise<void>;

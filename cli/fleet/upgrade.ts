@@ -10,6 +10,7 @@ import { unsupportedFlags } from './join-settings.js';
 import { KeptPrograms } from './kept-programs.js';
 import { withCluster } from './machines.js';
 import { settingsInEffect } from './programs.js';
+import { isRemembered } from './setting-changes.js';
 import { storeAccess, withFormat } from './store-access.js';
 
 export interface UpgradeOptions {
@@ -32,11 +33,14 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   const from = chosen.current;
   if (to === from) return progress.say(`${fleet.machine} runs ${from} already.`);
   const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
-  const ignored = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
+  const unknown = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
+  // A setting that its process remembers cannot be unset, so refusing it would block the way back for good.
+  const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
     throw new Error(
       `nothing was touched: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
+  if (unknown.length > 0) progress.say(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (ownControl(fleet)) await assertKnowsFormat(to, programs.releaseOf(to), options);
   if (ownControl(fleet) && hasKeepers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { webhookConnection } from '../../../../cli/access/webhook-connection.js';
+import { settingCatalog } from '../../../../cli/commands/setting-flags.js';
 import { checkSettings } from '../../../../cli/fleet/check-settings.js';
 import { FleetFolder } from '../../../../cli/fleet/fleet-folder.js';
 import { fleetPorts } from '../../../../cli/fleet/init.js';
@@ -126,11 +127,13 @@ test('audit settings stay in the files of earlier releases, and a cluster of tho
   t.deepEqual(folder.readAudit(), {});
 });
 
+const edgeFlags = [...settingCatalog().keys()].filter((flag) => flag.startsWith('--edge'));
+
 test('a range cannot change, and a flag that its process remembers cannot be unset', (t) => {
   const problems = (before: SettingFlags, after: SettingFlags) =>
     changeProblems(withoutFiles(before), withoutFiles(after), 1).join();
   t.regex(problems({}, { '--cluster-cidr': ['10.1.0.0/16'] }), /cannot be changed/);
-  for (const flag of ['--edge', '--edge-ports', '--network', '--service-driver'])
+  for (const flag of ['--network', '--service-driver', ...edgeFlags])
     t.regex(problems({ [flag]: ['x'] }, {}), /cannot be unset/);
   t.is(problems({ '--rebalance': [], '--edge': ['on'] }, { '--edge': ['off'] }), '');
 });
