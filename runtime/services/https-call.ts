@@ -7,6 +7,7 @@ import { connect as tlsConnect, type ConnectionOptions } from 'node:tls';
 import type { Bus } from '../../bus/bus.js';
 import { connectTo, type Destination } from './destination.js';
 import type { KeptConnections } from './kept-connections.js';
+import { parseRequestUrl } from './request-url.js';
 
 /** PEM-encoded TLS settings for both sides. If `ca` is absent, the system's root CAs are used. */
 export type TlsIdentity = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'rejectUnauthorized'>;
@@ -61,7 +62,8 @@ interface Calling {
 
 async function answerAt(to: Destination, others: readonly Destination[], calling: Calling): Promise<HttpsAnswer> {
   const { call, late } = calling;
-  const key = JSON.stringify([to, new URL(call.url).origin, call.tls]);
+  const { scheme, host } = parseRequestUrl(call.url);
+  const key = JSON.stringify([to, scheme, host, call.tls]);
   const idle = call.kept?.take(key);
   try {
     if (idle) return await answerOf(idle, key, call, late);
@@ -81,12 +83,12 @@ async function answerAt(to: Destination, others: readonly Destination[], calling
  * Connects and waits for the TLS handshake. Through a node's agent, a pod's refusal shows only during the handshake.
  */
 async function opened(to: Destination, { bus, call, late }: Calling): Promise<Duplex> {
-  const { hostname, protocol } = new URL(call.url);
-  const name = hostname.replace(/^\[|\]$/g, '');
+  const { hostname, scheme } = parseRequestUrl(call.url);
+  const name = hostname.replace(/%.*/, ''); // A certificate does not name the zone of an IPv6 address.
   const servername = isIP(name) ? '' : name; // SNI does not allow IP addresses.
   const socket = await connectedBefore(late, connectTo(bus, to));
   socket.on('error', () => undefined); // The TLS socket reports the error.
-  if (protocol === 'http:') return socket;
+  if (scheme === 'http') return socket;
   // `host` makes Node verify the certificate against the IP address when there is no server name.
   const secured = tlsConnect({ socket, host: name, servername, ...call.tls });
   secured.on('error', () => undefined); // An idle pooled connection may have no other error listener.
@@ -113,12 +115,12 @@ function connectedBefore(late: AbortSignal, connecting: Promise<Duplex>): Promis
 function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSignal): Promise<HttpsAnswer> {
   const { method, url, headers, body, kept, answerBytesMax = ANSWER_BYTES_MAX } = call;
   return new Promise((resolve, reject) => {
-    const { host, pathname, search } = new URL(url);
+    const { host, target } = parseRequestUrl(url);
     const length = body ? { 'content-length': body.length } : {};
     const sent = request({
       createConnection: () => socket,
       method,
-      path: pathname + search,
+      path: target,
       headers: { host, ...headers, ...length, ...(kept && { connection: 'keep-alive' }) },
       signal,
       // Go accepts header lines that end in a bare LF, and Node only with this option. No header is forwarded.

@@ -1,7 +1,9 @@
 /** Resolves a webhook's `clientConfig` to a destination: its URL, or the endpoints of its Service. */
+import { posix } from 'node:path';
 import { webhookConnections as limits } from '../../schemas/limits.js';
 import type { Random } from '../process/random.js';
 import { waysTo } from '../services/endpoints.js';
+import { parseRequestUrl } from '../services/request-url.js';
 import type { ResourceCaches } from '../views/resource-cache.js';
 import type { WebhookRequest } from './post-json.js';
 
@@ -31,7 +33,7 @@ export async function webhookTarget(
 ): Promise<WebhookRequest> {
   const caPem = caBundle ? Buffer.from(caBundle, 'base64').toString().trim() || undefined : undefined;
   const timeout = `timeout=${Math.ceil(timeoutMs / 1000)}s`;
-  if (url) return { url: `${url}${url.includes('?') ? '&' : '?'}${timeout}`, to: hostOf(url), caPem, timeoutMs };
+  if (url) return { ...urlTarget(url, timeout), caPem, timeoutMs };
   if (!service) throw new Error('webhook configuration must have either service or URL');
   const { namespace, name, path = '/', port = 443 } = service;
   const place = `https://${name}.${namespace}.svc:${port}${path.startsWith('/') ? path : `/${path}`}`;
@@ -42,7 +44,12 @@ export async function webhookTarget(
   return { url: called, to, others: others.slice(0, limits.endpointsMax - 1), caPem, timeoutMs };
 }
 
-function hostOf(url: string) {
-  const { hostname, port } = new URL(url);
-  return { address: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
+/** As in Kubernetes, dot segments of the path are resolved. */
+function urlTarget(url: string, query: string): Pick<WebhookRequest, 'url' | 'to'> {
+  const { scheme, hostname, port, host, target } = parseRequestUrl(url);
+  const path = posix.normalize(target);
+  return {
+    url: `${scheme}://${host}${path}${path.includes('?') ? '&' : '?'}${query}`,
+    to: { address: hostname, port },
+  };
 }
