@@ -144,6 +144,8 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
   const unusable = (text: string, mayComeLater: boolean) => new BusUnusableError(text, mayComeLater, error);
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
     return unusable(`NATS at ${where} refused these credentials: check the user and the password, token or key`, false);
+  if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))
+    return unusable(`cannot verify NATS at ${where} (${error.message}): check the clocks of both machines`, false);
   if (/tls|ssl|certificate|self.signed|altname|UNABLE_TO|CERT_/i.test(cause))
     return unusable(
       `NATS at ${where} and this process don't agree on TLS (${error.message || error.name}): check the CA, the certificate and tls:// in the url`,
