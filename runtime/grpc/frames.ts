@@ -1,6 +1,6 @@
-/** gRPC's frames within a stream of HTTP/2: a byte that tells of compression, four with the length, and a message. */
+/** gRPC message framing in an HTTP/2 stream: a one-byte compression flag, a four-byte length, and the message. */
 
-/** As gRPC's own libraries. */
+/** The default limit of the gRPC libraries. */
 const messageBytesMax = 4 * 1024 ** 2;
 const HEAD_BYTES = 5;
 
@@ -10,11 +10,11 @@ export function framed(message: Buffer): Buffer {
   return Buffer.concat([head, message]);
 }
 
-/** Puts messages together from the pieces in which they come. */
+/** Reassembles messages from the chunks of a stream. */
 export class Frames {
   #bytes = Buffer.alloc(0);
 
-  /** Answers the messages that are complete now. Throws where one is compressed or too long. */
+  /** Returns the messages that this chunk completes. Throws if a message is compressed or too long. */
   add(piece: Buffer): readonly Buffer[] {
     this.#bytes = Buffer.concat([this.#bytes, piece]);
     const messages: Buffer[] = [];

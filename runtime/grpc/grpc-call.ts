@@ -1,10 +1,10 @@
-/** One call of gRPC over a connection of HTTP/2. */
+/** Makes one gRPC call over an HTTP/2 session. */
 import { type ClientHttp2Session, type ClientHttp2Stream, constants } from 'node:http2';
 import { Frames, framed } from './frames.js';
 import { GrpcError, grpcCode } from './grpc-error.js';
 import { decode, encode, type Fields, type Message } from './protobuf.js';
 
-/** One method of a service: its path, and the tables of its messages. */
+/** A method of a gRPC service: its path and the field tables of its request and reply. */
 export interface Method<Q extends Fields, A extends Fields> {
   readonly path: string;
   readonly request: Q;
@@ -15,11 +15,14 @@ interface Call<Q extends Fields, A extends Fields> {
   readonly method: Method<Q, A>;
   readonly request: Message<Q>;
   readonly onMessage: (message: Message<A>) => void;
-  /** What the other side is told of the deadline. */
+  /** The timeout sent to the server in `grpc-timeout`. The caller enforces it locally through `signal`. */
   readonly deadlineMs?: number | undefined;
 }
 
-/** Hands over each message of the answer. Resolves when the other side ends it with OK. Throws GrpcError, or what `signal` was aborted with. */
+/**
+ * Passes each reply message to `onMessage` and resolves when the server finishes with status OK. Throws GrpcError, or
+ * the abort reason of `signal`.
+ */
 export async function callOver<Q extends Fields, A extends Fields>(
   session: ClientHttp2Session,
   { method: { path, request: asked, reply }, request, onMessage, deadlineMs }: Call<Q, A>,
@@ -40,7 +43,7 @@ export async function callOver<Q extends Fields, A extends Fields>(
   }
 }
 
-/** What breaks off has no status: whether it was done isn't known. */
+/** A stream that closes without a status is reported as Unavailable: the outcome of the call is unknown. */
 function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     const cancel = () => {
@@ -73,13 +76,13 @@ function ended(stream: ClientHttp2Stream, onMessage: (bytes: Buffer) => void, si
   });
 }
 
-/** For a connection that couldn't be made, Node hides the reason within another error. */
+/** When a connection attempt fails, Node wraps the underlying error in `cause`. */
 function brokenBy(error: Error): GrpcError {
   const cause = error.cause instanceof Error ? error.cause : error;
   return new GrpcError(grpcCode.unavailable, cause.message, { cause });
 }
 
-/** The other side may send anything, also what is no UTF-8. */
+/** Percent-decodes `grpc-message`. Tolerates malformed escapes and invalid UTF-8. */
 const unescaped = (words: string): string =>
   Buffer.from(
     words.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),

@@ -1,4 +1,4 @@
-/** Calls of gRPC over a unix socket, by Node's own HTTP/2: storage drivers, device plug-ins and key services are spoken to in this way. */
+/** A gRPC client for Unix sockets, built on node:http2. Used for storage drivers, device plugins and KMS plugins. */
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import type { Clock } from '../process/clock.js';
@@ -6,7 +6,7 @@ import { callOver, type Method } from './grpc-call.js';
 import { GrpcError, grpcCode } from './grpc-error.js';
 import type { Fields, Message } from './protobuf.js';
 
-/** Drivers in other languages refuse an empty authority, and a path has none of its own. */
+/** Drivers in other languages reject an empty `:authority`, and a socket path does not provide one. */
 const AUTHORITY = 'http://localhost';
 
 export class GrpcClient {
@@ -17,7 +17,7 @@ export class GrpcClient {
     private readonly clock: Clock,
   ) {}
 
-  /** Throws GrpcError. */
+  /** Makes a unary call. Throws GrpcError. */
   async call<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Message<Q>,
@@ -38,7 +38,7 @@ export class GrpcClient {
     throw new GrpcError(grpcCode.internal, 'the answer has no message');
   }
 
-  /** Hands over each message of the answer; resolves when the other side ends it. Throws GrpcError. */
+  /** Makes a server-streaming call. Resolves when the server finishes it. Throws GrpcError. */
   listen<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     request: Message<Q>,
@@ -47,7 +47,7 @@ export class GrpcClient {
     return callOver(this.#connected(), { method, request, onMessage });
   }
 
-  /** Ends what is under way. The next call connects anew. */
+  /** Aborts the calls in progress. The next call reconnects. */
   close(): void {
     this.#session?.destroy();
     this.#session = undefined;
@@ -57,7 +57,7 @@ export class GrpcClient {
     const { socketPath } = this;
     if (this.#session && !this.#session.closed && !this.#session.destroyed) return this.#session;
     const session = connect(AUTHORITY, { createConnection: () => connectSocket(socketPath) });
-    session.on('error', () => {}); // Each of its streams tells it to whoever waits.
+    session.on('error', () => {}); // Each stream reports the error to its own caller.
     session.unref();
     this.#session = session;
     return session;

@@ -1,6 +1,6 @@
-/** How calls of gRPC fail. */
+/** gRPC status codes and errors. */
 
-/** https://grpc.io/docs/guides/status-codes/, as far as somebody decides by them. */
+/** The status codes that the code refers to. See https://grpc.io/docs/guides/status-codes/. */
 export const grpcCode = {
   unknown: 2,
   deadlineExceeded: 4,
@@ -24,7 +24,7 @@ const NAMES = Object.entries({
   unauthenticated: 16,
 });
 
-/** `DeadlineExceeded`, as Go's library says it. */
+/** Returns the code's name as grpc-go spells it, e.g. `DeadlineExceeded`. */
 function nameOf(code: number): string {
   const name = NAMES.find(([, known]) => known === code)?.[0] ?? `Code(${code})`;
   return name.charAt(0).toUpperCase() + name.slice(1);
@@ -35,7 +35,7 @@ export class GrpcError extends Error {
   constructor(
     readonly code: number,
     readonly description: string,
-    /** `cause`: what broke the connection. */
+    /** `cause` is the underlying connection error. */
     options?: ErrorOptions,
   ) {
     super(`rpc error: code = ${nameOf(code)} desc = ${description}`, options);

@@ -1,4 +1,4 @@
-/** Answers calls of gRPC on a unix socket: device plug-ins ask the kubelet to register them. */
+/** A gRPC server on a Unix socket. Device plugins call it to register with the kubelet. */
 import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Http2Server, type ServerHttp2Stream } from 'node:http2';
 import { Frames, framed } from './frames.js';
@@ -17,7 +17,7 @@ export class GrpcServer {
     this.#server.on('sessionError', () => {});
   }
 
-  /** A GrpcError of `handle` goes to the caller as it is. */
+  /** Registers a unary method. A GrpcError thrown by `handle` reaches the caller unchanged. */
   answer<Q extends Fields, A extends Fields>(
     method: Method<Q, A>,
     handle: (request: Message<Q>) => Promise<Message<A>> | Message<A>,
@@ -25,7 +25,7 @@ export class GrpcServer {
     return this.stream(method, async (request, send) => send(await handle(request)));
   }
 
-  /** The answer is all that is sent until `handle` resolves. */
+  /** Registers a server-streaming method. The stream closes when `handle` resolves. */
   stream<Q extends Fields, A extends Fields>(
     { path, request: asked, reply }: Method<Q, A>,
     handle: (request: Message<Q>, send: (message: Message<A>) => void) => Promise<void>,
@@ -36,7 +36,7 @@ export class GrpcServer {
     return this;
   }
 
-  /** Takes the place of a socket that an earlier process has left. */
+  /** Replaces any socket file left by an earlier process. */
   async listen(socketPath: string): Promise<void> {
     rmSync(socketPath, { force: true });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -52,7 +52,7 @@ export class GrpcServer {
   }
 
   async #serve(stream: ServerHttp2Stream, path: string): Promise<void> {
-    stream.on('error', () => {}); // Who has asked is gone.
+    stream.on('error', () => {}); // The client has disconnected.
     const frames = new Frames();
     let [code, words] = [0, ''];
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' }, { waitForTrailers: true });

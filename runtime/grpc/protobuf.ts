@@ -1,6 +1,7 @@
 /**
- * Messages in protobuf's binary form (https://protobuf.dev/programming-guides/encoding/), as far as plug-ins of nodes and key services speak it. A message is a table of its fields, from which
- * the type of its values follows. Fields that aren't there are undefined, and what the table doesn't name is passed over.
+ * Encodes and decodes the subset of the protobuf wire format (https://protobuf.dev/programming-guides/encoding/) that
+ * node plugins and KMS plugins use. A message is described by a table of fields, from which its TypeScript type is
+ * inferred. Absent fields decode as undefined, and unknown fields are skipped.
  */
 import { bufferOf } from '../../schemas/meta/buffer-of.js';
 import { wire, WireError, WireReader } from '../../schemas/protobuf/wire-reader.js';
@@ -8,10 +9,10 @@ import { wire, WireError, WireReader } from '../../schemas/protobuf/wire-reader.
 /** A varint, or bytes. */
 type Raw = bigint | Buffer;
 
-/** How values of one type are written and read. */
+/** The codec for values of one type. */
 interface FieldType<T> {
   write(value: T): readonly Raw[];
-  /** `before`: what earlier occurrences of the field gave. */
+  /** `before` is the value accumulated from earlier occurrences of the field. */
   read(raw: Raw, before: T | undefined): T;
 }
 
@@ -46,7 +47,7 @@ export const flag: FieldType<boolean> = {
   read: (raw) => numberOf(raw) !== 0n,
 };
 
-/** int32, int64 and enums. Beyond 2^53 it is not exact. */
+/** int32, int64 and enums. Loses precision beyond 2^53. */
 export const whole: FieldType<number> = {
   write: (value) => [BigInt.asUintN(64, BigInt(value))],
   read: (raw) => Number(BigInt.asIntN(64, numberOf(raw))),
@@ -57,13 +58,13 @@ export const message = <F extends Fields>(fields: F): FieldType<Message<F>> => (
   read: (raw) => decode(fields, bytesOf(raw)),
 });
 
-/** Not of numbers, which would be packed. */
+/** A repeated field. Does not support numbers, which use the packed encoding. */
 export const list = <T>(item: FieldType<T>): FieldType<readonly T[]> => ({
   write: (values) => values.flatMap((value) => item.write(value)),
   read: (raw, before = []) => [...before, item.read(raw, undefined)],
 });
 
-/** `missing`: the value of an entry that has none. */
+/** `missing` is the default for an entry without a value. */
 const map = <T>(type: FieldType<T>, missing: T): FieldType<Readonly<Record<string, T>>> => {
   const entry = { key: [1, text], value: [2, type] } as const;
   return {
@@ -101,7 +102,7 @@ export function encode<F extends Fields>(fields: F, value: Message<F>): Buffer {
   return Buffer.concat(parts);
 }
 
-/** Throws WireError for what is none. */
+/** Throws WireError for malformed input. */
 export function decode<F extends Fields>(fields: F, bytes: Buffer): Message<F> {
   const byNumber = new Map(Object.entries(fields).map(([name, [number, type]]) => [number, { name, type }]));
   const values: Record<string, unknown> = {};

@@ -1,4 +1,4 @@
-/** Ends what would go on with something that can't be. Node's own `assert` takes longer to load than ten of our files. */
+/** Throws if an invariant is broken. Replaces `node:assert`, which takes longer to load than ten of our modules. */
 export function assert(isSo: unknown, message: string): asserts isSo {
   if (!isSo) throw new AssertionError(message);
 }

@@ -1,6 +1,8 @@
 /**
- * The bus of a process that takes faults on purpose: messages that it sends or hears are lost, held back or doubled, as ChaosFaults says. An ask and its answer have a
- * fate each, and both are decided where it is asked; an event's is decided by each who hears it. Frames of streams go through: a stream promises their order.
+ * A bus that injects faults: it drops, delays or duplicates this process's messages as ChaosFaults decides.
+ *
+ * The caller draws separate faults for a request and for its reply. Each subscriber draws its own for an event. Frames
+ * of an open stream are not affected, because streams guarantee their order.
  */
 import {
   type Ask,
@@ -30,7 +32,7 @@ export class ChaosBus extends ForwardingBus {
     const endMs = this.clock.monotonic() + Math.min(options.waitMs ?? ask.budgetMs, ask.budgetMs);
     if (there.isLost) return this.#timeout(ask, endMs);
     const sent = this.#later(there.delayMs, () => this.#sent(subject, ask, options, there.delayMs));
-    // Without an id, a repeated ask would be done twice.
+    // A duplicate without an ID could not be deduplicated and would be executed twice.
     if (there.isDoubled && ask.id) this.#sent(subject, ask, options, 0).catch(() => {});
     if (back.isLost) {
       sent.catch(() => {});

@@ -1,11 +1,11 @@
-/** The faults of one process's bus that are on now, and what they do to a message. Each ends by itself. */
+/** Holds the active faults of one process's bus and applies them to messages. Every fault expires by itself. */
 import { matchesSubject } from '../../bus/subject-pattern.js';
 import { BadRequestError, TooManyRequestsError } from '../../schemas/errors.js';
 import { type ActiveFault, type BusFault, chaosLimits as limits } from '../../schemas/messages/chaos.js';
 import type { Clock } from './clock.js';
 import type { Random } from './random.js';
 
-/** What becomes of one message on one way. */
+/** What happens to one message in one direction. */
 export interface Fate {
   readonly isLost: boolean;
   readonly isDoubled: boolean;
@@ -29,7 +29,9 @@ export class ChaosFaults {
     private readonly random: Pick<Random, 'next'>,
   ) {}
 
-  /** Throws BadRequestError for one that could do harm for good, TooManyRequestsError where there are too many. */
+  /**
+   * Throws BadRequestError if the fault is invalid or exceeds a limit, and TooManyRequestsError if too many are active.
+   */
   add(fault: BusFault): void {
     assertBounded(fault);
     this.#prune();
@@ -38,7 +40,7 @@ export class ChaosFaults {
     this.#active.push({ fault, untilMs: this.clock.monotonic() + fault.forMs, struck: 0 });
   }
 
-  /** Ends all; answers what was on. */
+  /** Removes all faults and returns those that were active. */
   calm(): readonly ActiveFault[] {
     const ended = this.active();
     this.#active = [];
@@ -55,7 +57,7 @@ export class ChaosFaults {
     }));
   }
 
-  /** Draws for each fault that names the subject. */
+  /** Makes one random draw for each active fault that matches the subject. */
   fate(subject: string): Fate {
     if (this.#active.length === 0 || isSpared(subject)) return untouched;
     this.#prune();
@@ -71,7 +73,7 @@ export class ChaosFaults {
     return { isLost, isDoubled, delayMs: this.#held < limits.heldMax ? delayMs : 0 };
   }
 
-  /** Counts what is held back, so that it stays bounded. */
+  /** Counts the delayed messages, so that `fate` can bound their number. */
   async holding<T>(work: () => Promise<T>): Promise<T> {
     this.#held++;
     try {
@@ -90,7 +92,7 @@ export class ChaosFaults {
 
 const names = (pattern: string, subject: string): boolean => pattern === '>' || matchesSubject(pattern, subject);
 
-/** Whoever makes faults can always end them, and always sees. */
+/** Chaos and admin subjects are exempt, so that an operator can always inspect the cluster and remove faults. */
 function isSpared(subject: string): boolean {
   return /^(chaos|admin)(\.|$)|\.chaos$/.test(subject);
 }

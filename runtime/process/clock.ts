@@ -1,18 +1,18 @@
-/** The port to time. In simulation it is virtual; nothing outside adapters calls Date.now or setTimeout. */
+/** The port for time, which is virtual in the simulation. Only adapters may call Date.now or setTimeout. */
 export interface Timer {
   cancel(): void;
 }
 
 export interface Clock {
-  /** Milliseconds since the epoch: for times that are written into objects. May jump. */
+  /** Milliseconds since the epoch, for timestamps in objects. May jump. */
   now(): number;
-  /** Milliseconds that only grow: for deadlines and durations. */
+  /** Monotonic milliseconds, for deadlines and durations. */
   monotonic(): number;
   /** Runs `fn` once, `ms` from now. Does not keep the process alive. */
   after(ms: number, fn: () => void): Timer;
 }
 
-/** A promise that resolves after `ms`, or at once (rejecting with the reason) when `signal` aborts. */
+/** Resolves after `ms`. Rejects with the signal's reason as soon as `signal` aborts. */
 export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve, reject) => {
     if (signal?.aborted) {
@@ -34,7 +34,6 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
 /** The longest delay that setTimeout can take: 24.9 days. */
 const TIMEOUT_MS_MAX = 2_147_483_647;
 
-/** The machine's clock. */
 export class SystemClock implements Clock {
   now(): number {
     return Date.now();

@@ -1,10 +1,13 @@
-/** Daily work by the calendar. */
+/** Runs a task once per day of wall-clock time. */
 import type { Clock, Timer } from './clock.js';
 
 const DAY_MS = 24 * 3_600_000;
 const LOOK_EVERY_MS = DAY_MS / 4;
 
-/** Also within hours of waking on a machine that has slept for months, or whose clock was wrong: timers don't count either. Returns what ends it. */
+/**
+ * Also runs `work` within six hours after a long suspend or a clock correction, neither of which timers notice. Returns
+ * a function that cancels the schedule.
+ */
 export function eachDay(clock: Clock, work: () => void): () => void {
   let lastMs = clock.now();
   const later = (): Timer =>

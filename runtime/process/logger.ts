@@ -1,4 +1,4 @@
-/** The port to the log: one structured line per call. Never secrets, never object bodies. */
+/** The port for logging: one structured line per call. Never log secrets or object bodies. */
 export interface Logger {
   debug(fields: Record<string, unknown>, message: string): void;
   info(fields: Record<string, unknown>, message: string): void;

@@ -1,4 +1,7 @@
-/** Makes folders that people name. Node's own way, `recursive`, never returns in /proc, which answers "no such file" for a new folder in one that is there. */
+/**
+ * Creates directories at user-supplied paths. Node's `recursive` option loops forever in /proc, where mkdir fails with
+ * ENOENT although the parent exists.
+ */
 import { mkdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { flushDirectorySync } from './sync-directory.js';
@@ -14,7 +17,7 @@ export function makeFolder(folder: string, mode = 0o777): boolean {
   try {
     mkdirSync(folder, { mode });
   } catch (error) {
-    if (isFolder(folder)) return false; // Somebody else was faster.
+    if (isFolder(folder)) return false; // Another process created it first.
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new Error(`${above} takes no new folders`);
     throw error;
   }

@@ -1,4 +1,4 @@
-/** The port to chance. In simulation it comes from the seed. */
+/** The port for randomness, which is seeded in the simulation. */
 import { randomFillSync } from 'node:crypto';
 
 export interface Random {
@@ -18,11 +18,10 @@ export function nameSuffix(random: Random, count = 5): string {
 }
 
 const UUID_BYTES = 16;
-/** Where the two digits of each byte stand in a uuid's text. */
+/** The offset of each byte's two hex digits in a UUID string. */
 const DIGITS_AT = [0, 2, 4, 6, 9, 11, 14, 16, 19, 21, 24, 26, 28, 30, 32, 34];
 const DIGITS = Buffer.from('0123456789abcdef');
 
-/** The machine's chance. */
 export class SystemRandom implements Random {
   readonly #stock = new Uint8Array(128 * UUID_BYTES);
   #taken = this.#stock.length;
@@ -32,7 +31,7 @@ export class SystemRandom implements Random {
     return Math.random();
   }
 
-  /** Node's randomUUID joins twenty pieces, which V8 keeps as 600 bytes. Each ask and each write has one. */
+  /** Avoids randomUUID, whose result V8 stores as a 600-byte rope of twenty pieces. Every ask and write has a UUID. */
   uuid(): string {
     if (this.#taken === this.#stock.length) {
       randomFillSync(this.#stock);

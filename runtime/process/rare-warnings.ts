@@ -1,4 +1,4 @@
-/** Warnings that strangers can cause, so that they can't fill the log: at most one a second. */
+/** Limits warnings that untrusted clients can trigger to one per second, so that they cannot flood the log. */
 import type { Clock } from './clock.js';
 import type { Logger } from './logger.js';
 

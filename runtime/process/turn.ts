@@ -1,6 +1,6 @@
-/** The port to the event loop's turns: what all batching (group commit, coalesced messages) is built on. */
+/** The port for event loop turns. All batching (group commit, coalesced messages) is built on it. */
 export interface Turn {
-  /** Runs `fn` once everything that this turn has started synchronously, and its microtasks, are done. */
+  /** Runs `fn` after the current turn's synchronous work and microtasks. */
   afterThisTurn(fn: () => void): void;
 }
 

@@ -1,7 +1,7 @@
-/** The events of one controller: it says what happened to which object, and its component is added here. */
+/** Records events for one controller, with that controller as their source component. */
 import type { EventRecorder } from '../admission/resource-client.js';
 
-/** An object, or as much of it as an event names. */
+/** The fields of an object that an event refers to. */
 export interface Concerned {
   readonly apiVersion: string;
   readonly kind: string;
@@ -19,7 +19,7 @@ export class ControllerEvents {
     private readonly component: string,
   ) {}
 
-  /** Written in the background; repeats are counted. Never fails. */
+  /** Writes the event in the background and counts repeats. Never throws. */
   record(object: Concerned, type: 'Normal' | 'Warning', reason: string, message: string): void {
     const { apiVersion, kind, metadata } = object;
     const { namespace, name, uid, resourceVersion } = metadata;

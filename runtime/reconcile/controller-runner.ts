@@ -1,4 +1,7 @@
-/** Runs one controller: queue, back-off, and the promise that a key runs only when the views hold everything that its last run committed. */
+/**
+ * Runs one controller with a work queue and back-off. A key is reconciled again only after the views contain everything
+ * that its previous run committed.
+ */
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { reconcile as limits } from '../../schemas/limits.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -17,7 +20,7 @@ import { FreshViews } from './fresh-views.js';
 import { WorkQueue } from './work-queue.js';
 
 export interface ControllerParts {
-  /** A client for `controller`, whose commits are noted in `seen`. */
+  /** Creates a client for `controller` that records the revisions it commits in `seen`. */
   readonly clientFor: (controller: string, seen?: RevisionsSeen) => ResourceClient;
   readonly caches: ResourceCaches;
   readonly views: Views;
@@ -36,7 +39,7 @@ export class ControllerRunner {
   readonly #ownWrites = new Map<ObjectKey, RevisionsSeen>();
   readonly #ends: (() => void)[] = [];
   readonly #views: FreshViews;
-  /** The sum of the views' store generations when they were last of one history. */
+  /** The sum of the views' store generations when all views were last refreshed together. */
   #settledAt = -1;
   #isStopped = false;
   #runs = 0;
@@ -58,12 +61,15 @@ export class ControllerRunner {
     return this.#runs;
   }
 
-  /** What went wrong in the last run that failed, routine conflicts left out. */
+  /** The error of the last failed run, ignoring routine 404 and 409 errors. */
   get lastError(): string | undefined {
     return this.#lastError;
   }
 
-  /** Called after the claim of the controller's shard. No key runs before every view that the controller opens holds what was newest then. Throws ServiceUnavailableError. */
+  /**
+   * Call after claiming the controller's shard. No key is reconciled until every view that the controller opens has
+   * caught up with the store. Throws ServiceUnavailableError.
+   */
   async start(): Promise<void> {
     const { parts, controller } = this;
     const context: ControllerContext = {
@@ -81,7 +87,7 @@ export class ControllerRunner {
     this.#queue.release();
   }
 
-  /** Runs that are under way end with their next ask: what they have seen may be out of date, and the next owner acts already. */
+  /** Runs in progress stop at their next request: their data may be stale, and the shard's next owner is active. */
   stop(): void {
     this.#isStopped = true;
     for (const end of this.#ends) end();
@@ -126,12 +132,15 @@ export class ControllerRunner {
     } catch (error) {
       this.#retry(key, error as Error);
     } finally {
-      // Kept only while a view is behind: most keys never run again.
+      // Retained only while a view is behind, because most keys never run again.
       if (this.#isBehind(seen)) this.#ownWrites.set(key, seen);
     }
   }
 
-  /** Once the store has lost something, one view may know it before the others: a Job that is back would get pods that were deleted only in the history that is lost. */
+  /**
+   * Refreshes all views after a change of the store generation. When the store loses data, one view may notice before
+   * the others, and a restored Job would then get replacements for pods that were deleted only in the lost history.
+   */
   async #viewsOfOneHistory(): Promise<void> {
     for (let sum = this.#generations(); sum !== this.#settledAt; sum = this.#generations()) {
       await Promise.all([...this.#views.types].map(async (type) => this.parts.caches.loaded(type)?.fresh()));
@@ -153,7 +162,10 @@ export class ControllerRunner {
     return false;
   }
 
-  /** Throws where a view is still behind after a while: to act on it would be to do everything twice. */
+  /**
+   * Waits until the views contain the key's previous writes. Throws on timeout, because acting on a stale view would
+   * repeat those writes.
+   */
   async #ownWritesVisible(key: ObjectKey): Promise<void> {
     const seen = this.#ownWrites.get(key);
     if (!seen) return;
@@ -166,7 +178,7 @@ export class ControllerRunner {
     this.#ownWrites.delete(key);
   }
 
-  /** The one switch that decides retries: everything is tried again, later each time; conflicts, which the next look resolves, are not logged. */
+  /** Retries every error with exponential back-off. 404 and 409 errors, which the next run resolves, are not logged. */
   #retry(key: ObjectKey, error: Error): void {
     const failures = (this.#failures.get(key) ?? 0) + 1;
     this.#failures.set(key, failures);
@@ -181,7 +193,7 @@ export class ControllerRunner {
   }
 }
 
-/** In a later generation what is not there is lost, and will not come. */
+/** Whether the cache is behind a version. False in a later store generation: what is missing there is lost for good. */
 function lacks(cache: ResourceCache, { storeGeneration, revision }: ResourceVersion): boolean {
   if (cache.storeGeneration !== storeGeneration) return cache.storeGeneration < storeGeneration;
   return cache.revision < revision;

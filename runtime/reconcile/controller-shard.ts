@@ -1,13 +1,16 @@
-/** The controllers that live in one shard: where it is ranked and how they are made follows from what they declare about themselves. */
+/** The controllers that run in one shard. The shard takes its name and its home from them. */
 import type { Controller } from './controller.js';
 import { assert } from '../process/assert.js';
 
 export class ControllerShard {
-  /** That of the first controller. */
+  /** The name of the first controller. */
   readonly name: string;
   readonly home: string | undefined;
 
-  /** `create` makes new controllers that are not started. Mostly it is one; several share what one of them finds out, so they run and start anew together. */
+  /**
+   * `create` returns new, unstarted controllers, usually one. Controllers that share state are returned together, so
+   * that they run and restart together.
+   */
   constructor(readonly create: () => readonly [Controller, ...Controller[]]) {
     const [first, ...others] = create();
     this.name = first.name;

@@ -1,4 +1,4 @@
-/** What a controller is to the runtime: which views name keys of it, and one level-based function per key. */
+/** The controller interface: watches that map changes to keys, and a level-based reconcile function for each key. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { ResourceClient } from '../admission/resource-client.js';
 import type { Clock } from '../process/clock.js';
@@ -6,41 +6,57 @@ import type { Logger } from '../process/logger.js';
 import type { View, ViewChange, Views } from '../views/view.js';
 import type { ControllerEvents } from './controller-events.js';
 
-/** done: until a change names the key again. again: also after a time. A thrown error is tried again with back-off. */
+/**
+ * `done` waits until a change enqueues the key. `again` also enqueues it after a delay. A thrown error is retried with
+ * back-off.
+ */
 export type Outcome = { readonly kind: 'done' } | { readonly kind: 'again'; readonly afterMs: number };
 
 export const done: Outcome = { kind: 'done' };
 export const again = (afterMs: number): Outcome => ({ kind: 'again', afterMs });
 
-/** What a controller is given for its life. It writes with the client of each run. */
+/** The dependencies of a running controller. Writes go through the client that is passed to `reconcile` instead. */
 export interface ControllerContext {
   readonly views: Views;
   readonly events: ControllerEvents;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Queues a key; as often as you like. `afterMs` for later. */
+  /** Enqueues a key, after `afterMs` if given. Duplicates are merged. */
   readonly enqueue: (key: ObjectKey, afterMs?: number) => void;
   /**
-   * Adds a view's changes as a source: `keys` names the keys that an item concerns, and is asked for its state before the change and for the one after. Everything already in
-   * the view is named once at start.
+   * Enqueues keys when a view changes. `keys` maps an item to the affected keys, and is called for both the old and the
+   * new state. It is also called once for each item that is already in the view.
    */
   readonly watch: <P>(view: View<P>, keys: (item: P, key: ObjectKey) => Iterable<ObjectKey>) => void;
-  /** The same for a view whose changes mostly concern nobody, such as nodes: `keys` compares both states, and is asked for changes alone, not at start. */
+  /**
+   * Like `watch`, for views whose changes are mostly irrelevant, such as nodes. `keys` receives both states to compare,
+   * and is not called for the items that are already in the view.
+   */
   readonly watchChanges: <P>(view: View<P>, keys: (change: ViewChange<P>) => Iterable<ObjectKey>) => void;
 }
 
 export interface Controller {
-  /** As in Kubernetes: `deployment-controller`. Its writes are made as `system:serviceaccount:kube-system:<name>`. */
+  /**
+   * The name that Kubernetes uses, e.g. `deployment-controller`. The controller writes as
+   * `system:serviceaccount:kube-system:<name>`.
+   */
   readonly name: string;
-  /** What its events are recorded as, where that isn't its name. */
+  /** The source component of its events. Defaults to `name`. */
   readonly component?: string;
-  /** Controllers and actors of one home live on one host. Whoever opens a view that parses pods names `podsHome` (runtime/shards/ranking.ts). */
+  /**
+   * Controllers and actors with the same home run on the same host. A controller that opens a view that parses pods
+   * must use `podsHome` (runtime/shards/ranking.ts).
+   */
   readonly home?: string;
-  /** How many keys at once. */
+  /** The maximum number of keys reconciled concurrently. */
   readonly concurrency: number;
-  /** Opens views and calls `context.watch`. Called once per life, before any reconcile. */
+  /** Opens views and calls `context.watch`. Called once per instance, before any reconcile. */
   start(context: ControllerContext): Promise<void>;
-  /** Looks at the views and acts on what is. `client` remembers the revisions that this run commits: the key runs again only when the views hold them. Once the controller has stopped it answers no more, so the run ends there. */
+  /**
+   * Reconciles one key from the current state of the views. `client` records the revisions that this run commits, and
+   * the key runs again only when the views contain them. After the controller has stopped, the client's requests no
+   * longer return, which stops the run.
+   */
   reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome>;
   stop?(): void;
 }

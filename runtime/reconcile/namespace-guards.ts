@@ -1,10 +1,13 @@
 /**
- * The port by which the namespace controller shuts a type's door before its last listing: a guard `closed/<uid>` beside the type's objects. Reservations are taken away
- * behind the same door: `uid` is `reservation/<uid>` then, and what counts on the reservation can't be committed any more.
+ * The port through which the namespace controller blocks creations of a type before it lists that type for the last
+ * time. It stores a guard `closed/<uid>` beside the type's objects.
+ *
+ * Reservations are revoked in the same way, with `reservation/<uid>` as the UID. A write that depends on the
+ * reservation can then no longer be committed.
  */
 export abstract class NamespaceGuards {
-  /** Once this has resolved, no object of `type` can be created in the namespace with this uid. Repeatable. */
+  /** Once this resolves, no object of `type` can be created in the namespace with this UID. Idempotent. */
   abstract close(type: string, namespaceUid: string): Promise<void>;
-  /** Removes the guard, when no write can be under way any more that was admitted before it was set. */
+  /** Removes the guard. Call only when no write that was admitted before `close` can still be in flight. */
   abstract open(type: string, namespaceUid: string): Promise<void>;
 }

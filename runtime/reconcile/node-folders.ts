@@ -1,20 +1,23 @@
-/** Asks nodes' agents for folders on their disks, which are volumes of claims. */
+/** Asks node agents to create and remove the directories that back local persistent volumes. */
 import { AskTimeoutError, type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
 import type { NodeAskProtocol, VolumeFolder } from '../../schemas/messages/node-link.js';
 
-/** Nobody answers for the node: whether it was done isn't known. */
+/** The node's agent did not respond, so the outcome is unknown. */
 export class NodeAwayError extends Error {
   override readonly name = 'NodeAwayError';
 }
 
-/** A database may have a million files. Whoever asks again waits for the same deletion. */
+/** Long, because a database may have a million files. A retry waits for the deletion that is already running. */
 const BUDGET_MS = 30_000;
 
 export class NodeFolders {
   constructor(private readonly bus: Pick<Bus, 'ask'>) {}
 
-  /** Answers its path. Throws NodeAwayError, and StatusError where the machine refuses. Repeatable, as the other. */
+  /**
+   * Returns the directory's path. Throws NodeAwayError, or StatusError if the node rejects the request. Idempotent, as
+   * is `remove`.
+   */
   async make(node: string, folder: VolumeFolder): Promise<string> {
     return String(await this.#ask(node, 'makeFolder', folder));
   }

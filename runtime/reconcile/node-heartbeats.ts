@@ -1,11 +1,16 @@
-/** When the control plane last heard of each node: what the node lifecycle controller judges silence by. Nothing of it is committed. */
+/** Tracks each node's last heartbeat for the node lifecycle controller. Nothing here is persisted. */
 export abstract class NodeHeartbeats {
-  /** Monotonic milliseconds of this process's clock; undefined for a node that was never heard here. */
+  /**
+   * In milliseconds of this process's monotonic clock. Undefined if this process has had no heartbeat from the node.
+   */
   abstract lastSeen(node: string): number | undefined;
-  /** Monotonic: since when this process is itself in touch with nodes. Silence before it proves nothing. */
+  /** The monotonic time since which this process can receive heartbeats. Earlier gaps say nothing about a node. */
   abstract readonly inTouchSinceMs: number;
 
-  /** Asks nodes whose heartbeats are missing whether they are there: answers those that say nothing either. None, where our own voice doesn't come back to us. */
+  /**
+   * Pings nodes whose heartbeats are missing and returns those that do not respond. Returns none if this process does
+   * not receive its own messages either.
+   */
   async stillSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
     return new Set(nodes);
   }

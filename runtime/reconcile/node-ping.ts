@@ -1,9 +1,9 @@
-/** Asks a node's agent itself whether it is there. What it answers is checked: agents may be hostile. */
+/** Pings a node agent. The reply is validated, because agents are untrusted. */
 import type { Bus } from '../../bus/bus.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
 import type { NodeAskProtocol, NodePong } from '../../schemas/messages/node-link.js';
 
-/** Undefined where it doesn't answer in time. Never rejects. */
+/** Returns undefined if there is no valid reply in time. Never rejects. */
 export async function ping(bus: Bus, node: string, budgetMs: number): Promise<NodePong | undefined> {
   const method: keyof NodeAskProtocol = 'ping';
   const ask = { id: '', address: `node/${node}`, method, message: {}, budgetMs, from: 'system' as const };

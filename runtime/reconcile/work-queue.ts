@@ -1,4 +1,7 @@
-/** Keys to reconcile: each at most once in the queue and never twice at a time; a key that is named while it runs is queued again after. */
+/**
+ * A deduplicating queue of keys to reconcile. A key never runs concurrently with itself: if it is added while it runs,
+ * it is queued again afterwards.
+ */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock, Timer } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
@@ -19,7 +22,7 @@ export class WorkQueue {
     private readonly run: (key: ObjectKey) => Promise<void>,
   ) {}
 
-  /** Keys waiting, running or due later. */
+  /** The number of keys that are waiting, running or delayed. */
   get depth(): number {
     return this.#ready.size + this.#running.size + this.#delayed.size;
   }
@@ -34,7 +37,7 @@ export class WorkQueue {
     this.#schedule();
   }
 
-  /** The earliest of several wishes counts. */
+  /** If the key is already delayed, the earlier deadline wins. */
   addAfter(key: ObjectKey, ms: number): void {
     if (this.#stopped) return;
     if (ms <= 0) return this.add(key);
@@ -49,7 +52,7 @@ export class WorkQueue {
     this.#delayed.set(key, { atMs, timer });
   }
 
-  /** Keys are taken, but none runs until `release`. */
+  /** Pauses the queue: keys are accepted, but none starts until `release`. */
   hold(): void {
     this.#held = true;
   }
