@@ -29,13 +29,17 @@ export function toldEdge({ listeners, pools, certificates }: EdgeTable, state: E
     refused,
     problem,
     changedAt: changedMs === undefined ? undefined : formatTime(changedMs),
-    listeners,
+    listeners: withoutPasswords(listeners),
     pools,
     certificates: Object.fromEntries(
       Object.entries(certificates).map(([id, { chain }]) => [id, toldCertificate(chain)]),
     ),
   };
 }
+
+/** A `{PLAIN}` entry of a password file is the password itself. */
+const withoutPasswords = (listeners: EdgeTable['listeners']): EdgeTable['listeners'] =>
+  JSON.parse(JSON.stringify(listeners, (key, value: unknown) => (key === 'hash' ? '' : value)));
 
 /** Host → when its certificate ends, in seconds since 1970. */
 export function certificateEnds({ listeners, certificates }: EdgeTable): ReadonlyMap<string, number> {

@@ -33,8 +33,9 @@ export function tlsOf(draft: IngressDraft, ingresses: readonly OwnIngress[]): In
     names.set(name, serverName(name, { mode: 'http', certificates: [id] }));
     certificates[id] = { chain, key };
   };
+  const guardedHosts = new Set(ingresses.filter(({ settings }) => isGuarded(settings)).flatMap(hostNamesOf));
   const owned = ingresses.map((ingress) => {
-    if (ingress.settings.route.passesTls && !isGuarded(ingress.settings)) passThrough(draft, names, ingress);
+    if (ingress.settings.route.passesTls) passThrough(draft, names, ingress, guardedHosts);
     return { ingress, entries: assignListed(draft, ingress, assign) };
   });
   const securedHosts = new Set<string>();
@@ -82,11 +83,21 @@ function warnOfNames(
   draft.warn(ingress, 'CertificateForOthers', `the certificate in Secret ${secret} is for ${shown}, not for ${host}`);
 }
 
-/** Connections for its hosts are forwarded without terminating TLS. */
-function passThrough(draft: IngressDraft, names: Map<string, EdgeServerName>, ingress: OwnIngress): void {
+/** Connections for its hosts are forwarded without terminating TLS, unless that would bypass an access rule. */
+function passThrough(
+  draft: IngressDraft,
+  names: Map<string, EdgeServerName>,
+  ingress: OwnIngress,
+  guardedHosts: ReadonlySet<string>,
+): void {
   for (const { host, http } of ingress.rules ?? []) {
     const [path] = http?.paths ?? [];
     if (!host || !path || names.has(host) || !isHostName(host)) continue;
+    if (guardedHosts.has(host)) {
+      const why = `ssl-passthrough is not applied to ${host}: it would bypass the access rules of an Ingress of this host`;
+      draft.warn(ingress, 'PassthroughRefused', why);
+      continue;
+    }
     const targets = [targetOf(draft, ingress, path.backend, { protocol: 'tcp' })];
     names.set(host, serverName(host, { mode: 'passthrough', targets }));
   }

@@ -189,6 +189,14 @@ test('ssl-passthrough leaves TLS to the ends', (t) => {
   ]);
 });
 
+test("ssl-passthrough does not bypass another Ingress's access rules", (t) => {
+  const guarded = ingress({ 'allowlist-source-range': '10.0.0.0/8' }, { path: '/admin' });
+  const world = { ingresses: { 'shop/a': ingress({ 'ssl-passthrough': 'true' }), 'shop/b': guarded }, services };
+  const { serves } = edgeTable(world).listeners[1]!;
+  t.deepEqual(serves.protocol === 'TLS' && serves.names, []);
+  t.regex(reasonsOf(world).join(), /ssl-passthrough is not applied to a\.example/);
+});
+
 test('nothing that an annotation says can break a line', (t) => {
   const evil = 'x\nbind :81';
   for (const name of ['upstream-vhost', 'app-root', 'rewrite-target', 'session-cookie-name', 'cors-allow-origin']) {
