@@ -1,9 +1,9 @@
-/** Requests and answers as the gateway's core sees them: no sockets, so that the simulation drives the core as it is. */
+/** The request and response types of the gateway's core. They need no sockets, so the simulation can drive the core. */
 import type { Duplex, Readable } from 'node:stream';
 import type { User } from './access/user.js';
 import type { RequestAudit } from './audit/request-audit.js';
 
-/** Names in lower case, as node gives them. */
+/** Names are in lower case, as Node provides them. */
 export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 export type ResponseHeaders = Record<string, string | string[]>;
 
@@ -13,71 +13,77 @@ export interface ApiRequest {
   readonly target: string;
   readonly headers: RequestHeaders;
   readonly body: Uint8Array | undefined;
-  /** The user in the client's certificate, which the transport has checked. */
+  /** The user from the client certificate, which the transport has verified. */
   readonly identity: User | undefined;
-  /** Only for requests that are passed on. They have no `body`. */
+  /** Set only for proxied requests, which have no `body`. */
   readonly live?: LiveRequest | undefined;
-  /** Only where an audit log is kept. */
+  /** Set only if audit logging is enabled. */
   readonly audit?: RequestAudit | undefined;
 }
 
-/** A request as it comes. */
+/** A request whose body is streamed instead of buffered. */
 export interface LiveRequest {
-  /** Undefined where it has none. */
+  /** Undefined if the request has no body. */
   readonly body: Readable | undefined;
-  /** Calls back once, when the client has left or has been answered. */
+  /** Calls `fn` once, when the client has disconnected or the response is complete. */
   onLeft(fn: () => void): void;
 }
 
-/** Where a streamed answer goes. */
+/** The destination of a streamed response. */
 export interface ResponseSink {
-  /** False asks for a pause until `onDrain`. After `end`, `abort` or the client's leaving it does nothing. */
+  /** Returns false if the caller should wait for `onDrain`. Does nothing after `end`, `abort` or a disconnect. */
   write(bytes: Uint8Array): boolean;
-  /** A clean end of the body. */
+  /** Finishes the body normally. */
   end(): void;
-  /** Ends the answer without its queue. */
+  /** Closes the response and discards queued data. */
   abort(): void;
-  /** Written, but not yet taken by the transport. */
+  /** Bytes that were written but not yet accepted by the transport. */
   readonly queuedBytes: number;
-  /** Calls back once, when there is room again. */
+  /** Calls `fn` once, when writing can resume. */
   onDrain(fn: () => void): void;
-  /** Calls back once, when nothing more can be written. At once if that is so already. */
+  /** Calls `fn` once, when the sink closes, or immediately if it is already closed. */
   onClose(fn: () => void): void;
 }
 
 interface AnyResponse {
   readonly status: number;
   readonly headers: ResponseHeaders;
-  /** How the request was classified: names and values by turns, the same list for all requests of a flow, so that answers keep few shapes. */
+  /**
+   * The priority and fairness headers, as alternating names and values. All requests of a flow share one array, which
+   * keeps the number of object shapes for responses low.
+   */
   readonly flowHeaders?: readonly string[];
 }
 
 export interface BodyResponse extends AnyResponse {
-  /** Long bodies come as chunks of about 64 kB. */
+  /** Large bodies are split into chunks of about 64 kB. */
   readonly body: Uint8Array | readonly Uint8Array[];
   readonly run?: undefined;
-  /** To be called when the client has taken it, or has left. */
+  /** The transport calls this when the body has been sent or the client has disconnected. */
   readonly onSent?: () => void;
 }
 
-/** An answer without an end known from the start (watch, logs). */
+/** A response of unknown length, such as a watch or a log. */
 export interface StreamResponse extends AnyResponse {
-  /** A watch calls `onBegun` when its client has been given what there was. */
+  /** A watch calls `onBegun` after it has sent its initial events. */
   run(sink: ResponseSink, onBegun?: () => void): void;
   readonly onSent?: undefined;
 }
 
 export type ApiResponse = BodyResponse | StreamResponse;
 
-/** What a server hands its requests to. */
+/** The interface between an HTTP server and the API. */
 export interface RequestHandler {
-  /** Never rejects: errors are answers. */
+  /** Never rejects: errors become responses. */
   handle(request: ApiRequest): Promise<ApiResponse>;
-  /** Takes over the socket of an Upgrade request. Throws the StatusError to answer with while nothing has been written to the socket. */
+  /**
+   * Takes over the socket of an Upgrade request. If it fails before writing to the socket, throws the StatusError to
+   * respond with.
+   */
   upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void>;
-  /** Whether the request is for another server, which then reads its body. */
+  /** Whether the request is proxied to another server, so that its body must be streamed. */
   isPassedOn?(target: string): boolean;
-  /** Answers the handler for requests from an address, where that matters. */
+  /** Returns a handler for one client address. Implemented by handlers that need the address. */
   seenFrom?(address: string): RequestHandler;
 }
 

@@ -1,4 +1,7 @@
-/** The gateway without sockets: finds the user, the resource and the verb of a request, checks the user's rights, and runs the verb. It has no state but caches, so there may be any number of them. */
+/**
+ * The gateway's core, without sockets. It authenticates, authorizes and routes a request, then runs the verb. Its only
+ * state is caches, so any number of gateways can run.
+ */
 import type { ResourceClient } from '../runtime/admission/resource-client.js';
 import { StatusError } from '../schemas/errors.js';
 import type { Duplex } from 'node:stream';
@@ -24,7 +27,7 @@ import { Versions } from './versions/versions.js';
 import { type Action, actionOf } from './verbs/verb-of.js';
 import { withWarnings } from './warnings.js';
 
-/** A request whose resource, verb and user are settled. */
+/** An authorized request with its resource and verb resolved. */
 interface Routed {
   readonly call: ResourceCall;
   readonly action: Action;
@@ -45,7 +48,7 @@ export class ApiServer implements RequestHandler {
     this.#access = new RequestAccess(authenticator, parts.authorizer, parts.anonymous);
   }
 
-  /** Never rejects: errors are answers. */
+  /** Never rejects: errors become responses. */
   async handle(request: ApiRequest): Promise<ApiResponse> {
     const startedMs = this.parts.clock.monotonic();
     let label = request.method;
@@ -78,7 +81,10 @@ export class ApiServer implements RequestHandler {
     }
   }
 
-  /** Hands an Upgrade request's socket over. Throws the StatusError to answer with while nothing has been written to the socket. */
+  /**
+   * Takes over the socket of an Upgrade request. If it fails before writing to the socket, throws the StatusError to
+   * respond with.
+   */
   async upgrade(request: ApiRequest, socket: Duplex, head: Uint8Array): Promise<void> {
     await this.parts.accessLease?.held();
     const { path, query } = splitTarget(request.target);
@@ -89,7 +95,7 @@ export class ApiServer implements RequestHandler {
     }
     const resource = parseResourcePath(path);
     if (!resource) throw new UnknownPathError();
-    const unheard: string[] = []; // A client that takes over the connection gets no answer with headers.
+    const unheard: string[] = []; // Warnings are discarded, because an upgrade response does not carry them.
     const { call, action } = await this.#route(request, resource, query, unheard);
     if (!action.upgrade) throw new MethodNotAllowedError();
     await action.upgrade(call, socket, head);
@@ -105,7 +111,7 @@ export class ApiServer implements RequestHandler {
     return response;
   }
 
-  /** Who asks another server for something that he may ask for. That server has rules of its own beside. */
+  /** Authenticates and authorizes a request for an aggregated API, whose server also applies its own rules. */
   async #remoteUserOf(request: ApiRequest, visit?: Visit): Promise<User> {
     const user = await this.#access.userOf(request);
     const { path, query } = splitTarget(request.target);
@@ -168,7 +174,7 @@ export class ApiServer implements RequestHandler {
     return this.#actionFor(user, request, path, query, warnings);
   }
 
-  /** Undefined where nothing has to be waited for. */
+  /** Applies priority and fairness, then authorization. Returns undefined if neither has to wait. */
   #letIn(asked: AccessAttributes, query: Query, { audit }: ApiRequest, visit?: Visit): void | Promise<void> {
     const wait = visit?.enter(asked, query);
     return wait ? wait.then(() => this.#access.authorize(asked, audit)) : this.#access.authorize(asked, audit);
@@ -212,7 +218,7 @@ export class ApiServer implements RequestHandler {
 
 const leave = (visit: Visit | undefined, response: ApiResponse) => visit?.leave(response) ?? response;
 
-/** Indented for people. */
+/** Indents a JSON response if the client wants pretty output. */
 function asRead(response: ApiResponse, request: ApiRequest, query: string): ApiResponse {
   if (response.run || response.status !== 200 || response.headers['content-type'] !== JSON_TYPE) return response;
   if (!wantsPretty(request, new Query(query).get('pretty'))) return response;

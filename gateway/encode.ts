@@ -1,4 +1,4 @@
-/** From canonical JSON bytes, or a value, to what was negotiated. */
+/** Encodes canonical JSON in the negotiated format. */
 import { parseJson } from '../schemas/decoding/parse-json.js';
 import type { ApiRequest, BodyResponse, ResponseHeaders } from './api-request.js';
 import { type Negotiated, negotiate } from './negotiation.js';
@@ -10,7 +10,7 @@ function joined(body: Uint8Array | readonly Uint8Array[]): Buffer {
     : Buffer.concat(body as Uint8Array[]);
 }
 
-/** JSON goes out as it is, at once; YAML and indented JSON are made from it (rare, for people). */
+/** Compact JSON is passed through synchronously. YAML and indented JSON, which are rarely needed, are converted. */
 export function encoded(
   status: number,
   json: Uint8Array | readonly Uint8Array[],
@@ -35,7 +35,7 @@ async function forPeople(
   return bytesResponse(status, Buffer.from(`${JSON.stringify(value, undefined, 2)}\n`), JSON_TYPE, headers);
 }
 
-/** The answer to an error as the request would have it; plain JSON where it would have nothing that we can say. Never rejects. */
+/** Encodes an error in the format that the client accepts, or as JSON if it accepts none of ours. Never rejects. */
 export async function encodedError(error: unknown, request: ApiRequest): Promise<BodyResponse> {
   const { status, headers, body } = errorResponse(error);
   if (headers['content-type'] !== JSON_TYPE) return { status, headers, body };

@@ -1,4 +1,4 @@
-/** The gateway as a process part: what wiring starts and stops. */
+/** Assembles the gateway and starts and stops its servers. */
 import { Authenticator, type TokenVerifier } from './access/authenticator.js';
 import { AllowAuthenticated, type Authorizer } from './access/authorizer.js';
 import { CertificateValidity } from './access/certificate-validity.js';
@@ -18,18 +18,18 @@ import { advertisedHostOf, joinHostPort } from '../schemas/network/listen-addres
 import type { GatewayParts } from './resource-call.js';
 import { WatchHubs } from './watch/watch-hubs.js';
 
-/** What a gateway is made of. The rest of GatewayParts it makes itself. */
+/** The gateway's dependencies. It creates the remaining GatewayParts itself. */
 export interface GatewayOptions extends Omit<GatewayParts, 'watches' | 'authorizer' | 'post'> {
   readonly version: VersionInfo;
-  /** No webhook can be called without it. */
+  /** Required for calling webhooks. */
   readonly post?: PostJson;
-  /** APIs of other servers. They are 404 without. */
+  /** Without it, aggregated APIs respond with 404. */
   readonly aggregation?: AggregationParts;
   readonly authorizer?: Authorizer;
   readonly tokenVerifier?: TokenVerifier;
   readonly healthChecks?: readonly HealthCheck[];
   readonly metrics?: RequestMetrics;
-  /** Stands before the API and keeps an audit log. */
+  /** Wraps the API with audit logging. */
   readonly audited?: ((core: GatewayCore) => RequestHandler) | undefined;
 }
 
@@ -37,7 +37,7 @@ const noWebhooks: PostJson = async () => {
   throw new Error('webhooks are not supported by this server');
 };
 
-/** The gateway's core without sockets: what the simulation drives. */
+/** The gateway without sockets, as the simulation runs it. */
 export class GatewayCore {
   readonly server: ApiServer;
   readonly watches: WatchHubs;
@@ -81,13 +81,13 @@ export class GatewayCore {
     this.server = new ApiServer(parts, this.authenticator, discovery, this.metrics, aggregator);
   }
 
-  /** Ends watches cleanly. From now on load balancers are told to send nothing more. */
+  /** Closes watches cleanly and makes /readyz fail, so that load balancers stop sending requests. */
   end(): void {
     this.#isEnding = true;
     this.watches.endAll();
   }
 
-  /** What discovery says of where the server is. */
+  /** The server address that discovery publishes. */
   set address(address: string) {
     this.#address = address;
   }
@@ -118,13 +118,15 @@ export class GatewayServer {
     return chosen;
   }
 
-  /** For the node's own side, as a kubelet serves it: to be started where the node is. It stops with the gateway. */
+  /**
+   * Creates a server for a node's kubelet API. The caller starts it on the node's address; it stops with the gateway.
+   */
   serverOfNode(node: string): Pick<LateHttpsServer, 'start'> {
     const { server, authenticator } = this.core;
     return this.#another(new NodeServer(node, server.parts, authenticator));
   }
 
-  /** The same API at a further address, to be started there. It stops with the gateway. */
+  /** Creates a server for the same API on another address. The caller starts it; it stops with the gateway. */
   serverForPods(): Pick<LateHttpsServer, 'start'> {
     return this.#another(this.#api);
   }
@@ -135,13 +137,13 @@ export class GatewayServer {
     return made;
   }
 
-  /** Who may name users stays as it is. */
+  /** Replaces the TLS certificates but keeps the trusted proxies. */
   renewCertificates(tls: Omit<TlsFiles, 'proxies'>): void {
     this.#tls = { ...tls, proxies: this.#tls.proxies };
     for (const server of [this.#https, ...this.#others]) server.renew(this.#tls);
   }
 
-  /** Ends watches cleanly, lets requests finish, then closes. */
+  /** Closes watches cleanly, waits for running requests, then closes the servers. */
   async stop(): Promise<void> {
     this.core.end();
     await Promise.all([this.#https, ...this.#others].map((server) => server.stop()));

@@ -1,24 +1,26 @@
-/** Refusals that only HTTP knows. */
+/** Errors that only the HTTP layer produces. */
 import { StatusError } from '../schemas/errors.js';
 
-/** A path that names nothing that is served. */
+/** The path matches no served resource. */
 export class UnknownPathError extends StatusError {
   constructor() {
     super(404, 'NotFound', 'the server could not find the requested resource', {});
   }
 }
 
-/** The same where no API is served at all: Go's own page, from which clients make words that name what they asked for. */
+/**
+ * The path is outside every served API. Sent as Go's plain-text 404 page, from which clients build their own message.
+ */
 export class NoPageError extends UnknownPathError {}
 
-/** An API whose own server doesn't answer now. The aggregator's own page, from which clients make words of their own. */
+/** An aggregated API's server is unavailable. Sent as plain text, from which clients build their own message. */
 export class UnavailableApiError extends StatusError {
   constructor(why = 'service unavailable') {
     super(503, 'ServiceUnavailable', why);
   }
 }
 
-/** For whom priority and fairness has no seat. The server's own page, as above. */
+/** Priority and fairness rejected the request. Sent as plain text, as kube-apiserver does. */
 export class TooManyWaitingError extends StatusError {
   constructor() {
     super(429, 'TooManyRequests', 'Too many requests, please try again later.', { retryAfterSeconds: 1 });

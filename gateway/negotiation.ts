@@ -1,4 +1,4 @@
-/** Content negotiation: what the client's Accept header and an endpoint agree on. */
+/** Content negotiation: chooses a response format from the Accept header and the formats that an endpoint supports. */
 import { NotAcceptableError } from './http-errors.js';
 import type { ApiRequest } from './api-request.js';
 
@@ -9,7 +9,7 @@ interface MediaRange {
   readonly quality: number;
 }
 
-/** What the objects of an answer are shown as. */
+/** The representation of the objects in a response. */
 export type Shape = 'object' | 'table' | 'partial' | 'partialList';
 export type Encoding = 'json' | 'yaml';
 
@@ -38,7 +38,7 @@ function parseRange(text: string): MediaRange {
   return { type: type.toLowerCase(), parameters, quality: Number.isNaN(quality) ? 1 : quality };
 }
 
-/** Media ranges, the preferred first. */
+/** Parses an Accept header into media ranges, most preferred first. */
 export function mediaRanges(accept: string): readonly MediaRange[] {
   const known = parsedHeaders.get(accept);
   if (known) return known;
@@ -48,7 +48,8 @@ export function mediaRanges(accept: string): readonly MediaRange[] {
     .map(parseRange)
     .filter(({ quality }) => quality > 0)
     .sort((a, b) => b.quality - a.quality);
-  if (parsedHeaders.size >= HEADERS_REMEMBERED) parsedHeaders.clear(); // Clients choose the text: never let it grow.
+  // The client controls the keys, so the cache must be bounded.
+  if (parsedHeaders.size >= HEADERS_REMEMBERED) parsedHeaders.clear();
   parsedHeaders.set(accept, ranges);
   return ranges;
 }
@@ -75,14 +76,14 @@ function shapeOf({ parameters }: MediaRange): { shape: Shape; metaVersion: strin
   return { shape, metaVersion: `meta.k8s.io/${version}` };
 }
 
-/** By the query's `pretty`, else as it is read: by a person with curl or a browser. */
+/** Follows the `pretty` query parameter. Without it, indents for curl, wget and browsers. */
 export function wantsPretty(request: ApiRequest, pretty: string): boolean {
   if (pretty !== '') return /^(1|t|T|true|TRUE|True)$/.test(pretty);
   const agent = request.headers['user-agent'];
   return typeof agent === 'string' && /^(curl|Wget|Mozilla\/5\.0)/.test(agent);
 }
 
-/** The first of the client's ranges that can be served with one of `shapes`. Throws NotAcceptableError. */
+/** Picks the client's most preferred range that can be served with one of `shapes`. Throws NotAcceptableError. */
 export function negotiate(request: ApiRequest, pretty: string, shapes: readonly Shape[]): Negotiated {
   const accept = request.headers['accept'];
   if (accept === undefined || accept === '' || accept === JSON_ONLY) {
@@ -98,7 +99,7 @@ export function negotiate(request: ApiRequest, pretty: string, shapes: readonly 
   throw new NotAcceptableError(ACCEPTED);
 }
 
-/** The same for a stream of events, which is JSON only. Throws NotAcceptableError. */
+/** Like `negotiate`, for watch streams, which are always JSON. Throws NotAcceptableError. */
 export function negotiateStream(request: ApiRequest, shapes: readonly Shape[]): Negotiated {
   const accept = request.headers['accept'];
   if (accept === undefined || accept === '' || accept === JSON_ONLY) return PLAIN;

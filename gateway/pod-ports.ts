@@ -1,4 +1,4 @@
-/** What the gateway needs from elsewhere for pods: streams to their containers, and binds. */
+/** The gateway's ports for pod operations: streams to containers, binding and placement explanations. */
 import type { Duplex } from 'node:stream';
 import type { AdmittedBinding } from '../schemas/messages/auction.js';
 import type { Explanation } from '../schemas/messages/placement.js';
@@ -8,30 +8,36 @@ import type { User } from './access/user.js';
 import type { ApiRequest, ApiResponse } from './api-request.js';
 import type { Query } from './query.js';
 
-/** `log` too: some clients read logs over WebSocket. */
+/** Includes `log`, because some clients read logs over WebSocket. */
 export type UpgradeSubresource = 'exec' | 'attach' | 'portforward' | 'log';
 
 export interface PodStreamCall {
   readonly request: ApiRequest;
   readonly query: Query;
   readonly user: User;
-  /** As it was when the request was authorized, fresh. */
+  /** The pod as it was read after the request was authorized. */
   readonly pod: CacheEntry;
 }
 
 /** Implemented by gateway/streams. Errors are thrown as StatusErrors. */
 export interface PodStreams {
   log(call: PodStreamCall): Promise<ApiResponse>;
-  /** After the checks, with the client's socket (HTTP/1.1 Upgrade, WebSocket or SPDY); what is thrown before the handshake is answered as a Status. */
+  /**
+   * Takes over the client's socket (an HTTP/1.1 Upgrade to WebSocket or SPDY) once the request is authorized. An error
+   * thrown before the handshake is sent as a Status.
+   */
   upgrade(subresource: UpgradeSubresource, call: PodStreamCall, socket: Duplex, head: Uint8Array): Promise<void>;
 }
 
 export interface PodBinder {
-  /** An award to the node's bidder. The pod gets the binding's labels and annotations with its node. Throws StatusErrors (409 where the pod is bound already). */
+  /**
+   * Sends an award to the node's bidder. The pod also gets the Binding's labels and annotations. Throws StatusError,
+   * with 409 if the pod is already bound.
+   */
   bind(pod: CacheEntry, node: string, binding: AdmittedBinding): Promise<void>;
 }
 
 export interface PlacementExplainer {
-  /** What an auction of the pod would bring now, and what the last one brought. Throws StatusErrors. */
+  /** Returns the result of the pod's last auction, and the result that one would have now. Throws StatusError. */
   explain(pod: ObjectKey): Promise<Explanation>;
 }

@@ -1,4 +1,4 @@
-/** What the gateway needs to pass requests on to nodes, pods and other API servers. */
+/** The port for proxying requests to nodes, pods and aggregated API servers. */
 import type { Duplex } from 'node:stream';
 import type { Destination } from '../runtime/services/destination.js';
 import type { TlsIdentity } from '../runtime/services/https-call.js';
@@ -6,26 +6,29 @@ import type { ApiRequest, ApiResponse, ResponseHeaders } from './api-request.js'
 
 export type ProxyTarget = Destination & {
   readonly isTls: boolean;
-  /** How both sides prove who they are. Without it nothing is checked: as with Kubernetes, pods may have certificates of their own making. */
+  /**
+   * Mutual TLS settings. Without them the target's certificate is not verified: as in Kubernetes, pods may use
+   * self-signed ones.
+   */
   readonly tls?: TlsIdentity & { readonly servername: string };
-  /** `10.1.2.3:8080`: what its redirects may call it. */
+  /** The host by which the target's redirects may refer to it, e.g. `10.1.2.3:8080`. */
   readonly host: string;
 };
 
 export interface ProxyCall {
   readonly request: ApiRequest;
   readonly target: ProxyTarget;
-  /** Path of the proxy itself: `/api/v1/…/proxy`. */
+  /** The path of the proxy subresource: `/api/v1/…/proxy`. */
   readonly prefix: string;
-  /** What is asked of the target, with the query, as it was sent. */
+  /** The path and query to request from the target, as the client sent them. */
   readonly path: string;
-  /** Who asks, for a target that believes us: `x-remote-user` and so on. What the client says in such headers is dropped. */
+  /** Identity headers such as `x-remote-user`, for a target that trusts the gateway. The client's own are dropped. */
   readonly asker?: ResponseHeaders;
 }
 
-/** Implemented by gateway/streams/proxy. What goes wrong before an answer begins is thrown as a StatusError. */
+/** Implemented by gateway/streams/proxy. Errors before the response starts are thrown as StatusError. */
 export interface RequestProxy {
   pass(call: ProxyCall): Promise<ApiResponse>;
-  /** With the client's socket; resolves at the connection's end. */
+  /** Takes over the client's socket and resolves when the connection closes. */
   upgrade(call: ProxyCall, socket: Duplex, head: Uint8Array): Promise<void>;
 }

@@ -1,20 +1,20 @@
-/** The query part of a request, and the option values that verbs read from it. */
+/** Parses a request's query string into the values that verbs read. */
 import { BadRequestError } from '../schemas/errors.js';
 import { integerError, parseInteger } from '../schemas/go/numbers.js';
 import { escapeError, unescapeText } from '../schemas/go/url-escapes.js';
 
-/** Any int64 is accepted. Larger ones are clamped to this, which no count or time reaches, so that they stay exact. */
+/** Any int64 is accepted, but clamped to this magnitude so that it stays exact. No real count or time is this large. */
 const INTEGER_MAX = 999_999_999_999_999;
 const EMPTY: ReadonlyMap<string, string> = new Map();
 
 function decoded(text: string): string {
   if (!text.includes('%') && !text.includes('+')) return text;
-  // Go skips such a parameter. Skipping a selector would widen the request, so it is refused.
+  // Go skips such a parameter. Skipping a selector would widen the request, so it is rejected instead.
   if (escapeError(text)) throw new BadRequestError(`invalid URL escape ${JSON.stringify(text)}`);
   return unescapeText(text.replaceAll('+', ' '));
 }
 
-/** First value of each parameter; `all` has them all where one is repeated (exec's `command`). */
+/** `get` returns a parameter's first value, and `all` every value of a repeated one, such as exec's `command`. */
 export class Query {
   readonly #first: ReadonlyMap<string, string>;
   readonly #text: string;
@@ -39,7 +39,7 @@ export class Query {
     }
   }
 
-  /** '' where absent: Kubernetes makes no difference. */
+  /** Returns '' if the parameter is absent, which Kubernetes treats the same as empty. */
   get(name: string): string {
     return this.#first.get(name) ?? '';
   }
@@ -52,14 +52,14 @@ export class Query {
     return [...Query.#pairs(this.#text)].filter(([key]) => key === name).map(([, value]) => value);
   }
 
-  /** As Kubernetes reads booleans in a query: present and neither `false` nor `0` is true. Undefined where absent. */
+  /** As in Kubernetes, every value except `false` and `0` is true. Returns undefined if the parameter is absent. */
   boolean(name: string): boolean | undefined {
     const value = this.#first.get(name);
     if (value === undefined) return undefined;
     return value !== '0' && value.toLowerCase() !== 'false';
   }
 
-  /** Undefined where absent or empty. Throws BadRequestError in Go's words. */
+  /** Returns undefined if the parameter is absent or empty. Throws BadRequestError with Go's message. */
   integer(name: string): number | undefined {
     const value = this.#first.get(name);
     if (!value) return undefined;
@@ -74,13 +74,13 @@ const QUERY_LENGTH_MAX = 200;
 
 const known = new Map<string, Query>();
 
-/** The same for the same text, mostly: a client's writes have the same options. Throws BadRequestError. */
+/** Parses with a cache, because a client's writes usually repeat the same options. Throws BadRequestError. */
 export function queryOf(text: string): Query {
   let query = known.get(text);
   if (query) return query;
   query = new Query(text);
   if (text.length <= QUERY_LENGTH_MAX) {
-    if (known.size >= QUERIES_REMEMBERED) known.clear(); // Clients choose the text: never let it grow.
+    if (known.size >= QUERIES_REMEMBERED) known.clear(); // The client controls the keys, so the cache must be bounded.
     known.set(text, query);
   }
   return query;

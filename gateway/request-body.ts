@@ -1,4 +1,4 @@
-/** Request bodies by their media types. How each of them is read stands in schemas/decoding. */
+/** Decodes request bodies by media type. The decoders are in schemas/decoding. */
 import { type BodyType, builtInType } from '../schemas/decoding/body-type.js';
 import { decodeObject } from '../schemas/decoding/decode-object.js';
 import { formatOf, mediaTypesOf } from '../schemas/decoding/media-types.js';
@@ -11,7 +11,7 @@ import type { ResourceCall } from './resource-call.js';
 
 const NO_BYTES = new Uint8Array(0);
 
-/** The media type without parameters, in lower case; '' where absent. */
+/** Returns the lower-case media type without parameters, or '' if there is none. */
 export function mediaTypeOf(request: ApiRequest): string {
   const header = request.headers['content-type'];
   if (typeof header !== 'string') return '';
@@ -21,8 +21,8 @@ export function mediaTypeOf(request: ApiRequest): string {
 }
 
 /**
- * The object in a body. `type` is its kind, or the full definition name of a built-in type. Throws UnsupportedMediaTypeError, and BadRequestError for
- * what can't be read. The client is warned of unknown fields, if `mode` says so.
+ * Decodes the object in a body. `type` is its kind, or the full definition name of a built-in type. Unknown fields
+ * produce warnings if `mode` asks for them. Throws UnsupportedMediaTypeError, or BadRequestError for a malformed body.
  */
 export function decodeBody(
   { request, warnings }: Pick<ResourceCall, 'request' | 'warnings'>,
@@ -33,12 +33,13 @@ export function decodeBody(
   const format = formatOf(mediaTypeOf(request), wanted);
   if (!format) throw new UnsupportedMediaTypeError(mediaTypesOf(wanted));
   const decoded = decodeObject(request.body ?? NO_BYTES, format, wanted, mode);
-  for (const warning of decoded.warnings) warnings.push(warning); // They may be too many for arguments.
+  // A loop, because there may be too many warnings to spread as arguments.
+  for (const warning of decoded.warnings) warnings.push(warning);
   request.audit?.sent(decoded.object);
   return decoded.object;
 }
 
-/** The patch in a body, for an object of a kind. Throws UnsupportedMediaTypeError, BadRequestError and RequestEntityTooLargeError. */
+/** Decodes the patch in a body. Throws UnsupportedMediaTypeError, BadRequestError or RequestEntityTooLargeError. */
 export function decodePatch(request: ApiRequest, kind: BodyType): { patchType: PatchType; patch: unknown } {
   const patchType = patchTypeOf(mediaTypeOf(request), kind);
   if (!patchType) throw new UnsupportedMediaTypeError(patchMediaTypesOf(kind));

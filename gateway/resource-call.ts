@@ -1,4 +1,4 @@
-/** One authorized request for a resource, as its verb gets it. */
+/** An authorized resource request, as a verb receives it. */
 import type { Duplex } from 'node:stream';
 import type { ResourceClient } from '../runtime/admission/resource-client.js';
 import type { ResourceBehaviour } from '../runtime/host/resource-host.js';
@@ -27,24 +27,24 @@ import type { ResourcePath } from './resource-path.js';
 import type { TokenIssuer } from './verbs/token-request.js';
 import type { WatchHubs } from './watch/watch-hubs.js';
 
-/** What verbs work with. */
+/** The dependencies of verbs. */
 export interface GatewayParts {
   readonly catalog: KindCatalog;
   readonly caches: ResourceCaches;
   readonly client: ResourceClient;
   readonly authorizer: Authorizer;
-  /** Absent where this process is the only one that writes. */
+  /** Absent if this process is the only writer. */
   readonly accessLease?: AccessLease | undefined;
-  /** Requests without a user, where somebody has said what is to become of them. Otherwise they see health and version alone. */
+  /** The configuration of anonymous access. Without it, anonymous clients can read only health and version. */
   readonly anonymous?: AnonymousRules | undefined;
-  /** Types that are defined when somebody asks for them. */
+  /** Bundled types that are installed on first use. */
   readonly offered?: OfferedTypes | undefined;
   readonly watches: WatchHubs;
-  /** Makes requests wait while too much is asked for. Without it none does. */
+  /** Priority and fairness. Without it, requests are never queued. */
   readonly fairness?: Fairness | undefined;
-  /** What resource actors do with a write, for those that are made through another version than the stored one; 501 without. */
+  /** The resource actors' write logic, for writes through a version other than the storage version; 501 without. */
   readonly rules?: Pick<ResourceBehaviour, 'handle'> | undefined;
-  /** How webhooks are reached. */
+  /** Calls webhooks. */
   readonly post: PostJson;
   readonly clock: Clock;
   readonly random: Random;
@@ -73,17 +73,20 @@ export interface ResourceCall {
   readonly user: User;
   /** Writes as this user. */
   readonly client: ResourceClient;
-  /** The cache of the requested version, if that isn't the stored one. */
+  /** The cache of the requested version, if that is not the storage version. */
   readonly cache?: ResourceCache;
   /** The write replaces an unused bundled CRD (offered/takeover.ts). */
   readonly isTakeover?: true;
-  /** What the client is told beside the answer, also if that is an error. Whoever has something to say adds to it. */
+  /** Warnings for the client, which are sent with error responses too. Any stage may add to them. */
   readonly warnings: string[];
 }
 
-/** What needs no waiting is answered without a promise: each wait costs a get a percent. */
+/** Returns synchronously if it can, because each await adds 1% to the cost of a get. */
 export type Verb = (call: ResourceCall) => ApiResponse | Promise<ApiResponse>;
-/** Takes over the socket of a request that asks for another protocol. Throws the StatusError to answer with while nothing has been written to it. */
+/**
+ * Takes over the socket of an Upgrade request. If it fails before writing to the socket, throws the StatusError to
+ * respond with.
+ */
 export type UpgradeVerb = (call: ResourceCall, socket: Duplex, head: Uint8Array) => Promise<void>;
 
 export function cacheOf({ parts, definition, cache }: ResourceCall): ResourceCache | Promise<ResourceCache> {

@@ -1,4 +1,4 @@
-/** What the path of a request names: `/apis/apps/v1/namespaces/default/deployments/web/scale`. */
+/** Parses resource paths such as `/apis/apps/v1/namespaces/default/deployments/web/scale`. */
 export interface ResourcePath {
   readonly group: string;
   readonly version: string;
@@ -6,9 +6,9 @@ export interface ResourcePath {
   readonly namespace: string | undefined;
   readonly name: string | undefined;
   readonly subresource: string | undefined;
-  /** What follows the subresource's slash, as it was sent (proxies); undefined without one. */
+  /** For proxies, the undecoded path after the subresource and its slash. Undefined if there is no such slash. */
   readonly rest: string | undefined;
-  /** The old `/watch/` prefix. */
+  /** Whether the path has the deprecated `/watch/` prefix. */
   readonly watch: boolean;
 }
 
@@ -23,7 +23,7 @@ function segmentsOf(path: string): string[] | undefined {
   }
 }
 
-/** What follows the slash after that many segments, of which the first is empty. */
+/** Returns the path after the given number of segments, counting the empty first one. */
 function restOf(path: string, segments: number): string | undefined {
   let slash = -1;
   for (let i = 0; i < segments; i++) {
@@ -39,22 +39,23 @@ const isNamespaceSubresource = (segment: string) => segment === 'status' || segm
 const PATHS_REMEMBERED = 512;
 const PATH_LENGTH_MAX = 200;
 
-/** Collections, to which all creates and lists go. */
+/** Caches parsed collection paths, which all creates and lists use. */
 const collections = new Map<string, ResourcePath>();
 
-/** Undefined for a path that names no resource (discovery and everything that isn't API). */
+/** Returns undefined for a non-resource path, such as discovery. */
 export function parseResourcePath(path: string): ResourcePath | undefined {
   const known = collections.get(path) ?? inCollection(path);
   if (known) return known;
   const parsed = parse(path);
   if (parsed && parsed.name === undefined && path.length <= PATH_LENGTH_MAX && !path.endsWith('/')) {
-    if (collections.size >= PATHS_REMEMBERED) collections.clear(); // Clients choose the text: never let it grow.
+    // The client controls the keys, so the cache must be bounded.
+    if (collections.size >= PATHS_REMEMBERED) collections.clear();
     collections.set(path, parsed);
   }
   return parsed;
 }
 
-/** What is one segment below a known collection is an object of it. */
+/** Fast path: a path one segment below a cached collection names an object in it. */
 function inCollection(path: string): ResourcePath | undefined {
   const slash = path.lastIndexOf('/');
   const collection = collections.get(path.slice(0, slash));

@@ -1,14 +1,13 @@
-/** Building answers. */
+/** Builds responses. */
 import { InternalError, type Status, StatusError } from '../schemas/errors.js';
 import { NoPageError, TooManyWaitingError, UnavailableApiError } from './http-errors.js';
 import type { BodyResponse, ResponseHeaders } from './api-request.js';
 
 export const JSON_TYPE = 'application/json';
 
-/** Where a body may be cut: http2 counts queued output per session, so that long bodies go out piece by piece. */
+/** Large bodies are sent in chunks of this size, because http2 counts queued output against a per-session limit. */
 export const CHUNK_BYTES = 64 * 1024;
 
-/** An answer whose bytes are ready. */
 export function bytesResponse(
   status: number,
   body: Uint8Array | readonly Uint8Array[],
@@ -30,7 +29,10 @@ export function textResponse(status: number, text: string): BodyResponse {
   return bytesResponse(status, Buffer.from(text), 'text/plain; charset=utf-8', { 'x-content-type-options': 'nosniff' });
 }
 
-/** Kubernetes' answer to any error; what isn't a StatusError is an internal error, whose text is not shown. */
+/**
+ * Converts any error to the response that Kubernetes sends. Anything but a StatusError becomes an internal error, with
+ * its message hidden.
+ */
 export function errorResponse(error: unknown): BodyResponse {
   if (error instanceof NoPageError) return textResponse(404, '404 page not found\n');
   if (error instanceof UnavailableApiError) return textResponse(503, `${error.message}\n`);
@@ -45,7 +47,7 @@ export function errorResponse(error: unknown): BodyResponse {
   return jsonResponse(status.code ?? 500, status, headers);
 }
 
-/** Copies pieces into chunks of about 64 kB; a piece larger than that is a chunk of its own. */
+/** Packs small pieces into chunks of up to 64 kB. Pieces larger than a quarter of that are sliced instead of copied. */
 export class ChunkWriter {
   readonly #chunks: Uint8Array[] = [];
   #open: Buffer | undefined;
@@ -77,7 +79,7 @@ export class ChunkWriter {
     this.#open = undefined;
   }
 
-  /** The chunks; nothing may be added afterwards. */
+  /** Returns the chunks. Nothing may be added afterwards. */
   end(): readonly Uint8Array[] {
     this.#seal();
     return this.#chunks;

@@ -1,4 +1,4 @@
-/** Which objects a list, watch or deletecollection is about: namespace, name, label and field selectors. */
+/** Selects the objects of a list, watch or deletecollection by namespace, name, label selector and field selector. */
 import { BadRequestError } from '../schemas/errors.js';
 import type { KindDefinition } from '../schemas/kinds/kind.js';
 import {
@@ -18,39 +18,39 @@ const NAME = 'metadata.name';
 const NAMESPACE = 'metadata.namespace';
 const isIdentity = ({ field }: FieldRequirement) => field === NAME || field === NAMESPACE;
 
-/** The one name that a field selector allows, if it does and can be read. */
+/** Returns the name if the field selector is valid and requires exactly one. */
 export function selectedName(fieldSelector: string): string | undefined {
   if (!fieldSelector.includes(NAME)) return undefined;
   try {
     return exactFieldValue(parseFieldSelector(fieldSelector), NAME);
   } catch {
-    return undefined; // The verb says why.
+    return undefined; // The verb's handler reports invalid selectors.
   }
 }
 
 export interface SelectionQuery {
   readonly namespace: string | undefined;
-  /** From a path with a name (the old /watch/ form). */
+  /** The name in the path, for the deprecated /watch/ form. */
   readonly name?: string | undefined;
   readonly labelSelector: string;
   readonly fieldSelector: string;
 }
 
-/** Immutable. Two selections with the same `id` select the same. */
+/** Immutable. Selections with the same `id` match the same objects. */
 export class Selection {
   readonly id: string;
   readonly namespace: string | undefined;
-  /** The one name that can match, where there is one. */
+  /** Set if only one name can match. */
   readonly name: string | undefined;
-  /** The one object that can match, where there is one. */
+  /** Set if only one object can match. */
   readonly key: ObjectKey | undefined;
-  /** False where only the namespace restricts. */
+  /** Whether there is a label or field selector. */
   readonly hasSelectors: boolean;
   readonly #labels: LabelPredicate | undefined;
   readonly #identity: readonly FieldRequirement[];
   readonly #fields: readonly FieldRequirement[];
 
-  /** Throws BadRequestError for a selector that can't be read or names an unknown field. */
+  /** Throws BadRequestError if a selector is malformed or uses an unknown field. */
   constructor(definition: KindDefinition, query: SelectionQuery) {
     const requirements = query.fieldSelector ? parseFieldSelector(query.fieldSelector) : [];
     if (requirements.length > 0) {
@@ -87,7 +87,9 @@ export class Selection {
     return this.#matchesIdentity(entry.namespace, entry.name) && this.#matchesSelectables(entry.labels, entry.fields);
   }
 
-  /** What a watch sees of a change: an object that starts to match is ADDED, one that stops is DELETED. */
+  /**
+   * Maps a change to a watch event. An object that starts to match is ADDED, and one that stops matching is DELETED.
+   */
   eventOf(change: ChangeEvent): 'ADDED' | 'MODIFIED' | 'DELETED' | undefined {
     const { entry, kind } = change;
     if (!entry) return undefined;

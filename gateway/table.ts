@@ -1,4 +1,6 @@
-/** meta.k8s.io Table and PartialObjectMetadata: how `kubectl get` and metadata-only informers see objects. */
+/**
+ * Formats objects as meta.k8s.io Table, for `kubectl get`, and as PartialObjectMetadata, for metadata-only informers.
+ */
 import type { KindDefinition } from '../schemas/kinds/kind.js';
 import { managedFieldsIn } from '../schemas/meta/canonical.js';
 import type { CacheEntry } from '../runtime/views/resource-cache.js';
@@ -6,10 +8,10 @@ import { bufferOf } from '../schemas/meta/buffer-of.js';
 
 export type IncludeObject = 'None' | 'Metadata' | 'Object';
 
-/** What a Table needs to know of a kind. */
+/** The parts of a kind that a Table needs. */
 export type TableView = Pick<KindDefinition, 'columns' | 'cells'>;
 
-/** JSON of the column definitions of a kind. */
+/** Caches the JSON of each kind's column definitions. */
 const columnTexts = new WeakMap<TableView, string>();
 
 export function columnDefinitions(definition: TableView): string {
@@ -33,7 +35,7 @@ export function partialObject(metadata: unknown, metaVersion: string): string {
 const partialOf = (metadata: string, metaVersion: string): string =>
   `{"kind":"PartialObjectMetadata","apiVersion":"${metaVersion}","metadata":${metadata}}`;
 
-/** The same of an object, with its managedFields, which its parsed form lacks. */
+/** Like `partialObject`, for a cache entry. Adds managedFields, which the parsed object lacks. */
 export function partialEntry({ bytes, object }: Pick<CacheEntry, 'bytes' | 'object'>, metaVersion: string): string {
   const managedFields = managedFieldsIn(bytes);
   const metadata = JSON.stringify(object.metadata);

@@ -1,12 +1,12 @@
-/** What a client is told beside its answer, as Kubernetes writes it: `Warning: 299 - "text"`, one header each. */
+/** Adds warnings to a response in Kubernetes' format, one `Warning: 299 - "text"` header each. */
 import type { ApiResponse } from './api-request.js';
 
-/** Characters of all texts together. A client reads no more than some kB of headers. */
+/** The limit for all warnings together, in characters. Clients accept only a few kilobytes of headers. */
 const TOTAL_MAX = 4096;
-/** Each text is cut to so many characters once all together are too long. */
+/** The length to which each warning is truncated if the total is over the limit. */
 const TEXT_MAX = 256;
 
-/** Each text is said once, in the order in which it came. */
+/** Removes duplicates and preserves the order. */
 export function withWarnings<R extends ApiResponse>(response: R, warnings: readonly string[]): R {
   if (warnings.length === 0) return response;
   const warning = shortened([...new Set(warnings)]).map((text) => `299 - ${quotedString(text)}`);

@@ -1,14 +1,19 @@
 /**
- * Ends a revoked right at all gateways with the next request, although they don't know of each other. A gateway judges by its copy of roles, bindings and accounts only
- * for a lease's time after it asked the store whether that copy is the newest. A write that takes rights away is answered a lease's time after its commit.
+ * Makes a revoked permission take effect on all gateways by the next request, without coordination between them.
+ *
+ * A gateway trusts its cached roles, bindings and service accounts only for one lease period after it has checked with
+ * the store that they are current. A write that revokes permissions is acknowledged one lease period after its commit.
  */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
 
-/** Each change of a role takes this long, and a busy gateway asks the store twice in this time. */
+/** Each role change is delayed by this long, and a busy gateway queries the store twice per period. */
 const LEASE_MS = 100;
-/** While the store is away, what is in memory can still be read. So a request waits no longer than this, and is then judged by what the gateway knows. */
+/**
+ * The longest that a request waits for a renewal before it is authorized from the cached data. This keeps cached
+ * objects readable while the store is unavailable.
+ */
 const PATIENCE_MS = 1_000;
 
 const TYPES = [
@@ -22,10 +27,10 @@ interface Renewal {
 }
 
 export class AccessLease {
-  /** The copy has all that was committed before this. */
+  /** The caches contain everything committed before this time. */
   #sinceMs = Number.NEGATIVE_INFINITY;
   #renewal: Renewal | undefined;
-  /** After a renewal that got no answer, requests don't wait for the next one. */
+  /** After a failed renewal, requests do not wait for another one until this time. */
   #awayUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(
@@ -33,7 +38,7 @@ export class AccessLease {
     private readonly clock: Clock,
   ) {}
 
-  /** Undefined where a request may be judged at once. Never rejects. */
+  /** Returns a promise to wait for before authorizing, or undefined if no wait is needed. Never rejects. */
   held(): Promise<void> | undefined {
     const nowMs = this.clock.monotonic();
     const ageMs = nowMs - this.#sinceMs;
@@ -43,7 +48,7 @@ export class AccessLease {
     return ageMs < LEASE_MS || isAway ? undefined : renewal.over;
   }
 
-  /** Resolves when all leases have ended that began before the call. */
+  /** Resolves when all leases that began before the call have expired. */
   outlasted(): Promise<void> {
     return sleep(this.clock, LEASE_MS);
   }

@@ -1,4 +1,4 @@
-/** What one needs the right to for a request: by its path and method alone, before anybody knows whether there is such a thing. Pure. */
+/** Derives a request's authorization attributes from its method and URL alone, whether or not the resource exists. */
 import { Query } from '../query.js';
 import { parseResourcePath, type ResourcePath } from '../resource-path.js';
 import { selectedName } from '../selection.js';
@@ -6,10 +6,10 @@ import { verbName } from '../verbs/verb-of.js';
 import type { AccessAttributes } from './authorizer.js';
 import type { User } from './user.js';
 
-/** The verbs of requests that no resource takes, by their methods. */
+/** Fallback verbs, by method, for requests that no resource supports. */
 const OTHER_VERBS: Readonly<Record<string, string>> = { POST: 'create', PUT: 'update', PATCH: 'patch' };
 
-/** '' for a method that means nothing to resources. */
+/** Returns '' for a method that has no resource verb. */
 function verbOf(method: string, path: ResourcePath, query: Query): string {
   if (method === 'OPTIONS') return '';
   return verbName(method === 'HEAD' ? 'GET' : method, path, query) ?? OTHER_VERBS[method] ?? '';
@@ -18,12 +18,12 @@ function verbOf(method: string, path: ResourcePath, query: Query): string {
 export function resourceAccess(user: User, method: string, path: ResourcePath, query: Query): AccessAttributes {
   const { group, version, resource, subresource } = path;
   const verb = verbOf(method, path, query);
-  // A user that may only read a single object may also list and watch that object alone.
+  // A selector for one name makes a list or watch a request for that name, so that `resourceNames` can allow it.
   const isListed = verb === 'list' || verb === 'watch';
   const [fieldSelector, labelSelector] =
     isListed || verb === 'deletecollection' ? [query.get('fieldSelector'), query.get('labelSelector')] : [];
   const name = path.name ?? (isListed && fieldSelector ? selectedName(fieldSelector) : undefined);
-  // A namespace lies in itself, so a role within it may allow to read it.
+  // A namespace counts as being inside itself, so a Role in it can grant access to it.
   const namespace = path.namespace ?? (resource === 'namespaces' && group === '' ? path.name : undefined);
   return { user, verb, group, version, resource, subresource, namespace, name, fieldSelector, labelSelector };
 }
@@ -40,7 +40,7 @@ export const pathAccess = (user: User, method: string, path: string): AccessAttr
   path,
 });
 
-/** The one or the other. */
+/** Returns the attributes of a resource or non-resource request, depending on the path. */
 export function targetAccess(user: User, method: string, path: string, queryText: string): AccessAttributes {
   const asked = parseResourcePath(path);
   return asked ? resourceAccess(user, method, asked, new Query(queryText)) : pathAccess(user, method, path);

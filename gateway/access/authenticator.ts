@@ -1,15 +1,15 @@
-/** Finds out who sends a request: by its client certificate, which the transport has checked, or by its bearer token. */
+/** Authenticates a request by its client certificate, which the transport has verified, or by its bearer token. */
 import { UnauthorizedError } from '../../schemas/errors.js';
 import type { ApiRequest } from '../api-request.js';
 import type { CertificateValidity } from './certificate-validity.js';
 import { authenticated, type User } from './user.js';
 
 export interface TokenVerifier {
-  /** Undefined for a token that isn't good (any more). */
+  /** Returns undefined for a token that is not, or no longer, valid. */
   verify(token: string): Promise<User | undefined> | User | undefined;
 }
 
-/** Certificates count before tokens, as in Kubernetes. */
+/** Certificates take precedence over tokens, as in Kubernetes. */
 export class Authenticator {
   readonly #known = new WeakMap<User, User>();
 
@@ -18,13 +18,13 @@ export class Authenticator {
     private readonly validity?: Pick<CertificateValidity, 'isGood'>,
   ) {}
 
-  /** The user of a connection that was seen before, without a wait. */
+  /** Synchronous fast path: returns the user of a connection whose certificate was already authenticated. */
   known(request: ApiRequest): User | undefined {
     const { identity } = request;
     return identity && this.#isGood(identity) ? this.#known.get(identity) : undefined;
   }
 
-  /** Undefined for a request that says nothing about who sends it. Throws UnauthorizedError for a bad token. */
+  /** Returns undefined for a request without credentials. Throws UnauthorizedError for invalid credentials. */
   async authenticate(request: ApiRequest): Promise<User | undefined> {
     const { identity } = request;
     if (identity && this.#isGood(identity)) {

@@ -1,4 +1,4 @@
-/** Several authorizers, asked in turn until one allows or refuses for good. Administrators are never asked about. */
+/** Consults authorizers in order until one allows or explicitly denies. `system:masters` is always allowed. */
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from './authorizer.js';
 import type { User } from './user.js';
 
@@ -22,7 +22,7 @@ export class AuthorizerChain implements Authorizer {
     };
   }
 
-  /** Waits only for those that need it. */
+  /** Stays synchronous until an authorizer returns a promise. */
   #askFrom(
     first: number,
     attributes: AccessAttributes,
@@ -45,7 +45,7 @@ export class AuthorizerChain implements Authorizer {
   }
 }
 
-/** With all that was said. */
+/** Combines the reasons and errors of all authorizers into one denial. */
 function refusal(answers: readonly AccessDecision[]): AccessDecision {
   const reason = answers.flatMap((answer) => answer.reason || []).join('\n');
   const errors = answers.flatMap(({ error }) => error ?? []);

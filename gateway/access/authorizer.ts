@@ -1,9 +1,12 @@
-/** May this user do this? `rbac/` answers by roles and bindings. */
+/** The authorizer interface and its attributes. `rbac/` implements it with roles and bindings. */
 import { ANONYMOUS, type User } from './user.js';
 
 export interface AccessAttributes {
   readonly user: User;
-  /** get, list, watch, create, update, patch, delete, deletecollection, impersonate; the lower-case method for paths that are no resource. */
+  /**
+   * get, list, watch, create, update, patch, delete, deletecollection or impersonate. For non-resource paths, the
+   * lower-case HTTP method.
+   */
   readonly verb: string;
   readonly group: string;
   readonly version: string;
@@ -11,25 +14,25 @@ export interface AccessAttributes {
   readonly subresource: string | undefined;
   readonly namespace: string | undefined;
   readonly name: string | undefined;
-  /** For what is not a resource. */
+  /** Set only for non-resource requests. */
   readonly path?: string;
-  /** What the request restricts itself to, as far as anybody says so. */
+  /** The request's selectors, if it has any. */
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
-  /** Somebody wants to know; nobody does it. */
+  /** True if the access is only being reviewed, not performed. */
   readonly isQuestion?: boolean;
 }
 
 export interface AccessDecision {
   readonly allowed: boolean;
   readonly reason: string;
-  /** What went wrong on the way to the answer. */
+  /** An error that occurred during evaluation. */
   readonly error?: string | undefined;
-  /** A refusal that nobody else is asked about. */
+  /** An explicit denial: later authorizers are not consulted. */
   readonly isFinal?: boolean;
 }
 
-/** What somebody may do in a namespace, as a SelfSubjectRulesReview shows it. */
+/** A user's permissions in a namespace, as reported by a SelfSubjectRulesReview. */
 export interface AccessRules {
   readonly resourceRules: readonly {
     readonly verbs: readonly string[];
@@ -41,14 +44,14 @@ export interface AccessRules {
     readonly verbs: readonly string[];
     readonly nonResourceURLs: readonly string[];
   }[];
-  /** There may be more than could be found out. */
+  /** True if the user may have permissions that could not be listed. */
   readonly incomplete: boolean;
   readonly evaluationError?: string;
 }
 
-/** Decides whether a user may do something. Every request passes here, and reviews get the same answers. */
+/** Decides whether a user may perform an action. Used both for requests and for access reviews. */
 export interface Authorizer {
-  /** Answers at once where it can: most requests should not wait a turn. */
+  /** Returns synchronously if possible, so that most requests need no extra asynchronous step. */
   authorize(attributes: AccessAttributes): AccessDecision | Promise<AccessDecision>;
   rulesFor(user: User, namespace: string): AccessRules | Promise<AccessRules>;
 }
@@ -68,7 +71,10 @@ const isAnonymous = ({ name }: User) => name === ANONYMOUS.name;
 export const isProbe = (method: string, path = ''): boolean =>
   /^(get|head)$/i.test(method) && /^\/(healthz|livez|readyz|version)(\/|$)/.test(path);
 
-/** Every authenticated user may do everything, except that only administrators may act in the name of others. Anybody may probe. */
+/**
+ * Allows authenticated users everything except impersonation, which is limited to `system:masters`. Anonymous users may
+ * only read the health and version endpoints.
+ */
 export class AllowAuthenticated implements Authorizer {
   authorize({ user, verb, path }: AccessAttributes): AccessDecision {
     const isForOther = verb.startsWith('impersonate') && !user.groups.includes('system:masters');

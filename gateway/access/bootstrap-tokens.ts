@@ -1,4 +1,4 @@
-/** Whoever shows a bootstrap token may do what `system:bootstrappers` may, while its Secret is there. */
+/** Authenticates bootstrap tokens as members of `system:bootstrappers`, as long as the token's Secret exists. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -6,14 +6,14 @@ import { bootstrapTokenOf, splitBootstrapToken } from '../../schemas/kinds/acces
 import type { TokenVerifier } from './authenticator.js';
 import { authenticated, type User } from './user.js';
 
-/** Digests have one length, so how long a comparison takes tells nothing. */
+/** Digests have a fixed length, so the time that a comparison takes reveals nothing. */
 const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 export class BootstrapTokens implements TokenVerifier {
   constructor(
     private readonly caches: Pick<ResourceCaches, 'of'>,
     private readonly clock: Pick<Clock, 'now'>,
-    /** Asked for all other tokens. */
+    /** Verifies all other tokens. */
     private readonly others?: TokenVerifier,
   ) {}
 

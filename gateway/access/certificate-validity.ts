@@ -1,13 +1,13 @@
-/** Whether a client's certificate still counts, asked with each request: a connection may outlive it. */
+/** Checks on every request that a client certificate has not expired or been revoked. A connection may outlive it. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CacheEntry, ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { BACKDATED_MS, PEOPLE, peopleIn } from '../../schemas/kinds/access/people.js';
 import type { User } from './user.js';
 
 export class CertificateValidity {
-  /** A change of the ConfigMap makes another entry. */
+  /** The ConfigMap's last parsed cache entry. Every update creates a new entry. */
   #seen: CacheEntry | undefined;
-  /** By name: certificates that were signed before are refused. */
+  /** By user name, the time before which issued certificates are revoked. */
   #refusedBeforeMs: ReadonlyMap<string, number> = new Map();
 
   constructor(
@@ -21,7 +21,7 @@ export class CertificateValidity {
     this.#look();
     const refusedBeforeMs = this.#refusedBeforeMs.get(name);
     if (refusedBeforeMs === undefined || certificate.fromMs + BACKDATED_MS >= refusedBeforeMs) return true;
-    return groups.includes('system:masters'); // Nobody shall lock the cluster's own administrator out by a ConfigMap.
+    return groups.includes('system:masters'); // A ConfigMap must not be able to lock out the cluster's administrator.
   }
 
   #look(): void {

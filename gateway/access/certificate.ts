@@ -1,4 +1,4 @@
-/** Makes X.509 certificates: EC P-256, signed with SHA-256. Keys and signatures are node:crypto's; only the envelope is written here. */
+/** Creates X.509 certificates (EC P-256, SHA-256). node:crypto generates keys and signs; this file encodes the DER. */
 import {
   createHash,
   createPrivateKey,
@@ -32,13 +32,15 @@ export interface CertificateRequest {
   readonly organizations?: readonly string[];
   readonly dnsNames?: readonly string[];
   readonly addresses?: readonly string[];
-  /** A `peer` is a server and a client. */
+  /** A `peer` certificate is valid for both server and client authentication. */
   readonly use: 'ca' | 'server' | 'client' | 'peer';
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
   /** 16 random bytes. */
   readonly serial: Uint8Array;
-  /** An authority that goes on with its key: who trusts its former certificate believes what it signs now, and the other way round. */
+  /**
+   * An existing key to reuse. If a renewed CA keeps its key, its old and new certificates verify the same signatures.
+   */
   readonly keyPem?: string | undefined;
 }
 
@@ -54,7 +56,7 @@ export function nameOf({
   return sequence(...organizations.map((text) => part('2.5.4.10', text)), part('2.5.4.3', commonName));
 }
 
-/** Four or sixteen bytes. */
+/** Encodes an IP address as 4 or 16 bytes. */
 function addressBytes(address: string): Buffer {
   if (!address.includes(':')) return Buffer.from(address.split('.').map(Number));
   const [head = '', tail] = address.split('%', 1)[0]!.split('::');
@@ -64,7 +66,7 @@ function addressBytes(address: string): Buffer {
   return Buffer.from([...front, ...Array.from({ length: 16 - front.length - back.length }, () => 0), ...back]);
 }
 
-/** A group of an IPv6 address; the last may be an IPv4 address. */
+/** Encodes one group of an IPv6 address. The last group may be an IPv4 address. */
 function groupBytes(group: string): number[] {
   if (group.includes('.')) return group.split('.').map(Number);
   const value = Number.parseInt(group, 16);
@@ -81,7 +83,7 @@ function keyIdOf(publicKey: KeyObject): Buffer {
     .digest();
 }
 
-/** What a certificate says, but for who issued it. Its parts are finished elements of DER. */
+/** The content of a certificate, except for its issuer. The buffers are encoded DER elements. */
 export interface CertificateFacts {
   readonly subject: Buffer;
   readonly publicKey: KeyObject;
@@ -93,7 +95,7 @@ export interface CertificateFacts {
   readonly keyUses?: Buffer | undefined;
   /** Object identifiers of extended key usage. */
   readonly purposes: readonly Buffer[];
-  /** Alternative names of the subject. */
+  /** Subject alternative names. */
   readonly names: readonly Buffer[];
 }
 
@@ -139,11 +141,11 @@ function issuerOf({ certificatePem, keyPem }: CertificateAndKey): Issuer {
   return { subject, publicKey: certificate.publicKey, privateKey: createPrivateKey(keyPem) };
 }
 
-/** PEM of a certificate for a key that somebody else has. */
+/** Issues a PEM certificate for a public key whose private key is held elsewhere. */
 export const signedCertificate = (facts: CertificateFacts, issuer: CertificateAndKey): string =>
   signedBy(issuerOf(issuer), facts);
 
-/** A certificate with a new key, or with the one of `request.keyPem`; self-signed without an issuer. */
+/** Creates a certificate for `request.keyPem` or for a new key. It is self-signed if there is no issuer. */
 export function makeCertificate(request: CertificateRequest, issuer?: CertificateAndKey): CertificateAndKey {
   const privateKey = request.keyPem
     ? createPrivateKey(request.keyPem)
@@ -168,12 +170,12 @@ export function makeCertificate(request: CertificateRequest, issuer?: Certificat
   };
   return {
     certificatePem: signedBy(issuer ? issuerOf(issuer) : { subject, publicKey, privateKey }, facts),
-    // In the form of EC keys alone: some clients take the general one for RSA.
+    // SEC 1 instead of PKCS #8, which some clients assume to be an RSA key.
     keyPem: privateKey.export({ type: 'sec1', format: 'pem' }) as string,
   };
 }
 
-/** Serial numbers are positive and not zero. */
+/** A serial number must be positive and non-zero. */
 function positive(serial: Uint8Array): Uint8Array {
   const bytes = Uint8Array.from(serial);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

@@ -1,4 +1,6 @@
-/** Signs with the cluster's CA what others ask for: their key, their name, and the uses that were approved. */
+/**
+ * Signs certificate signing requests with the cluster CA, using the requested key and names and the approved usages.
+ */
 import { createPublicKey, X509Certificate } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -9,11 +11,14 @@ import { bitString, oid, sequence, setOf, tagged, utf8String } from './der.js';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
-/** Kubernetes' numbers. What begins before now, because a client's clock may be behind, ends as much earlier unless its life is short. */
+/**
+ * The values that Kubernetes uses. Certificates are backdated to tolerate clock skew. Their expiry moves back by the
+ * same amount, unless their lifetime is shorter than this.
+ */
 const SHORT_MS = 8 * HOUR_MS;
 const LIFE_MS = { min: 10 * MINUTE_MS, max: CERTIFICATE_LIFE_MAX_MS };
 
-/** Bits of the extension for what a key may do, from the highest one. */
+/** Bit positions in the key usage extension, counted from the most significant bit. */
 const KEY_USES: Readonly<Record<string, number>> = {
   signing: 0,
   'digital signature': 0,
@@ -64,7 +69,7 @@ export class ClusterSigner {
     this.#endMs = Date.parse(new X509Certificate(ca.certificatePem).validTo);
   }
 
-  /** PEM. The life that is asked for is kept between ten minutes and a year, and never outlasts the CA's. */
+  /** Returns a PEM certificate. Its lifetime is clamped to between ten minutes and a year, and to the CA's expiry. */
   sign(request: RequestedCertificate, usages: readonly string[], expirationSeconds?: number): string {
     const nowMs = this.clock.now();
     if (nowMs >= this.#endMs) throw new Error("the cluster's CA has ended: a restart of the control plane renews it");

@@ -1,4 +1,4 @@
-/** As much of DER as certificates need: encoders that give finished elements. */
+/** The DER encoders that certificates need. Each returns a complete element. */
 const UNIVERSAL = {
   boolean: 0x01,
   integer: 0x02,
@@ -29,11 +29,11 @@ export const setOf = (...items: readonly Uint8Array[]) => element(SET, ...items)
 export const octetString = (bytes: Uint8Array) => element(UNIVERSAL.octetString, bytes);
 export const utf8String = (text: string) => element(UNIVERSAL.utf8, Buffer.from(text));
 export const boolean = (value: boolean) => element(UNIVERSAL.boolean, Buffer.from([value ? 0xff : 0]));
-/** Context-specific: `[number]`, constructed where it wraps other elements. */
+/** Encodes an element with the context-specific tag `[number]`. It is constructed if it wraps other elements. */
 export const tagged = (number: number, isConstructed: boolean, ...content: readonly Uint8Array[]) =>
   element(0x80 | (isConstructed ? 0x20 : 0) | number, ...content);
 
-/** Non-negative, big-endian. */
+/** Encodes a non-negative big-endian integer. */
 export function integer(bytes: Uint8Array): Buffer {
   const start = bytes.findIndex((byte) => byte !== 0);
   const digits = start < 0 ? Buffer.from([0]) : Buffer.from(bytes.subarray(start));
@@ -45,7 +45,7 @@ export function bitString(bytes: Uint8Array, unusedBits = 0): Buffer {
   return element(UNIVERSAL.bitString, Buffer.from([unusedBits]), bytes);
 }
 
-/** From dotted text. */
+/** Encodes an object identifier given in dotted notation. */
 export function oid(text: string): Buffer {
   const [first = 0, second = 0, ...rest] = text.split('.').map(Number);
   const bytes = [first * 40 + second];
@@ -57,7 +57,7 @@ export function oid(text: string): Buffer {
   return element(UNIVERSAL.oid, Buffer.from(bytes));
 }
 
-/** UTCTime until 2049, GeneralizedTime after, as RFC 5280 asks. */
+/** UTCTime through 2049 and GeneralizedTime after that, as RFC 5280 requires. */
 export function time(epochMs: number): Buffer {
   const digits = `${new Date(epochMs).toISOString().slice(0, 19).replace(/\D/g, '')}Z`;
   const isLate = Number(digits.slice(0, 4)) >= 2050;

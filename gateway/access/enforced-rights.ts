@@ -1,4 +1,7 @@
-/** Rights by rules in a cluster that enforces them. One that an older version founded goes on as it did, where whoever is authenticated may do everything, until its administrator switches them on. */
+/**
+ * Applies authorization only if the cluster enforces it. A cluster created by an older version keeps allowing
+ * everything to authenticated users until an administrator turns enforcement on.
+ */
 import type { RefusalBook } from '../../runtime/admission/refusal-book.js';
 import type { View, Views, ViewSpec } from '../../runtime/views/view.js';
 import { ENFORCED, isEnforced } from '../../schemas/kinds/core/enforcement.js';
@@ -17,7 +20,7 @@ const SWITCH: ViewSpec<{ readonly isOn: boolean }> = {
   project: (namespace, key) => (key === ENFORCED.namespace ? { isOn: isEnforced(namespace) } : undefined),
 };
 
-/** Clients choose it. */
+/** Bounds the reported path, which the client controls. */
 const PATH_LENGTH_MAX = 100;
 
 export class EnforcedRights implements Authorizer {
@@ -28,13 +31,16 @@ export class EnforcedRights implements Authorizer {
 
   constructor(private readonly rules: Authorizer) {}
 
-  /** Comes before the first request. `refusals` hears what would be refused. Repeatable. Throws ServiceUnavailableError. */
+  /**
+   * Call before the first request. `refusals` records the requests that enforcement would deny. Idempotent. Throws
+   * ServiceUnavailableError.
+   */
   async follow(views: Views, refusals: RefusalBook): Promise<void> {
     this.#refusals = refusals;
     this.#switch ??= await views.of(SWITCH);
   }
 
-  /** Also while the cluster is being founded. */
+  /** Whether authorization is enforced. Also true while the cluster is being created. */
   get areOn(): boolean {
     return this.#switch?.get(ENFORCED.namespace)?.isOn ?? true;
   }
@@ -58,7 +64,7 @@ export class EnforcedRights implements Authorizer {
   }
 }
 
-/** `list pods in shop`. Names are left out, as roles seldom have them. */
+/** Describes a request, e.g. `list pods in shop`. Object names are omitted, because roles rarely list them. */
 function whatOf({ verb, group, resource, subresource, namespace, path }: AccessAttributes): string {
   if (path !== undefined) return `${verb} ${path.slice(0, PATH_LENGTH_MAX)}`;
   const type = `${resource}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;

@@ -1,15 +1,15 @@
-/** The API's authority as the store keeps it. While it gets another key there are two, and everybody trusts both. */
+/** The API's CA as it is persisted. During a key rotation there are two CAs, and both are trusted. */
 import { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
 import type { CertificateAndKey } from './certificate.js';
 
-/** Its own certificate and key are those that sign for servers. */
+/** The inherited certificate and key sign server certificates. */
 export interface KeptAuthority extends CertificateAndKey {
-  /** It signs for clients already, so that people need a new kubeconfig only once. */
+  /** The incoming CA. It already signs client certificates, so that users need a new kubeconfig only once. */
   readonly next?: CertificateAndKey | undefined;
-  /** It signs nothing any more, and what it has signed still counts. */
+  /** The outgoing CA. It no longer signs, but its certificates are still accepted. */
   readonly formerPem?: string | undefined;
-  /** The certificate that the cluster began with, once it has another one: addresses of pods follow from it. */
+  /** The cluster's original CA certificate, once it has been replaced. Pod addresses are derived from it. */
   readonly firstPem?: string | undefined;
 }
 
@@ -20,10 +20,10 @@ export const signerOfClients = (authority: KeptAuthority): CertificateAndKey => 
 
 export const firstPemOf = ({ firstPem, certificatePem }: KeptAuthority): string => firstPem ?? certificatePem;
 
-/** Whether one of the authorities in the PEM has signed it. */
+/** Whether one of the CAs in the PEM bundle signed the certificate. */
 export const isSignedByOneOf = (certificate: X509Certificate, pem: string): boolean =>
   certificatesIn(pem).some((one) => certificate.verify(new X509Certificate(one).publicKey));
 
-/** Whether a key that counted before doesn't any more. An authority's certificate is signed by its own key. */
+/** Whether a previously trusted CA key is missing from `afterPem`. Relies on CA certificates being self-signed. */
 export const losesAuthority = (beforePem: string, afterPem: string): boolean =>
   certificatesIn(beforePem).some((one) => !isSignedByOneOf(new X509Certificate(one), afterPem));

@@ -1,4 +1,4 @@
-/** The text of a kubeconfig. */
+/** Generates kubeconfig files. */
 import type { CertificateAndKey } from './certificate.js';
 
 export interface KubeconfigFacts {
@@ -6,19 +6,19 @@ export interface KubeconfigFacts {
   readonly server: string;
   readonly caPem: string;
   readonly user: CertificateAndKey;
-  /** Name of cluster and context. */
+  /** The name of the cluster and of the context. */
   readonly name: string;
-  /** The administrator's where it is absent. */
+  /** Defaults to `<name>-admin`. */
   readonly userName?: string;
 }
 
 const base64 = (text: string) => Buffer.from(text).toString('base64');
 
-/** A word that YAML could take for a number or a boolean is quoted. */
+/** Quotes a word that YAML could parse as something other than a string. */
 const yamlWord = (word: string) =>
   /^(?!(?:true|false|yes|no|on|off|null|y|n)$)[a-z][\w-]*$/i.test(word) ? word : JSON.stringify(word);
 
-/** YAML with everything inline, so that the file can be copied elsewhere. */
+/** Returns YAML with the credentials embedded, so that the file can be copied to another machine. */
 export function kubeconfig({ server, caPem, user, name, userName = `${name}-admin` }: KubeconfigFacts): string {
   const [context, owner] = [yamlWord(name), yamlWord(userName)];
   return `apiVersion: v1
@@ -42,7 +42,10 @@ users:
 `;
 }
 
-/** Whether this kubeconfig, which kubectl may have written anew meanwhile, has all of these facts. Each is a whole value: the text for one authority may be how that for two begins. */
+/**
+ * Whether a kubeconfig, which kubectl may have rewritten, contains all of these values. Each is matched up to the end
+ * of its line, because the data of one CA can be a prefix of the data of two.
+ */
 export function leadsTo(text: string, { server, caPem, user, name }: KubeconfigFacts): boolean {
   const secrets = [caPem, user.certificatePem, user.keyPem].map((pem) => `-data: ${base64(pem)}`);
   return [`server: ${server}`, `name: ${yamlWord(name)}`, ...secrets].every((fact) => text.includes(`${fact}\n`));

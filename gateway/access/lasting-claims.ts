@@ -1,4 +1,7 @@
-/** What a token in a Secret says: nothing of an end, and the rest in the words of Kubernetes' first tokens, since programs look into it. Pure. */
+/**
+ * The claims of a token stored in a Secret. It has no expiry and uses Kubernetes' legacy claim names, because
+ * applications parse them.
+ */
 import type { JsonObject } from '../../schemas/patch/json-value.js';
 import type { TokenSubject } from '../verbs/token-request.js';
 import type { Claims } from './service-account-claims.js';
@@ -8,7 +11,7 @@ const PREFIX = 'kubernetes.io/serviceaccount/';
 
 export const isLasting = ({ iss }: JsonObject): boolean => iss === ISSUER;
 
-/** The Secret's uid isn't in Kubernetes' own: with it, another Secret of the name doesn't bring a token back. */
+/** Kubernetes omits the Secret's UID. It is included here so that recreating the Secret does not revive the token. */
 export function lastingClaims({ namespace, serviceAccount, secret }: TokenSubject): JsonObject {
   return {
     iss: ISSUER,
@@ -21,7 +24,7 @@ export function lastingClaims({ namespace, serviceAccount, secret }: TokenSubjec
   };
 }
 
-/** The same in today's words. `claims` are ours. It is for the API alone, whose audiences are `aud`. */
+/** Converts verified legacy claims to the current format. The token is valid only for the API's audiences, `aud`. */
 export function claimsOfLasting(claims: JsonObject, iss: string, aud: readonly string[]): Claims {
   const said = (name: string) => String(claims[PREFIX + name]);
   const identity = (kind: string) => ({ name: said(`${kind}.name`), uid: said(`${kind}.uid`) });

@@ -1,4 +1,7 @@
-/** An authorizer from whose roles the default ones are still missing: a start doesn't wait for a hundred objects, so whoever would be refused meanwhile does. */
+/**
+ * Delays denials until the default roles exist, so that startup need not wait for about a hundred objects to be
+ * created.
+ */
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from './authorizer.js';
 import type { User } from './user.js';
 
@@ -15,7 +18,7 @@ export class LateRoles implements Authorizer {
     return this.#areThere;
   }
 
-  /** Ends the wait, also where roles could not be made. */
+  /** Releases the waiting requests, even if the roles could not be created. */
   made(areThere: boolean): void {
     this.#areThere = areThere;
     this.#end();

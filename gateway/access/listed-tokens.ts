@@ -1,11 +1,11 @@
-/** Tokens of a file that people keep: `token,user,uid,"group1,group2"`, one a line. */
+/** Authenticates tokens from a static token file. Each line is `token,user,uid,"group1,group2"`. */
 import { createHash } from 'node:crypto';
 import type { TokenVerifier } from './authenticator.js';
 import { authenticated, type User } from './user.js';
 
 const FIELD = /("(?:[^"]|"")*"|[^",]*)(,|$)/y;
 
-/** Throws an Error for text that is no CSV. */
+/** Throws if the line is not valid CSV. */
 function fieldsOf(line: string): readonly string[] {
   const fields: string[] = [];
   FIELD.lastIndex = 0;
@@ -17,13 +17,13 @@ function fieldsOf(line: string): readonly string[] {
   }
 }
 
-/** By the digest, so that how long a look-up takes tells nothing of other tokens. */
+/** Tokens are looked up by digest, so that lookup time reveals nothing about other tokens. */
 const keyOf = (token: string): string => createHash('sha256').update(token).digest('base64');
 
 export class ListedTokens implements TokenVerifier {
   readonly #users = new Map<string, User>();
 
-  /** Throws an Error that names the line. */
+  /** Throws an Error with the number of the first invalid line. */
   constructor(text: string) {
     for (const [i, line] of text.split(/\r?\n/).entries()) {
       if (line.trim() === '' || line.startsWith('#')) continue;

@@ -1,28 +1,34 @@
-/** Headers by which a proxy says for whom it asks: `X-Remote-User` and the like. Pure. */
+/** Parses the headers in which an authenticating proxy names the user, such as `X-Remote-User`. */
 import type { User } from './user.js';
 
-/** Names in lower case. Of several for one thing the first that says something counts; groups and extras are taken from all. */
+/**
+ * Lower-case header names. For the user and the UID, the first non-empty value wins. Groups and extra fields are
+ * collected from all of their headers.
+ */
 export interface NamingHeaders {
   readonly user: readonly string[];
   readonly uid: readonly string[];
   readonly groups: readonly string[];
-  /** What the names of extras begin with. */
+  /** The name prefixes of headers that carry extra fields. */
   readonly extraPrefixes: readonly string[];
 }
 
 type Line = readonly [name: string, value: string];
 
-/** Node reads each byte as a character; proxies write UTF-8. */
+/** Node decodes header values as Latin-1, but proxies send UTF-8. */
 const inText = (value: string): string => Buffer.from(value, 'latin1').toString();
 
-/** `raw`: names and values by turns, since Node joins lines of one name, and a group's name may have a comma. */
+/**
+ * `raw` alternates names and values. It is needed because Node joins repeated headers with commas, which a group name
+ * may contain.
+ */
 function linesOf(raw: readonly string[]): readonly Line[] {
   const lines: Line[] = [];
   for (let i = 0; i + 1 < raw.length; i += 2) lines.push([raw[i]!.toLowerCase(), inText(raw[i + 1]!)]);
   return lines;
 }
 
-/** Undefined where no header names a user. */
+/** Returns undefined if no header names a user. */
 export function namedUser(names: NamingHeaders, raw: readonly string[]): User | undefined {
   const lines = linesOf(raw);
   const valuesOf = (wanted: readonly string[]) =>
@@ -41,7 +47,7 @@ export function namedUser(names: NamingHeaders, raw: readonly string[]): User | 
   return { name, uid, groups, ...(extra.size > 0 && { extra: Object.fromEntries(extra) }) };
 }
 
-/** A header's name can't have every sign. */
+/** Decodes a key that was percent-encoded to fit into a header name. */
 export function unescaped(key: string): string {
   try {
     return decodeURIComponent(key);
@@ -50,7 +56,7 @@ export function unescaped(key: string): string {
   }
 }
 
-/** Takes them out of a request's own headers, so that no pod and no other server believes them. */
+/** Removes these headers from a request, so that they cannot be forwarded to a pod or server that trusts them. */
 export function dropNames({ user, uid, groups, extraPrefixes }: NamingHeaders, headers: Record<string, unknown>): void {
   for (const name of [...user, ...uid, ...groups]) delete headers[name];
   for (const name of Object.keys(headers))

@@ -1,10 +1,10 @@
-/** The node of a pod, as the pod's tokens name it. */
+/** The claim that identifies a pod's node in the pod's tokens. */
 import { KnownObjects } from '../../runtime/admission/known-objects.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 
 export interface NodeClaim {
   readonly name: string;
-  /** Absent where a pod is bound to a node that isn't there. */
+  /** Absent if the pod is bound to a node that does not exist. */
   readonly uid?: string;
 }
 

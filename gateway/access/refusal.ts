@@ -1,4 +1,4 @@
-/** How a refusal is worded. */
+/** Builds the Forbidden error for a denied request. */
 import { ForbiddenError } from '../../schemas/errors.js';
 import { quoted } from '../../schemas/meta/field-errors.js';
 import type { AccessAttributes, AccessDecision } from './authorizer.js';
@@ -8,7 +8,7 @@ export function refusal({ reason }: AccessDecision, attributes: AccessAttributes
   return new ForbiddenError({ group, resource, name }, whyForbidden(attributes, reason));
 }
 
-/** Its text comes from the request, and a browser may show it. */
+/** The message contains text from the request, and a browser may display it. */
 const ESCAPED: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;' };
 
 function whyForbidden({ user, verb, ...asked }: AccessAttributes, reason: string): string {

@@ -1,4 +1,4 @@
-/** Who makes a request, and whether that user may. */
+/** Authenticates and authorizes requests. */
 import { UnauthorizedError } from '../../schemas/errors.js';
 import type { AnonymousRules } from '../../schemas/access/read-authentication.js';
 import type { ApiRequest } from '../api-request.js';
@@ -18,12 +18,15 @@ export class RequestAccess {
     private readonly anonymous?: AnonymousRules,
   ) {}
 
-  /** Without waiting, for those who have asked before. An audit log must hear of each request. */
+  /** Synchronous fast path for an already authenticated connection. Not used for impersonated or audited requests. */
   known(request: ApiRequest): User | undefined {
     return isImpersonating(request) || request.audit ? undefined : this.authenticator.known(request);
   }
 
-  /** Whom the request is made for. Throws UnauthorizedError, and ForbiddenError for who may not speak for that user. */
+  /**
+   * Returns the effective user, after impersonation. Throws UnauthorizedError, or ForbiddenError if the impersonation
+   * is not allowed.
+   */
   async userOf(request: ApiRequest): Promise<User> {
     const user = (await this.authenticator.authenticate(request)) ?? this.#anonymousOf(request);
     if (!user) throw new UnauthorizedError();
@@ -44,7 +47,7 @@ export class RequestAccess {
     return isEnabled && (!paths || paths.includes(path)) ? ANONYMOUS : undefined;
   }
 
-  /** Throws ForbiddenError, at once where the authorizer decides at once. */
+  /** Throws ForbiddenError, synchronously if the authorizer decides synchronously. */
   authorize(attributes: AccessAttributes, audit?: RequestAudit): void | Promise<void> {
     const decision = this.authorizer.authorize(attributes);
     if (decision instanceof Promise) return decision.then((late) => refuseUnlessAllowed(late, attributes, audit));

@@ -1,4 +1,7 @@
-/** Notes at Secrets when their tokens were last used, so that forgotten ones can be found: https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner. */
+/**
+ * Labels token Secrets with the date of their last use, so that unused ones can be cleaned up:
+ * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner.
+ */
 import type { ResourceClient } from '../../runtime/admission/resource-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
@@ -7,7 +10,7 @@ import { dayOf, INVALID_SINCE, LAST_USED, TOKEN_SECRET } from '../../schemas/kin
 const NOTED_MAX = 4096;
 
 export class SecretTokenUse {
-  /** Uids of the Secrets that were noted on `#day`. */
+  /** The UIDs of the Secrets that were labeled on `#day`. */
   readonly #noted = new Set<string>();
   #day = '';
 
@@ -16,7 +19,7 @@ export class SecretTokenUse {
     private readonly clock: Pick<Clock, 'now'>,
   ) {}
 
-  /** False where the token was unused for so long that it counts no more. */
+  /** Records a use. Returns false if the token has been invalidated after a long time without use. */
   allows({ key, uid, labels, fields }: Pick<CacheEntry, 'key' | 'uid' | 'labels' | 'fields'>): boolean {
     if (fields?.['type'] !== TOKEN_SECRET) return true;
     const today = dayOf(this.clock.now());
@@ -35,6 +38,6 @@ export class SecretTokenUse {
       target: '',
       preconditions: { uid },
     });
-    written.catch(() => undefined); // A day more or less makes no difference, and whoever uses the token must not wait.
+    written.catch(() => undefined); // Best effort: the date may be a day off, and the request must not wait.
   }
 }

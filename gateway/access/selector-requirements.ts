@@ -1,4 +1,4 @@
-/** The selectors of a request, as a SubjectAccessReview tells them. */
+/** Converts a request's selectors to the requirements of a SubjectAccessReview. */
 import { parseFieldSelector } from '../../schemas/meta/field-selector.js';
 import { type Operator, parseLabelSelector } from '../../schemas/meta/label-selector.js';
 
@@ -8,7 +8,7 @@ interface Requirement {
   readonly values?: readonly string[];
 }
 
-/** Comparisons have no word there. */
+/** The `>` and `<` operators have no equivalent. */
 const OPERATORS: Partial<Record<Operator, string>> = {
   in: 'In',
   notin: 'NotIn',
@@ -29,7 +29,7 @@ const ofLabels = (text: string): readonly Requirement[] =>
     return operator === undefined ? [] : [{ key, operator, ...(values.length > 0 && { values }) }];
   });
 
-/** What can't be read restricts nothing, so the broader request is judged. */
+/** An invalid selector is omitted, so the broader, unrestricted request is authorized. */
 function given(
   read: (text: string) => readonly Requirement[],
   text = '',

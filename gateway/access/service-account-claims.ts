@@ -1,12 +1,15 @@
-/** What the token of a service account says, and whom it makes of its bearer, as in Kubernetes. Pure. */
+/** Builds the claims of service account tokens and maps them to users, as Kubernetes does. */
 import type { BoundObjects, Identity } from '../verbs/bound-objects.js';
 import type { TokenIssuer, TokenSubject } from '../verbs/token-request.js';
 import { accountGroups, type User } from './user.js';
 
-/** Tokens are in its name, unless the administrator has chosen another. */
+/** The default issuer. */
 export const ISSUER = 'https://kubernetes.default.svc.cluster.local';
 const SECONDS_DEFAULT = 3600;
-/** What a pod gets that asks for nothing. Old programs read their token once, so such a one goes on for a year. */
+/**
+ * The lifetime that a pod's automatically mounted token requests. Such tokens stay valid for a year, because old
+ * applications read their token only once.
+ */
 const UNASKED_SECONDS = 3607;
 const EXTENDED_SECONDS = 365 * 24 * 3600;
 
@@ -17,7 +20,7 @@ export interface Claims {
   readonly exp: number;
   readonly iat: number;
   readonly nbf: number;
-  /** Those in Secrets have none. */
+  /** Absent from tokens stored in Secrets. */
   readonly jti?: string;
   readonly 'kubernetes.io': BoundObjects & {
     readonly namespace: string;
@@ -26,7 +29,10 @@ export interface Claims {
   };
 }
 
-/** `api`: in whose name it is, and which audiences mean the API. Times are in seconds. `told`: when the token should be replaced by another one. */
+/**
+ * `api` supplies the issuer and the API's audiences. `told` is the expiry reported to the client, which may be earlier
+ * than `exp`. Times are in seconds.
+ */
 export function claimsFor(
   { namespace, serviceAccount, pod, secret, node, ...asked }: TokenSubject,
   issuedAt: number,
@@ -53,7 +59,7 @@ export function claimsFor(
   return { claims, told };
 }
 
-/** What the audit log calls it. */
+/** The token's credential ID, as it appears in the audit log. */
 export const credentialOf = ({ jti }: Pick<Claims, 'jti'>): string => (jti === undefined ? '' : `JTI=${jti}`);
 
 export function userOf(claims: Claims): User {

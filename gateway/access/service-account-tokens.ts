@@ -1,4 +1,7 @@
-/** Bearer tokens of service accounts: JWTs with Kubernetes' claims, signed by a key of the cluster, or by one that its administrator has. */
+/**
+ * Issues and verifies service account tokens: JWTs with Kubernetes' claims, signed with the cluster's key or with one
+ * that the administrator supplies.
+ */
 import { createHash, createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -13,14 +16,14 @@ import type { User } from './user.js';
 
 const RECORD = 'keys/service-accounts';
 const USERS_REMEMBERED = 4096;
-/** Clocks differ. */
+/** Tolerance for clock skew. */
 const LEEWAY_SECONDS = 60;
 
-/** What a token may be bound to, by its claim. */
+/** The resource types that a token can be bound to, by claim. */
 const TYPES = { serviceaccount: 'serviceaccounts', pod: 'pods', secret: 'secrets', node: 'nodes' } as const;
 const CLAIMS = Object.keys(TYPES) as (keyof typeof TYPES)[];
 
-/** Whether what a token is bound to still exists with its uid. */
+/** Whether the object that a token is bound to still exists with the same UID. */
 export type StillThere = (
   type: (typeof TYPES)[keyof typeof TYPES],
   namespace: string | undefined,
@@ -35,7 +38,7 @@ function newKey(): Buffer {
   return Buffer.from(privateKey.export({ type: 'pkcs8', format: 'pem' }));
 }
 
-/** As Kubernetes names its keys. */
+/** Derives the key ID as Kubernetes does. */
 const keyIdOf = (key: KeyObject): string =>
   createHash('sha256')
     .update(key.export({ type: 'spki', format: 'der' }))
@@ -51,11 +54,11 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
   readonly #algorithm: SigningAlgorithm;
   readonly #known: readonly IssuerKey[];
   readonly #header: string;
-  /** Signatures that have been checked, by token. */
+  /** Caches the tokens whose signature has been verified. */
   readonly #checked = new Map<string, { claims: Claims; user: User }>();
 
   constructor(
-    /** The cluster's own, private. */
+    /** The cluster's private key. */
     own: KeyObject,
     private readonly clock: Clock,
     private readonly random: Random,
@@ -76,7 +79,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     this.#header = encode({ alg: this.#algorithm.name, kid: this.#known[0]!.id, typ: 'JWT' });
   }
 
-  /** The cluster's key is made at the first start. */
+  /** Loads the cluster's key, creating it on the first start. */
   static async open(
     records: RecordStore,
     clock: Clock,
@@ -128,7 +131,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
     const { namespace, ...bound } = claims['kubernetes.io'];
     for (const claim of CLAIMS) {
       const object = bound[claim];
-      // Where a pod runs, or ran, is only said of it.
+      // In a pod-bound token the node claim is informational, so the node need not exist.
       if (!object || (claim === 'node' && bound.pod)) continue;
       const place = claim === 'node' ? undefined : namespace;
       if (!(await this.stillThere(TYPES[claim], place, object.name, object.uid ?? ''))) return false;
@@ -139,7 +142,7 @@ export class ServiceAccountTokens implements TokenIssuer, TokenVerifier {
   #check(token: string): { claims: Claims; user: User } | undefined {
     const parsed = webToken(token);
     if (!parsed || !this.#known.some((key) => isSignedBy(parsed, key))) return undefined;
-    // Ours, as the signature says.
+    // The signature shows that we issued these claims, so their shape can be trusted.
     const claims = isLasting(parsed.claims)
       ? claimsOfLasting(parsed.claims, this.issuer, this.audiences)
       : (parsed.claims as unknown as Claims);

@@ -1,9 +1,9 @@
-/** Asks for a certificate: PKCS#10, for keys of the curve P-256. */
+/** Creates PKCS #10 certificate signing requests for P-256 keys. */
 import { createPublicKey, type KeyObject, sign } from 'node:crypto';
 import { type CertificateRequest, ECDSA_SHA256, nameOf, pem } from './certificate.js';
 import { bitString, integer, sequence, tagged } from './der.js';
 
-/** PEM, signed by the key itself. */
+/** Returns the request as PEM, signed with `privateKey`. */
 export function makeSigningRequest(
   subject: Pick<CertificateRequest, 'commonName' | 'organizations'>,
   privateKey: KeyObject,

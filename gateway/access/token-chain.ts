@@ -1,4 +1,4 @@
-/** The cluster's own tokens, and after them those of others. Reviews of tokens ask the same. */
+/** Tries the cluster's service account tokens first, then the other verifiers. Also serves TokenReviews. */
 import type { TokenIssuer } from '../verbs/token-request.js';
 import type { TokenVerifier } from './authenticator.js';
 import type { User } from './user.js';
@@ -37,7 +37,7 @@ export class TokenChain implements TokenIssuer, TokenVerifier {
     return (await this.own.verify(token)) ?? this.others.verify(token);
   }
 
-  /** Whoever the others let in is let in to the API, whatever audience their tokens name. */
+  /** A token that another verifier accepts is valid for the API's audiences, whatever audience it names. */
   async review(token: string, wanted: readonly string[]): ReturnType<TokenIssuer['review']> {
     const found = await this.own.review(token, wanted);
     const audiences = wanted.length > 0 ? this.audiences.filter((name) => wanted.includes(name)) : this.audiences;

@@ -1,21 +1,21 @@
-/** What administrators say of the tokens of service accounts: in whose name they are, what signs them, and what else they are known by. */
+/** The administrator's settings for service account tokens: issuers, signing key and verification keys. */
 import type { KeyObject } from 'node:crypto';
 
 export interface TokenRules {
-  /** The first is written into tokens, all are accepted, beside the cluster's own name. */
+  /** The first is used for new tokens. All are accepted, as is the default issuer. */
   readonly issuers: readonly string[];
-  /** Private. The cluster's own key signs where it is absent. */
+  /** The private signing key. Defaults to the cluster's key. */
   readonly signer?: KeyObject | undefined;
-  /** Public. Tokens of these are good beside the signer's; of the cluster's own key where it is absent. */
+  /** Public keys that are accepted in addition to the signer's. Defaults to the cluster's key. */
   readonly verifiers?: readonly KeyObject[] | undefined;
-  /** How long tokens last at most that somebody asks for. */
+  /** The maximum lifetime that a TokenRequest can ask for. */
   readonly secondsMax?: number | undefined;
-  /** Where others find the keys, if not at the API. */
+  /** The published JWKS URL, if it is not the API's own. */
   readonly keysUrl?: string | undefined;
 }
 
 export interface SigningAlgorithm {
-  /** In a token's header. */
+  /** The `alg` value in a token's header. */
   readonly name: string;
   readonly hash: string;
 }
@@ -27,7 +27,7 @@ const OF_CURVES: Readonly<Record<string, SigningAlgorithm>> = {
 };
 const OF_RSA: SigningAlgorithm = { name: 'RS256', hash: 'sha256' };
 
-/** That of Kubernetes for such a key. Throws an Error for others. */
+/** Returns the algorithm that Kubernetes uses for the key. Throws for an unsupported key. */
 export function algorithmOf({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): SigningAlgorithm {
   const found = type === 'rsa' ? OF_RSA : OF_CURVES[asymmetricKeyDetails?.namedCurve ?? ''];
   if (!found)

@@ -1,6 +1,7 @@
 /**
- * Proxies before the API that have found out who somebody is, and say it in headers, as in Kubernetes
- * (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#authenticating-proxy). Only those are believed that have a certificate of an authority for proxies.
+ * Authenticating proxies, which pass the user's identity in headers
+ * (https://kubernetes.io/docs/reference/access-authn-authz/authentication/#authenticating-proxy). A proxy is trusted
+ * only if its certificate is signed by a proxy CA.
  */
 import { X509Certificate } from 'node:crypto';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
@@ -9,11 +10,11 @@ import { STRANGER, type User } from './user.js';
 
 export interface ProxyRules {
   readonly headers: NamingHeaders;
-  /** Common names of proxies; without any, everybody for whom the authorities have signed is one. */
+  /** The allowed common names. If empty, any certificate from a proxy CA is accepted. */
   readonly names: readonly string[];
 }
 
-/** Each is found again by the same headers, since much is kept by user. */
+/** Bounds the user cache. Equal headers must yield the same User object, because other caches are keyed by it. */
 const USERS_MAX = 1_000;
 
 export class TrustedProxies {
@@ -27,7 +28,7 @@ export class TrustedProxies {
     return this.#authorities;
   }
 
-  /** From now on these authorities count, also for connections that there are. Throws an Error for text without a certificate. */
+  /** Replaces the trusted CAs, also for open connections. Throws if the PEM contains no certificate. */
   trust(pem: string): void {
     const certificates = certificatesIn(pem).map((one) => new X509Certificate(one));
     if (certificates.length === 0) throw new Error('there is no certificate in it');
@@ -35,12 +36,15 @@ export class TrustedProxies {
     for (const listener of this.#listeners) listener();
   }
 
-  /** Calls `listener` whenever there are other authorities. */
+  /** Calls `listener` whenever the CAs are replaced. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
 
-  /** Whoever has shown a certificate that is valid by one of all authorities; undefined where that for users (PEM) has signed it. */
+  /**
+   * Treats a client whose certificate TLS has verified as a possible proxy. Returns undefined if a CA in `userCaPem`
+   * signed the certificate.
+   */
   clientOf(certificate: X509Certificate, commonName: string, userCaPem: string): ProxyClient | undefined {
     if (certificatesIn(userCaPem).some((one) => isSignedBy(certificate, new X509Certificate(one)))) return undefined;
     return new ProxyClient(this, certificate, commonName);
@@ -50,7 +54,7 @@ export class TrustedProxies {
     return this.rules.names.length === 0 || this.rules.names.includes(commonName);
   }
 
-  /** Whom the headers name; STRANGER where that is nobody. */
+  /** Returns the user that the headers name, or STRANGER if they name none. */
   userIn(raw: readonly string[], untilMs: number): User {
     const user = namedUser(this.rules.headers, raw);
     if (!user) return STRANGER;
@@ -58,19 +62,19 @@ export class TrustedProxies {
     const known = this.#users.get(id);
     if (known) return known;
     if (this.#users.size >= USERS_MAX) this.#users.clear();
-    // Whose own certificates are refused may still come through a proxy.
+    // Revoking a user's own certificates does not block access through a proxy.
     const found = { ...user, certificate: { fromMs: Number.POSITIVE_INFINITY, untilMs } };
     this.#users.set(id, found);
     return found;
   }
 
-  /** The API has no use for them. */
+  /** Removes the identity headers, which the API no longer needs. */
   dropNames(headers: Record<string, unknown>): void {
     dropNames(this.rules.headers, headers);
   }
 }
 
-/** The other end of a connection, with a certificate that is no user's. */
+/** The peer of a connection whose certificate is not a user certificate. */
 export class ProxyClient {
   #judgedBy: readonly X509Certificate[] | undefined;
   #isTrusted = false;
@@ -81,7 +85,7 @@ export class ProxyClient {
     private readonly commonName: string,
   ) {}
 
-  /** `raw`: names and values of a request's headers by turns. */
+  /** `raw` alternates the names and values of a request's headers. */
   userIn(raw: readonly string[]): User {
     const { authorities } = this.proxies;
     if (this.#judgedBy !== authorities) {

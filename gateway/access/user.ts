@@ -1,28 +1,34 @@
-/** The user that makes a request. There is one object per client certificate or token, so that what depends on the user can be looked up by this object. */
+/**
+ * The user who makes a request. There is one object per client certificate or token, so it can serve as the key of
+ * per-user caches.
+ */
 export interface User {
   readonly name: string;
   readonly uid?: string | undefined;
   readonly groups: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
-  /** When the client's certificate is valid, where that says who the user is. */
+  /** The validity period of the client certificate, if one authenticated the user. */
   readonly certificate?: { readonly fromMs: number; readonly untilMs: number };
-  /** When the user's token should have been replaced by another one. */
+  /** The time after which the user's token counts as stale. */
   readonly staleAfterMs?: number;
 }
 
-/** The user of requests that name none, where such requests are let in. */
+/** The user of requests without credentials, if anonymous access is enabled. */
 export const ANONYMOUS: User = { name: 'system:anonymous', groups: ['system:unauthenticated'] };
 
-/** Whoever has shown a certificate that says nothing about him. Without a good token he is refused, also where those without a certificate are let in. */
+/**
+ * A client whose certificate identifies no user. It is rejected unless it has a valid token, even if anonymous access
+ * is enabled.
+ */
 export const STRANGER: User = { name: '', groups: [], certificate: { fromMs: 0, untilMs: 0 } };
 
-/** With the group that every authenticated user is in. */
+/** Adds the group `system:authenticated`. */
 export function authenticated(user: User): User {
   if (user.groups.includes('system:authenticated')) return user;
   return { ...user, groups: [...user.groups, 'system:authenticated'] };
 }
 
-/** What every service account of a namespace is in. */
+/** The groups of every service account in a namespace. */
 export const accountGroups = (namespace: string): readonly string[] => [
   'system:serviceaccounts',
   `system:serviceaccounts:${namespace}`,

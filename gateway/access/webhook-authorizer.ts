@@ -1,4 +1,4 @@
-/** Asks another server whether somebody may do something, by a SubjectAccessReview, and keeps its answers for a while. */
+/** Authorizes requests by sending a SubjectAccessReview to a webhook, and caches the decisions. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { RareWarnings } from '../../runtime/process/rare-warnings.js';
@@ -43,7 +43,7 @@ export class WebhookAuthorizer implements Authorizer {
     return { resourceRules: [], nonResourceRules: [], incomplete: true, evaluationError };
   }
 
-  /** One that says no decides, whatever the others say. Otherwise throws what went wrong. */
+  /** Evaluates the match conditions. A false one skips the webhook even if others fail; otherwise a failure throws. */
   #isMeant(spec: ReturnType<typeof specOf>): boolean {
     const errors: Error[] = [];
     const about = { uid: '', extra: {}, ...spec };
@@ -89,7 +89,7 @@ function specOf({ user, path, verb, ...asked }: AccessAttributes) {
   };
 }
 
-/** v1beta1 has another name for groups. */
+/** v1beta1 calls the `groups` field `group`. */
 function sentSpec(spec: object, version: WebhookAuthorizerRules['reviewVersion']): object {
   if (version === 'v1') return spec;
   const { groups, ...rest } = spec as ReturnType<typeof specOf>;

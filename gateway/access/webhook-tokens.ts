@@ -1,4 +1,7 @@
-/** Asks another server whose token it is, by a TokenReview, and keeps its answers for a while: https://kubernetes.io/docs/reference/access-authn-authz/authentication/#webhook-token-authentication. */
+/**
+ * Authenticates tokens by sending a TokenReview to a webhook, and caches the results:
+ * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#webhook-token-authentication.
+ */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -16,7 +19,7 @@ export interface TokenReviewRules {
   readonly keptMs: number;
 }
 
-/** Undefined is an answer, too. */
+/** A wrapper, so that rejections (`user` is undefined) can be cached too. */
 interface Answer {
   readonly user: User | undefined;
 }
@@ -52,7 +55,7 @@ export class WebhookTokens implements TokenVerifier {
   }
 }
 
-/** Throws an Error for an answer that is none. */
+/** Throws if the response is malformed. */
 function userIn(review: unknown): User | undefined {
   const status = isJsonObject(review) ? review['status'] : undefined;
   if (!isJsonObject(status)) throw new Error('the answer has no status');

@@ -1,4 +1,7 @@
-/** Passes what is asked of other API servers on to them: https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/. */
+/**
+ * Proxies requests to extension API servers:
+ * https://kubernetes.io/docs/concepts/extend-kubernetes/api-extension/apiserver-aggregation/.
+ */
 import type { Duplex } from 'node:stream';
 import { type RemoteApi, serverNameOf } from '../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -15,7 +18,7 @@ import { splitTarget } from '../query.js';
 import { RemoteDiscovery } from './remote-discovery.js';
 import { isTakenOver, type ServedVersion, servedVersions } from './served-versions.js';
 
-/** Before the path of a version stands for its document. */
+/** The path prefix of a group version's OpenAPI document. */
 const OPENAPI = '/openapi/v3';
 
 export interface AggregationParts {
@@ -40,7 +43,7 @@ export class Aggregator {
     parts.apis.onChange(() => this.discovery.keepOnly(parts.apis.all));
   }
 
-  /** Whose answer a request needs, if it is another server's. Asked for each request. */
+  /** Returns the aggregated API that serves the target, if any. Called for every request. */
   apiOf(target: string): RemoteApi | undefined {
     const { apis } = this.parts;
     if (apis.size === 0) return undefined;
@@ -53,7 +56,7 @@ export class Aggregator {
     return !own || isTakenOver(own, api) ? api : undefined;
   }
 
-  /** All that clients may ask for, in the order of discovery. */
+  /** Returns all local and aggregated versions, in discovery order. */
   versions(): readonly ServedVersion[] {
     const { apis } = this.parts;
     return apis.size === 0 ? this.catalog.groupVersions : servedVersions(this.catalog.groupVersions, apis.all);
@@ -63,7 +66,7 @@ export class Aggregator {
     this.parts.apis.onChange(listener);
   }
 
-  /** Throws UnavailableApiError, or what goes wrong before an answer begins. */
+  /** Throws UnavailableApiError, or any other error that occurs before the response starts. */
   async pass(api: RemoteApi, request: ApiRequest, user: User): Promise<ApiResponse> {
     return this.parts.proxy.pass(await this.#callOf(api, request, user)).catch(inWordsOfApis);
   }

@@ -1,4 +1,4 @@
-/** From the plain list of a version's resources, which every API server has, to how aggregated discovery says it. Pure. */
+/** Converts an APIResourceList, which every API server provides, to the format of aggregated discovery. */
 
 interface ListedResource {
   readonly name: string;
@@ -30,7 +30,7 @@ export function discoveredResources({ groupVersion, resources = [] }: ListedVers
   };
   const found = new Map<string, DiscoveredResource & { readonly subresources: object[] }>();
   const parentOf = (name: string, listed: ListedResource) => {
-    // Metrics are subresources of what no list has.
+    // Metrics APIs list subresources without their parent resource.
     const resource = found.get(name) ?? { resource: name, responseKind: {}, scope: scopeOf(listed), subresources: [] };
     found.set(name, resource);
     return resource;

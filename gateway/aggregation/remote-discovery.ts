@@ -1,4 +1,4 @@
-/** What other API servers say of themselves. They are asked when somebody wants to know, and their answers are kept for a while. */
+/** Fetches the discovery and OpenAPI documents of extension API servers on demand, and caches them. */
 import type { RemoteApi } from '../../runtime/aggregation/remote-api.js';
 import type { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { AGGREGATOR } from '../../runtime/aggregation/remote-user.js';
@@ -7,14 +7,14 @@ import { parseJson } from '../../schemas/decoding/parse-json.js';
 import { type DocumentPart, partOf, type WholeDocument } from '../discovery/document-part.js';
 import { type DiscoveredResource, discoveredResources, type ListedVersion } from './discovered-resources.js';
 
-/** Kubernetes looks once a minute, too. */
+/** Kubernetes also refreshes once a minute. */
 const KEPT_MS = 60_000;
-/** After a failure: clients shall see soon that it is over. */
+/** Failures are cached only briefly, so that clients soon see a recovery. */
 const FAILED_MS = 5_000;
 
 export interface DiscoveredVersion {
   readonly resources: readonly DiscoveredResource[];
-  /** Stale: this is what it said before, if anything. */
+  /** If `Stale`, `resources` holds the last successful result, if there was one. */
   readonly freshness: 'Current' | 'Stale';
 }
 
@@ -42,7 +42,7 @@ export class RemoteDiscovery {
     private readonly clock: Clock,
   ) {}
 
-  /** What is known of others is forgotten. */
+  /** Drops the cached documents of all other APIs. */
   keepOnly(apis: readonly RemoteApi[]): void {
     const kept = new Set(apis.map(({ apiVersion }) => apiVersion));
     for (const [key, { api }] of this.#asked) if (!kept.has(api.apiVersion)) this.#asked.delete(key);
@@ -54,19 +54,21 @@ export class RemoteDiscovery {
     return { resources: value ? discoveredResources(value) : [], freshness: isFresh ? 'Current' : 'Stale' };
   }
 
-  /** Where its document of OpenAPI v3 is, with a hash of what it says. Undefined for a server without one. Never rejects. */
+  /**
+   * Returns the URL, with content hash, of the API's OpenAPI v3 document, or undefined if it has none. Never rejects.
+   */
   async openApiUrl(api: RemoteApi): Promise<string | undefined> {
     const { value } = await this.#known<OpenApiIndex>(api, '/openapi/v3');
     return value?.paths?.[`apis/${api.apiVersion}`]?.serverRelativeURL;
   }
 
-  /** What its document of OpenAPI v2 says of it. Undefined for a server without one. Never rejects. */
+  /** Returns the API's part of its server's OpenAPI v2 document, or undefined if there is none. Never rejects. */
   async openApiPart(api: RemoteApi): Promise<DocumentPart | undefined> {
     const read = (document: unknown) => partOf(document as WholeDocument, api.apiVersion);
     return (await this.#known(api, '/openapi/v2', read)).value;
   }
 
-  /** `read`: what is kept of an answer. */
+  /** `read` extracts the value to cache from the response. */
   #known<T>(api: RemoteApi, path: string, read = (answer: unknown) => answer as T): Promise<Answer<T>> {
     const key = `${api.apiVersion} ${path}`;
     const before = this.#asked.get(key);

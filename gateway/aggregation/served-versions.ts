@@ -1,19 +1,22 @@
-/** Which groups and versions there are, with those of other servers, in the order in which clients prefer them. Pure. */
+/** Merges local and aggregated group versions, in order of preference. */
 import type { GroupVersion } from '../../runtime/kinds/kind-catalog.js';
 import type { RemoteApi } from '../../runtime/aggregation/remote-api.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { byPreference } from '../../schemas/meta/version-order.js';
 
-/** One of another server has no `kinds`. */
+/** An aggregated version has no `kinds`. */
 export interface ServedVersion extends GroupVersion {
   readonly remote?: RemoteApi;
 }
 
-/** Kubernetes' own figures for custom types. What is built in comes first, in its own order. */
+/** Kubernetes' priorities for custom resources. Built-in groups come first, in their own order. */
 const CUSTOM = { group: 1_000, version: 100 };
 const BUILT_IN = Number.MAX_SAFE_INTEGER;
 
-/** Whether a version that this server could answer is another's. What is stored here stays ours; the rest, as metrics.k8s.io, until the other one answers. */
+/**
+ * Whether an aggregated API replaces a local version. Versions with stored built-in kinds are never replaced. Others,
+ * such as metrics.k8s.io, are replaced while the aggregated API is available.
+ */
 export function isTakenOver({ kinds }: GroupVersion, { isAvailable }: RemoteApi): boolean {
   return isAvailable && !kinds.some(({ stored, custom }) => stored && !custom);
 }
@@ -45,7 +48,7 @@ const versionOf = (remote: RemoteApi): ServedVersion => {
   return { group: remote.group, version: remote.version, kinds: [], remote };
 };
 
-/** `own` in the order of discovery. */
+/** `own` must be in discovery order. */
 export function servedVersions(own: readonly GroupVersion[], remote: readonly RemoteApi[]): readonly ServedVersion[] {
   const others = new Map(remote.map((api) => [api.apiVersion, api]));
   const kept = own.filter((entry) => {

@@ -1,4 +1,4 @@
-/** Events of the audit log (audit.k8s.io/v1), as Kubernetes writes them: one line of JSON each. Pure. */
+/** Formats audit events (audit.k8s.io/v1) as Kubernetes does, one line of JSON each. */
 import type { AuditLevel, AuditStage } from '../../schemas/audit/audit-policy.js';
 import type { StatusDetails } from '../../schemas/errors.js';
 import { formatMicroTime } from '../../schemas/meta/time.js';
@@ -13,7 +13,7 @@ export interface ResponseStatus {
   readonly code: number;
 }
 
-/** What the object in a request's body says of itself. */
+/** The identifying metadata of the object in a request's body. */
 export interface SentIdentity {
   readonly namespace?: string | undefined;
   readonly name?: string | undefined;
@@ -29,13 +29,13 @@ export interface AuditEvent {
   readonly asked: Asked;
   readonly user: User | undefined;
   readonly impersonated: User | undefined;
-  /** What allowed to impersonate, if not the older right. */
+  /** The constrained impersonation verb. Absent for legacy impersonation. */
   readonly constraint?: string | undefined;
   readonly sourceIps: readonly string[];
   readonly userAgent: string | undefined;
   readonly identity: SentIdentity;
   readonly status: ResponseStatus | undefined;
-  /** JSON in one line. */
+  /** Single-line JSON. */
   readonly requestObject: string | undefined;
   readonly responseObject: string | undefined;
   readonly receivedMs: number;
@@ -52,7 +52,7 @@ const userInfo = ({ name, uid, groups, extra }: User) => ({
   extra,
 });
 
-/** A field that says nothing is left out, as Go's `omitempty` does. */
+/** Omits empty fields, as Go's `omitempty` does. */
 function objectRef({ path, ...asked }: Asked, sent: SentIdentity): object | undefined {
   if (path !== undefined) return undefined;
   const { group, version, resource, subresource, namespace, name } = asked;
@@ -71,7 +71,7 @@ function objectRef({ path, ...asked }: Asked, sent: SentIdentity): object | unde
 const shortened = (text: string): string =>
   text.length > USER_AGENT_MAX ? `${text.slice(0, USER_AGENT_MAX)}...TRUNCATED` : text;
 
-/** With its line end. */
+/** The result ends with a newline. */
 export function auditLine(event: AuditEvent): string {
   const { user, impersonated, constraint, userAgent, sourceIps, status, annotations } = event;
   const before = JSON.stringify({
@@ -100,7 +100,7 @@ export function auditLine(event: AuditEvent): string {
   return `${before.slice(0, -1)},${request}${response}${after.slice(1)}\n`;
 }
 
-/** Stands in the log where events are missing, because nobody looks elsewhere for them. */
+/** Builds an event that reports lost events. It goes into the audit log itself, where readers will notice it. */
 export function lossEvent(lost: number, auditId: string, nowMs: number): string {
   const time = formatMicroTime(nowMs);
   const event = {

@@ -1,4 +1,4 @@
-/** Stands before the API and leads each request into the audit log. An answer goes out when its event is written. */
+/** Wraps the API and records each request in the audit log. A response is sent only after its event is written. */
 import type { Duplex } from 'node:stream';
 import { pathAccess, resourceAccess } from '../access/asked-access.js';
 import type { ApiRequest, ApiResponse, RequestHandler, StreamResponse } from '../api-request.js';
@@ -9,7 +9,7 @@ import { errorResponse } from '../respond.js';
 import { AuditedRequest, type AuditParts } from './audited-request.js';
 import type { Asked } from './rule-for.js';
 
-/** Nobody's: the user is known later. */
+/** A placeholder: the request has not been authenticated yet. */
 const NOBODY = { name: '', groups: [] };
 
 function askedBy({ method, target }: ApiRequest): Asked {

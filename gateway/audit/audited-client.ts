@@ -1,4 +1,7 @@
-/** Stands before the client of a controller, the scheduler or a node's link, whose writes pass no gateway, and leads them into the audit log. An answer comes when its event is written. */
+/**
+ * Audits the writes of controllers, the scheduler and node links, which do not pass through a gateway. A write resolves
+ * only after its event is written.
+ */
 import { bindingOf } from '../../runtime/admission/binding.js';
 import { evictionOf } from '../../runtime/admission/eviction.js';
 import { type Originator, ResourceClient } from '../../runtime/admission/resource-client.js';
@@ -11,13 +14,13 @@ import type { OwnWrite } from './own-request.js';
 
 type Arguments<M extends keyof ResourceClient> = Parameters<ResourceClient[M]>;
 
-/** `sends` is called with the body when there is something to write. */
+/** Calls `sends` with the request body if there is something to write. */
 type Writing<W> = (client: ResourceClient, sends: (body: unknown) => void) => Promise<W>;
 
 export class AuditedClient extends ResourceClient {
   readonly #plain: ResourceClient;
 
-  /** `clientOf` makes the client that writes. */
+  /** `clientOf` creates the underlying client. */
   constructor(
     private readonly parts: AuditParts & { readonly kinds: KindCatalog },
     private readonly originator: Originator,
@@ -27,7 +30,7 @@ export class AuditedClient extends ResourceClient {
     this.#plain = clientOf(originator);
   }
 
-  /** What users write is logged as the request that they have sent. */
+  /** Writes by users are not wrapped, because their HTTP requests are audited already. */
   as(originator: Originator): ResourceClient {
     return originator.class === 'user'
       ? this.clientOf(originator)
@@ -53,14 +56,14 @@ export class AuditedClient extends ResourceClient {
     return this.#sent(write, message.patch, (client) => client.patch(type, key, message, options));
   }
 
-  /** Nobody asks for the end of an object whose time is over. */
+  /** Expiry is not audited, because no client requested it. */
   delete(...[type, key, message, options]: Arguments<'delete'>): Promise<Written> {
     const act = (client: ResourceClient) => client.delete(type, key, message, options);
     const body = { kind: 'DeleteOptions', apiVersion: 'v1', ...message };
     return options?.isExpiry ? act(this.#plain) : this.#sent(writeOf('delete', type, key), body, act);
   }
 
-  /** The Binding of another scheduler has been logged by the gateway that took it. */
+  /** A Binding from an external scheduler was already audited by the gateway that received it. */
   bind(...[key, message, options]: Arguments<'bind'>): Promise<Written> {
     const act = (client: ResourceClient) => client.bind(key, message, options);
     if (message.isAdmitted) return act(this.#plain);
@@ -126,7 +129,7 @@ export class AuditedClient extends ResourceClient {
     });
   }
 
-  /** Types that no client sees are in no log. */
+  /** Internal types, which the API does not serve, are not audited. */
   #logged<W extends Written | undefined>(write: OwnWrite, act: Writing<W>): Promise<W> {
     const { parts, originator } = this;
     const definition = parts.kinds.byType(write.type);

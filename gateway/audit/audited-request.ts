@@ -1,4 +1,4 @@
-/** One request on its way into the audit log: gathers what is said of it, and writes an event at each stage that the policy wants. */
+/** Collects the audit data of one request and writes an event at each stage that the policy selects. */
 import type { Clock } from '../../runtime/process/clock.js';
 import {
   type AuditLevel,
@@ -17,9 +17,9 @@ import type { RequestAudit } from './request-audit.js';
 import { type Asked, ruleFor } from './rule-for.js';
 import { sourceIps } from './source-ips.js';
 
-/** Where events go. */
+/** An audit backend. */
 export interface AuditSink {
-  /** Resolves when the line is written, or lost: it never rejects, since a log must not take the cluster with it. */
+  /** Resolves when the line is written or lost. Never rejects: a failing audit log must not take the cluster down. */
   write(line: string): Promise<void>;
 }
 
@@ -29,7 +29,7 @@ export interface AuditParts {
   readonly clock: Clock;
 }
 
-/** What comes in one answer with a clear end has no stage in between. */
+/** Long-running subresources. Only these and watches have a ResponseStarted stage. */
 const LONG_SUBRESOURCES: readonly (string | undefined)[] = ['attach', 'exec', 'proxy', 'log', 'portforward'];
 
 const textIn = (value: unknown): string | undefined => (typeof value === 'string' ? value : undefined);
@@ -37,7 +37,7 @@ const textIn = (value: unknown): string | undefined => (typeof value === 'string
 export class AuditedRequest implements RequestAudit {
   readonly #receivedMs: number;
   readonly #annotations: Record<string, string> = {};
-  /** Undefined until it is known who sent the request, and where nothing is to be logged. */
+  /** Undefined until the user is known, and if the policy does not log the request. */
   #rule: AuditRule | undefined;
   #isJudged = false;
   #user: User | undefined;
@@ -105,7 +105,7 @@ export class AuditedRequest implements RequestAudit {
     void this.started({ code: 101 });
   }
 
-  /** The answer has begun. Only what goes on for long has an event for it. */
+  /** Records the start of the response. Only long-running requests get an event for it. */
   async started(status: ResponseStatus): Promise<void> {
     if (this.#status) return;
     this.#status = status;
@@ -113,7 +113,7 @@ export class AuditedRequest implements RequestAudit {
     if (verb === 'watch' || LONG_SUBRESOURCES.includes(subresource)) await this.#write('ResponseStarted');
   }
 
-  /** A whole answer, which waits for its event. */
+  /** Records a complete response. Resolves when its event is written. */
   async answered(response: BodyResponse): Promise<void> {
     if (!this.#isJudged && response.status === 401) return this.#refusedLogin(response);
     await this.#judgedLate();
@@ -124,19 +124,19 @@ export class AuditedRequest implements RequestAudit {
     await this.ended();
   }
 
-  /** Nothing more will be sent. */
+  /** Records the end of the response. */
   ended(): Promise<void> {
     return this.#write('ResponseComplete');
   }
 
-  /** Nobody is known by it, so it has one event alone. */
+  /** A failed authentication has no user and produces a single event. */
   #refusedLogin(response: BodyResponse): Promise<void> {
     this.#judge(undefined);
     this.#status = statusOf(response);
     return this.#write('ResponseStarted');
   }
 
-  /** Health and version are for everybody, so nobody has asked who it is. */
+  /** Determines the user of health and version requests, which skip authentication. */
   async #judgedLate(): Promise<void> {
     if (this.#isJudged) return;
     const { identity } = this.request;

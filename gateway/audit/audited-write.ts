@@ -1,4 +1,7 @@
-/** One write of the cluster's own parts on its way into the audit log. Its tries after conflicts are one request there, and one that finds nothing to change is none. */
+/**
+ * Audits one write by a control-plane component. Retries after conflicts count as one request, and a write that finds
+ * nothing to change is not logged.
+ */
 import type { Originator } from '../../runtime/admission/resource-client.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Written } from '../../schemas/messages/resource.js';
@@ -21,7 +24,7 @@ export class AuditedWrite {
     private readonly definition: KindDefinition,
   ) {}
 
-  /** Undefined where the policy wants nothing of it. */
+  /** Returns undefined if the policy does not log the write. */
   static ifWanted(
     parts: AuditParts,
     originator: Originator,
@@ -32,7 +35,7 @@ export class AuditedWrite {
     return level === 'None' ? undefined : new AuditedWrite(parts, originator, write, definition);
   }
 
-  /** Is called before each try. */
+  /** Called before each attempt. */
   sends(body: unknown): void {
     this.#request ??= this.#begun(body);
     if (this.write.verb !== 'patch') this.#request.sent(body);
@@ -40,14 +43,14 @@ export class AuditedWrite {
 
   readonly annotate: AuditedRequest['annotate'] = (...annotation) => this.#request?.annotate(...annotation);
 
-  /** Settles as `writing` does, once that is in the log. */
+  /** Settles like `writing`, after the outcome has been logged. */
   async of<W extends Written | undefined>(writing: Promise<W>): Promise<W> {
     const written = await writing.catch(async (error: unknown) => {
       await this.#request?.answered(errorResponse(error));
       throw error;
     });
     const isNew = this.write.verb === 'create' || written?.result === 'created';
-    // A try that was sent and brought no answer has met a conflict, after which nothing was left to do.
+    // If an attempt was sent but there is no result, it hit a conflict and the retry found nothing to change.
     await this.#request?.answered(
       written ? bytesResponse(isNew ? 201 : 200, written.stored.bytes) : bytesResponse(409, []),
     );
@@ -58,7 +61,8 @@ export class AuditedWrite {
     const { parts, originator, write, definition } = this;
     const sent = ownRequest(write, definition, body, originator.fieldManager);
     const request = new AuditedRequest(parts, sent, '', auditIdOf({}), askedByOwn(write, definition));
-    void request.authenticated(userOf(originator)); // Lines are written in order, so the wait for the last one is for both.
+    // Lines are written in order, so waiting for the final event covers this one too.
+    void request.authenticated(userOf(originator));
     request.decided({ allowed: true, reason: '' });
     return request;
   }

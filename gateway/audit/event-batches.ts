@@ -1,30 +1,33 @@
-/** Sends the events of the audit log to another server, many at once, so that no request waits for it. What it doesn't take in time is lost, as in Kubernetes. */
+/**
+ * Sends audit events to a webhook in batches, so that requests do not wait for it. As in Kubernetes, events are dropped
+ * if the webhook cannot keep up.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { AuditSink } from './audited-request.js';
 
 export interface BatchLimits {
-  /** Events go out together at the latest after that time, and as soon as there are `eventsMax`. */
+  /** A batch is sent after this time, or as soon as it has `eventsMax` events. */
   readonly waitMs: number;
   readonly eventsMax: number;
-  /** Events that may wait; later ones are lost. */
+  /** The maximum number of buffered events. Further events are dropped. */
   readonly bufferMax: number;
 }
 
 interface BatchParts {
   readonly clock: Clock;
-  /** Rejects where the server didn't take it. */
+  /** Rejects if the webhook did not accept the batch. */
   post(body: Buffer, timeoutMs: number): Promise<unknown>;
   lost(events: number, why: Error): void;
 }
 
-/** An event may have a whole list in it. */
+/** Size limits are needed too, because one event may contain a whole list. */
 const [WAITING_CHARS_MAX, BATCH_CHARS_MAX] = [64 * 1024 * 1024, 10 * 1024 * 1024];
 const POST_MS = 30_000;
-/** The process ends, and nobody waits long for that. */
+/** A shorter timeout for use during shutdown. */
 const LAST_POST_MS = 3_000;
-/** Before each further try, with more patience each time. */
+/** The delay before each retry. */
 const PAUSES_MS = [10_000, 15_000, 22_500, 33_750];
-/** Kubernetes leaves out of a list what all its parts have in common. */
+/** Kubernetes omits `kind` and `apiVersion` from the items of a list. */
 const SAME = '"kind":"Event","apiVersion":"audit.k8s.io/v1",';
 
 export class EventBatches implements AuditSink {
@@ -50,7 +53,7 @@ export class EventBatches implements AuditSink {
     else this.#sendLater();
   }
 
-  /** What waits is sent once, if the server takes it now. */
+  /** Sends the buffered events without retries. */
   async close(): Promise<void> {
     this.#isOver = true;
     this.#timer?.cancel();
@@ -80,7 +83,7 @@ export class EventBatches implements AuditSink {
     while (this.#waiting.length >= this.limits.eventsMax && !this.#isOver);
   }
 
-  /** The oldest ones, at least one. */
+  /** Takes the oldest events that fit into one batch, and at least one. */
   #take(): readonly string[] {
     let [count, chars] = [0, 0];
     for (const line of this.#waiting) {

@@ -1,4 +1,4 @@
-/** Objects of requests and answers as the audit log has them: JSON in one line. */
+/** Formats request and response objects as single-line JSON for the audit log. */
 import { parseJson } from '../../schemas/decoding/parse-json.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import { readSettings } from '../../schemas/yaml/read-settings.js';
@@ -24,7 +24,7 @@ export const loggedObject = (object: unknown, omitManagedFields: boolean): strin
 
 const textOf = ({ body }: BodyResponse): string => Buffer.concat([body].flat() as Uint8Array[]).toString();
 
-/** A patch, or what else came as text. Undefined for what can't be read. */
+/** Formats a patch or another text body. Returns undefined if it cannot be parsed. */
 export function loggedText(text: Uint8Array, omitManagedFields: boolean): string | undefined {
   try {
     return loggedObject(readSettings(text), omitManagedFields);
@@ -33,7 +33,7 @@ export function loggedText(text: Uint8Array, omitManagedFields: boolean): string
   }
 }
 
-/** The object of an answer; undefined where it has none. */
+/** Returns undefined if the response contains no object. */
 export function loggedAnswer(response: BodyResponse, omitManagedFields: boolean): string | undefined {
   const type = String(response.headers['content-type']);
   if (type.startsWith('application/yaml')) return loggedText(Buffer.from(textOf(response)), omitManagedFields);
@@ -46,15 +46,16 @@ export function loggedAnswer(response: BodyResponse, omitManagedFields: boolean)
 }
 
 const STATUS = /^\{\s*"kind":\s*"Status"/;
-/** A Status is short. */
+/** Larger bodies are assumed not to be a Status. */
 const STATUS_BYTES_MAX = 64 * 1024;
 
-/** With what the answer's own Status says, if it is one. */
+/** Returns the status code, plus the details if the body is a Status. */
 export function statusOf(response: BodyResponse): ResponseStatus {
   const { status: code, body } = response;
   if (!(body instanceof Uint8Array) || body.length > STATUS_BYTES_MAX) return { code };
   const start = Buffer.from(body.buffer, body.byteOffset, Math.min(body.length, 40)).toString('latin1');
   if (!STATUS.test(start)) return { code };
-  const { status, message, reason, details } = JSON.parse(textOf(response)); // One of ours.
+  // The gateway encoded this Status, so it is valid JSON.
+  const { status, message, reason, details } = JSON.parse(textOf(response));
   return { status, message: message || undefined, reason: reason || undefined, details, code };
 }

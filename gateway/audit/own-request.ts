@@ -1,4 +1,4 @@
-/** A write of one of the cluster's own parts, as the request that it is in Kubernetes. Pure. */
+/** Describes a write by a control-plane component as the equivalent Kubernetes API request. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ApiRequest } from '../api-request.js';
 import type { Asked } from './rule-for.js';
@@ -7,7 +7,7 @@ export interface OwnWrite {
   readonly verb: keyof typeof METHODS;
   readonly type: string;
   readonly namespace?: string | undefined;
-  /** The request for a new object names none. */
+  /** Absent for a create request. */
   readonly name?: string | undefined;
   readonly subresource?: string | undefined;
 }
@@ -16,12 +16,12 @@ const METHODS = { create: 'POST', update: 'PUT', patch: 'PATCH', delete: 'DELETE
 
 export function askedByOwn(write: OwnWrite, { group, version, plural: resource }: KindDefinition): Asked {
   const { verb, type, name, subresource } = write;
-  // A namespace lies in itself.
+  // A namespace counts as being inside itself.
   const namespace = type === 'namespaces' ? name : write.namespace;
   return { verb, group, version, resource, subresource: subresource || undefined, namespace, name };
 }
 
-/** `body` is kept for a patch alone, which is logged as a text. */
+/** `body` is retained only for a patch, which is logged from its text. */
 export function ownRequest(write: OwnWrite, definition: KindDefinition, body: unknown, agent?: string): ApiRequest {
   const { verb, namespace, name, subresource } = write;
   const { group, version, plural } = definition;

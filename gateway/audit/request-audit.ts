@@ -1,18 +1,17 @@
-/** Where a request on its way says what an audit log tells of it. Absent from requests where no log is kept. */
+/** Collects audit data while a request is handled. Requests have it only if audit logging is enabled. */
 import type { AccessDecision } from '../access/authorizer.js';
 import type { User } from '../access/user.js';
 
 export interface RequestAudit {
-  /** Hears who sent the request. Resolves when it may go on. */
+  /** Records the authenticated user. Resolves when the request may continue. */
   authenticated(user: User): Promise<void>;
-  /** For whom the sender speaks. */
-  /** `constraint`: the verb that allowed it, if not the older right. */
+  /** Records the impersonated user. `constraint` is the constrained verb, absent for legacy impersonation. */
   impersonated(user: User, constraint?: string): void;
   decided(decision: AccessDecision): void;
-  /** The object in the request's body, as it was sent: what becomes of it later isn't seen. */
+  /** Records the object in the request body as it was sent. Later changes to it are not logged. */
   sent(object: unknown): void;
-  /** The connection speaks another protocol from now on. */
+  /** Records that the connection has been upgraded to another protocol. */
   switched(): void;
-  /** The first value of a key stays. `level`: only for a log that has as much. */
+  /** The first value for a key wins. With `level`, the annotation is added only at that audit level or above. */
   readonly annotate: (key: string, value: string, level?: 'Request') => void;
 }

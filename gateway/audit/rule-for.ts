@@ -1,11 +1,14 @@
-/** Which rule of an audit policy a request falls under. Pure. */
+/** Finds the audit policy rule that matches a request. */
 import type { AuditedResources, AuditPolicy, AuditRule } from '../../schemas/audit/audit-policy.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { User } from '../access/user.js';
 
 export type Asked = Omit<AccessAttributes, 'user'>;
 
-/** `user`: who sent it, whomever he speaks for; undefined for a refused login. Undefined where no rule matches: then nothing is logged. */
+/**
+ * `user` is the authenticated user before impersonation, or undefined if authentication failed. Returns undefined if no
+ * rule matches, in which case nothing is logged.
+ */
 export function ruleFor(policy: AuditPolicy, user: User | undefined, asked: Asked): AuditRule | undefined {
   return policy.find((rule) => matchesUser(rule, user) && matchesRequest(rule, asked));
 }
@@ -35,7 +38,7 @@ function isAmong(audited: AuditedResources, { group, resource, subresource, name
   if (resources.length === 0) return true;
   if (resourceNames.length > 0 && !resourceNames.includes(name)) return false;
   const whole = subresource ? `${resource}/${subresource}` : resource;
-  // As in Kubernetes, `pods/*` is also the pods themselves.
+  // As in Kubernetes, `pods/*` also matches `pods`.
   const meant = ['*', whole, `${resource}/*`, ...(subresource ? [`*/${subresource}`] : [])];
   return resources.some((one) => meant.includes(one));
 }

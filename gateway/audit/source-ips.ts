@@ -1,13 +1,16 @@
-/** Where a request says that it comes from: the proxies' word first, which anybody could write, and the connection's own address last. Pure. */
+/**
+ * Lists a request's source IPs: first those from proxy headers, which any client can forge, and last the connection's
+ * remote address.
+ */
 import { ipText, parseIp } from '../../schemas/meta/ip-address.js';
 import { type ApiRequest, headerOf } from '../api-request.js';
 
-/** Clients choose the header's length. */
+/** Bounds the list, because the client controls the header's length. */
 const ADDRESSES_MAX = 32;
 
 const plain = (address: string): string => address.trim().replace(/^::ffff:(?=\d+\.)/i, '');
 
-/** The address in its canonical form, or nothing for what Kubernetes does not read as one. */
+/** Returns the address in canonical form, or an empty list if Kubernetes would not parse it. */
 function addressIn(text: string): string[] {
   const ip = parseIp(text.trim());
   return ip ? [ipText(ip)] : [];

@@ -1,4 +1,4 @@
-/** Aggregated discovery (apidiscovery.k8s.io): everything in two answers, `/api` and `/apis`. */
+/** Aggregated discovery (apidiscovery.k8s.io), which describes all resources in two responses: `/api` and `/apis`. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { verbsOf } from './groups.js';
 import { servedSubresources } from './own-subresources.js';
@@ -28,7 +28,7 @@ function subresourceOf({ group, version }: KindDefinition, sub: KindDefinition['
   return { subresource: sub.name, responseKind, verbs: [...sub.verbs].sort() };
 }
 
-/** All versions that there are, and what other servers say of theirs, by apiVersion. */
+/** All served versions, and the discovery results of aggregated APIs by apiVersion. */
 export interface Discovered {
   readonly versions: readonly ServedVersion[];
   readonly remote: ReadonlyMap<string, DiscoveredVersion>;

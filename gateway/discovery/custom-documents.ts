@@ -1,6 +1,7 @@
 /**
- * OpenAPI documents of custom types. Those of v3 are made for each group-version by itself, and again only where its kinds have changed; the one document of v2 is the
- * build's, with what is custom put in between, made when somebody asks for it after a change.
+ * Builds the OpenAPI documents of custom resources. A v3 document covers one group version and is rebuilt only when its
+ * kinds change. The v2 document is the prebuilt one with the custom kinds spliced in, rebuilt on the first request
+ * after a change.
  */
 import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
@@ -16,7 +17,7 @@ import { type DocumentPart, withMentioned } from './document-part.js';
 
 const pack = promisify(gzip);
 const unpack = promisify(gunzip);
-/** Clients ask once and keep it: what matters is how soon it is there. */
+/** Clients cache these documents, so latency matters more than size. */
 const fast = { level: 1 };
 const info = { title: 'Kubernetes CRD Swagger', version: 'v0.1.0' };
 
@@ -25,7 +26,7 @@ interface Made {
   readonly document: OpenApiDocument;
 }
 
-/** The document of v2, and what was put into it. */
+/** The v2 document and the inputs that it was built from. */
 interface Whole {
   readonly kinds: readonly KindDefinition[];
   readonly others: readonly DocumentPart[];
@@ -45,14 +46,14 @@ export class CustomDocuments {
     return this.#groupVersions().map(pathOf);
   }
 
-  /** For what is only offered, one that no document has: whoever follows it is sent on. */
+  /** Returns a placeholder for types that are offered but not installed yet. Requesting it causes a redirect. */
   hash(path: string): string {
     const found = this.#groupVersions().find((entry) => pathOf(entry) === path);
     const isDefined = found?.kinds.every(({ type }) => this.catalog.customType(type));
     return isDefined ? this.document(path)!.hash : 'newest';
   }
 
-  /** `path` as in `/openapi/v3/…`. Undefined for one that has no custom types. */
+  /** `path` is the part after `/openapi/v3/`. Returns undefined if it has no custom resources. */
   document(path: string): OpenApiDocument | undefined {
     const found = this.#groupVersions().find((entry) => pathOf(entry) === path);
     if (!found) {
@@ -66,7 +67,7 @@ export class CustomDocuments {
     return document;
   }
 
-  /** With the built-in kinds, and what other servers have. Undefined where the build's document says it all. */
+  /** Merges built-in, custom and aggregated kinds. Returns undefined if the prebuilt document is already complete. */
   v2(others: readonly DocumentPart[]): Promise<OpenApiDocument> | undefined {
     const { kinds } = this.catalog;
     const custom = kinds.filter((kind) => kind.custom);
@@ -76,7 +77,9 @@ export class CustomDocuments {
     return this.#whole.document;
   }
 
-  /** The same in protobuf, where what follows is merged with what came before, as are gzip's members. */
+  /**
+   * Like `v2`, in protobuf. Appending is enough, because both protobuf messages and gzip members can be concatenated.
+   */
   v2Protobuf(others: readonly DocumentPart[]): OpenApiDocument | undefined {
     const base = openApiDocument('v2.protobuf');
     const custom = this.catalog.kinds.filter((kind) => kind.custom);
@@ -100,7 +103,7 @@ export class CustomDocuments {
     return { gzipped: gzipSync(content, fast), hash: hashOf(content), size: content.length };
   }
 
-  /** What documents of custom types mention of the built-in ones: that of `apps` mentions it too. */
+  /** The built-in schemas that custom documents refer to, taken from the `apps/v1` document, which has them all. */
   #sharedSchemas(): Json {
     if (!this.#shared) {
       const known = JSON.parse(gunzipSync(openApiDocument('apis/apps/v1')!.gzipped).toString());
@@ -135,7 +138,10 @@ function hashOf(...parts: (string | Buffer)[]): string {
 
 const definitionsStart = Buffer.from('},"definitions":{');
 
-/** Nothing of the build's document is parsed: it is megabytes. Its definitions follow its paths. */
+/**
+ * Splices text instead of parsing the prebuilt document, which is megabytes long. Relies on `definitions` following
+ * `paths`.
+ */
 async function merged(parts: readonly DocumentPart[]): Promise<OpenApiDocument> {
   const base = openApiDocument('v2')!;
   const all = (['paths', 'definitions'] as const).map((name) => Object.assign({}, ...parts.map((part) => part[name])));

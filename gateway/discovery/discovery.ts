@@ -1,4 +1,4 @@
-/** Paths that are no resources: discovery, OpenAPI, version, health, metrics. */
+/** Serves the non-resource paths: discovery, OpenAPI, version, health and metrics. */
 import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { MethodNotAllowedError } from '../http-errors.js';
 import { mediaRanges } from '../negotiation.js';
@@ -38,13 +38,16 @@ const metricsResponse = (text: string): ApiResponse =>
 
 type Page = (request: ApiRequest) => ApiResponse | Promise<ApiResponse>;
 
-/** What Kubernetes' role `system:public-info-viewer` gives even to those who say nothing about themselves. Single checks of health are not among it. */
+/**
+ * The paths that Kubernetes' `system:public-info-viewer` role opens to anonymous users. Individual health checks are
+ * not included.
+ */
 const PUBLIC = new Set(['/healthz', '/livez', '/readyz', '/version', '/version/']);
 
 export const isPublic = (method: string, path: string): boolean => method === 'GET' && PUBLIC.has(path);
 
 export class Discovery {
-  /** Bodies by path and form, as long as the kinds stay the same. */
+  /** Cached bodies by path and format. Cleared when the served kinds change. */
   readonly #bodies = new Map<string, Etagged>();
   readonly #documents: CustomDocuments;
   readonly #apis: ServedApis;
@@ -70,7 +73,7 @@ export class Discovery {
     this.#apis = new ServedApis(catalog, others.aggregator, isNew);
   }
 
-  /** Undefined for a path that nothing answers to. */
+  /** Returns undefined for an unknown path. */
   async path(request: ApiRequest, path: string, query: Query): Promise<ApiResponse | undefined> {
     const [, endpoint, check] = /^\/(healthz|livez|readyz)(?:\/(.*?))?\/?$/.exec(path) ?? [];
     if (endpoint)
@@ -82,7 +85,7 @@ export class Discovery {
     return this.#group(request, clean);
   }
 
-  /** `/` lists them, which is how tests learn of a new one. */
+  /** `/` lists these paths, which is how tests discover new ones. */
   #fixedPaths(signer: TokenSigner | undefined): ReadonlyMap<string, Page> {
     const pages = new Map<string, Page>([
       ['/', () => jsonResponse(200, { paths: this.#paths() })],

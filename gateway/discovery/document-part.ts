@@ -1,4 +1,4 @@
-/** Parts of OpenAPI documents, to be put into others. Pure. */
+/** Extracts parts of OpenAPI documents for merging into other documents. */
 import type { Json } from '../../schemas/openapi/generator/document-schemas.js';
 
 export interface DocumentPart {
@@ -6,7 +6,7 @@ export interface DocumentPart {
   readonly definitions: Json;
 }
 
-/** A document of OpenAPI v2, as parsed from JSON. */
+/** A parsed OpenAPI v2 document. */
 export interface WholeDocument extends Partial<DocumentPart> {
   readonly parameters?: Json;
 }
@@ -16,7 +16,7 @@ const mentionedIn = (value: unknown): string[] =>
     ([, name = '']) => name,
   );
 
-/** These schemas, and all that they mention. */
+/** Returns the named schemas and all that they refer to, transitively. */
 export function withMentioned(schemas: Json, names: readonly string[]): Json {
   const found: Json = {};
   const open = [...names];
@@ -28,13 +28,13 @@ export function withMentioned(schemas: Json, names: readonly string[]): Json {
   return found;
 }
 
-/** Kubernetes' own, which each of its documents has. */
+/** Kubernetes' own definitions, which the documents of all API servers share. */
 const isShared = (name: string): boolean => /^io\.k8s\.(api|apimachinery)\./.test(name);
 
-/** What a document says of one version of an API, but for what ours says too. */
+/** Extracts the paths and definitions of one API version, without the definitions that our document has too. */
 export function partOf({ paths = {}, definitions = {}, parameters = {} }: WholeDocument, apiVersion: string) {
   const own = Object.entries(paths).filter(([path]) => path.startsWith(`/apis/${apiVersion}/`));
-  // Parameters that its paths share have names that are not unique.
+  // Shared parameters are inlined, because their names are not unique across documents.
   const part: DocumentPart['paths'] = JSON.parse(JSON.stringify(Object.fromEntries(own)), (_, value) => {
     const shared = /^#\/parameters\/(.+)$/.exec(value?.$ref)?.[1];
     return shared === undefined ? value : parameters[shared];

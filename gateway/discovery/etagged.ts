@@ -1,4 +1,4 @@
-/** Bodies that clients keep: with an ETag, and 304 where they have it already. */
+/** Cacheable responses: sets an ETag, and responds with 304 if the client's copy is current. */
 import { createHash } from 'node:crypto';
 import type { ApiRequest, ApiResponse, ResponseHeaders } from '../api-request.js';
 import { bytesResponse, JSON_TYPE } from '../respond.js';
@@ -13,7 +13,7 @@ export class Etagged {
   }
 }
 
-/** Whether the client has what the ETag stands for. */
+/** Whether `If-None-Match` contains the ETag. */
 export function isUnchanged(request: ApiRequest, etag: string): boolean {
   const known = request.headers['if-none-match'];
   return typeof known === 'string' && known.split(',').some((part) => part.trim().replace(/^W\//, '') === etag);

@@ -1,4 +1,4 @@
-/** Plain discovery: APIVersions, APIGroupList, APIGroup, APIResourceList. */
+/** Unaggregated discovery: APIVersions, APIGroupList, APIGroup and APIResourceList. */
 import { createHash } from 'node:crypto';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
@@ -31,7 +31,7 @@ export function apiGroup(served: readonly GroupVersion[], name: string): object 
 
 const whileTerminating: readonly string[] = ['delete', 'deletecollection', 'get', 'list', 'watch'];
 
-/** The verbs that discovery shows. For a type that is being deleted as a whole these are only the ones that help with that. */
+/** The verbs that discovery lists. While a CRD is terminating, these are only the read and delete verbs. */
 export function verbsOf(catalog: KindCatalog, { type, verbs }: KindDefinition): readonly string[] {
   return catalog.customType(type)?.isTerminating ? whileTerminating : [...verbs].sort();
 }

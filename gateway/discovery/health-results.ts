@@ -1,4 +1,4 @@
-/** How the checks of a server's health went, as `/metrics/slis` tells it. */
+/** Records the results of health checks for `/metrics/slis`. */
 
 interface Result {
   readonly name: string;
@@ -10,7 +10,7 @@ interface Result {
 }
 
 export class HealthResults {
-  /** As many as there are checks at all endpoints. */
+  /** One entry per endpoint and check, so the map is bounded. */
   readonly #results = new Map<string, Result>();
 
   constructor(private readonly startedMs: number) {}

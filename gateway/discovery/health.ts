@@ -1,4 +1,6 @@
-/** `/healthz`, `/livez`, `/readyz`: plain text, one line per check on `?verbose` or a failure. */
+/**
+ * Serves `/healthz`, `/livez` and `/readyz` as plain text, with one line per check on `?verbose` or after a failure.
+ */
 import type { ApiResponse } from '../api-request.js';
 import type { Query } from '../query.js';
 import { textResponse } from '../respond.js';
@@ -6,9 +8,9 @@ import type { HealthResults } from './health-results.js';
 
 export interface HealthCheck {
   readonly name: string;
-  /** Which endpoints fail with it besides /healthz. By its name it answers at each of them. */
+  /** The endpoints besides /healthz that include this check. It can be requested by name under any endpoint. */
   readonly endpoints: readonly ('livez' | 'readyz')[];
-  /** Undefined where all is well, else the reason in a few words. */
+  /** Returns a short reason, or undefined if the check passes. */
   failure(): string | undefined | Promise<string | undefined>;
 }
 
@@ -21,7 +23,7 @@ interface Result {
   readonly failure: string | undefined;
 }
 
-/** A server that answers is well in both respects: its log is written by the same thread. */
+/** `ping` and `log` pass whenever the server responds, because the same thread writes the log. */
 const ANSWERING: readonly HealthCheck[] = ['ping', 'log'].map((name) => ({
   name,
   endpoints: ['livez', 'readyz'],
@@ -38,7 +40,7 @@ export class HealthChecks {
     this.#checks = [...ANSWERING, ...checks];
   }
 
-  /** Where the checks are asked one by one, and all together. */
+  /** The paths of all endpoints and of their individual checks. */
   get paths(): string[] {
     return endpoints.flatMap((endpoint) => [`/${endpoint}`, ...this.#checks.map(({ name }) => `/${endpoint}/${name}`)]);
   }

@@ -1,4 +1,4 @@
-/** OpenID Connect discovery: how others verify the tokens of service accounts by themselves. */
+/** OpenID Connect discovery, which lets other systems verify service account tokens themselves. */
 import { hostOfAuthority, isWildcardHost } from '../../schemas/network/listen-address.js';
 import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { bytesResponse } from '../respond.js';
@@ -8,14 +8,14 @@ export interface TokenSigner {
   readonly issuer: string;
   /** JSON web keys. */
   readonly keys: readonly object[];
-  /** Where others find them, if not here. */
+  /** The published JWKS URL, if it is not this server's own. */
   readonly keysUrl?: string | undefined;
 }
 
 export const CONFIGURATION_PATH = '/.well-known/openid-configuration';
 export const KEYS_PATH = '/openid/v1/jwks';
 
-/** The name under which the client has reached this server. Pods and users outside the cluster may share no address. */
+/** The host that the client used to reach this server. Pods and external users may have no address in common. */
 function dialledAddress({ headers }: ApiRequest): string | undefined {
   const authority = headers[':authority'] ?? headers['host'];
   if (typeof authority !== 'string') return undefined;

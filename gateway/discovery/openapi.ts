@@ -1,4 +1,4 @@
-/** OpenAPI documents, served as the build wrote them, gzipped; with those of custom types. */
+/** Serves the gzipped OpenAPI documents from the build, and those of custom resources. */
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { isV2, type OpenApiDocument, openApiDocument, openApiIndex } from '../../schemas/openapi/documents.js';
@@ -13,11 +13,11 @@ import { isUnchanged } from './etagged.js';
 
 const unpack = promisify(gunzip);
 const NOTHING = new Uint8Array(0);
-/** What clients ask for, and what the answer is called: the same but for one sign. */
+/** The media type that clients request. The response's type has `.` in place of `@`. */
 const V2_PROTOBUF_ASKED = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
 const V2_PROTOBUF = V2_PROTOBUF_ASKED.replace('@', '.');
 
-/** Old clients ask for protobuf alone: 406 makes them go on without. */
+/** Old clients accept only protobuf. A 406 makes them continue without the document. */
 function checkAccept({ headers: { accept } }: ApiRequest): void {
   if (typeof accept !== 'string' || accept === '') return;
   if (mediaRanges(accept).some(({ type }) => type === JSON_TYPE || type === '*/*' || type === 'application/*')) return;
@@ -40,7 +40,10 @@ async function documentResponse(
   return bytesResponse(200, await unpack(document.gzipped), type, headers);
 }
 
-/** Protobuf for clients that prefer it: kubectl checks a `kind: List` against this one, and takes nothing else. `others`: what other servers have. */
+/**
+ * Serves protobuf if the client accepts it: kubectl validates a `kind: List` against this document and accepts no other
+ * format. `others` holds the parts from aggregated APIs.
+ */
 export async function openApiV2(
   request: ApiRequest,
   custom: CustomDocuments,
@@ -57,7 +60,7 @@ export async function openApiV2(
   return documentResponse(request, document, {});
 }
 
-/** `remote`: path of each document that another server has → where it is. */
+/** `remote` maps the document paths of aggregated APIs to their URLs. */
 export function openApiV3Index(
   request: ApiRequest,
   custom: CustomDocuments,
@@ -71,7 +74,7 @@ export function openApiV3Index(
   return jsonResponse(200, { paths });
 }
 
-/** `path` is what follows `/openapi/v3/`. A document under its hash never changes; an old hash is sent on to the new one. */
+/** `path` is the part after `/openapi/v3/`. A URL with the current hash is immutable; any other hash is redirected. */
 export async function openApiV3(
   request: ApiRequest,
   path: string,

@@ -1,4 +1,4 @@
-/** Counts and durations of requests, in Prometheus' text form. Counting costs a Map look-up per request. */
+/** Request counts and durations in the Prometheus text format. Recording a request costs one Map lookup. */
 
 const BUCKETS_SECONDS = [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 const SERIES_MAX = 5000;
@@ -44,7 +44,7 @@ export class RequestMetrics {
     if (index >= 0) series.buckets[index] = (series.buckets[index] as number) + 1;
   }
 
-  /** Text of further metrics, made when they are read. */
+  /** Registers further metrics. `text` is called on each scrape. */
   add(text: () => string): void {
     this.#gauges.push(text);
   }
@@ -65,7 +65,7 @@ export class RequestMetrics {
     return `${lines.join('\n')}\n${this.#gauges.map((gauge) => gauge()).join('')}`;
   }
 
-  /** Durations have no code label. */
+  /** Merges the series across status codes, because durations have no `code` label. */
   #byVerb(): Series[] {
     const merged = new Map<string, Series>();
     for (const series of this.#series.values()) {

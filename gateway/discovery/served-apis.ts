@@ -1,4 +1,4 @@
-/** All APIs that clients may ask for: ours, and those of other servers with what these say of them. */
+/** All served APIs, local and aggregated, with the discovery data of the aggregated ones. */
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { RemoteApi } from '../../runtime/aggregation/remote-api.js';
 import type { Aggregator } from '../aggregation/aggregator.js';
@@ -7,13 +7,13 @@ import type { Discovered } from './aggregated.js';
 import type { DocumentPart } from './document-part.js';
 
 export class ServedApis {
-  /** What other servers said last. */
+  /** The last discovery results of the aggregated APIs, serialized to detect changes. */
   #said = '';
 
   constructor(
     private readonly catalog: KindCatalog,
     private readonly aggregator: Aggregator | undefined,
-    /** Called when something else than before is said of other servers. */
+    /** Called when the aggregated APIs or their discovery results change. */
     private readonly changed: () => void,
   ) {
     aggregator?.onChange(changed);
@@ -32,13 +32,13 @@ export class ServedApis {
     return { versions, remote: new Map(said) };
   }
 
-  /** What is to be added to our document of OpenAPI v2. */
+  /** Returns the aggregated APIs' contributions to the OpenAPI v2 document. */
   async openApiParts(): Promise<readonly DocumentPart[]> {
     const parts = await this.#ask((api, { discovery }) => discovery.openApiPart(api));
     return parts.filter((part) => part !== undefined);
   }
 
-  /** Path of each document of OpenAPI v3 that another server has → where it is. */
+  /** Maps the OpenAPI v3 document paths of aggregated APIs to their URLs. */
   async openApiUrls(): Promise<Readonly<Record<string, string>>> {
     const urls = await this.#ask(
       async (api, { discovery }) => [api.apiVersion, await discovery.openApiUrl(api)] as const,

@@ -1,4 +1,4 @@
-/** `/version`: digits for major and minor, and a gitVersion that semver constraints can read. */
+/** The `/version` response. `major` and `minor` are plain digits, and `gitVersion` works with semver constraints. */
 export interface VersionInfo {
   readonly major: string;
   readonly minor: string;

@@ -1,8 +1,8 @@
-/** How many seats a request takes: one, but for lists, and for watches that begin with one. Pure. */
+/** Estimates the seats that a request occupies. Only lists, and watches that start with a list, take more than one. */
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { Query } from '../query.js';
 
-/** As kube-apiserver reckons. */
+/** The same estimate as in kube-apiserver. */
 const OBJECTS_PER_SEAT = 100;
 
 function isLong({ verb, name }: AccessAttributes, query: Query): boolean {
@@ -13,7 +13,7 @@ function isLong({ verb, name }: AccessAttributes, query: Query): boolean {
   return query.boolean('sendInitialEvents') ?? (version === '' || version === '0');
 }
 
-/** `count` tells how many objects of the type there are. */
+/** `count` returns the number of objects of the type. */
 export function askedSeats(asked: AccessAttributes, query: Query, count: () => number): number {
   if (!isLong(asked, query)) return 1;
   const limit = Number(query.get('limit'));
@@ -23,6 +23,6 @@ export function askedSeats(asked: AccessAttributes, query: Query, count: () => n
 
 const LONG_SUBRESOURCES = new Set(['attach', 'exec', 'proxy', 'log', 'portforward']);
 
-/** These go on for as long as somebody wants, so they take no seat. Watches take one for their beginning. */
+/** Long-running requests take no seat. Watches are not among them: they hold seats while they initialize. */
 export const isEndless = ({ subresource }: AccessAttributes): boolean =>
   subresource !== undefined && LONG_SUBRESOURCES.has(subresource);

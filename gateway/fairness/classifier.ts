@@ -1,18 +1,21 @@
-/** Finds the flow of a request: its schema and priority level. Each user's kinds of requests are looked at once, until a schema or level changes. */
+/**
+ * Finds a request's FlowSchema and priority level. Results are cached per user and kind of request until a schema or
+ * level changes.
+ */
 import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from '../../schemas/kinds/flow-control/flow-control-objects.js';
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { User } from '../access/user.js';
 import type { FlowCount, FlowCounts } from './flow-counts.js';
 import { type FlowSchema, inOrder, isOfSchema } from './flow-schemas.js';
 
-/** What all requests of a schema have in common. */
+/** The data shared by all requests that match one FlowSchema. */
 export interface Flow {
   readonly schema: string;
   readonly level: string;
   readonly isExempt: boolean;
-  /** What tells clients apart that share a schema. */
+  /** The distinguisher method, which separates clients that share a schema. */
   readonly distinguisher: string | undefined;
-  /** Names and values by turns. */
+  /** Alternating names and values. */
   readonly headers: readonly string[];
   readonly count: FlowCount;
 }
@@ -21,14 +24,14 @@ interface Known {
   readonly verb: string;
   readonly group: string;
   readonly subresource: string | undefined;
-  /** '' without one; '*' where it makes no difference in which. */
+  /** '' for a request without a namespace, and '*' if no schema depends on the namespace. */
   readonly namespace: string;
   readonly flow: Flow;
 }
 
 type Named = Pick<FlowSchema, 'metadata'>;
 
-/** Clients choose what they ask for, so it must not grow. */
+/** Bounds the cache, whose keys the client controls. */
 const REMEMBERED_MAX = 256;
 
 export class Classifier {
@@ -37,7 +40,7 @@ export class Classifier {
   readonly #looksAtNamespaces: boolean;
   readonly #known = new WeakMap<User, Map<string, Known[]>>();
 
-  /** Those that must exist are taken as they are born where they are missing, or where they lead to no level. */
+  /** Missing mandatory schemas and levels take their default form. Schemas whose level does not exist are ignored. */
   constructor(schemas: readonly FlowSchema[], levels: readonly Named[], counts: FlowCounts) {
     const allLevels = new Map<string, Named>(
       [...MANDATORY_LEVELS, ...levels].map((level) => [level.metadata.name, level]),

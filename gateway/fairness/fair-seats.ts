@@ -1,6 +1,6 @@
 /**
- * Who may begin, who waits and who is refused. Each request takes seats of its priority level; a level borrows those that others don't need. It knows nothing of
- * requests but what it is told, and does nothing but answer.
+ * Decides whether a request starts, waits or is rejected. A request occupies seats of its priority level, and a level
+ * can borrow the idle seats of others. This class does no I/O.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { LevelLimits } from './seat-limits.js';
@@ -15,14 +15,14 @@ interface Level {
 
 export class FairSeats {
   readonly #levels = new Map<string, Level>();
-  /** Requests under way that have waited. */
+  /** The running requests that were queued first. */
   readonly #waited = new Map<SeatRequest, Waiter>();
   #seatsMax = 0;
   #waitingCount = 0;
 
   constructor(private readonly clock: Pick<Clock, 'monotonic' | 'after'>) {}
 
-  /** Requests of levels that are no more end as they began. */
+  /** A removed level is retained until its running and queued requests have finished. */
   setLimits(all: readonly LevelLimits[]): void {
     this.#seatsMax = all.reduce((sum, { nominal }) => sum + nominal, 0);
     for (const [name, level] of this.#levels) {
@@ -37,7 +37,7 @@ export class FairSeats {
     this.#startWaiting();
   }
 
-  /** After `go`, now or later, the request must `leave` once. */
+  /** A request that starts, immediately or after waiting, must call `leave` exactly once. */
   enter(request: SeatRequest): Answer {
     const level = this.#levelOf(request);
     if (level.waiting.count === 0 && this.#hasRoom(level, request.seats)) {
@@ -70,11 +70,11 @@ export class FairSeats {
     return level;
   }
 
-  /** Lists leave some seats to short requests, which would wait for one of them to end otherwise. */
+  /** Wide requests must leave some seats free. Otherwise short requests would have to wait for a list to finish. */
   #hasRoom(level: Level, seats: number): boolean {
     const spared = seats > 1 && level.inUse > 0 ? Math.ceil(level.limits.nominal / 4) : 0;
     const wanted = level.inUse + seats + spared;
-    if (wanted <= level.limits.least) return true; // Nobody else can have these.
+    if (wanted <= level.limits.least) return true; // These seats are never lent.
     if (wanted > level.limits.most) return false;
     let left = this.#seatsMax;
     for (const other of this.#levels.values()) if (other !== level) left -= claimOf(other);
@@ -87,7 +87,7 @@ export class FairSeats {
     if (!waiter) return 'refuse';
     this.#waitingCount++;
     if (level.waiting.next() !== waiter || !this.#hasRoom(level, waiter.seats)) return 'wait';
-    this.#start(level, waiter); // Only a larger one was held up.
+    this.#start(level, waiter); // Only a wider request was blocked.
     return 'go';
   }
 
@@ -95,10 +95,10 @@ export class FairSeats {
     level.waiting.drop(late);
     this.#waitingCount--;
     late.request.decided('time-out');
-    this.#startWaiting(); // It may have held up a smaller one.
+    this.#startWaiting(); // It may have blocked a narrower request.
   }
 
-  /** In turn of the levels, as long as there is room. */
+  /** Starts queued requests, round robin across levels, while there is room. */
   #startWaiting(): void {
     for (let hasStarted = this.#waitingCount > 0; hasStarted; ) {
       hasStarted = false;
@@ -120,6 +120,6 @@ export class FairSeats {
   }
 }
 
-/** Seats that others can't have now: those in use, those that are never lent, and of its own those that it waits for. */
+/** The seats that a level cannot lend now: those in use, those never lent, and own seats that queued requests need. */
 const claimOf = ({ limits, inUse, waiting }: Level): number =>
   Math.max(inUse, limits.least, Math.min(limits.nominal, inUse + waiting.seats));

@@ -1,4 +1,7 @@
-/** Priority and fairness, as Kubernetes has it: FlowSchemas tell which priority level a request is of, and levels how many of its requests are under way at once. */
+/**
+ * Kubernetes' API Priority and Fairness. FlowSchemas assign requests to priority levels, and each level limits how many
+ * of its requests run concurrently.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ResourceCache, ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -20,7 +23,7 @@ export interface FairnessParts {
 
 const SCHEMAS = 'flowschemas.flowcontrol.apiserver.k8s.io';
 const LEVELS = 'prioritylevelconfigurations.flowcontrol.apiserver.k8s.io';
-/** kube-apiserver's 400 requests that read and 200 that write. */
+/** kube-apiserver's defaults: 400 read-only plus 200 mutating requests. */
 const SEATS_MAX = 600;
 
 export class Fairness {
@@ -37,17 +40,17 @@ export class Fairness {
     this.seats = new FairSeats(parts.clock);
   }
 
-  /** One for each request. */
+  /** Call once per request. */
   visit(): Visit {
     return new Visit(this);
   }
 
-  /** Undefined until `load` has been. */
+  /** Returns undefined if `load` must be called first. */
   flowOf(asked: AccessAttributes): Flow | undefined {
     return this.#classifier?.flowOf(asked);
   }
 
-  /** Reads schemas and levels. Repeatable. False while they can't be read: then nobody is held up. */
+  /** Loads the schemas and levels. Idempotent. Returns false if they cannot be read; requests are then not limited. */
   async load(): Promise<boolean> {
     this.#stored ??= this.#follow();
     const stored = await this.#stored.catch(() => undefined);

@@ -1,4 +1,4 @@
-/** How many requests of each FlowSchema went on and how many were refused, and how full the levels are, in Prometheus' text form. */
+/** Prometheus metrics: dispatched and rejected requests per FlowSchema, and seat usage per priority level. */
 import type { FairSeats } from './fair-seats.js';
 
 export type Refusal = 'queue-full' | 'concurrency-limit' | 'time-out';
@@ -15,7 +15,7 @@ const PREFIX = 'apiserver_flowcontrol';
 export class FlowCounts {
   readonly #all = new Map<string, FlowCount>();
 
-  /** The same for the same names, so that a changed schema goes on counting. */
+  /** Returns the same counters for the same names, so that counts survive an update of the schema. */
   of(schema: string, level: string): FlowCount {
     const key = `${schema} ${level}`;
     const count = this.#all.get(key) ?? { schema, level, dispatched: 0, refused: new Map() };

@@ -1,4 +1,4 @@
-/** Which FlowSchema a request falls under, by Kubernetes' rules. Pure. */
+/** Matches requests against FlowSchemas by Kubernetes' rules. */
 import type {
   FlowPathRule,
   FlowResourceRule,
@@ -37,7 +37,7 @@ function hasResource(asked: AccessAttributes, rule: FlowResourceRule): boolean {
   return namespace ? has(rule.namespaces ?? [], namespace) : rule.clusterScope === true;
 }
 
-/** `/healthz` is also all below it, as is `/healthz/*`. */
+/** Both `/healthz` and `/healthz/*` match all paths below `/healthz`. */
 function hasPath(verb: string, path: string, { verbs, nonResourceURLs }: FlowPathRule): boolean {
   if (!has(verbs, verb)) return false;
   return nonResourceURLs.some((url) => {
@@ -55,7 +55,7 @@ export function isOfSchema(asked: AccessAttributes, { spec }: FlowSchema): boole
   });
 }
 
-/** In the order in which they are tried. */
+/** Sorts schemas by matching precedence, then by name. */
 export const inOrder = <S extends FlowSchema>(schemas: readonly S[]): readonly S[] =>
   schemas.toSorted((a, b) => {
     const difference = (a.spec?.matchingPrecedence ?? 0) - (b.spec?.matchingPrecedence ?? 0);

@@ -1,4 +1,7 @@
-/** Which queues of a priority level a flow may wait in: a few of many, so that hardly any two flows share all of theirs, and one that floods its own leaves others theirs. Pure. */
+/**
+ * Shuffle sharding: assigns each flow a few of its priority level's queues. Two flows rarely share all their queues, so
+ * one that floods its own does not block the others.
+ */
 
 /** FNV-1a. */
 function hashOf(text: string): number {
@@ -7,14 +10,14 @@ function hashOf(text: string): number {
   return hash;
 }
 
-/** The next number of a row that looks like chance (splitmix32). */
+/** The output function of splitmix32, a pseudo-random generator. */
 function mixed(state: number): number {
   let next = Math.imul(state ^ (state >>> 16), 0x21f0aaad);
   next = Math.imul(next ^ (next >>> 15), 0x735a2d97);
   return (next ^ (next >>> 15)) >>> 0;
 }
 
-/** Different numbers below `queues`, always the same for a flow. */
+/** Returns distinct queue numbers below `queues`. The result is deterministic for a flow. */
 export function handOfQueues(flow: string, queues: number, handSize: number): readonly number[] {
   const hand = new Set<number>();
   let state = hashOf(flow);

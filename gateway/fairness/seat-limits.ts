@@ -1,4 +1,4 @@
-/** How many seats each priority level has of all that a gateway has, as Kubernetes deals them. Pure. */
+/** Divides a gateway's seats among the priority levels, as Kubernetes does. */
 import type { LevelSpec, Queuing } from '../../schemas/kinds/flow-control/level-spec.js';
 
 export interface PriorityLevel {
@@ -8,26 +8,26 @@ export interface PriorityLevel {
 
 export interface LevelLimits {
   readonly name: string;
-  /** Seats of its own. While it doesn't need them, others may borrow some. */
+  /** The level's own seats. Other levels may borrow some while they are idle. */
   readonly nominal: number;
-  /** The part of its own seats that is never lent. */
+  /** The number of its own seats that are never lent. */
   readonly least: number;
-  /** With what it may borrow. */
+  /** The limit including borrowed seats. */
   readonly most: number;
-  /** What a single request takes at most. */
+  /** The maximum number of seats for one request. */
   readonly widest: number;
-  /** Undefined where nobody may wait. */
+  /** Undefined if the level rejects requests instead of queuing them. */
   readonly queuing: Queuing | undefined;
 }
 
 const SHARES_DEFAULT = 30;
-/** As kube-apiserver: no list takes more, nor more than this part of what its level has. */
+/** As in kube-apiserver, a list takes at most this many seats, and at most this percentage of its level's seats. */
 const WIDEST = 10;
 const WIDEST_PERCENT = 15;
 
 const percentOf = (percent: number, seats: number) => Math.round((seats * percent) / 100);
 
-/** Deals the seats to all levels but the exempt one, which has no limit. */
+/** Computes the limits of all levels except exempt ones, which have none. */
 export function seatLimits(levels: readonly PriorityLevel[], seatsMax: number): readonly LevelLimits[] {
   const sharesOf = ({ spec }: PriorityLevel) =>
     spec?.type === 'Exempt'

@@ -1,4 +1,4 @@
-/** The way of one request through priority and fairness: in before its rights are checked, out with its answer. */
+/** Tracks one request through priority and fairness. It enters before authorization and leaves with its response. */
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { ApiResponse } from '../api-request.js';
 import { TooManyWaitingError } from '../http-errors.js';
@@ -9,7 +9,7 @@ import type { Fairness } from './fairness.js';
 import type { Refusal } from './flow-counts.js';
 import type { SeatRequest } from './waiting-queues.js';
 
-/** An answer that its client takes slowly holds its seats no longer. */
+/** The longest that a response to a slow client holds its seats. */
 const HELD_MS_MAX = 60_000;
 
 export class Visit implements SeatRequest {
@@ -28,7 +28,7 @@ export class Visit implements SeatRequest {
     return `${this.#flow!.schema} ${this.#who}`;
   }
 
-  /** Resolves when it may begin; undefined where that is now. Throws TooManyWaitingError. */
+  /** Resolves when the request may start, or returns undefined if it may start now. Throws TooManyWaitingError. */
   enter(asked: AccessAttributes, query?: Query): void | Promise<void> {
     if (isEndless(asked)) return;
     const flow = this.fairness.flowOf(asked);
@@ -49,7 +49,10 @@ export class Visit implements SeatRequest {
     this.#decide?.(refusal);
   }
 
-  /** With the headers that tell how the request was classified. They are a twentieth of what a small answer costs, so those that never wait get none. */
+  /**
+   * Releases the seats (those of a wide request once it is sent) and adds the classification headers. Exempt requests
+   * get no headers, which account for 5% of the cost of a small response.
+   */
   leave(response: ApiResponse): ApiResponse {
     const flow = this.#flow;
     if (!flow || flow.isExempt) return response;
@@ -75,7 +78,7 @@ export class Visit implements SeatRequest {
     throw new TooManyWaitingError();
   }
 
-  /** A turn later, so that others come between two long lists. */
+  /** Frees the seats one turn later, so that other requests can run between two large lists. */
   #freeOnce(): () => void {
     const { clock, turn } = this.fairness.parts;
     let isFree = false;

@@ -1,4 +1,7 @@
-/** The queues of one priority level. The next to go is of the queue that has had least of the level's time, so each flow gets its share however much another asks for. */
+/**
+ * Fair queuing within one priority level. The next request comes from the queue that has used the least seat time, so
+ * each flow gets its share regardless of other flows' load.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { handOfQueues } from './hand-of-queues.js';
 import type { Queuing } from '../../schemas/kinds/flow-control/level-spec.js';
@@ -6,15 +9,15 @@ import type { Queuing } from '../../schemas/kinds/flow-control/level-spec.js';
 export interface SeatRequest {
   /** The name of its priority level. */
   readonly level: string;
-  /** Requests with the same text share their queues. Only read where one must wait. */
+  /** Requests with the same value share their queues. Read only if the request has to wait. */
   readonly flow: string;
-  /** At least 1, at most what the level has of its own. */
+  /** At least 1, and at most the level's nominal seats. */
   readonly seats: number;
-  /** Called once for each request that had to wait: it may begin, or has waited for too long. */
+  /** Called once for a queued request, when it may start or has timed out. */
   decided(refusal: 'time-out' | undefined): void;
 }
 
-/** One that waits, or has waited and is under way. */
+/** A request that is queued, or is running after being queued. */
 export interface Waiter {
   readonly request: SeatRequest;
   readonly seats: number;
@@ -26,29 +29,29 @@ export interface Waiter {
 interface Queue {
   readonly number: number;
   readonly waiters: Waiter[];
-  /** The seats of requests that wait, and of those under way. */
+  /** The seats of its queued and running requests. */
   seats: number;
-  /** Seats times ms that it has had, or what it would have had if it had always been in use. */
+  /** The queue's virtual time, in seat-milliseconds. An idle queue is advanced to `#servedMs` when it is used again. */
   hadMs: number;
 }
 
-/** As in kube-apiserver: a quarter of the minute that a request may take. */
+/** As in kube-apiserver: a quarter of the one-minute request timeout. */
 export const WAIT_MS_MAX = 15_000;
-/** What a request is charged when it begins. When it ends, the rest is. */
+/** The estimate charged when a request starts. The difference is charged when it finishes. */
 const GUESSED_MS = 3;
-/** No request is charged more, so that a queue behind a slow one comes to its turn again. */
+/** Caps the charge for one request, so that a slow request does not starve its queue. */
 const CHARGED_MS_MAX = 1_000;
 
 export class WaitingQueues {
   readonly #queues = new Map<number, Queue>();
-  /** What the queue had that was served last. One that begins to wait is taken to have had as much: nobody saves time up. */
+  /** The virtual time of the queue served last. An idle queue resumes from here, so it cannot accumulate credit. */
   #servedMs = 0;
   count = 0;
   seats = 0;
 
   constructor(private readonly clock: Pick<Clock, 'monotonic' | 'after'>) {}
 
-  /** Undefined where the queue is full. `giveUp` is called for one that is neither started nor dropped in time. */
+  /** Returns undefined if the queue is full. Calls `giveUp` if the request is neither started nor dropped in time. */
   add(request: SeatRequest, queuing: Queuing, giveUp: (waiter: Waiter) => void): Waiter | undefined {
     const { flow, seats } = request;
     const hand = handOfQueues(flow, queuing.queues, queuing.handSize).map((number) => this.#queue(number));
@@ -73,7 +76,7 @@ export class WaitingQueues {
     return best;
   }
 
-  /** It begins now. */
+  /** Dequeues a request that starts now. */
   start(waiter: Waiter): void {
     this.#remove(waiter);
     const { queue, seats } = waiter;
@@ -88,7 +91,7 @@ export class WaitingQueues {
     this.#release(queue, seats);
   }
 
-  /** It will not begin. */
+  /** Dequeues a request that will not start. */
   drop(waiter: Waiter): void {
     this.#remove(waiter);
     this.#release(waiter.queue, waiter.seats);
@@ -110,13 +113,13 @@ export class WaitingQueues {
     this.seats -= waiter.seats;
   }
 
-  /** An empty queue is forgotten once it has nothing to pay back. */
+  /** Deletes an empty queue unless its virtual time is still ahead of the level's. */
   #release(queue: Queue, seats: number): void {
     queue.seats -= seats;
     if (queue.seats === 0 && queue.hadMs <= this.#servedMs) this.#queues.delete(queue.number);
   }
 }
 
-/** Puts the queue first that has had less; where both have had as much, the one with the smaller request. */
+/** Orders by the queues' virtual time, then by the requests' seats. */
 const isBefore = (one: Waiter, other: Waiter): boolean =>
   one.queue.hadMs === other.queue.hadMs ? one.seats < other.seats : one.queue.hadMs < other.queue.hadMs;

@@ -1,4 +1,7 @@
-/** Audit-Id: unique per request, in a uuid's form. Drawn once per process and counted on: chance for each costs more than the rest of the headers. */
+/**
+ * Generates Audit-Id values in UUID format, from a random per-process prefix and a counter. A random UUID per request
+ * would cost more than all other headers together.
+ */
 import { randomUUID } from 'node:crypto';
 import type { RequestHeaders } from '../api-request.js';
 
@@ -13,7 +16,7 @@ function nextAuditId(): string {
 
 const SENT_MAX = 64;
 
-/** The client's own where it sent one. */
+/** Returns the client's Audit-Id if it is usable, otherwise a new one. */
 export function auditIdOf({ 'audit-id': sent }: RequestHeaders): string {
   return typeof sent === 'string' && sent !== '' && sent.length <= SENT_MAX ? sent : nextAuditId();
 }

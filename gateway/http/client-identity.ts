@@ -1,4 +1,4 @@
-/** The user of a TLS connection: the subject of the client's certificate, if our CA has signed it. */
+/** Derives a TLS connection's user from the subject of its verified client certificate. */
 import type { TLSSocket } from 'node:tls';
 import type { ProxyClient, TrustedProxies } from '../access/trusted-proxies.js';
 import { STRANGER, type User } from '../access/user.js';
@@ -8,16 +8,19 @@ function listOf(value: string | readonly string[] | undefined): readonly string[
   return typeof value === 'string' ? [value] : value;
 }
 
-/** Kubernetes' own attribute of a subject. */
+/** The subject attribute that Kubernetes uses for a user's UID. */
 const UID = '1.3.6.1.4.1.57683.2';
 
 export interface ClientTrust {
-  /** PEM of the authority for users. */
+  /** The PEM of the CA for user certificates. */
   readonly caPem: string;
   readonly proxies?: TrustedProxies | undefined;
 }
 
-/** Common name = user, organizations = groups. Undefined without a certificate; STRANGER for one that is no good, and for one of several uids. */
+/**
+ * The common name is the user name, and the organizations are the groups. Returns undefined without a certificate, and
+ * STRANGER for an invalid certificate or one with several UIDs.
+ */
 export function identityOf(socket: TLSSocket, { caPem, proxies }: ClientTrust): User | ProxyClient | undefined {
   const { subject, fingerprint256, valid_from, valid_to } = socket.getPeerCertificate();
   if (!subject) return undefined;

@@ -1,4 +1,7 @@
-/** Answers that don't end by themselves (watches, logs that are followed, upgraded connections): a server that closes ends these, and waits for all others. */
+/**
+ * Tracks long-running responses: watches, followed logs and upgraded connections. On shutdown the server closes these
+ * and waits for all others.
+ */
 import type { EventEmitter } from 'node:events';
 
 interface Endless extends Pick<EventEmitter, 'once'> {

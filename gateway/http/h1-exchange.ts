@@ -1,4 +1,4 @@
-/** One request over HTTP/1.1. */
+/** Handles one HTTP/1.1 request. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { StatusError } from '../../schemas/errors.js';
@@ -14,7 +14,7 @@ import { wantsGzip } from './wants-gzip.js';
 import { WritableSink } from './writable-sink.js';
 
 const ignore = () => undefined;
-/** How long a body that was refused may still come. */
+/** How long the rest of a rejected body is read and discarded. */
 const DISCARD_MS = 5_000;
 
 function apiRequest(message: IncomingMessage, body: Uint8Array | undefined, identity: User | undefined): ApiRequest {
@@ -22,14 +22,14 @@ function apiRequest(message: IncomingMessage, body: Uint8Array | undefined, iden
   return { method: message.method as string, target: message.url as string, headers, body, identity };
 }
 
-/** Resolves when a long answer has been taken; undefined for all others. */
+/** For a large response, returns a promise that resolves when it has been sent. Otherwise returns undefined. */
 function respond(
   message: IncomingMessage,
   target: ServerResponse,
   answer: ApiResponse,
   endless?: EndlessAnswers,
 ): Promise<void> | undefined {
-  // The client has left. An answer that was begun for it ends by itself.
+  // The client has disconnected. A streamed response must still run, so that it sees the closed sink and cleans up.
   if (target.destroyed) {
     answer.run?.(new WritableSink(target));
     return undefined;
@@ -70,7 +70,9 @@ function liveRequest(message: IncomingMessage, target: ServerResponse): LiveRequ
   return { body, onLeft: (fn) => void target.once('close', fn) };
 }
 
-/** Many clients read no answer before they have sent everything: a connection that ended at once would leave them without one. */
+/**
+ * Many clients read the response only after sending their whole body, and would miss it if the connection closed now.
+ */
 function discardRest(message: IncomingMessage): void {
   message.resume();
   const late = setTimeout(() => message.socket.destroy(), DISCARD_MS);
@@ -78,7 +80,7 @@ function discardRest(message: IncomingMessage): void {
   message.once('close', () => clearTimeout(late));
 }
 
-/** Answers one request. Never throws. */
+/** Never throws. */
 export function exchangeH1(
   core: RequestHandler,
   message: IncomingMessage,
@@ -96,7 +98,7 @@ export function exchangeH1(
     void core
       .handle({ ...apiRequest(message, body, identity), live })
       .then((response) => whenSent(response, respond(message, target, response, endless)))
-      .catch(() => target.destroy()); // A pod that is proxied may answer what HTTP can't say.
+      .catch(() => target.destroy()); // A proxied pod may send a response that is not valid HTTP.
   };
   if (isPassedOn(core, message.url as string)) return handle(undefined, liveRequest(message, target));
   if (announcesTooMuch(message.headers['content-length'])) return refuse(tooLargeError());
@@ -107,7 +109,10 @@ export function exchangeH1(
   readBody(message, (error, body) => (error ? refuse(error) : handle(body)));
 }
 
-/** Passes an Upgrade request on; an error before the handshake is answered like any other, and the connection closed. */
+/**
+ * Passes an Upgrade request to the core. An error before the handshake is sent as a normal response, and the connection
+ * is closed.
+ */
 export async function upgradeH1(
   core: RequestHandler,
   message: IncomingMessage,
@@ -125,7 +130,7 @@ export async function upgradeH1(
       ([name, value]) => `${name}: ${String(value)}`,
     );
     socket.end(Buffer.concat([Buffer.from(`HTTP/1.1 ${status} ${status}\r\n${lines.join('\r\n')}\r\n\r\n`), bytes]));
-    socket.resume(); // What the client still sends is read and dropped. Unread, it could keep the connection open for ever.
+    socket.resume(); // Discards further input. Left unread, it could keep the connection open forever.
     socket.once('end', () => socket.destroy());
   }
 }

@@ -1,4 +1,7 @@
-/** One request over HTTP/2, on the stream API: the compatibility layer costs a fifth of a small request. */
+/**
+ * Handles one HTTP/2 request with Node's stream API. The compatibility API would add a fifth to the cost of a small
+ * request.
+ */
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'node:http2';
 import { ServiceUnavailableError, type StatusError } from '../../schemas/errors.js';
 import type { User } from '../access/user.js';
@@ -22,7 +25,9 @@ const overdue = new OverdueBodies<ServerHttp2Stream>((stream) => {
   refuse(stream, {}, new ServiceUnavailableError('the request did not arrive within a minute, so nothing was done'));
 });
 
-/** As a list: headers that come as an object Node copies into a slow one, and keeps that as long as the stream. */
+/**
+ * Returns a flat list. Node copies a headers object into a slow dictionary and retains that for the stream's lifetime.
+ */
 function headersOf({ status, headers, flowHeaders }: ApiResponse, request: IncomingHttpHeaders): string[] {
   const list = [':status', String(status)];
   if (headers['audit-id'] === undefined) list.push('audit-id', auditIdOf(request));
@@ -36,14 +41,14 @@ function headersOf({ status, headers, flowHeaders }: ApiResponse, request: Incom
   return list;
 }
 
-/** Resolves when a long answer has been taken; undefined for all others. */
+/** For a large response, returns a promise that resolves when it has been sent. Otherwise returns undefined. */
 function respond(
   stream: ServerHttp2Stream,
   request: IncomingHttpHeaders,
   answer: ApiResponse,
   endless?: EndlessAnswers,
 ): Promise<void> | undefined {
-  // The client has left. An answer that was begun for it ends by itself.
+  // The client has disconnected. A streamed response must still run, so that it sees the closed sink and cleans up.
   if (stream.destroyed) {
     answer.run?.(new WritableSink(stream));
     return undefined;
@@ -80,7 +85,7 @@ function liveRequest(stream: ServerHttp2Stream, isWhole: boolean): LiveRequest {
   return { body: isWhole ? undefined : stream, onLeft: (fn) => void stream.once('close', fn) };
 }
 
-/** Answers one request. Never throws. */
+/** Never throws. */
 export function exchangeH2(
   core: RequestHandler,
   stream: ServerHttp2Stream,
@@ -89,14 +94,15 @@ export function exchangeH2(
   identity: User | undefined,
   endless: EndlessAnswers,
 ): void {
-  stream.on('error', ignore); // The client left, or broke the protocol: http2 has closed the stream.
-  if (headers[':path'] === undefined) return refuse(stream, headers, new MethodNotAllowedError()); // CONNECT has none.
+  stream.on('error', ignore); // The client disconnected or violated the protocol, and http2 has closed the stream.
+  // CONNECT requests have no path.
+  if (headers[':path'] === undefined) return refuse(stream, headers, new MethodNotAllowedError());
   const handle = (body: Uint8Array | undefined, live?: LiveRequest) => {
     const method = headers[':method'] as string;
     const target = headers[':path'] as string;
     const request = { method, target, headers: headers as RequestHeaders, body, identity, live };
     const answer = (response: ApiResponse) => whenSent(response, respond(stream, headers, response, endless));
-    // A pod that is proxied may answer what HTTP/2 can't say.
+    // A proxied pod may send a response that is not valid in HTTP/2.
     starts.begin(
       () =>
         void core

@@ -1,22 +1,25 @@
-/** Headers by which a request is made for somebody else, each line by itself: Node joins them, but a group's name may have a comma. */
+/**
+ * Keeps repeated impersonation headers as separate values. Node joins them with commas, which a group name may contain.
+ */
 import type { RequestHeaders } from '../api-request.js';
 
 const PREFIX = 'impersonate-';
 const USER = 'impersonate-user';
 const FIRST_LETTER = PREFIX.charCodeAt(0);
-/** The bit that tells small letters from capitals. */
+/** The ASCII bit that distinguishes lower case from upper case. */
 const SMALL = 0x20;
 
 /**
- * `raw`: names and values by turns. Answers the same headers where none is of this kind, as for nearly all requests: looking through the list costs a tenth of
- * looking through the object. Where there are any, one names the user, if only as '', so that whoever gets the headers looks for that one alone.
+ * `raw` alternates names and values; scanning it costs a tenth of scanning `headers`. Returns `headers` unchanged if
+ * there is no impersonation header. Otherwise the result always has `impersonate-user`, possibly empty, so that callers
+ * need to check only that header.
  */
 export function withOwnLines<H extends RequestHeaders>(headers: H, raw: readonly string[]): H {
   for (let i = 0; i < raw.length; i += 2) if (isOfImpersonation(raw[i]!)) return separated(headers, raw);
   return headers;
 }
 
-/** Node's names are in lower case over HTTP/2, and as the client wrote them over HTTP/1.1. */
+/** Raw names are lower case in HTTP/2, but keep the client's case in HTTP/1.1. */
 const isOfImpersonation = (name: string): boolean =>
   name.length > PREFIX.length && (name.charCodeAt(0) | SMALL) === FIRST_LETTER && name.toLowerCase().startsWith(PREFIX);
 

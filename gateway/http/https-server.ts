@@ -1,4 +1,4 @@
-/** The TLS server: HTTP/2 and HTTP/1.1 on one port, clients known by certificate where they have one. */
+/** The TLS server. It serves HTTP/2 and HTTP/1.1 on one port, with optional client certificates. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
   createSecureServer,
@@ -22,31 +22,42 @@ import { withOwnLines } from './header-lines.js';
 export interface TlsFiles {
   readonly certificatePem: string;
   readonly keyPem: string;
-  /** The certificates of the authorities whose client certificates are accepted. */
+  /** The CAs whose client certificates are accepted. */
   readonly caPem: string;
-  /** These proxies may name users in headers; nobody may where it is absent. */
+  /** The authenticating proxies. If absent, identity headers are not trusted. */
   readonly proxies?: TrustedProxies | undefined;
 }
 
-/** MB that one session may queue: client-go puts a whole process on one session. */
+/** The memory limit of one session. It is high because client-go uses a single session for a whole process. */
 const SESSION_MEMORY_MB = 256;
-/** A process may have a thousand watches. Those that it cancels count until Node has cleaned up behind them, when it may have as many new ones already. */
+/**
+ * A client may have a thousand watches. Cancelled ones count until Node has cleaned them up, and by then the client may
+ * have opened as many new ones.
+ */
 const CONCURRENT_STREAMS_MAX = 4_000;
-/** What a session may do before it is ended: requests cancelled at once and in each second afterwards, and requests beyond the number above. */
+/**
+ * Limits beyond which a session is closed: stream resets (a burst, then a rate per second), and streams rejected for
+ * exceeding the limit above.
+ */
 const SESSION_PATIENCE = { streamResetBurst: 10_000, streamResetRate: 200, maxSessionRejectedStreams: 1_000 };
-/** The size of all headers of a request together with its URL, which may have long selectors. Over HTTP/2 it also limits each header. */
+/**
+ * The limit for a request's headers plus its URL, which may have long selectors. In HTTP/2 it also limits each header.
+ */
 const HEADERS_BYTES_MAX = 64 * 1024;
-/** Bytes that a client may send on a session ahead of our reading. */
+/** The session's flow-control window: how many unread bytes a client may send. */
 const SESSION_WINDOW_BYTES = 16 * 1024 * 1024;
-/** How long a client may take to send, over HTTP/1.1, and how often that is looked at. */
+/** The timeouts for receiving an HTTP/1.1 request, and how often they are checked. */
 const PATIENCE = { headersTimeout: 30_000, requestTimeout: 60_000, connectionsCheckingInterval: 30_000 };
-/** How long answers without an end of their own may go on when the server closes. Watches were asked to end before, so that their clients have read the rest by then. */
+/**
+ * How long long-running responses may continue during shutdown. Watches are closed beforehand, so their clients have
+ * this long to read the remaining events.
+ */
 const ENDLESS_GRACE_MS = 1000;
-/** The slowest request takes ten seconds, and its answer may be long; service managers kill after thirty. */
+/** The slowest request takes ten seconds and may have a large response. Service managers kill after thirty seconds. */
 const REQUESTS_GRACE_MS = 20_000;
 const IDLE_LOOK_MS = 50;
 
-/** One line that says what to do; `code` is the system's. */
+/** A one-line error for a failed `listen`. `code` is the system's error code. */
 class ListenError extends Error {
   override readonly name = 'ListenError';
 
@@ -63,14 +74,14 @@ class ListenError extends Error {
 
 const ignore = () => undefined;
 
-/** Clients see whose certificates are accepted, and choose theirs by that. */
+/** The CAs are advertised in the handshake, and clients choose their certificate accordingly. */
 const contextOf = ({ certificatePem, keyPem, caPem, proxies }: TlsFiles): SecureContextOptions => ({
   cert: certificatePem,
   key: keyPem,
   ca: proxies ? [caPem, ...proxies.authorities.map(String)] : caPem,
 });
 
-/** What Node's parser gives up on: too much, too slow, or no HTTP. */
+/** The status lines for errors of Node's HTTP parser. All other errors get a 400. */
 const REFUSALS: Readonly<Record<string, string>> = {
   HPE_HEADER_OVERFLOW: '431 Request Header Fields Too Large',
   ERR_HTTP_REQUEST_TIMEOUT: '408 Request Timeout',
@@ -90,9 +101,9 @@ export class HttpsServer {
   readonly #identities = new WeakMap<object, User | ProxyClient>();
   #tls: TlsFiles;
   readonly #endless = new EndlessAnswers();
-  /** HTTP/1.1 connections with a request under way, or that speak another protocol now. */
+  /** HTTP/1.1 connections that have a request in progress or have been upgraded. */
   readonly #busy = new Map<object, ServerResponse | undefined>();
-  /** All of them, also those that never got to speak TLS. */
+  /** All TCP connections, including those that never completed the TLS handshake. */
   readonly #connections = new Set<Socket>();
   #isStopping = false;
 
@@ -107,7 +118,7 @@ export class HttpsServer {
       allowHTTP1: true,
       ...contextOf(tls),
       requestCert: true,
-      rejectUnauthorized: false, // A client without a certificate may have a token, or ask for health.
+      rejectUnauthorized: false, // A client without a certificate may have a token, or may only check health.
       minVersion: 'TLSv1.2',
       maxSessionMemory: SESSION_MEMORY_MB,
       ...sessionPatience,
@@ -120,7 +131,7 @@ export class HttpsServer {
     this.#listen();
   }
 
-  /** Resolves with the port (0 asks for a free one). Throws ListenError. */
+  /** Resolves with the port; 0 picks a free one. Throws ListenError. */
   start(host: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       const server = this.#server;
@@ -134,12 +145,15 @@ export class HttpsServer {
     });
   }
 
-  /** Takes a connection that was made elsewhere. */
+  /** Serves a connection that another listener accepted. */
   accept(socket: Socket): void {
     this.#server.emit('connection', socket);
   }
 
-  /** New certificates for connections from now on. Where an authority counts no more, connections end that may rest on it: its key may be a thief's. */
+  /**
+   * Uses new certificates for future connections. If a CA was removed, closes the connections whose certificate is no
+   * longer trusted, because that CA's key may have been stolen.
+   */
   renew(tls: TlsFiles): void {
     const isNarrower = losesAuthority(this.#tls.caPem, tls.caPem);
     this.#tls = tls;
@@ -150,7 +164,10 @@ export class HttpsServer {
     }
   }
 
-  /** Takes no more connections and sends clients elsewhere. Requests under way are answered, within bounds; answers without an end are ended after a second. */
+  /**
+   * Stops accepting connections and tells clients to reconnect. Running requests may finish within the grace period,
+   * and long-running responses are closed after a second.
+   */
   stop(): Promise<void> {
     this.#isStopping = true;
     return new Promise((resolve) => {
@@ -170,7 +187,7 @@ export class HttpsServer {
     });
   }
 
-  /** Sessions of HTTP/2 close by themselves when their last request has been answered. */
+  /** HTTP/2 sessions close by themselves after their last response. */
   #destroyIdle(): void {
     for (const socket of this.#sockets) if (!this.#busy.has(socket) && socket.alpnProtocol !== 'h2') socket.destroy();
   }
@@ -198,7 +215,8 @@ export class HttpsServer {
       const user = this.#userOf(socket, request.headers, request.rawHeaders);
       exchangeH1(this.#coreFor(socket), request, target, user, this.#endless);
     });
-    // 'request' has brought the compatibility layer with it, which listens for streams: only HTTP/1.1 shall use it.
+    // Listening for 'request' installs the HTTP/2 compatibility layer's 'stream' listener. Remove it, so that only
+    // HTTP/1.1 uses 'request'.
     server.removeAllListeners('stream');
     server.on('stream', (stream: ServerHttp2Stream, given: IncomingHttpHeaders, flags: number, raw: string[]) => {
       const { session } = stream;
@@ -227,7 +245,7 @@ export class HttpsServer {
     return this.core.seenFrom?.(socket?.remoteAddress ?? '') ?? this.core;
   }
 
-  /** Mostly that of the connection. A proxy names one for each request. */
+  /** Returns the connection's user or, for an authenticating proxy, the user in the request's headers. */
   #userOf(connection: object, headers: IncomingHttpHeaders, raw: readonly string[]): User | undefined {
     const known = this.#identities.get(connection);
     const { proxies } = this.#tls;

@@ -1,11 +1,11 @@
-/** A TLS server that few will ever ask: it costs no more than a socket until the first connection comes. */
+/** A TLS server for rarely used ports. Until the first connection arrives, it is only a listening socket. */
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { RequestHandler } from '../api-request.js';
 import { HttpsServer, type TlsFiles } from './https-server.js';
 
-/** Who connects is not known yet. */
+/** Bounds the number of connections, which are unauthenticated at this point. */
 const CONNECTIONS_MAX = 256;
-/** How long answers may go on when it stops. */
+/** How long responses may continue during shutdown. */
 const GRACE_MS = 1_000;
 
 export class LateHttpsServer {
@@ -20,7 +20,7 @@ export class LateHttpsServer {
     this.#listener.maxConnections = CONNECTIONS_MAX;
   }
 
-  /** Resolves with the port (0 asks for a free one). Rejects with the system's error. */
+  /** Resolves with the port; 0 picks a free one. Rejects with the system's error. */
   start(host: string, port: number): Promise<number> {
     return new Promise((resolve, reject) => {
       this.#listener.once('error', reject);
@@ -32,13 +32,13 @@ export class LateHttpsServer {
     });
   }
 
-  /** New certificates for connections from now on. */
+  /** Uses new certificates for future connections. */
   renew(tls: TlsFiles): void {
     this.tls = tls;
     this.#server?.renew(tls);
   }
 
-  /** Requests under way may go on for a second. */
+  /** Gives running requests one second to finish. */
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => void this.#listener.close(() => resolve()));
     const late = setTimeout(() => {

@@ -1,4 +1,4 @@
-/** Long answers go out piece by piece as their clients take them. What nobody takes is bounded, in bytes and in time. */
+/** Sends large responses in chunks, with back-pressure. Unread responses are limited in total size and in time. */
 import { Readable, type Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { constants, createGzip } from 'node:zlib';
@@ -9,7 +9,7 @@ import { type OpenBody, OverdueBodies } from './overdue-bodies.js';
 
 type Body = Uint8Array | readonly Uint8Array[];
 
-/** The size of all answers that clients have yet to take: room for fifty lists of 5,000 pods. */
+/** The total size of unsent large responses: enough for fifty lists of 5,000 pods. */
 const UNTAKEN_BYTES_MAX = 512 * 1024 * 1024;
 
 export function byteLength(body: Body): number {
@@ -19,13 +19,13 @@ export function byteLength(body: Body): number {
   return length;
 }
 
-/** The chunk of one answer that its client is to take next. */
+/** Tracks the timeout of the chunk that a response is currently sending. */
 interface Taking {
   waiting: OpenBody<Writable> | undefined;
 }
 
 export class LongAnswers {
-  /** Those of which a client has taken nothing for a minute are cut off. */
+  /** Aborts responses whose client has read nothing for a minute. */
   readonly #waiting: OverdueBodies<Writable>;
   #untakenBytes = 0;
 
@@ -36,7 +36,7 @@ export class LongAnswers {
     this.#waiting = new OverdueBodies((target) => target.destroy(), lookMs);
   }
 
-  /** The response itself, or a refusal while there are too many unread ones. */
+  /** Returns the response, or a 429 if it would exceed the limit on unsent bytes. */
   admitted(response: ApiResponse): ApiResponse {
     if (response.run) return response;
     const length = byteLength(response.body);
@@ -44,7 +44,10 @@ export class LongAnswers {
     return errorResponse(new TooManyRequestsError('too many long answers are under way'));
   }
 
-  /** Resolves when all is written or the client has left. Never rejects. Gzip is level 1, off the main thread. */
+  /**
+   * Resolves when the body is written or the client has disconnected. Never rejects. Gzip runs at level 1, off the main
+   * thread.
+   */
   async send(target: Writable, body: Body, isGzipped = false): Promise<void> {
     const length = byteLength(body);
     this.#untakenBytes += length;
@@ -72,7 +75,9 @@ function* chunksOf(body: Body): Generator<Uint8Array> {
 
 export const longAnswers = new LongAnswers();
 
-/** Tells who waits for it that an answer is out of the way. `sending` is undefined for one that was short, or had no taker. */
+/**
+ * Calls the response's `onSent` once it has been sent. `sending` is undefined if it was small or the client was gone.
+ */
 export function whenSent({ onSent }: ApiResponse, sending: Promise<void> | undefined): void {
   if (onSent && sending) void sending.then(onSent);
   else onSent?.();

@@ -1,9 +1,14 @@
-/** Bodies that don't end, of requests and of answers that nobody reads. All are looked at together now and then, which costs a request less than a timer of its own. */
+/**
+ * Times out request bodies that never finish and responses that are not read. One periodic sweep checks all of them,
+ * which is cheaper than a timer per request.
+ */
 const LOOK_MS = 10_000;
-/** A body has a minute, as with HTTP/1.1, where Node sees to it. */
+/** Gives a body one minute, the same as the timeout that Node enforces for HTTP/1.1. */
 const LOOKS_MAX = 6;
 
-/** One body's place in the order in which they began. Linked, since a Map that fills and empties with each batch of requests grows and shrinks all the time. */
+/**
+ * A node in a linked list, ordered by start time. A Map would be resized constantly as batches of requests come and go.
+ */
 export interface OpenBody<Source> {
   readonly source: Source;
   readonly begun: number;
@@ -23,7 +28,7 @@ export class OverdueBodies<Source extends object> {
     private readonly lookMs = LOOK_MS,
   ) {}
 
-  /** Answers what `end` takes. */
+  /** Returns the handle to pass to `end`. */
   begin(source: Source): OpenBody<Source> {
     const body: OpenBody<Source> = { source, begun: this.#looks, before: this.#last, after: undefined, isOpen: true };
     if (this.#last) this.#last.after = body;
@@ -33,7 +38,7 @@ export class OverdueBodies<Source extends object> {
     return body;
   }
 
-  /** Repeatable. */
+  /** Idempotent. */
   end(body: OpenBody<Source>): void {
     if (!body.isOpen) return;
     body.isOpen = false;

@@ -1,8 +1,9 @@
 /**
- * Begins few requests per turn of the event loop. A socket may bring a hundred at once: were all begun in the turn that read them, none would be
- * committed and answered before the last was decoded, and server and clients would work by turns instead of at the same time.
+ * Limits how many requests start per event loop turn. A socket may deliver a hundred at once. If all started in one
+ * turn, none would be committed until the last was decoded, and server and clients would alternate instead of working
+ * in parallel.
  */
-/** Measured: with 8, 32 or 64 fewer requests are answered in a second. */
+/** Measured: throughput is lower with 8, 32 or 64. */
 const STARTS_PER_TURN_MAX = 16;
 
 export class PacedStarts {
@@ -10,7 +11,7 @@ export class PacedStarts {
   #started = 0;
   #scheduled = false;
 
-  /** Calls now, or in a later turn, in the order of the calls. */
+  /** Calls `start` now or in a later turn, in FIFO order. */
   begin(start: () => void): void {
     if (this.#started < STARTS_PER_TURN_MAX && this.#waiting.length === 0) {
       this.#started++;

@@ -1,19 +1,20 @@
 /**
- * Ends an HTTP/2 response. Its stream is closed as soon as its last bytes are handed to the socket, and when the socket has taken them Node makes an error, with its
- * stack, for callbacks of the end that nobody has given: a tenth of what a small request costs. Here that error gets no stack.
+ * Finishes an HTTP/2 response without capturing a stack trace. The stream closes as soon as its last bytes are handed
+ * to the socket. When that write completes, Node creates an Error for `end` callbacks, although there are none. Its
+ * stack trace would be a tenth of the cost of a small request.
  */
 import type { Writable } from 'node:stream';
 
-/** The normal Error.stackTraceLimit while it is changed; undefined while it isn't. */
+/** The saved Error.stackTraceLimit while it is overridden, otherwise undefined. */
 let frames: number | undefined;
 
-/** Writes `bytes` as the stream's last. Errors are the stream's own, as with `end`. */
+/** Writes `bytes` and ends the stream. Errors are emitted on the stream, as with `end`. */
 export function endQuietly(stream: Writable, bytes: Uint8Array): void {
   stream.write(bytes, withoutStack);
   stream.end();
 }
 
-/** Node calls it right before it makes the error, in the same tick, in which nobody else's code runs. */
+/** Node calls this just before it creates the Error, in the same tick, with no other code in between. */
 function withoutStack(): void {
   if (frames !== undefined) return;
   frames = Error.stackTraceLimit;

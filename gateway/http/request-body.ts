@@ -1,4 +1,4 @@
-/** Reads the body of a request, whole and bounded. */
+/** Buffers request bodies, with size limits. */
 import type { Readable } from 'node:stream';
 import { RequestEntityTooLargeError, type StatusError, TooManyRequestsError } from '../../schemas/errors.js';
 import { api } from '../../schemas/limits.js';
@@ -7,11 +7,14 @@ import { splitTarget } from '../query.js';
 import { parseResourcePath } from '../resource-path.js';
 
 const BODY_BYTES_MAX = api.requestBytesMax;
-/** All unfinished bodies together may hold so much: bodies are read before their senders are authenticated. */
+/** The limit for all incomplete bodies together. It is needed because bodies are read before authentication. */
 const UNFINISHED_BYTES_MAX = 256 * 1024 * 1024;
 let unfinishedBytes = 0;
 
-/** Whether a request is passed on to a pod, service or node, or to another API server. Its body is streamed and may be of any length, since never more than a few chunks of it are held. */
+/**
+ * Whether a request is proxied to a pod, service, node or aggregated API. Its body is streamed and has no size limit,
+ * since only a few chunks are in memory at a time.
+ */
 export const isPassedOn = (core: Pick<RequestHandler, 'isPassedOn'>, target: string): boolean =>
   (target.includes('/proxy') && parseResourcePath(splitTarget(target).path)?.subresource === 'proxy') ||
   core.isPassedOn?.(target) === true;
@@ -22,7 +25,7 @@ export function tooLargeError(): RequestEntityTooLargeError {
   return new RequestEntityTooLargeError(`limit is ${BODY_BYTES_MAX}`);
 }
 
-/** Whether the announced length alone is too much. */
+/** Whether Content-Length already exceeds the limit. */
 export function announcesTooMuch(contentLength: string | undefined): boolean {
   return contentLength !== undefined && Number(contentLength) > BODY_BYTES_MAX;
 }
@@ -30,8 +33,8 @@ export function announcesTooMuch(contentLength: string | undefined): boolean {
 const BODY = Symbol('body');
 
 /**
- * Node keeps the streams of an HTTP/2 session in memory long after their end. So all sources share the same listeners, and a body's state is dropped
- * when it ends: listeners made for one source would stay, and hold the request.
+ * Node retains the streams of an HTTP/2 session long after they close. Per-stream closures would keep their requests
+ * alive, so all streams share the same listeners, and a body's state is dropped when it is complete.
  */
 interface Source extends Readable {
   [BODY]?: UnfinishedBody | undefined;
@@ -53,7 +56,7 @@ class UnfinishedBody {
   add(chunk: Buffer): void {
     this.#length += chunk.length;
     if (!this.#first)
-      this.#first = chunk; // Most bodies are one chunk, and cost no counting.
+      this.#first = chunk; // Most bodies are a single chunk and need no accounting.
     else {
       (this.#rest ??= [this.#first]).push(chunk);
       this.#count();
@@ -97,7 +100,10 @@ function forget(this: Source): void {
   this[BODY]?.release();
 }
 
-/** Calls back once; not at all if the client leaves before the end. Callbacks, not promises: this is on the path of every write. */
+/**
+ * Calls `done` once, or never if the client disconnects first. Uses a callback instead of a promise, because every
+ * write takes this path.
+ */
 export function readBody(source: Readable, done: BodyDone): void {
   (source as Source)[BODY] = new UnfinishedBody(source, done);
   source.on('data', take);

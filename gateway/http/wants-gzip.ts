@@ -1,7 +1,7 @@
-/** As in Kubernetes: less isn't worth the time. */
+/** As in Kubernetes: smaller responses are not worth compressing. */
 const GZIP_BYTES_MIN = 128 * 1024;
 
-/** Whether an answer of this length shall be gzipped. */
+/** Whether a response of this length should be gzipped. */
 export function wantsGzip(
   acceptEncoding: unknown,
   length: number,

@@ -1,4 +1,4 @@
-/** What one needs the right to, for a path of a node's own side: as the kubelet has it. Pure. */
+/** Maps the paths of the kubelet API to authorization attributes, as the kubelet does. */
 import type { AccessAttributes } from '../access/authorizer.js';
 import type { User } from '../access/user.js';
 
@@ -10,7 +10,7 @@ const VERBS: Readonly<Record<string, string>> = {
   DELETE: 'delete',
 };
 
-/** By the first part of the path. Any one of the subresources is enough. */
+/** Keyed by the first path segment. Permission for any one of the subresources is enough. */
 const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
   checkpoint: ['checkpoint'],
   configz: ['configz', 'proxy'],
@@ -24,7 +24,7 @@ const SUBRESOURCES: Readonly<Record<string, readonly string[]>> = {
   statusz: ['statusz'],
 };
 
-/** Everything else, exec and the logs of containers among it, is for those who may pass whatever they like. */
+/** All other paths, including exec and container logs, require `nodes/proxy`. */
 const OTHERS = ['proxy'];
 
 export function subresourcesOf(path: string): readonly string[] {

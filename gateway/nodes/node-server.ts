@@ -1,6 +1,7 @@
 /**
- * What a kubelet serves on a port of its own: the HTTP side of a node's agent, and streams to its pods. Open to users who may do that to the node, and to
- * nobody else. The gateway has users and rights at hand, and reaches the agent over the bus, so it listens in the agent's place.
+ * Serves the kubelet API of one node: the agent's HTTP endpoints and streams to its pods. Every request is authorized
+ * against the Node. The gateway listens on the agent's behalf, because it already has the users and permissions, and
+ * reaches the agent over the bus.
  */
 import type { Duplex } from 'node:stream';
 import {
@@ -92,7 +93,7 @@ export class NodeServer implements RequestHandler {
   }
 }
 
-/** With dots in the path followed: the rights to one path must not open another. Throws BadRequestError. */
+/** Resolves dot segments first, so that permission for one path cannot reach another. Throws BadRequestError. */
 function urlOf({ target }: ApiRequest): URL {
   const url = URL.parse(`https://node${target}`);
   if (!url || url.host !== 'node') throw new BadRequestError('invalid path');

@@ -1,4 +1,6 @@
-/** The types of the Gateway API, standard channel of 1.6, as far as discovery shows them. Their schemas are read when somebody asks for one. Pure. */
+/**
+ * The discovery data of the Gateway API 1.6, standard channel. The schemas are loaded only when a type is requested.
+ */
 import type { CustomResourceDefinition } from '../../schemas/custom/definition.js';
 import { GATEWAY_GROUP } from '../../schemas/edge/gateway/gateway-objects.js';
 
@@ -7,7 +9,7 @@ interface Named {
   readonly plural: string;
   readonly shortNames?: readonly string[];
   readonly scope?: 'Cluster' | 'Namespaced';
-  /** The first is stored. */
+  /** The first is the storage version. */
   readonly versions?: readonly string[];
   readonly hasStatus?: false;
 }
@@ -37,7 +39,7 @@ const all: readonly Named[] = [
   { kind: 'UDPRoute', plural: 'udproutes' },
 ];
 
-/** Without schemas. */
+/** The CRDs without their schemas. */
 export const gatewayApiNames: readonly CustomResourceDefinition[] = all.map(
   ({
     kind,

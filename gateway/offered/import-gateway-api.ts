@@ -1,7 +1,9 @@
 /**
- * Writes gateway-api-packed.ts anew: `node build/gateway/offered/import-gateway-api.js OUT FOLDER`, after the build. The folder is `config/crd/standard` of the Gateway API
- * at the version that we serve, as the Go module sigs.k8s.io/gateway-api has it (Copyright The Kubernetes Authors, Apache-2.0). Run by hand, once per version.
- * Its admission policy is left out: it would keep users from taking another channel instead of ours.
+ * Regenerates gateway-api-packed.ts. After a build, run `node build/gateway/offered/import-gateway-api.js OUT FOLDER`
+ * by hand, once per Gateway API version. FOLDER is `config/crd/standard` in the Go module sigs.k8s.io/gateway-api
+ * (Copyright The Kubernetes Authors, Apache-2.0).
+ *
+ * The upstream admission policy is omitted, because it would prevent users from installing another channel.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

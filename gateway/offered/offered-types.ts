@@ -1,6 +1,7 @@
 /**
- * The types of the Gateway API come with Troupe: clients see them from the first start on, and they are defined when somebody first asks for one. A cluster that needs none has
- * nothing of them in its store and memory. Whoever defines another version or channel of them has his way: ours are never added to it.
+ * Installs the bundled Gateway API CRDs on first use. Discovery lists the types from the start, but a cluster that
+ * never requests them keeps nothing in its store or in memory. If a user installs another version or channel, the
+ * bundled CRDs are never added to it.
  */
 import type { ResourceClient } from '../../runtime/admission/resource-client.js';
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
@@ -21,9 +22,9 @@ export interface OfferedParts {
   readonly clock: Clock;
 }
 
-/** Until all are served, which takes a second or two. */
+/** The timeout for the new CRDs to be served, which usually takes a second or two. */
 const SERVED_WITHIN_MS = 15_000;
-/** There is none where the edge is off. */
+/** The wait for the GatewayClass is short, because none is created if the ingress proxy is disabled. */
 const CLASS_WITHIN_MS = 2_000;
 const LOOK_MS = 20;
 const VERSION = 'v1.6.3';
@@ -39,7 +40,9 @@ export class OfferedTypes {
     parts.catalog.offer((defined) => this.#missing(defined).flatMap(customKinds));
   }
 
-  /** Undefined where there is nothing to wait for. Resolves once the types are served. */
+  /**
+   * Installs the group's missing CRDs and resolves once they are served. Returns undefined if there is nothing to do.
+   */
   defined(group: string): Promise<void> | undefined {
     if (group !== gatewayApiNames[0]!.spec.group) return undefined;
     const { catalog } = this.parts;
@@ -49,7 +52,7 @@ export class OfferedTypes {
     return this.#defining;
   }
 
-  /** None where some are defined otherwise. */
+  /** Returns the CRDs to install: none if any existing one is from another version or channel. */
   #missing(defined: ReadonlyMap<string, CustomType>) {
     const known = gatewayApiNames.flatMap(({ metadata }) => defined.get(metadata.name)?.definition ?? []);
     return known.every(isOurs) ? gatewayApiNames.filter(({ metadata }) => !defined.has(metadata.name)) : [];
@@ -63,7 +66,7 @@ export class OfferedTypes {
     await Promise.all(
       drafts.map((draft) =>
         client.create(customResourceDefinition.type, draft).catch((error: unknown) => {
-          if (!(error instanceof StatusError) || error.code !== 409) throw error; // Another gateway was faster.
+          if (!(error instanceof StatusError) || error.code !== 409) throw error; // Another gateway created it first.
         }),
       ),
     );
@@ -73,7 +76,7 @@ export class OfferedTypes {
       if (clock.monotonic() > end) throw new ServiceUnavailableError('the Gateway API is not served yet: try again');
       await sleep(clock, LOOK_MS);
     }
-    // Our class comes a moment later, and people ask for it first.
+    // Troupe's GatewayClass is created shortly afterwards, and is usually the first object that users request.
     const classes = await caches.of(gatewayClassFeed.type);
     for (const late = clock.monotonic() + CLASS_WITHIN_MS; classes.size === 0 && clock.monotonic() < late; )
       await sleep(clock, LOOK_MS);

@@ -1,4 +1,4 @@
-/** One reader's queue with a limit: a writer that adds too much waits until the reader has caught up. */
+/** A single-reader queue with back-pressure: writers wait while it is over its limit. */
 export class BoundedQueue<T> implements AsyncIterable<T> {
   #items: T[] = [];
   #weight = 0;
@@ -16,7 +16,7 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
     return this.#weight > this.weightMax;
   }
 
-  /** Takes the item in any case; resolves when there is room for more. After `end` it does nothing. */
+  /** Always accepts the item, and resolves when there is room for more. Does nothing after `end`. */
   push(item: T): Promise<void> {
     if (this.#isEnded) return Promise.resolve();
     this.#items.push(item);
@@ -25,14 +25,14 @@ export class BoundedQueue<T> implements AsyncIterable<T> {
     return this.isFull ? new Promise((resolve) => this.#writers.push(resolve)) : Promise.resolve();
   }
 
-  /** No more items; those that wait are still read. */
+  /** Closes the queue. Queued items can still be read. */
   end(): void {
     this.#isEnded = true;
     this.#reader?.();
     this.#releaseWriters();
   }
 
-  /** Ends it and drops what waits. */
+  /** Closes the queue and discards its items. */
   abort(): void {
     this.#items = [];
     this.#weight = 0;

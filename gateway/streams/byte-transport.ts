@@ -1,14 +1,14 @@
-/** A connection as SPDY sees it: bytes both ways, over a socket or inside WebSocket messages. */
+/** The duplex byte stream that carries SPDY: either a socket or a WebSocket tunnel. */
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { streamLimits } from './stream-limits.js';
 
 export interface ByteTransport {
-  /** Ends when the client has left. Never rejects. Read at the pace of its reader. */
+  /** Finishes when the client disconnects, and never rejects. A slow reader causes back-pressure. */
   readonly bytes: AsyncIterable<Uint8Array>;
-  /** Resolves when more may be written. After the end it does nothing. */
+  /** Resolves when more may be written. Does nothing once the transport is closed. */
   write(bytes: Uint8Array): Promise<void>;
-  /** Closes once everything written is out. */
+  /** Closes after all written data has been sent. */
   end(): void;
   destroy(): void;
 }
@@ -23,7 +23,7 @@ export class SocketTransport implements ByteTransport {
     private readonly head: Uint8Array,
     private readonly clock: Clock,
   ) {
-    socket.on('error', () => undefined); // It shows as the end of `bytes`.
+    socket.on('error', () => undefined); // An error surfaces as the end of `bytes`.
   }
 
   get bytes(): AsyncIterable<Uint8Array> {
@@ -38,7 +38,10 @@ export class SocketTransport implements ByteTransport {
     return this.#drained;
   }
 
-  /** Closing with input unread would take away what the client hasn't read yet, so the client gets a while to close first, once all was sent. */
+  /**
+   * Closing with unread input would discard data that the client has not read yet. So, after everything is sent, the
+   * client gets some time to close first.
+   */
   end(): void {
     const { socket } = this;
     if (socket.destroyed) return;
@@ -73,6 +76,6 @@ async function* bytesOf(socket: Duplex, head: Uint8Array): AsyncGenerator<Uint8A
   try {
     for await (const chunk of socket.iterator({ destroyOnReturn: false })) yield chunk as Uint8Array;
   } catch {
-    // The client left without a good-bye.
+    // The client disconnected abruptly.
   }
 }

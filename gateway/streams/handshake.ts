@@ -1,4 +1,4 @@
-/** What a client offers when it asks for an upgrade, and what it gets. */
+/** Negotiates the protocol of an Upgrade request. */
 import type { Duplex } from 'node:stream';
 import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import { type ApiRequest, headerOf } from '../api-request.js';
@@ -36,7 +36,10 @@ function refusal(client: readonly string[], server: readonly string[]): StatusEr
   );
 }
 
-/** The client's first choice that `served` has; `''` where the client has none. Throws StatusError 403. */
+/**
+ * Returns the client's first choice that is in `served`, or `''` if it offers none. Throws a 403 StatusError if nothing
+ * matches.
+ */
 export function chooseProtocol(request: ApiRequest, kind: UpgradeKind, served: readonly string[]): string {
   const offered = tokensOf(request, kind === 'spdy' ? protocolHeader : 'sec-websocket-protocol');
   if (offered.length === 0) return '';
@@ -45,7 +48,7 @@ export function chooseProtocol(request: ApiRequest, kind: UpgradeKind, served: r
   return chosen;
 }
 
-/** The rest of the connection is SPDY. */
+/** Sends the 101 response, after which the connection speaks SPDY. */
 export function switchToSpdy(socket: Duplex, protocol: string): void {
   const lines = ['HTTP/1.1 101 Switching Protocols', 'Connection: Upgrade', `Upgrade: ${SPDY}`];
   if (protocol !== '') lines.push(`X-Stream-Protocol-Version: ${protocol}`);

@@ -1,10 +1,10 @@
-/** Pings a quiet client, and says when it has vanished. */
+/** Pings an idle client and detects when it is gone. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { streamLimits } from './stream-limits.js';
 
 export interface KeepAlivePeer {
   ping(): void;
-  /** While we don't read we can't hear; a write to a connection that is gone fails all the same. */
+  /** While reading is paused, replies cannot be seen. A write to a dead connection still fails. */
   isReading(): boolean;
   onVanished(): void;
 }
@@ -22,13 +22,16 @@ export class KeepAlive {
     this.#schedule();
   }
 
-  /** Any sign of life. */
+  /** Call whenever anything is received. */
   heard(): void {
     this.#unanswered = 0;
     this.#hasSaid = false;
   }
 
-  /** The client was sent something to read: until it is heard again, pings may wait behind that. Whether it is there at all is then TCP's to find out. */
+  /**
+   * Call after sending data. Pings may be queued behind it, so they are not counted until the client is heard from
+   * again. Meanwhile, detecting a dead connection is left to TCP.
+   */
   said(): void {
     this.#hasSaid = true;
   }

@@ -1,4 +1,4 @@
-/** Logs, exec, attach and port-forward, whose code is a twentieth of a server's: it is loaded when somebody first asks for one. */
+/** Loads the code for logs, exec, attach and port-forward on first use. It is 5% of the server's code. */
 import type { Duplex } from 'node:stream';
 import type { ApiResponse } from '../api-request.js';
 import type { PodStreamCall, PodStreams, UpgradeSubresource } from '../pod-ports.js';

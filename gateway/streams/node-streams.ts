@@ -1,7 +1,7 @@
-/** What streams to pods say of their errors. */
+/** Error reporting for streams to pods. */
 import { InternalError, type Status, StatusError } from '../../schemas/errors.js';
 
-/** What went wrong, as a client may see it. */
+/** Converts an error to the Status that is sent to the client. */
 export function statusOf(error: unknown): Status {
   return (error instanceof StatusError ? error : new InternalError((error as Error).message)).toStatus();
 }

@@ -1,4 +1,4 @@
-/** Which container of which pod on which node a stream is for. */
+/** Resolves the node, pod and container of a stream. */
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { BadRequestError } from '../../schemas/errors.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -13,12 +13,12 @@ export function targetOf(entry: CacheEntry): PodTarget {
   return { namespace: entry.namespace ?? '', pod: entry.name, uid: entry.uid };
 }
 
-/** '' while the pod is bound to none. */
+/** Returns '' if the pod is not bound. */
 export function nodeOf(entry: CacheEntry): string {
   return (entry.object as Pod).spec.nodeName ?? '';
 }
 
-/** Throws BadRequestError while the pod is bound to none. */
+/** Throws BadRequestError if the pod is not bound. */
 export function boundNodeOf(entry: CacheEntry): string {
   const node = nodeOf(entry);
   if (node === '') throw new BadRequestError(`pod ${entry.name} does not have a host assigned`);
@@ -28,7 +28,7 @@ export function boundNodeOf(entry: CacheEntry): string {
 const namesOf = (containers: readonly { readonly name: string }[] | undefined): string[] =>
   (containers ?? []).map(({ name }) => name);
 
-/** The container that was named, or the only one. Throws BadRequestError in Kubernetes' words. */
+/** Returns the requested container, or the pod's only one. Throws BadRequestError with Kubernetes' message. */
 export function containerOf(entry: CacheEntry, wanted: string): string {
   const { spec } = entry.object as Pod;
   const main = namesOf(spec.containers);

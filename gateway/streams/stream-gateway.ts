@@ -1,4 +1,7 @@
-/** Logs, exec, attach and port-forward: checks, the handshake, and then a stream to the pod's node. */
+/**
+ * Serves logs, exec, attach and port-forward: validates the request, does the handshake and opens a stream to the pod's
+ * node.
+ */
 import type { Duplex } from 'node:stream';
 import type { Bus } from '../../bus/bus.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -48,7 +51,7 @@ export class StreamGateway implements PodStreams {
     private readonly clock: Clock,
   ) {}
 
-  /** A pod that is bound to no node has an empty log. */
+  /** An unbound pod has an empty log. */
   async log({ pod, query }: PodStreamCall): Promise<ApiResponse> {
     const open = logOpen({ pod, query });
     const node = nodeOf(pod);
@@ -56,7 +59,10 @@ export class StreamGateway implements PodStreams {
     return logResponse(await openNodeStream(this.bus, node, open), this.clock);
   }
 
-  /** Throws StatusErrors until the handshake is answered; later errors are sent inside the stream. Resolves at the connection's end. */
+  /**
+   * Throws StatusError before the handshake completes; later errors are sent in the stream. Resolves when the
+   * connection closes.
+   */
   async upgrade(subresource: UpgradeSubresource, call: PodStreamCall, socket: Duplex, head: Uint8Array): Promise<void> {
     if (this.#sessions >= streamLimits.sessionsMax)
       throw new TooManyRequestsError('too many streams to pods are open, please try again later');

@@ -1,11 +1,15 @@
-/** A write that changes who may do what is answered only once this gateway judges by it, and one that may take rights away once all gateways do. With several processes its event may be late or lost, and the next request must not get through meanwhile. */
+/**
+ * Delays the response to a write that changes permissions until this gateway has applied it. A write that may revoke
+ * permissions also waits for the other gateways' access leases to expire. With several processes the change event may
+ * be late or lost, and the next request must not be allowed in the meantime.
+ */
 import { PEOPLE } from '../../schemas/kinds/access/people.js';
 import { RBAC_GROUP } from '../../schemas/kinds/access/role.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Verb } from '../resource-call.js';
 import type { ResourcePath } from '../resource-path.js';
 
-/** Roles and bindings, the end of a service account, and the list of people whose certificates are refused. */
+/** True for writes to roles, bindings and the list of revoked certificates, and for deleting service accounts. */
 export function changesAccess({ group, type }: KindDefinition, verb: string, path: ResourcePath): boolean {
   if (verb === 'get' || verb === 'list' || verb === 'watch') return false;
   if (type === 'serviceaccounts') return verb === 'delete' || verb === 'deletecollection';
@@ -17,7 +21,7 @@ export const inEffect =
   async (call) => {
     const response = await write(call);
     const elsewhere = verb === 'create' ? undefined : call.parts.accessLease?.outlasted();
-    // The write has happened, so its answer stands also where the store has gone away since.
+    // The write is committed, so it must succeed even if the store has become unavailable since.
     await call.parts.caches
       .loaded(call.definition.type)
       ?.fresh()

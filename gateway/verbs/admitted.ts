@@ -1,9 +1,9 @@
-/** What is asked of an object and stored nowhere, on its way through the admission plug-ins. */
+/** Runs admission for requests whose object is not stored, such as CONNECT. */
 import type { UnstoredWrite } from '../../runtime/admission/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { keyOfCall, type ResourceCall } from '../resource-call.js';
 
-/** The object as the plug-ins have left it. Throws the StatusError of whichever refuses. */
+/** Returns the object as the plugins mutated it. Throws the StatusError of a plugin that rejects it. */
 export function admitted(
   call: ResourceCall,
   operation: UnstoredWrite['operation'],

@@ -1,4 +1,4 @@
-/** Server-side apply: a PATCH whose body is what its sender wants of the object. */
+/** Server-side apply: a PATCH whose body is the client's intended configuration. */
 import { checkApplied } from '../../schemas/apply/check-applied.js';
 import { readApplied } from '../../schemas/decoding/read-applied.js';
 import { scaleSchema } from '../../schemas/kinds/scale.js';
@@ -12,7 +12,7 @@ import { negotiateWrite, writtenResponse } from './written-response.js';
 
 const NO_BYTES = new Uint8Array(0);
 
-/** The caller makes the answer. */
+/** Applies the body. The caller builds the response. */
 export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<Written> {
   const options = writeOptionsOf(call.query, 'PatchOptions', true);
   const { object: applied, warnings } = readApplied(call.request.body ?? NO_BYTES, options.fieldValidation);
@@ -20,7 +20,7 @@ export async function applyTo(call: ResourceCall, target: WriteTarget): Promise<
   const isScale = target === 'scale';
   const definition = isScale ? SCALE : call.definition;
   checkApplied(applied, definition);
-  // The object at the URL has its name already, and many operators leave it out.
+  // Many operators omit the name, so it defaults to the one in the URL.
   applied.metadata = { ...applied.metadata, name: applied.metadata?.name || call.path.name! };
   checkReplacement(call, applied);
   const message = {

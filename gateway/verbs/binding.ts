@@ -1,4 +1,4 @@
-/** POST pods/binding and bindings: an award to the node's bidder, by a scheduler that isn't ours. */
+/** POST pods/binding and bindings. An external scheduler's Binding becomes an award to the node's bidder. */
 import { BadRequestError, type Status } from '../../schemas/errors.js';
 import { pod } from '../../schemas/kinds/pod/pod.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -48,7 +48,7 @@ export async function bind(call: ResourceCall): Promise<ApiResponse> {
   return award(call, binding, isDryRun);
 }
 
-/** POST bindings: the old form, where only the body names the pod. */
+/** POST bindings: the legacy form, in which only the body names the pod. */
 export async function bindNamed(call: ResourceCall): Promise<ApiResponse> {
   const { binding, isDryRun } = readBinding(call);
   placeNewObject(call, binding);

@@ -1,4 +1,4 @@
-/** The object that a token shall end with, as a TokenRequest names it. */
+/** Resolves the `boundObjectRef` of a TokenRequest. */
 import { BadRequestError, ConflictError } from '../../schemas/errors.js';
 import { node } from '../../schemas/kinds/core/node.js';
 import { pod } from '../../schemas/kinds/pod/pod.js';
@@ -13,7 +13,10 @@ export interface Identity {
   readonly uid: string;
 }
 
-/** What a token ends with, beside its account: one of these. That of a pod also names the pod's node, but doesn't end with it. */
+/**
+ * The object whose deletion invalidates a token, as does that of its service account. A pod-bound token also names the
+ * pod's node, but is not bound to it.
+ */
 export interface BoundObjects {
   readonly pod?: Identity | undefined;
   readonly secret?: Identity | undefined;
@@ -29,7 +32,7 @@ export interface ObjectReference {
 
 const BINDABLE = { pod, secret, node };
 
-/** `call` names the account. Throws NotFoundError, BadRequestError, and ConflictError where another object has the name now. */
+/** `call` names the service account. Throws NotFoundError, BadRequestError, or ConflictError if the UID differs. */
 export async function boundObjects(call: ResourceCall, reference: ObjectReference): Promise<BoundObjects> {
   const { apiVersion = '', kind = '', name = '', uid } = reference;
   const claims = Object.keys(BINDABLE) as (keyof typeof BINDABLE)[];

@@ -1,4 +1,4 @@
-/** GET of componentstatuses, which no cache has. */
+/** Get and list for componentstatuses, which are static and not stored. */
 import { NotFoundError } from '../../schemas/errors.js';
 import { componentStatuses } from '../../schemas/kinds/core/component-status.js';
 import type { ApiResponse } from '../api-request.js';

@@ -1,4 +1,4 @@
-/** What a stream is opened with, as the object that admission plug-ins see: the query of the request in Kubernetes' own kinds. */
+/** Converts a stream request's query to the Kubernetes options object that admission plugins see. */
 import type { Query } from '../query.js';
 
 export type ConnectKind = 'PodExecOptions' | 'PodAttachOptions' | 'PodPortForwardOptions';

@@ -1,13 +1,13 @@
-/** Where a paged list goes on: opaque to clients. */
+/** The continue token of a paginated list. It is opaque to clients. */
 import { BadRequestError, StatusError } from '../../schemas/errors.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 
 export interface ContinueToken {
-  /** The list's resourceVersion; '-1' to go on in whatever is newest. */
+  /** The list's resourceVersion, or '-1' to continue at the latest version. */
   readonly resourceVersion: string;
-  /** The last key that was given out. */
+  /** The last key of the previous page. */
   readonly after: ObjectKey;
-  /** When the list's first page was asked for. */
+  /** When the first page was requested. */
   readonly sinceMs: number;
 }
 
@@ -32,7 +32,7 @@ export function decodeContinue(text: string): ContinueToken {
       return { resourceVersion: rv, after: start, sinceMs: since };
     }
   } catch {
-    // Said below.
+    // Reported below.
   }
   throw new BadRequestError('invalid continue token: continue key is not valid: it was not made by this server');
 }
@@ -42,7 +42,7 @@ const EXPIRED =
   'or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an ' +
   'inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.';
 
-/** 410 with a token that goes on, inconsistently, from the same key. */
+/** A 410 with a token that continues from the same key, at the cost of an inconsistent list. */
 export class ContinueExpiredError extends StatusError {
   readonly #next: string;
 

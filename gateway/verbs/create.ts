@@ -1,4 +1,4 @@
-/** POST of an object: decode, place, admit and commit (by the client), answer with the committed bytes. */
+/** POST: decodes the object, creates it through the resource client and responds with the committed bytes. */
 import { StatusError } from '../../schemas/errors.js';
 import type { Draft } from '../../runtime/admission/resource-client.js';
 import type { ApiResponse } from '../api-request.js';

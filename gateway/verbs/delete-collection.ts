@@ -1,4 +1,4 @@
-/** DELETE of a collection: the list that its options ask for, one by one. Answers with that list. */
+/** DELETE of a collection: lists the matching objects, deletes each one and responds with the list. */
 import { ConflictError, NotFoundError } from '../../schemas/errors.js';
 import type { Delete } from '../../schemas/messages/resource.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
@@ -15,7 +15,7 @@ const IN_FLIGHT_MAX = 64;
 
 async function deleteEntry({ client, definition }: ResourceCall, entry: CacheEntry, message: Delete): Promise<void> {
   try {
-    // The uid: an object made anew under the name meanwhile was not in the list.
+    // The UID precondition protects an object that was recreated under the same name after the list.
     const preconditions = { uid: entry.uid, ...message.preconditions };
     await client.delete(definition.type, entry.key, { ...message, preconditions }, { isUnnamed: true });
   } catch (error) {

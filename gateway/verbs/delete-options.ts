@@ -1,4 +1,4 @@
-/** DeleteOptions: from the body where there is one, else from the query. */
+/** Reads DeleteOptions from the body or, if there is none, from the query. */
 import { BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
 import type { Delete, PropagationPolicy } from '../../schemas/messages/resource.js';
 import { invalid, notSupported } from '../../schemas/meta/field-errors.js';
@@ -30,7 +30,7 @@ function fromQuery({ query }: ResourceCall): DeleteOptions {
   return options;
 }
 
-/** The options in a DELETE request. Throws BadRequestError. */
+/** Throws BadRequestError. */
 export function deleteOptionsOf(call: ResourceCall): DeleteOptions {
   const { body } = call.request;
   if (!body || body.length === 0) return fromQuery(call);
@@ -59,7 +59,7 @@ function policyOf({ propagationPolicy, orphanDependents }: DeleteOptions): Propa
   return orphanDependents ? 'Orphan' : 'Background';
 }
 
-/** DeleteOptions as the message of a delete. Throws BadRequestError and InvalidError. */
+/** Validates DeleteOptions and converts them to a Delete message. Throws BadRequestError or InvalidError. */
 export function messageOf(options: DeleteOptions): Delete {
   const errors = errorsOf(options);
   if (errors.length > 0) throw new InvalidError({ group: 'meta.k8s.io', kind: 'DeleteOptions', name: '' }, errors);
@@ -68,7 +68,7 @@ export function messageOf(options: DeleteOptions): Delete {
   return {
     dryRun: (options.dryRun ?? []).length > 0,
     preconditions: { ...options.preconditions },
-    // Negative ones mean 1 in Kubernetes.
+    // Kubernetes treats a negative grace period as 1.
     ...(grace === undefined ? {} : { gracePeriodSeconds: grace < 0 ? 1 : grace }),
     ...(policy === undefined ? {} : { propagationPolicy: policy }),
   };

@@ -19,7 +19,10 @@ function successStatus({ definition, path }: ResourceCall, { stored }: Written):
   return { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', details };
 }
 
-/** The object while grace or finalizers hold it; once it is gone, a Status with its uid for most types. */
+/**
+ * Responds with the object if a grace period or finalizers delay its removal. Otherwise most types respond with a
+ * Status that has the object's UID.
+ */
 export async function deleteOne(call: ResourceCall): Promise<ApiResponse> {
   const negotiated = negotiateWrite(call);
   const options = deleteOptionsOf(call);

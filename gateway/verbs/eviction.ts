@@ -1,4 +1,4 @@
-/** POST pods/eviction (policy/v1): a deletion that disruption budgets may refuse. */
+/** POST pods/eviction (policy/v1): a deletion that respects disruption budgets. */
 import { builtInType } from '../../schemas/decoding/body-type.js';
 import type { Status } from '../../schemas/errors.js';
 import type { Evict } from '../../schemas/messages/resource.js';
@@ -12,7 +12,10 @@ import { checkReplacement } from './object-identity.js';
 import { writeOptionsOf } from './write-options.js';
 
 const SCHEMA = 'io.k8s.api.policy.v1.Eviction';
-/** The only body of a subresource that Kubernetes takes in two versions: clients sent this one for years before there was a v1. */
+/**
+ * Eviction is the only subresource body that Kubernetes accepts in two versions. Clients sent this one for years before
+ * v1 existed.
+ */
 const FORMER_VERSIONS = ['policy/v1beta1'];
 const SUCCESS: Status = { kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Success', code: 201 };
 

@@ -11,7 +11,7 @@ import { waitForVersion } from './resource-version.js';
 
 export const OBJECT_SHAPES: readonly Shape[] = ['object', 'table', 'partial'];
 
-/** The object that the path names, as fresh as the request asks. Throws NotFoundError. */
+/** Reads the object in the path, honoring the request's resourceVersion. Throws NotFoundError. */
 export function readEntry(call: ResourceCall): CacheEntry | Promise<CacheEntry> {
   const cache = cacheOf(call);
   return cache instanceof Promise ? cache.then((loaded) => entryIn(loaded, call)) : entryIn(cache, call);

@@ -1,4 +1,4 @@
-/** The options of list, watch and deletecollection, checked as Kubernetes checks them. */
+/** Parses and validates the options of list, watch and deletecollection as Kubernetes does. */
 import { BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
 import { forbidden, notSupported } from '../../schemas/meta/field-errors.js';
 import type { ResourceCall } from '../resource-call.js';
@@ -7,12 +7,12 @@ import type { IncludeObject } from '../table.js';
 
 export interface ListOptions {
   readonly selection: Selection;
-  /** 0 where absent. */
+  /** 0 if absent. */
   readonly limit: number;
   readonly continue: string;
   readonly resourceVersion: string;
   readonly resourceVersionMatch: string;
-  /** When it was asked. */
+  /** The time of the request. */
   readonly nowMs: number;
 }
 
@@ -57,7 +57,7 @@ function watchErrors(call: ResourceCall): FieldError[] {
 
 function optionsOf(call: ResourceCall, errors: readonly FieldError[]): ListOptions {
   const { query, path, definition } = call;
-  query.integer('timeoutSeconds'); // Lists don't need it, but it must be a number.
+  query.integer('timeoutSeconds'); // Lists ignore the value, but it must be a number.
   if (errors.length > 0) throw new InvalidError({ group: 'meta.k8s.io', kind: 'ListOptions', name: '' }, errors);
   const selection = new Selection(definition, {
     namespace: path.namespace,
@@ -85,7 +85,7 @@ export function watchOptionsOf(call: ResourceCall): ListOptions {
   return optionsOf(call, watchErrors(call));
 }
 
-/** `includeObject=` of a Table. Throws BadRequestError. */
+/** Parses the `includeObject` parameter of a Table request. Throws BadRequestError. */
 export function includeObjectOf({ query }: ResourceCall): IncludeObject {
   const value = query.get('includeObject');
   if (value === '' || value === 'Metadata') return 'Metadata';

@@ -1,4 +1,4 @@
-/** LIST: a page of objects, copied from the cache's bytes. */
+/** LIST: builds a page of objects from the cache's serialized bytes. */
 import { BadRequestError, GoneError } from '../../schemas/errors.js';
 import { api as limits } from '../../schemas/limits.js';
 import { decodeResourceVersion } from '../../schemas/meta/resource-version.js';
@@ -19,7 +19,7 @@ export const LIST_SHAPES: readonly Shape[] = ['object', 'table', 'partialList'];
 export interface Listed {
   readonly page: Page;
   readonly resourceVersion: string;
-  /** When the list began. Only for pages that continue a list. */
+  /** When the first page was requested. Set only for later pages. */
   readonly sinceMs?: number;
 }
 
@@ -49,7 +49,7 @@ function pageQuery({ selection }: ListOptions, limit: number, after: string | un
   };
 }
 
-/** A page of the type as it was at a version, also one that the cache has yet to reach; undefined where that is not known any more. */
+/** Returns a page as of `version`, waiting for the cache to reach it. Returns undefined if that version has expired. */
 async function pageAt(
   cache: ResourceCache,
   options: ListOptions,
@@ -72,14 +72,14 @@ async function continued(cache: ResourceCache, options: ListOptions): Promise<Li
   }
   await cache.fresh();
   if (resourceVersion === '-1') return pageNow(cache, options, after);
-  // Clients count on it that tokens expire, also where nothing has changed since.
+  // Clients rely on tokens expiring even if nothing has changed.
   const isOld = options.nowMs - sinceMs > limits.continueMs;
   const listed = isOld ? undefined : await pageAt(cache, options, resourceVersion, after);
   if (!listed) throw new ContinueExpiredError(after, options.nowMs);
   return { ...listed, sinceMs };
 }
 
-/** Kubernetes' table of resourceVersion, resourceVersionMatch, limit and continue. */
+/** Implements Kubernetes' semantics of resourceVersion, resourceVersionMatch, limit and continue. */
 export async function pageOf(cache: ResourceCache, options: ListOptions): Promise<Listed> {
   const { resourceVersion: version, resourceVersionMatch: match } = options;
   if (options.continue !== '') return continued(cache, options);
@@ -106,7 +106,7 @@ export function listMetadata(listed: Listed, { selection, nowMs }: ListOptions):
 const COMMA = Buffer.from(',');
 const CLOSE = Buffer.from(']}\n');
 
-/** Copies what `bytesOf` gives for each entry, with commas between. */
+/** Writes the entries separated by commas, and closes the list. */
 function writeItems(
   writer: ChunkWriter,
   entries: readonly CacheEntry[],

@@ -1,4 +1,7 @@
-/** Checks that the object in a body is the one that the URL names. The object is the request's own, freshly decoded, and gets the URL's namespace. */
+/**
+ * Checks that the object in a body matches the URL, and sets its namespace from the URL. The object was decoded for
+ * this request alone, so it is changed in place.
+ */
 import type { Draft } from '../../runtime/admission/resource-client.js';
 import { BadRequestError } from '../../schemas/errors.js';
 import type { ResourceCall } from '../resource-call.js';
@@ -8,7 +11,7 @@ function metadataOf(object: Draft): Draft['metadata'] {
   return object.metadata;
 }
 
-/** `whyNot` is the message for an object that names another namespace than the URL. */
+/** `whyNot` builds the message for a namespace that differs from the URL's. */
 function setNamespace({ definition, path }: ResourceCall, metadata: Draft['metadata'], whyNot: () => string): void {
   if (!definition.namespaced) delete metadata.namespace;
   else if (!metadata.namespace) metadata.namespace = path.namespace;

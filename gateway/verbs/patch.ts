@@ -1,4 +1,4 @@
-/** PATCH: the body goes to the object's actor, which merges. */
+/** PATCH: the object's actor applies the patch. */
 import { APPLY } from '../../schemas/decoding/read-patch.js';
 import type { WriteTarget, Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
@@ -8,7 +8,7 @@ import { applyAs } from './apply.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
 
-/** Sends the patch to the object's actor. The caller makes the answer. */
+/** Sends the patch to the object's actor. The caller builds the response. */
 export function patchTo(call: ResourceCall, target: WriteTarget): Promise<Written> {
   const options = writeOptionsOf(call.query, 'PatchOptions');
   const patch = decodePatch(call.request, call.definition);
@@ -22,7 +22,7 @@ export function patchTo(call: ResourceCall, target: WriteTarget): Promise<Writte
   return call.client.patch(call.definition.type, keyOfCall(call), message);
 }
 
-/** PATCH with a write target of the resource actor. */
+/** Handles a PATCH of the object, or of the subresource that `target` names. */
 export async function patchAs(call: ResourceCall, target: WriteTarget): Promise<ApiResponse> {
   if (mediaTypeOf(call.request) === APPLY) return applyAs(call, target);
   const negotiated = negotiateWrite(call);

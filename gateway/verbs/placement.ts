@@ -1,4 +1,7 @@
-/** GET pods/placement: why a pod runs where it does, or waits. Troupe's own: plain JSON, without a kind. */
+/**
+ * GET pods/placement, a Troupe extension that explains why a pod runs on its node or is pending. The response is plain
+ * JSON without a kind.
+ */
 import { NotFoundError } from '../../schemas/errors.js';
 import type { ApiResponse } from '../api-request.js';
 import { UnknownPathError } from '../http-errors.js';

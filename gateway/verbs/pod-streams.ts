@@ -1,4 +1,4 @@
-/** Subresources of pods that are streams: the checks before gateway/streams takes over. */
+/** Checks requests for the streaming subresources of pods, then hands them to gateway/streams. */
 import { BadRequestError } from '../../schemas/errors.js';
 import type { ApiResponse } from '../api-request.js';
 import { NotImplementedError } from '../http-errors.js';
@@ -30,7 +30,7 @@ export const podUpgrade =
   async (call, socket, head) => {
     const { podStreams } = call.parts;
     if (!podStreams) throw new NotImplementedError(`${subresource} is not supported by this server`);
-    // WebSockets begin with a GET, but whoever may only read may run nothing.
+    // A WebSocket starts with a GET, but read-only users must not run commands, so `create` is required too.
     const why = subresource === 'log' ? undefined : await whyNoCreation(call);
     if (why) throw why;
     if (subresource !== 'log') await admitted(call, 'CONNECT', connectOptions(CONNECT_KINDS[subresource], call.query));

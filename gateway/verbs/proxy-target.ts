@@ -9,11 +9,11 @@ import type { ResourceCall } from '../resource-call.js';
 interface Asked {
   readonly isTls: boolean;
   readonly name: string;
-  /** A number, a name, or '' . */
+  /** A number, a name, or ''. */
   readonly port: string;
 }
 
-/** Stands for the agent's own side, also where that is open at another port or at none. */
+/** Always refers to the agent's kubelet API, even if that listens on another port or on none. */
 const AGENT_PORT = 10250;
 
 /** `name`, `name:port` or `scheme:name:port`. Throws BadRequestError. */
@@ -31,7 +31,7 @@ async function entriesOf({ parts }: ResourceCall, type: string) {
   return cache;
 }
 
-/** Throws NotFoundError, in the name of `resource`. */
+/** Throws a NotFoundError that names `resource`. */
 async function objectOf(call: ResourceCall, name: string, resource = call.definition.plural): Promise<CacheEntry> {
   const entry = (await entriesOf(call, call.definition.type)).get(keyOf(call.path.namespace, name));
   if (!entry) throw new NotFoundError({ group: '', resource, name });
@@ -61,7 +61,7 @@ async function ofPod(call: ResourceCall): Promise<ProxyTarget> {
   return podTarget(entry, chosen, isTls);
 }
 
-/** The agent's own HTTP side, unless another port of the machine is asked for. */
+/** Targets the agent's kubelet API, unless the request names another port of the node. */
 async function ofNode(call: ResourceCall): Promise<ProxyTarget> {
   const { isTls, name, port } = askedOf(call);
   const { status } = (await objectOf(call, name)).object as Node;
@@ -75,7 +75,7 @@ async function ofNode(call: ResourceCall): Promise<ProxyTarget> {
 
 const unavailable = (message: string) => new StatusError(503, 'ServiceUnavailable', message);
 
-/** A port that is asked for by its number is known by its name from then on. */
+/** Finds a service port by number or by name. */
 function servicePort({ spec }: Service, { name, port }: Asked): ServicePort | undefined {
   const ports = spec?.ports ?? [];
   if (!/^\d+$/.test(port)) return ports.find((candidate) => (candidate.name ?? '') === port);

@@ -1,4 +1,4 @@
-/** The proxy subresource of nodes, pods and services, with every method. */
+/** The proxy subresource of nodes, pods and services, for all HTTP methods. */
 import { unescape as decoded } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { ApiResponse } from '../api-request.js';
@@ -14,7 +14,7 @@ function proxyOf({ parts }: ResourceCall): RequestProxy {
   return parts.proxy;
 }
 
-/** Admission comes first, so whoever it refuses doesn't learn whether the target exists. */
+/** Admission runs first, so that a rejected client does not learn whether the target exists. */
 async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
   const { request, path, definition } = call;
   const { rest } = path;
@@ -26,7 +26,7 @@ async function proxyCallOf(call: ResourceCall): Promise<ProxyCall> {
   return { request, target: await proxyTargetOf(call), prefix, path: asked };
 }
 
-/** Relative links only work below a folder, so a request for the proxy itself is redirected to its root. */
+/** Redirects `…/proxy` to `…/proxy/`, because relative links work only with the trailing slash. */
 function toRoot({ request, path }: ResourceCall): ApiResponse | undefined {
   if (path.rest !== undefined || (request.method !== 'GET' && request.method !== 'HEAD')) return undefined;
   const { path: whole, query } = splitTarget(request.target);

@@ -1,4 +1,4 @@
-/** GET of what nodes and pods use: asked of the node-links, which nobody's cache has. */
+/** Get and list for node and pod metrics. Usage is not cached here, but requested from the node links. */
 import { NotFoundError, ServiceUnavailableError } from '../../schemas/errors.js';
 import { nodeMetricsOf, podMetricsOf } from '../../schemas/kinds/autoscaling/resource-metrics.js';
 import type { NodeUsage } from '../../schemas/messages/node-usage.js';
@@ -14,10 +14,10 @@ import { LIST_SHAPES, listBody } from './list.js';
 import { listOptionsOf } from './list-options.js';
 import { unstoredEntry } from './unstored-entry.js';
 
-/** What is measured: where an object's usage is asked, and what is said of it. */
+/** How to collect the metrics of one resource type. */
 interface Measured {
   readonly type: 'nodes' | 'pods';
-  /** The node to ask; undefined where there is nothing to measure. */
+  /** Returns the node to query, or undefined if there is nothing to measure. */
   nodeOf(entry: CacheEntry): string | undefined;
   metricsOf(entry: CacheEntry, usage: NodeUsage): KubeObject | undefined;
 }
@@ -34,7 +34,7 @@ const PODS: Measured = {
   },
 };
 
-/** The entries with their metrics in place of the object. Those that nobody measures are left out. */
+/** Replaces each entry with its metrics, and omits those that have none. */
 async function measured(
   { parts }: ResourceCall,
   what: Measured,

@@ -1,20 +1,20 @@
-/** What `resourceVersion=` asks of a read. */
+/** Implements the `resourceVersion` parameter of reads. */
 import { BadRequestError, GoneError, TimeoutError } from '../../schemas/errors.js';
 import { decodeResourceVersion, type ResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
 
-/** How long a read waits for a version that this gateway hasn't seen yet, as in Kubernetes. */
+/** How long a read waits for a version that this gateway has not seen yet, as in Kubernetes. */
 const VERSION_WAIT_MS = 3000;
 
 export const TOO_OLD = 'The resourceVersion for the provided list is too old.';
 
-/** Kubernetes' words for what is no version. */
+/** Kubernetes' message for a malformed resourceVersion. */
 export function unreadable(text: string): string {
   const shown = JSON.stringify(text);
   return `resourceVersion: Invalid value: ${shown}: strconv.ParseUint: parsing ${shown}: invalid syntax`;
 }
 
-/** 504 with the cause on which client-go lists anew. */
+/** A 504 with the cause that makes client-go relist. */
 function tooLarge(asked: string, current: string): TimeoutError {
   return new TimeoutError(`Too large resource version: ${asked}, current: ${current}`, {
     causes: [{ reason: 'ResourceVersionTooLarge', message: 'Too large resource version' }],
@@ -22,7 +22,10 @@ function tooLarge(asked: string, current: string): TimeoutError {
   });
 }
 
-/** Resolves once the cache has the version. Throws BadRequestError, GoneError for one from a history that was lost, TimeoutError after 3 s. */
+/**
+ * Resolves once the cache has the version. Throws BadRequestError, GoneError for a version that the store has lost, or
+ * TimeoutError after 3 s.
+ */
 export async function waitForKnown(cache: ResourceCache, text: string): Promise<ResourceVersion> {
   const version = decodeResourceVersion(text);
   if (!version) throw new BadRequestError(unreadable(text));
@@ -40,7 +43,9 @@ export async function waitForKnown(cache: ResourceCache, text: string): Promise<
   return version;
 }
 
-/** For reads "not older than": '' waits for the newest, '0' for nothing, a number for that version. */
+/**
+ * For "not older than" reads: '' waits for the latest version, '0' does not wait, and a number waits for that version.
+ */
 export function waitForVersion(cache: ResourceCache, text: string): Promise<unknown> | undefined {
   if (text === '0' || (text === '' && cache.isAlwaysFresh)) return undefined;
   return text === '' ? cache.fresh() : waitForKnown(cache, text);

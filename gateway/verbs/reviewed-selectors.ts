@@ -1,4 +1,4 @@
-/** The selectors of a review of access, as a request would have them. Pure. */
+/** Converts the selectors of an access review to the text form that requests use. */
 import type { IResourceAttributes } from 'kubernetes-models/authorization.k8s.io/v1';
 import { parseFieldSelector } from '../../schemas/meta/field-selector.js';
 import { parseLabelSelector, selectorText } from '../../schemas/meta/label-selector.js';
@@ -36,7 +36,7 @@ function read(
   }
 }
 
-/** What can't be read is left out, so that the broader request is judged, and is told. */
+/** An invalid selector is reported in `errors` and omitted, so the broader, unrestricted request is authorized. */
 export function reviewedSelectors({ fieldSelector = {}, labelSelector = {} }: Partial<IResourceAttributes>) {
   const fields = read('fieldSelector', fieldSelector, ofFields, parseFieldSelector);
   const labels = read('labelSelector', labelSelector, ofLabels, parseLabelSelector);

@@ -1,4 +1,7 @@
-/** Kinds that are answered from the request alone: who am I, whose token is this, and who may do what. */
+/**
+ * Authentication and authorization reviews, such as TokenReview and SubjectAccessReview. They are evaluated but never
+ * stored.
+ */
 import type { IResourceAttributes, ISubjectAccessReviewSpec } from 'kubernetes-models/authorization.k8s.io/v1';
 import { BadRequestError, InvalidError } from '../../schemas/errors.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -86,7 +89,8 @@ const ANSWERS: Readonly<Record<string, (call: ResourceCall, review: Review) => R
 
 async function answerReview(call: ResourceCall): Promise<ApiResponse> {
   const { definition } = call;
-  const negotiated = negotiate(call.request, call.query.get('pretty'), ['object']); // A Table of these has no meaning: 406.
+  // Reviews have no Table form, so asking for one gets a 406.
+  const negotiated = negotiate(call.request, call.query.get('pretty'), ['object']);
   const { fieldValidation } = writeOptionsOf(call.query, 'CreateOptions');
   const object = decodeBody(call, definition, fieldValidation);
   placeNewObject(call, object);
@@ -97,7 +101,7 @@ async function answerReview(call: ResourceCall): Promise<ApiResponse> {
   return encoded(201, Buffer.from(JSON.stringify(answer)), negotiated);
 }
 
-/** The create verb of a kind that is never stored, if it is one of these. */
+/** Returns the create verb of a review kind, or undefined for other kinds. */
 export function reviewVerb(kind: string): Verb | undefined {
   return Object.hasOwn(ANSWERS, kind) ? answerReview : undefined;
 }

@@ -1,4 +1,4 @@
-/** The scale subresource: an autoscaling/v1 Scale that stands for `spec.replicas` of its object. */
+/** The scale subresource: an autoscaling/v1 Scale that represents the object's `spec.replicas`. */
 import { APPLY } from '../../schemas/decoding/read-patch.js';
 import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import { scaleView } from '../../schemas/kinds/scale.js';

@@ -14,30 +14,33 @@ import { admitted } from './admitted.js';
 import { readEntry } from './get.js';
 import { writeOptionsOf } from './write-options.js';
 
-/** What a token is made for. */
+/** The identity and parameters of a token to issue. */
 export interface TokenSubject extends BoundObjects {
   readonly namespace: string;
   readonly serviceAccount: Identity;
   readonly audiences?: readonly string[];
   readonly expirationSeconds?: number;
-  /** It stands in a Secret, and ends with that alone. */
+  /** True for a token that is stored in a Secret. It is bound to the Secret and never expires. */
   readonly isLasting?: boolean;
 }
 
 export interface TokenIssuer extends TokenSigner {
-  /** Those that mean the API itself. */
+  /** The audiences that identify the API itself. */
   readonly audiences: readonly string[];
-  /** How long a token lasts at most that somebody asks for. */
+  /** The maximum lifetime that a TokenRequest can ask for. */
   readonly secondsMax?: number | undefined;
   issue(subject: TokenSubject): {
     readonly token: string;
-    /** When it should be replaced by another one. It may be good for longer. */
+    /** When the token should be replaced. It may stay valid for longer. */
     readonly expiresAtMs: number;
     readonly audiences: readonly string[];
-    /** What the audit log calls it. */
+    /** The token's credential ID, for the audit log. */
     readonly credential: string;
   };
-  /** The user of a token, and those of the wanted audiences that it is for; no wanted audiences mean the API's own. Undefined for a token that isn't valid for any of them. */
+  /**
+   * Returns the token's user and those of `audiences` that the token is valid for. Empty `audiences` means the API's
+   * own. Returns undefined if the token is valid for none.
+   */
   review(
     token: string,
     audiences: readonly string[],
@@ -60,7 +63,7 @@ interface TokenRequest {
 
 const ABOUT = { group: 'authentication.k8s.io', kind: 'TokenRequest' };
 
-/** A body needn't name the account, but must not name another one than the URL. Throws InvalidError. */
+/** The body may omit the service account's name and namespace, but must not contradict the URL. Throws InvalidError. */
 function checkNames({ path }: ResourceCall, metadata: TokenRequest['metadata'] = {}): void {
   for (const field of ['name', 'namespace'] as const) {
     const given = metadata[field];
@@ -70,7 +73,7 @@ function checkNames({ path }: ResourceCall, metadata: TokenRequest['metadata'] =
   }
 }
 
-/** Throws ConflictError for the uid of a former account of that name. */
+/** Throws ConflictError if the request has the UID of an earlier service account of the same name. */
 function checkUid({ name, uid }: Identity, wanted: string | undefined): void {
   if (!wanted || wanted === uid) return;
   const why = `the UID in the token request (${wanted}) does not match the UID of the service account (${uid})`;
@@ -86,13 +89,13 @@ function checkExpiry(seconds: number): void {
     throw new InvalidError(about, [invalid(path, seconds, 'may not specify a duration larger than 2^32 seconds')]);
 }
 
-/** Comes before admission, which then sees good requests alone, and after it, since that may have changed something. */
+/** Runs before admission, so that plugins see only valid requests, and again afterwards, since they may mutate it. */
 function checkRequest(call: ResourceCall, { metadata, spec }: TokenRequest): void {
   checkNames(call, metadata);
   checkExpiry(spec?.expirationSeconds ?? SECONDS_DEFAULT);
 }
 
-/** What is shortened is told. */
+/** Caps the requested lifetime, with a warning. */
 function grantedSeconds({ warnings }: ResourceCall, asked: number, most = asked): number {
   if (asked <= most) return asked;
   warnings.push(`requested expiration of ${asked} seconds shortened to ${most} seconds`);

@@ -1,4 +1,4 @@
-/** An object that no cache has, in the form in which lists and gets copy objects. */
+/** Wraps an object that is not stored in a CacheEntry, so that the get and list code can encode it. */
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
 

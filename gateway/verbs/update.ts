@@ -12,7 +12,7 @@ import { checkReplacement } from './object-identity.js';
 import { fieldManagerOf, writeOptionsOf } from './write-options.js';
 import { negotiateWrite, writtenResponse } from './written-response.js';
 
-/** What the client's copy says the stored object must be. '0' is as good as nothing, as in Kubernetes. */
+/** Derives the preconditions from the submitted object. As in Kubernetes, resourceVersion '0' counts as unset. */
 export function preconditionsOf({ metadata }: Draft): Preconditions {
   const preconditions: Preconditions = {};
   if (metadata.uid) preconditions.uid = metadata.uid;
@@ -21,7 +21,7 @@ export function preconditionsOf({ metadata }: Draft): Preconditions {
   return preconditions;
 }
 
-/** For what no actor is asked to check. Throws ConflictError. */
+/** Checks preconditions in the gateway, for requests whose preconditions no actor checks. Throws ConflictError. */
 export function checkPreconditions(call: ResourceCall, current: KubeObject, wanted: Preconditions): void {
   const { uid, resourceVersion } = current.metadata;
   if (wanted.uid !== undefined && wanted.uid !== uid) {
@@ -48,7 +48,7 @@ function checkVersion(call: ResourceCall, { resourceVersion }: Preconditions, ta
   ]);
 }
 
-/** PUT with a write target of the resource actor. */
+/** Handles a PUT of the object, or of the subresource that `target` names. */
 export async function updateAs(call: ResourceCall, target: WriteTarget): Promise<ApiResponse> {
   const negotiated = negotiateWrite(call);
   const options = writeOptionsOf(call.query, 'UpdateOptions');

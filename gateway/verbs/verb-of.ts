@@ -1,4 +1,4 @@
-/** Which verb a request is, for authorization, and what carries it out. */
+/** Maps a request to its verb name, which authorization uses, and to the verb's handler. */
 import { servedSubresources } from '../discovery/own-subresources.js';
 import { asTakeover, hiddenFromHelm, mayTakeOver } from '../offered/takeover.js';
 import { MethodNotAllowedError, UnknownPathError } from '../http-errors.js';
@@ -33,7 +33,7 @@ export type VerbName = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' 
 export interface Action {
   readonly name: VerbName;
   readonly run: Verb;
-  /** For a client that asks for another protocol. */
+  /** The handler for Upgrade requests. */
   readonly upgrade?: UpgradeVerb | undefined;
 }
 
@@ -89,7 +89,7 @@ const UPGRADES: Readonly<Record<string, UpgradeVerb>> = {
   proxy: passUpgradeOn,
 };
 
-/** The verbs of kinds that are never stored, by their names in discovery. Reviews have a file of their own. */
+/** The verbs of resources that are never stored, keyed by resource type. Reviews are in reviews.ts. */
 const UNSTORED: Readonly<Record<string, Partial<Record<VerbName, Verb>>>> = {
   bindings: { create: bindNamed },
   componentstatuses: { get: getComponentStatus, list: listComponentStatuses },
@@ -104,7 +104,7 @@ const TAKEOVER: Partial<Record<VerbName, Action>> = {
   patch: { name: 'patch', run: asTakeover(patch) },
 };
 
-/** Undefined for a method that no verb has. */
+/** Returns undefined if the method and path match no verb. */
 export function verbName(method: string, path: ResourcePath, query: Query): VerbName | undefined {
   const isNamed = path.name !== undefined;
   switch (method) {
@@ -139,7 +139,7 @@ function subresourceAction(definition: KindDefinition, name: VerbName, path: Res
   return { name, run, upgrade: Object.hasOwn(UPGRADES, subresource.name) ? UPGRADES[subresource.name] : undefined };
 }
 
-/** Only lists reach over all namespaces. */
+/** Whether the request for a namespaced resource has no namespace. Only list and watch may span all namespaces. */
 const isPlaceless = (definition: KindDefinition, path: ResourcePath) =>
   definition.namespaced && path.namespace === undefined;
 

@@ -1,4 +1,4 @@
-/** The options of create, update and patch, checked as Kubernetes checks them. */
+/** Parses and validates the options of create, update and patch as Kubernetes does. */
 import { type FieldError, InvalidError } from '../../schemas/errors.js';
 import { forbidden, invalid, notSupported, required, tooLong } from '../../schemas/meta/field-errors.js';
 import type { FieldValidation } from '../../schemas/messages/resource.js';
@@ -14,7 +14,7 @@ export interface WriteOptions {
 const FIELD_MANAGER_BYTES_MAX = 128;
 const VALIDATIONS: readonly string[] = ['Ignore', 'Strict', 'Warn', ''];
 
-/** Every combination, so that a request makes none. */
+/** Shared instances, so that only dry runs allocate an options object. */
 const OPTIONS = {
   Strict: { dryRun: false, fieldValidation: 'Strict' },
   Warn: { dryRun: false, fieldValidation: 'Warn' },
@@ -46,7 +46,7 @@ function fieldManagerErrors(manager: string): FieldError[] {
   return errors;
 }
 
-/** The last one asked for: clients keep their names. */
+/** Caches the last User-Agent, since consecutive requests usually have the same one. */
 let lastAgent = { header: '', manager: '' };
 
 /** The name of the writer for managedFields: the one in the query, or else the User-Agent up to its first slash. */
@@ -70,7 +70,7 @@ function managerOfAgent(header: string): string {
   return manager;
 }
 
-/** What PATCH has beside them. */
+/** Validates the options that only PATCH has. */
 function patchErrors(query: Query, isApply: boolean): FieldError[] {
   if (isApply) return query.get('fieldManager') === '' ? [required('fieldManager', 'is required for apply patch')] : [];
   return query.has('force') ? [forbidden('force', 'may not be specified for non-apply patch')] : [];

@@ -1,4 +1,4 @@
-/** Answers to writes. */
+/** Builds the responses to writes. */
 import type { Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { encoded } from '../encode.js';
@@ -6,18 +6,18 @@ import { type Negotiated, negotiate } from '../negotiation.js';
 import type { ResourceCall } from '../resource-call.js';
 import { OBJECT_SHAPES, shaped } from './get.js';
 
-/** Before the write: a client that can't be answered must not have written. Throws NotAcceptableError. */
+/** Call before the write, so that a request that gets a 406 changes nothing. Throws NotAcceptableError. */
 export function negotiateWrite(call: ResourceCall): Negotiated {
   return negotiate(call.request, call.query.get('pretty'), OBJECT_SHAPES);
 }
 
-/** Passes on what the kind's rules have said of the write. */
+/** Adds the write's warnings to the response. */
 export function warned(call: ResourceCall, written: Written): Written {
   for (const warning of written.warnings) call.warnings.push(warning);
   return written;
 }
 
-/** The object as it is stored now, in the negotiated shape. */
+/** Responds with the stored object in the negotiated shape. */
 export function writtenResponse(
   call: ResourceCall,
   status: number,

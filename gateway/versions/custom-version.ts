@@ -1,4 +1,7 @@
-/** A version of a custom type: objects are converted as its definition says, then lose what this version doesn't know, and get its defaults. */
+/**
+ * A served version of a custom resource. Objects are converted as the CRD specifies, then pruned and defaulted with
+ * this version's schema.
+ */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
 import type { Convert } from '../../runtime/webhooks/webhook-conversion.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -23,7 +26,7 @@ export function customVersion(definition: KindDefinition, { stored }: CustomType
   };
 }
 
-/** Only what is of another version. */
+/** Converts only the objects that have another apiVersion. */
 async function convertedParts(
   objects: readonly KubeObject[],
   apiVersion: string,
@@ -35,7 +38,7 @@ async function convertedParts(
   return objects.map((object) => (object.apiVersion === apiVersion ? object : converted[next++]!));
 }
 
-/** What the definition says today of an object that may be older; the object itself if it is so already. */
+/** Prunes and defaults an object with the current schema. Returns the same object if nothing changes. */
 export function asDefined(object: KubeObject, definition: KindDefinition): KubeObject {
   const known = definition.custom!.prune(object).object;
   const filled = { ...known };
@@ -43,7 +46,7 @@ export function asDefined(object: KubeObject, definition: KindDefinition): KubeO
   return isSame(filled, object) ? object : filled;
 }
 
-/** Whatever is unchanged is shared. */
+/** A shallow comparison is enough, because unchanged fields keep their identity. */
 function isSame(a: KubeObject, b: KubeObject): boolean {
   const names = Object.keys(a);
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);

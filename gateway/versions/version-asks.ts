@@ -1,6 +1,7 @@
 /**
- * Writes through another version than the stored one. The rules of resource actors are run here, on the object in the client's version; what comes out goes to the real
- * actor in the stored form, with the resourceVersion that it was made from. On a conflict that the client has not asked for, all of it is done again.
+ * Writes through a version other than the storage version. The resource actor's rules run here, on the object in the
+ * client's version. The result is converted and sent to the real actor, conditional on the resourceVersion that it was
+ * based on. A conflict restarts the write, unless the client set a resourceVersion precondition.
  */
 import type { AskParameters } from '../../runtime/actor/bus-directory.js';
 import type { Asks } from '../../runtime/admission/resource-client.js';
@@ -35,7 +36,7 @@ export class VersionAsks implements Asks {
     return { ...answer, stored: await this.shown(answer.stored) };
   }
 
-  /** What an actor has answered, in this version. */
+  /** Converts an actor's reply to this version. */
   async shown(stored: StoredObject): Promise<StoredObject> {
     const { object, resourceVersion } = StoredObject.revived(stored);
     const [shown] = await this.version.shown([object]);
@@ -45,7 +46,8 @@ export class VersionAsks implements Asks {
 
   async #write(parameters: AskParameters): Promise<Written> {
     const { method, name } = parameters;
-    // The real actor decides whether it is a dry run: its rules are part of it.
+    // The local rules must reach `put` even in a dry run, so that the real actor's rules run too. `put` restores the
+    // flag.
     const message = { ...(parameters.message as Message), dryRun: false };
     for (let tries = 1; ; tries++) {
       if (method !== 'create') await this.cache.fresh();
@@ -62,17 +64,17 @@ export class VersionAsks implements Asks {
   }
 }
 
-/** Somebody else was faster, and the client has not said what it expects. */
+/** Whether the error is a conflict that may be retried, because the client specified no resourceVersion. */
 function isOvertaken(error: unknown, { method, message }: AskParameters): boolean {
   if (method === 'create' || !(error instanceof StatusError) || error.code !== 409) return false;
   return !(message as Replace | Patch).preconditions.resourceVersion;
 }
 
-/** One try of one write. */
+/** The context of one attempt at a write. */
 class VersionContext implements ResourceContext {
-  /** The real actor's, in this version. */
+  /** The real actor's reply, converted to this version. */
   answer: Written | undefined;
-  /** The real actor has refused what was made here. */
+  /** Whether the request to the real actor failed. */
   isRefused = false;
 
   constructor(
@@ -101,15 +103,15 @@ class VersionContext implements ResourceContext {
       : { ...common, namespaceUid, definitionUid };
     const written = await this.#tell(current ? 'replace' : 'create', message);
     this.answer = { ...written, stored: await this.asks.shown(written.stored) };
-    return this.answer.stored as unknown as CacheEntry; // The rules only pass on what both types have.
+    return this.answer.stored as unknown as CacheEntry; // The rules use only the fields that both types have.
   }
 
-  /** The real actor sees for itself that nothing holds the object any more. */
+  /** Sends an ordinary update. The real actor removes the object when it finds that nothing holds it any more. */
   remove(last: KubeObject, managers: string): Promise<CacheEntry> {
     return this.put(last, managers);
   }
 
-  /** The cache was fresh. */
+  /** There is nothing to check, because the cache was refreshed before the attempt. */
   async check(): Promise<void> {}
 
   async #tell(method: string, message: Create | Replace): Promise<Written> {

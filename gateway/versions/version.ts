@@ -1,16 +1,16 @@
-/** One version of a kind, where that isn't how its objects are stored: what clients read and write through it. */
+/** A served version of a kind that differs from the stored form, with conversions for reads and writes. */
 import type { ShownVersion } from '../../runtime/views/converted-cache.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 export interface Version extends ShownVersion {
-  /** The object as it is to be stored. Rejects with the error for the client. */
+  /** Converts an object to its stored form. Rejects with the error to send to the client. */
   stored(object: KubeObject): Promise<KubeObject>;
-  /** Whether the rules of this version are all there are, so that what passed them is stored as it is. */
+  /** True if this version's validation is final, so that the actor stores the object without validating it again. */
   readonly isJudged: boolean;
 }
 
-/** A built-in kind: rules are those of the stored version, which its actor applies. */
+/** A version of a built-in kind. The actor validates objects with the rules of the storage version. */
 export function builtInVersion(definition: KindDefinition): Version {
   const conversion = definition.conversion!;
   return {

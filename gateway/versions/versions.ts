@@ -1,4 +1,7 @@
-/** Leads calls for a version that objects aren't stored in through conversion: their verbs see a cache and a client of that version, and know of nothing else. */
+/**
+ * Gives a call for a version other than the storage version a converting cache and client, so that verbs need not know
+ * about conversion.
+ */
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
 import { webhookConversion } from '../../runtime/webhooks/webhook-conversion.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -13,16 +16,18 @@ const noRules = {
   handle: () => Promise.reject(new NotImplementedError('this server writes no versions that are not stored')),
 };
 
-/** Objects that are looked at in one turn. */
+/** The number of objects checked per event loop turn. */
 const sliceMax = 250;
 
 export class Versions {
-  /** Undefined: the definition is that of the stored objects. */
+  /** Resolves to undefined if the stored objects need no conversion. */
   readonly #versions = new WeakMap<KindDefinition, Promise<Version | undefined>>();
 
   constructor(private readonly parts: GatewayParts) {}
 
-  /** If conversion fails, it rejects with the error for the client. */
+  /**
+   * Returns the call with the cache and client of its version. If conversion fails, rejects with the client's error.
+   */
   async through(call: ResourceCall): Promise<ResourceCall> {
     const version = await this.#versionOf(call.definition);
     if (!version) return call;
@@ -51,7 +56,10 @@ export class Versions {
     return customVersion(definition, type, isByWebhook ? webhookConversion(type.definition, this.parts) : renamed);
   }
 
-  /** Whether all objects are as the definition says today. It may have been changed since they were written; what is written from now on is. */
+  /**
+   * Whether all stored objects match the current CRD, which may have changed since they were written. Later writes
+   * always match it.
+   */
   async #isAsStored({ definition, stored }: CustomType): Promise<boolean> {
     if (definition.metadata.generation === 1) return true;
     const apiVersion = apiVersionOf(stored);

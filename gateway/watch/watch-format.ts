@@ -1,4 +1,7 @@
-/** How watch events are written: `{"type":"ADDED","object":…}` lines, the object as it is, as a one-row Table, or as its metadata. */
+/**
+ * Encodes watch events as `{"type":"ADDED","object":…}` lines. The object is sent whole, as a one-row Table, or as
+ * metadata only.
+ */
 import type { Status } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
@@ -37,12 +40,12 @@ export class WatchFormat {
     this.id = shape === 'object' ? 'object' : `${shape} ${metaVersion} ${shape === 'table' ? include : ''}`;
   }
 
-  /** Column definitions come in the first event of a stream only, so that one can't be shared. */
+  /** Whether a stream's first event differs and cannot be shared. Only a Table's first event has column definitions. */
   get hasFirst(): boolean {
     return this.negotiated.shape === 'table';
   }
 
-  /** The pieces of its line: an object's bytes are copied only once, with all others of a write. */
+  /** Returns the line in pieces, so that an object's bytes are copied only once, when a batch is concatenated. */
   event(
     type: 'ADDED' | 'MODIFIED' | 'DELETED',
     entry: Pick<CacheEntry, 'bytes' | 'object' | 'resourceVersion'>,
@@ -55,7 +58,7 @@ export class WatchFormat {
     return [line(type, this.#table(entry.resourceVersion, row, isFirst))];
   }
 
-  /** `isInitialEnd`: everything that existed has been sent. */
+  /** `isInitialEnd` marks the bookmark that follows the initial events. */
   bookmark(resourceVersion: string, isInitialEnd: boolean, isFirst: boolean): Buffer {
     const { shape, metaVersion } = this.negotiated;
     const annotations = isInitialEnd ? { annotations: { 'k8s.io/initial-events-end': 'true' } } : {};

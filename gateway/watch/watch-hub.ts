@@ -1,6 +1,7 @@
 /**
- * All watches of one type in this process. A flush encodes each change once per format and selector, and writes once per watcher, however many changes came
- * meanwhile: the cost of fan-out is a write call per watcher, so the next flush waits about as long as the last one took.
+ * Fans out the changes of one type to its watchers in this process. A flush encodes each change once per format and
+ * selector, and makes one write per watcher, however many changes it has. Those writes dominate the cost, so the next
+ * flush waits about as long as the last one took.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
@@ -10,7 +11,7 @@ import { GoneError } from '../../schemas/errors.js';
 import { errorLine } from './watch-format.js';
 import type { Watcher } from './watcher.js';
 
-/** The longest that a change waits for others. With 2 ms, changes reached 1,000 watchers no sooner. */
+/** The longest that a change waits to be batched. With 2 ms, changes reached 1,000 watchers no sooner. */
 const COALESCE_MS_MAX = 25;
 const BOOKMARK_MS = 60_000;
 
@@ -44,7 +45,10 @@ export class WatchHub {
     return this.#watchers;
   }
 
-  /** From now on the watcher is given what comes after its revision; the caller has just seen that nothing lies between that and the cache. */
+  /**
+   * Starts sending the changes after the watcher's revision. The caller must have just checked that the watcher has
+   * caught up with the cache.
+   */
   join(watcher: Watcher): void {
     if (this.#isFinished) return watcher.end();
     const group = this.#groups.get(watcher.groupId) ?? { watchers: new Set<Watcher>() };
@@ -55,7 +59,7 @@ export class WatchHub {
     this.#bookmarks ??= this.clock.after(BOOKMARK_MS, () => this.#sendBookmarks());
   }
 
-  /** May be repeated. */
+  /** Idempotent. */
   leave(watcher: Watcher): void {
     const group = this.#groups.get(watcher.groupId);
     if (!group?.watchers.delete(watcher)) return;
@@ -63,7 +67,7 @@ export class WatchHub {
     if (group.watchers.size === 0) this.#groups.delete(watcher.groupId);
   }
 
-  /** Gives every watcher what has come, then ends its watch cleanly. Nobody joins from here on. */
+  /** Flushes pending changes and closes all watches cleanly. Watchers that join later are closed immediately. */
   finish(): void {
     this.#flush();
     this.#unsubscribe();
@@ -71,14 +75,17 @@ export class WatchHub {
     this.endAll();
   }
 
-  /** Ends all watches cleanly: the server stops. */
+  /** Closes all watches cleanly, for shutdown. */
   endAll(): void {
     this.#bookmarks?.cancel();
     this.#bookmarks = undefined;
     for (const { watchers } of this.#groups.values()) for (const watcher of watchers) this.#end(watcher);
   }
 
-  /** Gives a watcher of this hub what has come, then a bookmark. Nothing to one that is still catching up: a bookmark would skip what it has not seen. */
+  /**
+   * Flushes pending changes and sends a bookmark. A watcher that is still catching up gets none, because it would skip
+   * changes.
+   */
   bookmark(watcher: Watcher): void {
     this.#flush();
     const isHere = this.#groups.get(watcher.groupId)?.watchers.has(watcher);
@@ -105,8 +112,8 @@ export class WatchHub {
   }
 
   /**
-   * The cache was loaded anew. Watchers that were sent changes which the store has lost since get an error; the others read what they have not seen from the log. Changes
-   * that waited to be flushed are in the log as well, if the store still has them.
+   * Handles a reload of the cache. Watchers that were sent changes which the store has since lost get an error. The
+   * others catch up from the log, which also has the unflushed changes if the store still has them.
    */
   #reloaded(): void {
     this.#pending = [];
@@ -122,7 +129,7 @@ export class WatchHub {
     }
   }
 
-  /** The time counts until the turn's end: transports do their work after our writes. */
+  /** Measures until the end of the turn, because transports do their work after the write calls return. */
   #timedFlush(): void {
     const startedMs = this.clock.monotonic();
     this.#flush();
@@ -155,13 +162,13 @@ export class WatchHub {
     const bytes = shared.of(watcher);
     watcher.seen(last.storeGeneration, Math.max(watcher.revision, last.revision));
     if (!bytes) return;
-    // A client is slow if it has not taken what earlier flushes left. A single flush may be larger than the limit.
+    // A client is too slow only if it has not read earlier flushes. A single flush may be larger than the limit.
     if (!watcher.isOverfull) return void watcher.write(bytes);
     this.leave(watcher);
     watcher.abort();
   }
 
-  /** It has been given changes that the store has lost since. */
+  /** Closes, with a 410, a watch that was sent changes which the store has since lost. */
   #expire(watcher: Watcher): void {
     watcher.write(
       errorLine(new GoneError('too old resource version: the store has lost what came after it').toStatus()),
@@ -180,13 +187,13 @@ export class WatchHub {
   }
 }
 
-/** Where the newest store generation among the changes begins: what was given out above that is lost. */
+/** Returns the first change of the latest store generation. Revisions from there on that were sent earlier are lost. */
 function firstOfNewestGeneration(changes: readonly ChangeEvent[]): ChangeEvent {
   const { storeGeneration } = changes.at(-1) as ChangeEvent;
   return changes.find((change) => change.storeGeneration === storeGeneration) as ChangeEvent;
 }
 
-/** The bytes of one flush for the watchers of one group. */
+/** Encodes one flush once for all watchers of a group. */
 class SharedBytes {
   #bytes: Buffer | undefined;
   #isMade = false;

@@ -1,4 +1,4 @@
-/** One hub per type that is watched. */
+/** Holds one hub per watched type. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import type { ResourceCache } from '../../runtime/views/resource-cache.js';
@@ -23,12 +23,14 @@ export class WatchHubs {
     return hub;
   }
 
-  /** Ends the watches of a type whose definition has changed, as Kubernetes does: their clients begin anew with what it is now. */
+  /**
+   * Closes the watches of a type whose CRD has changed, as Kubernetes does, so that clients reconnect with the new one.
+   */
   endOf(type: string): void {
     for (const cache of this.#hubs.keys()) if (cache.type === type) this.#finish(cache);
   }
 
-  /** Nothing more will come into the cache. This also ends watches that begin later on the same cache. */
+  /** Closes current and future watches of a cache that will receive no more changes. */
   end(cache: ResourceCache): void {
     this.#ended.add(cache);
     this.#finish(cache);
@@ -40,7 +42,7 @@ export class WatchHubs {
     hub?.finish();
   }
 
-  /** Ends all watches cleanly. */
+  /** Closes all watches cleanly. */
   endAll(): void {
     for (const hub of this.#hubs.values()) hub.endAll();
   }

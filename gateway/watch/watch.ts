@@ -1,4 +1,4 @@
-/** WATCH: where it starts, what it is given first, and how it ends. */
+/** WATCH: determines the starting point, sends the initial events, catches up and joins the hub. */
 import { GoneError, ServiceUnavailableError, StatusError, TimeoutError } from '../../schemas/errors.js';
 import { encodeResourceVersion, type ResourceVersion } from '../../schemas/meta/resource-version.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -16,7 +16,7 @@ import { Watcher, type WatcherOptions } from './watcher.js';
 
 const TIMEOUT_SECONDS_MIN = 1800;
 
-/** What a watch is given before it goes live. */
+/** What a watch is sent before it receives live events. */
 type Start =
   | { readonly kind: 'state' | 'now' }
   | { readonly kind: 'after'; readonly version: ResourceVersion }
@@ -24,20 +24,20 @@ type Start =
 
 async function startOf(call: ResourceCall, cache: ResourceCache, { resourceVersion }: ListOptions): Promise<Start> {
   const isNamed = resourceVersion !== '' && resourceVersion !== '0';
-  // Whoever names no version is given what exists, whether asked or not.
+  // Without a resourceVersion, the existing objects are sent by default.
   const sends = call.query.boolean('sendInitialEvents') ?? !isNamed;
   try {
     if (!sends && isNamed) return { kind: 'after', version: await waitForKnown(cache, resourceVersion) };
     await waitForVersion(cache, resourceVersion);
     return { kind: sends ? 'state' : 'now' };
   } catch (error) {
-    // As in Kubernetes, errors about a version that can be read are sent in the stream.
+    // As in Kubernetes, errors about a well-formed version are sent in the stream.
     if (error instanceof GoneError || error instanceof TimeoutError) return { kind: 'refused', error };
     throw error;
   }
 }
 
-/** Kubernetes chooses between 30 and 60 minutes, so that clients don't all come back at once. */
+/** The default is random between 30 and 60 minutes, as in Kubernetes, so that clients do not all reconnect at once. */
 function timeoutMsOf({ query, parts }: ResourceCall): number {
   const seconds = query.integer('timeoutSeconds') ?? 0;
   return (seconds > 0 ? seconds : TIMEOUT_SECONDS_MIN * (1 + parts.random.next())) * 1000;
@@ -59,7 +59,7 @@ export async function watch(call: ResourceCall): Promise<StreamResponse> {
   };
 }
 
-/** The life of one watch on its sink. */
+/** Runs one watch from its start to its close. */
 class WatchRun {
   readonly #hub: WatchHub;
   readonly #watcher: Watcher;
@@ -83,14 +83,15 @@ class WatchRun {
     sink.onClose(() => timer.cancel());
   }
 
-  /** Resolves when it goes live or has ended. Never rejects. */
+  /** Resolves when the watch is live or closed. Never rejects. */
   begin(start: Start): Promise<void> {
     return this.#guarded(this.#play(start));
   }
 
   #guarded(work: Promise<void>): Promise<void> {
     return work.catch((error: unknown) => {
-      // It can be resumed where it ends: what it was given is right, and the rest is in a log that can't be read just now.
+      // Close without an error, so that the client resumes: the events so far are valid, and the log is only
+      // temporarily unreadable.
       if (error instanceof StoreAwayError || error instanceof ServiceUnavailableError) return this.#watcher.end();
       if (error instanceof StatusError) return this.#fail(error);
       this.#logger.error({ error, type: this.#cache.type }, 'a watch failed unexpectedly');
@@ -135,7 +136,7 @@ class WatchRun {
     return selection.hasSelectors ? entries.filter((entry) => selection.matches(entry)) : entries;
   }
 
-  /** Everything that exists, in chunks that wait for the client: it may be more than a watcher may queue. */
+  /** Sends the existing objects in chunks with back-pressure, because they may exceed a watcher's queue limit. */
   async #writeState(entries: readonly CacheEntry[]): Promise<void> {
     const watcher = this.#watcher;
     let pieces: Uint8Array[] = [];
@@ -154,18 +155,18 @@ class WatchRun {
     if (pieces.length > 0 && !watcher.write(Buffer.concat(pieces))) await watcher.drained();
   }
 
-  /** Reads the log until nothing is left between the watcher and the cache, and joins in that very moment. */
+  /** Replays the log until the watcher has caught up with the cache, then joins the hub synchronously. */
   async #catchUp(): Promise<void> {
     const watcher = this.#watcher;
     while (!watcher.isClosed) {
       const { revision: newest } = this.#cache;
-      // The store may have lost since what this watch was given before it joined.
+      // The store may have lost changes that this watch has already been sent.
       if (!this.#cache.isKnown(watcher.storeGeneration, watcher.revision)) return this.#fail(this.#tooOld());
       if (watcher.revision === newest) return this.#hub.join(watcher);
       const changes = await this.#cache.since(watcher.revision);
       if (!changes) return this.#fail(this.#tooOld());
       const bytes = watcher.encode(changes);
-      // Without any, the cache was loaded anew meanwhile, and ends where the watcher is.
+      // There are no changes if the cache was reloaded meanwhile and is now at the watcher's revision.
       const last = changes.at(-1);
       if (last) watcher.seen(last.storeGeneration, last.revision);
       if (bytes && !watcher.write(bytes)) await watcher.drained();

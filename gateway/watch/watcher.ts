@@ -1,4 +1,4 @@
-/** One watch: what it has been given so far, and where it writes. */
+/** The state of one watch: its position and its sink. */
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import {
@@ -14,7 +14,7 @@ import type { ResponseSink } from '../api-request.js';
 import type { Selection } from '../selection.js';
 import type { WatchFormat } from './watch-format.js';
 
-/** A watcher with more than this unread is closed; it resumes from the last revision that it has seen. */
+/** A watcher with more unread bytes than this is closed. Its client resumes from the last revision that it saw. */
 const QUEUE_BYTES_MAX = 1024 * 1024;
 
 export interface WatcherOptions {
@@ -23,7 +23,10 @@ export interface WatcherOptions {
   readonly bookmarks: boolean;
 }
 
-/** The last matching state of an object that has stopped to match, with the resourceVersion of the change. Clients find their copy by it. For states from the log, only the labels are known. */
+/**
+ * Builds the last matching state of an object that no longer matches, with the change's resourceVersion. Clients use it
+ * to find their copy. For changes from the log, only the previous labels are known.
+ */
 function stateBefore(entry: CacheEntry, { previous }: ChangeEvent): StoredObject {
   const { resourceVersion } = entry;
   const { bytes } = previous && 'bytes' in previous ? (previous as CacheEntry) : entry;
@@ -35,7 +38,7 @@ function stateBefore(entry: CacheEntry, { previous }: ChangeEvent): StoredObject
 
 export class Watcher {
   readonly groupId: string;
-  /** Everything up to here has been given (or doesn't concern it). */
+  /** All relevant changes up to this revision have been sent. */
   revision = 0;
   storeGeneration = 0;
   /** Whether the next event is the stream's first. */
@@ -45,7 +48,7 @@ export class Watcher {
   constructor(
     readonly options: WatcherOptions,
     readonly sink: ResponseSink,
-    /** It has left its hub and must catch up by itself before it joins again. */
+    /** Called when the watcher has been removed from its hub and must catch up before it rejoins. */
     readonly onBehind: () => void,
   ) {
     this.groupId = `${options.format.id} ${options.selection.id}`;
@@ -54,7 +57,7 @@ export class Watcher {
     });
   }
 
-  /** Events of changes after what it has seen; undefined where none concerns it. */
+  /** Encodes the changes after the watcher's revision. Returns undefined if none matches. */
   encode(changes: readonly ChangeEvent[]): Buffer | undefined {
     const { selection, format } = this.options;
     const pieces: Uint8Array[] = [];
@@ -68,14 +71,14 @@ export class Watcher {
     return pieces.length === 0 ? undefined : Buffer.concat(pieces);
   }
 
-  /** False where there is no room: the caller waits for `drained`. */
+  /** Returns false if the caller should wait for `drained`. */
   write(bytes: Uint8Array): boolean {
     if (this.isClosed) return true;
     this.isFirst = false;
     return this.sink.write(bytes);
   }
 
-  /** Resolves when there is room again, or nobody to write to. */
+  /** Resolves when there is room again or the sink is closed. */
   drained(): Promise<void> {
     return new Promise((resolve) => {
       if (this.isClosed) return resolve();

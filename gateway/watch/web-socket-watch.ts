@@ -1,4 +1,4 @@
-/** WATCH over a WebSocket, as browsers do it: each event is a message. */
+/** WATCH over a WebSocket, as browsers use it. Each event is one message. */
 import type { Duplex } from 'node:stream';
 import { type ApiRequest, headerOf, type ResponseSink } from '../api-request.js';
 import type { ResourceCall } from '../resource-call.js';
@@ -11,7 +11,7 @@ const NEWLINE = 0x0a;
 const BEARER = 'base64url.bearer.authorization.k8s.io.';
 const ignore = () => {};
 
-/** Whatever the client calls it: there is only one way to say events. */
+/** Accepts the first offered subprotocol that is not a bearer token, because events have only one format. */
 function protocolOf(request: ApiRequest): string {
   const offered = (headerOf(request, 'sec-websocket-protocol') ?? '').split(',').map((name) => name.trim());
   return offered.find((name) => !name.startsWith(BEARER)) ?? '';
@@ -23,7 +23,7 @@ export async function watchOverWebSocket(call: ResourceCall, socket: Duplex, hea
   request.audit?.switched();
   const messages = await acceptWebSocket(request, socket, head, protocolOf(request), parts.clock);
   response.run(new WebSocketSink(messages));
-  for await (const _said of messages.messages); // Watchers have nothing to say.
+  for await (const _said of messages.messages); // Discards whatever the client sends.
 }
 
 class WebSocketSink implements ResponseSink {
@@ -32,7 +32,7 @@ class WebSocketSink implements ResponseSink {
 
   constructor(private readonly socket: MessageSocket) {}
 
-  /** Whole lines, each of which is a message. */
+  /** `bytes` must be whole lines. Each is sent as one message. */
   write(bytes: Uint8Array): boolean {
     if (this.#isOver) return true;
     const lines = bufferOf(bytes);

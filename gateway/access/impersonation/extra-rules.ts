@@ -1,4 +1,4 @@
-/** What may be said of a user beside his name, in the constrained way of acting as him. */
+/** Validates a user's `extra` fields for constrained impersonation. */
 import { quoted } from '../../../schemas/meta/field-errors.js';
 import { dns1123Subdomain, regexMessage } from '../../../schemas/meta/names.js';
 import type { User } from '../user.js';
@@ -6,7 +6,7 @@ import type { User } from '../user.js';
 const PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 const isPath = new RegExp(`^${PATH}$`);
 
-/** Undefined for one that is fine. */
+/** Returns why a key is not a domain-prefixed path, or undefined if it is one. */
 function whyNoPath(key: string): string | undefined {
   const wrong = (value: string, why: string) => `extra.key: Invalid value: ${quoted(value)}: ${why}`;
   const slash = key.indexOf('/');
@@ -17,7 +17,7 @@ function whyNoPath(key: string): string | undefined {
   return isPath.test(path) ? undefined : wrong(path, regexMessage('Invalid path', PATH));
 }
 
-/** In Kubernetes' words. Undefined where all is fine. */
+/** Returns Kubernetes' message for the first invalid entry, or undefined if all are valid. */
 export function whyNoExtra(extra: NonNullable<User['extra']>): string | undefined {
   for (const [key, values] of Object.entries(extra)) {
     if (key === '') return 'impersonating the empty string key in extra is not allowed';

@@ -1,6 +1,7 @@
 /**
- * Lets users act as others. The constrained way comes first, as in Kubernetes 1.36: it needs one right to be that other user and one to do just this as him. Who has
- * neither may still have the older right, which is to be him in everything.
+ * Authorizes impersonation. As in Kubernetes 1.36, constrained impersonation is tried first. It requires one permission
+ * for the identity and one for the action performed as that identity. The fallback is the legacy `impersonate` verb,
+ * which covers all actions.
  */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import type { AccessAttributes, AccessDecision, Authorizer } from '../authorizer.js';
@@ -11,17 +12,20 @@ import { accountOf, ASSOCIATED_NODE, type Mode, MODES, nodeOf } from './modes.js
 
 export interface Impersonated {
   readonly user: User;
-  /** The verb that allowed it; absent where the older right did. */
+  /** The constrained verb that allowed the impersonation. Absent for legacy impersonation. */
   readonly constraint?: string;
 }
 
 type Asked = Pick<AccessAttributes, 'resource' | 'subresource' | 'namespace' | 'name'>;
 
 const GROUP = 'authentication.k8s.io';
-/** With as many, one right to all of a kind is looked for first. */
+/** With at least this many groups or extra values, a wildcard permission is checked first. */
 const MANY = 4;
 
-/** Throws ForbiddenError, about the first way that is for such a user. `asked`: what the request is about, as its sender. */
+/**
+ * `asked` holds the request's attributes, with the original user. If no mode allows the impersonation, throws the
+ * ForbiddenError of the first mode that applies to `wanted`.
+ */
 export async function impersonated(
   wanted: User,
   asked: AccessAttributes,
@@ -70,7 +74,7 @@ class Attempt {
     const account = accountOf(wanted);
     if (account) return { ...thing('serviceaccounts', account.name), namespace: account.namespace };
     const node = mode && nodeOf(wanted);
-    // Whoever may be the node of his pod may be that of any.
+    // The associated-node permission does not depend on which node the pod runs on.
     return node ? thing('nodes', mode === ASSOCIATED_NODE ? '*' : node) : thing('users', wanted.name);
   }
 
@@ -104,7 +108,7 @@ class Attempt {
     for (const one of all) await this.#mayBe(one);
   }
 
-  /** The older right to users, groups and accounts is one to things of the core group. */
+  /** Legacy impersonation checks users, groups and service accounts in the core API group. */
   #attributes({ isAttribute = false, ...one }: Asked & { readonly isAttribute?: boolean }): AccessAttributes {
     const group = this.mode || isAttribute ? GROUP : '';
     return { ...one, user: this.#requestor, verb: this.#verb, group, version: 'v1' };
@@ -135,7 +139,7 @@ const thing = (resource: string, name: string, subresource?: string): Asked => (
   name,
 });
 
-/** What is decided for one pod of an account counts for all of them, wherever they run. */
+/** Drops the values of `extra`, so that the decision is the same for all pods of a service account on any node. */
 function withKeysAlone(user: User): User {
   const keys = Object.keys(user.extra ?? {}).sort();
   return { ...user, extra: { 'authentication.kubernetes.io/associated-node-keys': keys } };

@@ -1,11 +1,11 @@
-/** The ways in which one user may act as another, in the order in which they are tried. */
+/** The modes of constrained impersonation, in the order in which they are tried. */
 import { dns1123Label, dns1123Subdomain } from '../../../schemas/meta/names.js';
 import type { User } from '../user.js';
 
 export interface Mode {
-  /** What the verbs are called by: `impersonate:<name>` and `impersonate-on:<name>:<verb>`. */
+  /** The name used in the verbs `impersonate:<name>` and `impersonate-on:<name>:<verb>`. */
   readonly name: string;
-  /** Whether it is for such a user at all. */
+  /** Whether the mode applies to this pair of users. */
   isFor(wanted: User, requestor: User): boolean;
 }
 
@@ -13,7 +13,7 @@ const NODE = 'system:node:';
 const ACCOUNT = /^system:serviceaccount:([^:]+):([^:]+)$/;
 const NODE_NAME = 'authentication.kubernetes.io/node-name';
 
-/** The name of the node whose user this is. */
+/** Returns the node's name if the user is a node. */
 export function nodeOf({ name }: User): string | undefined {
   const node = name.startsWith(NODE) ? name.slice(NODE.length) : undefined;
   return node !== undefined && dns1123Subdomain(node).length === 0 ? node : undefined;
@@ -24,7 +24,7 @@ export function accountOf({ name: user }: User): { readonly namespace: string; r
   return dns1123Label(namespace).length + dns1123Subdomain(name).length > 0 ? undefined : { namespace, name };
 }
 
-/** The server knows all else of nodes and accounts. */
+/** Nodes and service accounts are impersonated by name only. The server derives their other attributes. */
 const isOnlyNamed = ({ uid, groups, extra }: User): boolean => !uid && groups.length === 0 && !extra;
 
 function isOnNode(requestor: User, node: string): boolean {
@@ -32,7 +32,7 @@ function isOnNode(requestor: User, node: string): boolean {
   return accountOf(requestor) !== undefined && nodes.length === 1 && nodes[0] === node;
 }
 
-/** For the node on which the requestor's own pod runs. */
+/** Impersonation of the node on which the requestor's pod runs. */
 export const ASSOCIATED_NODE: Mode = {
   name: 'associated-node',
   isFor: (wanted, requestor) => {

@@ -1,4 +1,4 @@
-/** Whom a request wants to be made for (`kubectl --as`), as its headers say. */
+/** Parses the impersonation headers of a request (`kubectl --as`). */
 import { BadRequestError } from '../../../schemas/errors.js';
 import { quoted } from '../../../schemas/meta/field-errors.js';
 import { type ApiRequest, headerOf, type RequestHeaders } from '../../api-request.js';
@@ -7,21 +7,27 @@ import type { User } from '../user.js';
 
 const EXTRA = 'impersonate-extra-';
 
-/** Looked at for each request. Where there is any header of this kind, there is this one (http/header-lines.ts). */
+/**
+ * Called for every request. One lookup suffices: http/header-lines.ts sets this header whenever any impersonation
+ * header is present.
+ */
 export function isImpersonating({ headers }: ApiRequest): boolean {
   return headers['impersonate-user'] !== undefined;
 }
 
 const valuesOf = (headers: RequestHeaders, name: string): readonly string[] => [headers[name] ?? []].flat();
 
-/** By its key, which is escaped where a header's name can't have it. */
+/** Collects the `Impersonate-Extra-*` headers. Their keys are percent-encoded to fit into header names. */
 function extraOf(headers: RequestHeaders): User['extra'] {
   const names = Object.keys(headers).filter((name) => name.startsWith(EXTRA));
   if (names.length === 0) return undefined;
   return Object.fromEntries(names.map((name) => [unescaped(name.slice(EXTRA.length)), valuesOf(headers, name)]));
 }
 
-/** Undefined where the headers name nobody. Throws BadRequestError for a group, a uid or more of nobody. */
+/**
+ * Returns undefined if the request does not impersonate. Throws BadRequestError for groups, a UID or extra fields
+ * without a user name.
+ */
 export function wantedUser(request: ApiRequest): User | undefined {
   const { headers } = request;
   const name = headerOf(request, 'impersonate-user') ?? '';
@@ -35,7 +41,7 @@ export function wantedUser(request: ApiRequest): User | undefined {
 
 const goTexts = (values: readonly string[]) => `[]string{${values.map(quoted).join(', ')}}`;
 
-/** As Go shows a structure. */
+/** Formats the user as Go's `%#v` does. */
 function goText({ uid = '', groups, extra }: User): string {
   const entries = Object.entries(extra ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
   const more = extra

@@ -1,4 +1,4 @@
-/** The user that the claims of a token make. Pure. */
+/** Maps the claims of a JWT to a user. */
 import { type AccessExpression, answerOf } from '../../../schemas/access/access-expression.js';
 import type { ClaimMapping, TokenIssuerRules, TokenRule } from '../../../schemas/access/token-issuer.js';
 import type { JsonObject } from '../../../schemas/patch/json-value.js';
@@ -6,7 +6,10 @@ import type { User } from '../user.js';
 
 type Claims = JsonObject;
 
-/** Throws an Error, in Kubernetes' words, that says why they make none. The token's signature, time and audience were looked at before. */
+/**
+ * Throws an Error with Kubernetes' message if the claims are not acceptable. The caller must have verified the token's
+ * signature, validity period and audience.
+ */
 export function claimedUser(rules: TokenIssuerRules, claims: Claims): User {
   const user: User = {
     name: nameIn(rules.username, claims),
@@ -38,7 +41,7 @@ function textOf(mapping: ClaimMapping, claims: Claims, what: string): string {
   return 'claim' in mapping ? mapping.prefix + value : value;
 }
 
-/** One text is one group. */
+/** A single string counts as one group. */
 function groupsIn(mapping: ClaimMapping, claims: Claims): readonly string[] {
   if ('expression' in mapping) return textsOf(mapping.expression, claims);
   const value = claims[mapping.claim];
@@ -56,7 +59,7 @@ function extraIn({ extra }: TokenIssuerRules, claims: Claims): User['extra'] {
   return Object.keys(all).length > 0 ? all : undefined;
 }
 
-/** Empty texts count as absent. */
+/** Empty strings are dropped. */
 const textsOf = (expression: AccessExpression, claims: Claims): readonly string[] =>
   texts(answerOf(expression, claims) ?? [], `expression '${expression.text}'`).filter((text) => text !== '');
 

@@ -1,4 +1,4 @@
-/** Tokens of other issuers (OpenID Connect), as an AuthenticationConfiguration lets them in. */
+/** Authenticates JWTs from external (OpenID Connect) issuers, as configured by an AuthenticationConfiguration. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { RareWarnings } from '../../../runtime/process/rare-warnings.js';
@@ -15,10 +15,10 @@ export interface IssuedParts {
   readonly logger: Logger;
 }
 
-/** How long a token isn't looked at again, as in Kubernetes. */
+/** How long a verified token is cached, as in Kubernetes. */
 const REMEMBERED_MS = 10_000;
 const REMEMBERED_MAX = 4_096;
-/** Tokens may begin to count on another machine's clock. */
+/** Tolerance for clock skew when checking `nbf`. */
 const LEEWAY_SECONDS = 300;
 
 interface Issuer {
@@ -40,7 +40,7 @@ export class IssuedTokens implements TokenVerifier {
     this.#issuers = new Map(issuers.map((rules) => [rules.url, { rules, keys: new IssuerKeys(rules, get, clock) }]));
   }
 
-  /** Throws an Error for the first issuer that doesn't say what it signs with. */
+  /** Rejects if the signing keys of any issuer cannot be fetched. */
   async areReachable(): Promise<void> {
     await Promise.all(Array.from(this.#issuers.values(), ({ keys }) => keys.ask()));
   }

@@ -1,13 +1,13 @@
-/** What an issuer signs with, as its discovery document says. Asked for again where a token is signed with something new. */
+/** Fetches an issuer's signing keys through OIDC discovery, and refetches them when no known key verifies a token. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { TokenIssuerRules } from '../../../schemas/access/token-issuer.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
 import { type IssuerKey, isSignedBy, keysIn, type WebToken } from './web-token.js';
 
-/** Rejects with an Error for anything but JSON. */
+/** Rejects unless the response is JSON. */
 export type GetJson = (url: string, caPem: string | undefined) => Promise<unknown>;
 
-/** Whoever invents tokens must not make us ask for each of them. */
+/** Limits refetching, so that forged tokens cannot cause one request to the issuer each. */
 const ASKED_EVERY_MS = 10_000;
 
 export class IssuerKeys {
@@ -21,14 +21,14 @@ export class IssuerKeys {
     private readonly clock: Clock,
   ) {}
 
-  /** Throws an Error where the issuer can't be asked. */
+  /** Whether one of the issuer's keys signed the token. Throws if the keys cannot be fetched. */
   async haveSigned(token: WebToken): Promise<boolean> {
     if (this.#isSigned(token)) return true;
     await this.ask();
     return this.#isSigned(token);
   }
 
-  /** At most once in ten seconds. Throws an Error where there is no answer, or one of no use. */
+  /** Fetches the keys, at most once in ten seconds. Rejects if the issuer is unreachable or its response is invalid. */
   ask(): Promise<void> {
     const now = this.clock.monotonic();
     if (this.#asked && now - this.#askedMs < ASKED_EVERY_MS) return this.#asked;

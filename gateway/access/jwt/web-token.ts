@@ -1,4 +1,4 @@
-/** JSON Web Tokens of other issuers: their parts, and whether a key has signed them. Pure. */
+/** Parses JSON Web Tokens and verifies their signatures. */
 import { constants, createPublicKey, type KeyObject, verify } from 'node:crypto';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
 
@@ -15,7 +15,7 @@ export interface IssuerKey {
   readonly key: KeyObject;
 }
 
-/** Those of Kubernetes. `none`, and secrets that both sides know, are no signature. */
+/** The algorithms that Kubernetes accepts. `none` and shared-secret algorithms are deliberately excluded. */
 const ALGORITHM = /^(RS|PS|ES)(256|384|512)$/;
 const CURVES: Readonly<Record<string, string>> = { 256: 'prime256v1', 384: 'secp384r1', 512: 'secp521r1' };
 
@@ -28,7 +28,7 @@ function decoded(part: string): JsonObject | undefined {
   }
 }
 
-/** Undefined for what is none. Nothing in it is true before its signature was checked. */
+/** Returns undefined for a malformed token. Do not trust the content before the signature has been verified. */
 export function webToken(text: string): WebToken | undefined {
   const [head = '', body = '', signature, ...more] = text.split('.');
   const [header, claims] = [decoded(head), decoded(body)];
@@ -43,7 +43,7 @@ export function webToken(text: string): WebToken | undefined {
   };
 }
 
-/** Those of a key set that can sign. Others are left out, as they may be for other uses. */
+/** Returns the signing keys of a JWKS. Other keys are skipped, since they may serve other purposes. */
 export function keysIn(keySet: unknown): readonly IssuerKey[] {
   const keys = isJsonObject(keySet) && Array.isArray(keySet['keys']) ? keySet['keys'] : [];
   return keys.filter(isJsonObject).flatMap((jwk) => {
@@ -57,7 +57,7 @@ export function keysIn(keySet: unknown): readonly IssuerKey[] {
   });
 }
 
-/** A key counts only for algorithms of its own kind. */
+/** Verifies the signature. The key's type must match the token's algorithm. */
 export function isSignedBy({ algorithm, keyId, signed, signature }: WebToken, { id, key }: IssuerKey): boolean {
   const [, family, bits = ''] = ALGORITHM.exec(algorithm) ?? [];
   if (family === undefined || (keyId !== undefined && id !== undefined && id !== keyId)) return false;

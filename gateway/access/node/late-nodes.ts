@@ -1,4 +1,4 @@
-/** The Node authorizer, loaded when the first node asks: in most clusters none does. */
+/** Loads the Node authorizer on the first request from a node. Most clusters never need it. */
 import type { Views } from '../../../runtime/views/view.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import { nodeOfUser } from '../../../schemas/kinds/access/node-user.js';
@@ -13,7 +13,7 @@ export class LateNodes implements Authorizer {
   #views: Views | undefined;
   #nodes: NodeAuthorizer | undefined;
 
-  /** Comes before the first request. */
+  /** Call before the first request. */
   follow(views: Views): void {
     this.#views = views;
   }

@@ -1,4 +1,4 @@
-/** A view that is made when it is first needed, and from then on answers at once. */
+/** A view that is opened on first use and is read synchronously afterwards. */
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 
 export class LateView<P> {
@@ -6,7 +6,7 @@ export class LateView<P> {
 
   constructor(private readonly spec: ViewSpec<P>) {}
 
-  /** Rejects with ServiceUnavailableError; whoever asks next tries again. */
+  /** Rejects with ServiceUnavailableError if the view cannot be opened. The next call tries again. */
   in<R>(views: Views, ask: (view: View<P>) => R | Promise<R>): R | Promise<R> {
     if (this.#view) return ask(this.#view);
     return views.of(this.spec).then((view) => ask((this.#view = view)));

@@ -1,4 +1,7 @@
-/** Kubernetes' Node authorizer: a node may read what its pods need, and write what it reports. It has no opinion on anybody else. */
+/**
+ * Kubernetes' Node authorizer: a node may read what its pods need and write its own status. It has no opinion on other
+ * users.
+ */
 import type { Views } from '../../../runtime/views/view.js';
 import { nodeOfUser } from '../../../schemas/kinds/access/node-user.js';
 import { rulesOfRole } from '../../../schemas/kinds/access/default-roles.js';
@@ -17,7 +20,7 @@ export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
   readonly #relations: NodeRelations;
   #common: CompiledRights | undefined;
 
-  /** Follows nothing yet: each view is made when a node first needs it. */
+  /** Opens no views yet: each is opened when a node first needs it. */
   constructor(views: Views) {
     this.#relations = new NodeRelations(views);
   }
@@ -41,7 +44,7 @@ export class NodeAuthorizer implements Pick<Authorizer, 'authorize'> {
     return found instanceof Promise ? found.then(decided) : decided(found);
   }
 
-  /** As Kubernetes wrote the role, whatever somebody has made of the one in the cluster. */
+  /** Uses Kubernetes' default `system:node` rules, regardless of edits to the cluster's copy of that role. */
   #commonRights(): CompiledRights {
     this.#common ??= new CompiledRights({ grants: [{ rules: rulesOfRole(ROLE), source: ROLE }], errors: [] });
     return this.#common;

@@ -1,4 +1,7 @@
-/** Which objects have to do with a node: those that its pods name, and the volumes and Secrets behind their claims. Read from views, which are made when a node first asks. */
+/**
+ * Finds the objects related to a node: those that its pods reference, and the volumes and Secrets behind their claims.
+ * The views are opened on first use.
+ */
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import { LateView } from './late-view.js';
 import { MIRROR } from '../../../schemas/kinds/pod/pod-annotations.js';
@@ -8,11 +11,11 @@ import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 
 interface BoundPod {
   readonly node: string;
-  /** Keys as `Secret/shop/login`. */
+  /** References in the form `Secret/shop/login`. */
   readonly references: readonly string[];
 }
 
-/** A mirror pod comes from the node itself, which must not give itself anything by it. */
+/** A mirror pod's references are ignored: the node creates the pod, and must not gain access through it. */
 const PODS: ViewSpec<BoundPod> = {
   type: 'pods',
   concerns: (_key, fields) => Boolean(fields['spec.nodeName']),
@@ -63,7 +66,10 @@ export class NodeRelations {
 
   constructor(private readonly views: Views) {}
 
-  /** At once, but for the first question of a kind. Costs as much as the node has pods. Rejects with ServiceUnavailableError. */
+  /**
+   * Synchronous once the views for `kind` are open. Takes time linear in the number of the node's pods. Rejects with
+   * ServiceUnavailableError.
+   */
   has(node: string, kind: RelatedKind, key: ObjectKey): boolean | Promise<boolean> {
     const { views } = this;
     if (kind === 'VolumeAttachment') return this.#attachments.in(views, (all) => all.get(key) === node);
@@ -85,7 +91,7 @@ function names(pods: View<BoundPod>, node: string, reference: string): boolean {
 const claims = (pods: View<BoundPod>, node: string, claim: ObjectKey | undefined): boolean =>
   claim !== undefined && names(pods, node, CLAIM + claim);
 
-/** Goes from the node's pods, since all volumes of a driver may share one Secret. */
+/** Searches from the node's pods instead of from the Secret, which all volumes of a driver may share. */
 function opensVolume(pods: View<BoundPod>, volumes: View<ClaimedVolume>, node: string, secret: ObjectKey): boolean {
   for (const { references } of pods.by('node', node)) {
     for (const reference of references) {

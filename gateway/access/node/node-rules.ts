@@ -1,22 +1,25 @@
-/** What a node may ask for, by resource: Kubernetes' own rules, with its words for refusals. Pure; whether an object has to do with the node is found out elsewhere. */
+/**
+ * Kubernetes' rules for what a node may request, by resource, with the same denial messages. node-relations.ts decides
+ * whether an object is related to the node.
+ */
 import { parseFieldSelector } from '../../../schemas/meta/field-selector.js';
 import type { AccessAttributes } from '../authorizer.js';
 import type { RelatedKind } from './node-relations.js';
 
-/** Allowed, or why not, or allowed if the object that the request names has to do with the node. */
+/** `true` allows. A string denies with that reason. `related` allows if the named object is related to the node. */
 export type NodeRuling = true | string | { readonly related: RelatedKind };
 type Rule = (asked: AccessAttributes, node: string) => NodeRuling;
 
 const LEASES = 'kube-node-lease';
 const OWN_VERBS = ['get', 'create', 'update', 'patch', 'delete'];
 
-/** Whether a list says itself that it wants nothing of other nodes. */
+/** Whether the field selector restricts a request to this node. */
 function selects(field: string, node: string, selector = ''): boolean {
   if (!selector.includes(field)) return false;
   try {
     return parseFieldSelector(selector).some((one) => one.field === field && one.equal && one.value === node);
   } catch {
-    return false; // The verb says why.
+    return false; // The verb's handler reports invalid selectors.
   }
 }
 
@@ -35,7 +38,7 @@ const reads =
     return namespace ? { related } : 'can only read namespaced object of this type';
   };
 
-/** A status is also asked for by get in Kubernetes' text, but never given. */
+/** Kubernetes' message mentions `get` for the status subresource, but only update and patch are allowed. */
 const claims: Rule = (asked, node) => {
   if (asked.subresource !== 'status') return gets('PersistentVolumeClaim')(asked, node);
   const isWrite = asked.verb === 'update' || asked.verb === 'patch';
@@ -51,7 +54,7 @@ const accounts: Rule = (asked, node) => {
     : 'can only create token subresource of serviceaccount';
 };
 
-/** Admission looks at the name of a new one. */
+/** On create, admission checks the name. */
 const leases: Rule = ({ verb, namespace, name }, node) => {
   if (!OWN_VERBS.includes(verb)) return 'can only get, create, update, patch, or delete a node lease';
   if (namespace !== LEASES) return `can only access leases in the "${LEASES}" system namespace`;
@@ -75,7 +78,7 @@ const slices: Rule = ({ verb, subresource, fieldSelector }, node) => {
   return isOwn || 'can only list/watch/deletecollection resourceslices with nodeName field selector';
 };
 
-/** Admission sees to it that a node writes no other node. */
+/** Admission prevents a node from writing other Node objects. */
 const nodes: Rule = ({ verb, subresource, name }, node) => {
   if (subresource) return subresource === 'status' && (verb === 'update' || verb === 'patch') ? true : '';
   if (['create', 'update', 'patch'].includes(verb)) return true;
@@ -84,7 +87,7 @@ const nodes: Rule = ({ verb, subresource, name }, node) => {
   return name === node || `node '${node}' cannot read '${name}', only its own Node object`;
 };
 
-/** Verbs that admission limits to pods of the node. */
+/** The writes that admission restricts to the node's own pods. */
 const POD_WRITES = ['create ', 'delete ', 'update status', 'patch status', 'create eviction'];
 const pods: Rule = (asked, node) => {
   const { verb, subresource = '', name, fieldSelector } = asked;
@@ -96,7 +99,7 @@ const pods: Rule = (asked, node) => {
   return name ? { related: 'Pod' } : 'can only list/watch pods with spec.nodeName field selector';
 };
 
-/** By `<group>/<resource>`. What isn't here is the same for all nodes, and stands in the role `system:node`. */
+/** Keyed by `<group>/<resource>`. For other resources, the rules of the `system:node` role apply to all nodes alike. */
 export const NODE_RULES: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['/secrets', reads('Secret')],
   ['/configmaps', reads('ConfigMap')],

@@ -1,4 +1,4 @@
-/** `Node,RBAC`: nodes are judged by what runs on them, and then everybody by roles. For who is no node it costs what roles cost. */
+/** The `Node,RBAC` chain. Users that are not nodes go straight to RBAC and pay nothing for the Node authorizer. */
 import { nodeOfUser } from '../../../schemas/kinds/access/node-user.js';
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from '../authorizer.js';
 import { AuthorizerChain } from '../authorizer-chain.js';

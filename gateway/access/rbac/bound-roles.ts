@@ -1,4 +1,7 @@
-/** The roles that bindings give to users, read from views that commits keep up to date. Bindings are found by their subjects, so those of others cost nothing. */
+/**
+ * Resolves the roles that are bound to a user, from views of roles and bindings. Bindings are indexed by subject, so
+ * those of other users add no cost.
+ */
 import type { IPolicyRule, IRoleRef, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import { NotFoundError } from '../../../schemas/errors.js';
@@ -14,7 +17,7 @@ interface Binding {
   readonly subjects: readonly ISubject[];
 }
 
-/** What one binding gives. */
+/** The rules that one binding grants. */
 export interface Grant {
   readonly rules: readonly IPolicyRule[];
   /** `ClusterRoleBinding "x" of ClusterRole "y" to Group "z"` */
@@ -23,7 +26,7 @@ export interface Grant {
 
 export interface Grants {
   readonly grants: readonly Grant[];
-  /** What is wrong with other bindings. */
+  /** Errors from bindings whose role does not exist. */
   readonly errors: readonly string[];
 }
 
@@ -58,7 +61,7 @@ const groupWord = (name: string) => `group ${name}`;
 const placed = (namespace: string | undefined, words: string | readonly string[]): string[] =>
   [words].flat().map((word) => `${namespace ?? ''}/${word}`);
 
-/** A service account without a namespace is one of the binding's. */
+/** Returns a subject's index key. A service account's namespace defaults to that of the binding. */
 function wordOf({ kind, name, namespace }: ISubject, bindingNamespace: string | undefined): string | undefined {
   if (kind === 'User') return userWord(name);
   if (kind === 'Group') return groupWord(name);
@@ -66,7 +69,7 @@ function wordOf({ kind, name, namespace }: ISubject, bindingNamespace: string | 
   return kind === 'ServiceAccount' && home ? userWord(`system:serviceaccount:${home}:${name}`) : undefined;
 }
 
-/** As Kubernetes writes it, with an account's name before its namespace. */
+/** Describes a binding as Kubernetes does, with names before namespaces. */
 function sourceOf(binding: Binding, subject: ISubject): string {
   const { kind, namespace, name, roleRef } = binding;
   const text = JSON.stringify(namespace === undefined ? name : `${name}/${namespace}`);
@@ -76,7 +79,7 @@ function sourceOf(binding: Binding, subject: ISubject): string {
 }
 
 export class BoundRoles {
-  /** Raised by each commit that may change somebody's rights. */
+  /** Incremented on every change to a role or a binding. */
   version = 0;
 
   private constructor(
@@ -86,7 +89,7 @@ export class BoundRoles {
     private readonly clusterBindings: View<Binding>,
   ) {
     for (const view of [roles, clusterRoles, bindings, clusterBindings]) view.onChange(() => this.version++);
-    // Makes the indexes, which takes a tenth of a second with 10,000 bindings: no request should wait for it.
+    // Builds the indexes now instead of during a request: this takes 100 ms with 10,000 bindings.
     for (const view of [bindings, clusterBindings]) view.by(SUBJECT, '').next();
   }
 
@@ -102,14 +105,16 @@ export class BoundRoles {
     );
   }
 
-  /** Throws NotFoundError. `namespace` is the binding's. */
+  /** `namespace` is that of the binding. Throws NotFoundError. */
   rulesOf({ kind, name }: IRoleRef, namespace: string | undefined): readonly IPolicyRule[] {
     const rules = kind === 'Role' ? this.roles.get(keyOf(namespace, name)) : this.clusterRoles.get(name);
     if (rules) return rules;
     throw new NotFoundError({ group: RBAC_GROUP, resource: kind.toLowerCase(), name });
   }
 
-  /** What a user has in a namespace beside what he has everywhere; the latter without a namespace. */
+  /**
+   * Returns the user's grants from the RoleBindings of a namespace or, without a namespace, from ClusterRoleBindings.
+   */
   grantsOf(user: User, namespace: string | undefined): Grants {
     const words = new Set([userWord(user.name), ...user.groups.map(groupWord)]);
     const view = namespace === undefined ? this.clusterBindings : this.bindings;
@@ -119,7 +124,8 @@ export class BoundRoles {
     const errors: string[] = [];
     for (const binding of found) {
       const subject = binding.subjects.find((one) => words.has(wordOf(one, namespace) ?? ''));
-      if (!subject || binding.namespace !== namespace) continue; // Names from requests may be of any form.
+      // Names in requests are arbitrary, so index keys can collide.
+      if (!subject || binding.namespace !== namespace) continue;
       try {
         grants.push({ rules: this.rulesOf(binding.roleRef, namespace), source: sourceOf(binding, subject) });
       } catch (error) {

@@ -1,10 +1,10 @@
-/** What one user may do in one place, compiled for quick answers: a resource is looked up once in the rules, and from then on by its name. */
+/** One user's permissions in one scope. The rules are scanned once per resource, and the result is cached. */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import type { AccessAttributes, AccessDecision } from '../authorizer.js';
 import type { Grants } from './bound-roles.js';
 
 interface Allowance {
-  /** For every object, and for requests that name none. */
+  /** Applies to all objects, and to requests without a name. */
   any?: AccessDecision;
   readonly named: Map<string, AccessDecision>;
 }
@@ -15,7 +15,7 @@ interface Rule extends IPolicyRule {
   readonly decision: AccessDecision;
 }
 
-/** Clients choose what they ask for, so it must not grow. */
+/** Bounds the cache, whose keys the client controls. */
 const resourcesRememberedMax = 256;
 
 const has = (values: readonly string[] | undefined, value: string): boolean =>
@@ -48,9 +48,9 @@ export class CompiledRights {
     return this.#rules;
   }
 
-  /** Undefined where nothing allows it. */
+  /** Returns undefined if no rule allows the request. */
   allowing({ verb, group, resource, subresource, name = '', path }: AccessAttributes): AccessDecision | undefined {
-    if (this.#rules.length === 0) return undefined; // As in most namespaces, where nothing needs to be remembered then.
+    if (this.#rules.length === 0) return undefined; // True for most namespaces; avoids caching for them.
     if (path !== undefined)
       return this.#rules.find((rule) => has(rule.verbs, verb) && coversPath(rule, path))?.decision;
     const byVerb = this.#of(group, resource, subresource ?? '');
@@ -89,7 +89,7 @@ export class CompiledRights {
 const allowed = (allowance: Allowance | undefined, name: string): AccessDecision | undefined =>
   allowance && (allowance.any ?? allowance.named.get(name));
 
-/** As Go joins them, each once. */
+/** Joins errors without duplicates, in the format of Kubernetes' aggregate errors. */
 export function joined(errors: readonly string[]): string {
   const all = [...new Set(errors)];
   return all.length === 1 ? all[0]! : `[${all.join(', ')}]`;

@@ -1,4 +1,7 @@
-/** Nobody gives others more than he has himself, unless he has the right to `escalate` roles or to `bind` them. */
+/**
+ * Prevents privilege escalation: a user can grant only permissions that they hold, unless they may `escalate` or `bind`
+ * the role.
+ */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
@@ -12,7 +15,10 @@ import { EVERYTHING, whyMore } from './rights-not-held.js';
 const aggregates = (role: KubeObject | undefined): boolean =>
   (role?.['aggregationRule']?.clusterRoleSelectors?.length ?? 0) > 0;
 
-/** As the garbage collector does, which may not have the rights that the role gives. */
+/**
+ * Whether only owner references or finalizers changed. The garbage collector makes such updates without holding the
+ * role's permissions.
+ */
 function changesOnlyTies(object: KubeObject, oldObject: KubeObject): boolean {
   const { ownerReferences, finalizers, managedFields, resourceVersion } = oldObject.metadata;
   const metadata = { ...object.metadata, ownerReferences, finalizers, managedFields, resourceVersion };
@@ -41,7 +47,7 @@ export class EscalationCheck implements AdmissionPlugIn {
   #checkRole(request: AdmissionRequest, role: KubeObject, user: User): void {
     const { plural } = request.definition;
     const { namespace, name } = role.metadata;
-    const isNew = request.operation === 'CREATE'; // Its request names no object.
+    const isNew = request.operation === 'CREATE'; // A create request is authorized without a name.
     if (this.#may(user, 'escalate', plural, namespace, isNew ? undefined : name)) return;
     this.#refuseMore(request, role, user, role['rules'] ?? []);
     if (!aggregates(role) && !aggregates(request.oldObject)) return;

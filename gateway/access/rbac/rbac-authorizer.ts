@@ -1,4 +1,7 @@
-/** Role-based access control, as Kubernetes has it. Each user's rights are compiled on his first request, and again after a commit to a role or a binding. */
+/**
+ * Kubernetes' RBAC authorizer. A user's permissions are compiled on their first request, and again after any role or
+ * binding changes.
+ */
 import type { Views } from '../../../runtime/views/view.js';
 import { ServiceUnavailableError } from '../../../schemas/errors.js';
 import type { AccessAttributes, AccessDecision, AccessRules, Authorizer } from '../authorizer.js';
@@ -12,7 +15,7 @@ interface UserRights {
   readonly byNamespace: Map<string, CompiledRights>;
 }
 
-/** Clients choose what they ask for, so it must not grow. */
+/** Bounds the cache, whose keys the client controls. */
 const namespacesRememberedMax = 256;
 
 const MASTER: AccessDecision = Object.freeze({ allowed: true, reason: '' });
@@ -24,7 +27,10 @@ export class RbacAuthorizer implements Authorizer {
   readonly #users = new WeakMap<User, UserRights>();
   #roles: BoundRoles | undefined;
 
-  /** Comes before the first request: until then nobody but an administrator gets an answer. Repeatable. Throws ServiceUnavailableError. */
+  /**
+   * Call before the first request. Until then, only `system:masters` can be authorized. Idempotent. Throws
+   * ServiceUnavailableError.
+   */
   async follow(views: Views): Promise<void> {
     this.#roles ??= await BoundRoles.of(views);
   }
@@ -59,7 +65,7 @@ export class RbacAuthorizer implements Authorizer {
     };
   }
 
-  /** All rules that count for a user in a namespace, or without one everywhere. */
+  /** Returns the user's cluster-wide rules, plus those in `namespace` if it is given. */
   heldBy(user: User, namespace: string | undefined): Pick<CompiledRights, 'rules' | 'errors'> {
     const { everywhere, byNamespace } = this.#rightsOf(user);
     if (!namespace) return everywhere;

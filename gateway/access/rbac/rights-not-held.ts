@@ -1,4 +1,4 @@
-/** Which rights somebody gives that he hasn't himself, in Kubernetes' words. Pure. */
+/** Finds the permissions that a user grants without holding them, and reports them in Kubernetes' wording. */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import { hasRight, type SingleRight, singleRights } from '../../../schemas/kinds/access/single-right.js';
 import { access as limits } from '../../../schemas/limits.js';
@@ -6,7 +6,7 @@ import { quoted } from '../../../schemas/meta/field-errors.js';
 import type { User } from '../user.js';
 import { type CompiledRights, joined } from './compiled-rights.js';
 
-/** What cluster-admin gives. */
+/** The rules of cluster-admin. */
 export const EVERYTHING: readonly IPolicyRule[] = [
   { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
   { verbs: ['*'], nonResourceURLs: ['*'] },
@@ -19,13 +19,13 @@ const FIELDS = [
   ['ResourceNames', 'resourceNames'],
 ] as const;
 
-/** What Go's `%q` makes of a list. */
+/** Formats a list as Go's `%q` does. */
 const allQuoted = (values: readonly string[]): string => `[${values.map(quoted).join(' ')}]`;
 
 const countOf = (rule: IPolicyRule): number =>
   FIELDS.reduce((count, [, field]) => count * Math.max(1, rule[field]?.length ?? 0), rule.verbs.length);
 
-/** Undefined where he has them all. */
+/** Returns the denial message, or undefined if the user holds every permission in `rules`. */
 export function whyMore(
   { name, groups }: User,
   rules: readonly IPolicyRule[],
@@ -40,7 +40,7 @@ export function whyMore(
   return `${who} is attempting to grant RBAC permissions not currently held:\n${linesOf(missing).join('\n')}${also}`;
 }
 
-/** Rights that differ by their verbs share a line, but for those to paths. */
+/** Resource permissions that differ only in their verb share a line. Non-resource permissions get one line each. */
 function linesOf(rights: readonly SingleRight[]): readonly string[] {
   const lines = new Set<string>();
   const verbsOf = new Map<string, string[]>();

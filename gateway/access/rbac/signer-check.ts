@@ -1,4 +1,7 @@
-/** CertificateApproval and CertificateSigning: who approves or signs a request for a certificate needs the right to do so for its signer, beside that to write the subresource. */
+/**
+ * The CertificateApproval and CertificateSigning admission plugins. Approving or signing a CertificateSigningRequest
+ * requires a permission for its signer, in addition to the one for the subresource.
+ */
 import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
@@ -7,10 +10,10 @@ import { quoted } from '../../../schemas/meta/field-errors.js';
 import type { Authorizer } from '../authorizer.js';
 
 const { type, group, plural } = certificateSigningRequest;
-/** By the subresource that is written. */
+/** The required verb for each subresource. */
 const VERBS: Readonly<Record<string, string>> = { approval: 'approve', status: 'sign' };
 
-/** Any status but what the signer says is free. */
+/** A status update that changes neither the certificate nor the conditions needs no permission to sign. */
 const saysNothing = ({ object, oldObject }: AdmissionRequest): boolean =>
   object?.['status']?.certificate === oldObject?.['status']?.certificate &&
   deepEqual(object?.['status']?.conditions ?? [], oldObject?.['status']?.conditions ?? []);
@@ -28,7 +31,7 @@ export class SignerCheck implements AdmissionPlugIn {
     const { subresource, key: name } = request;
     const verb = VERBS[subresource]!;
     if (verb === 'sign' && saysNothing(request)) return;
-    // Whatever the client has written there now, it is the stored signer that would be obeyed.
+    // The stored signer is the one that will act, whatever signer the update specifies.
     const signer: string = request.oldObject?.['spec']?.signerName ?? '';
     if ((await this.#may(request, verb, signer)) || (await this.#may(request, verb, `${signer.split('/', 1)[0]}/*`)))
       return;

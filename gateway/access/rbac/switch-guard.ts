@@ -1,4 +1,7 @@
-/** Keeps the switch of access rules from those who may merely change namespaces: only a user who may do everything already can turn the rules off. */
+/**
+ * Allows only users with cluster-admin privileges to turn off access enforcement. The switch is stored on a namespace,
+ * so permission to update namespaces would otherwise be enough.
+ */
 import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
@@ -10,7 +13,7 @@ export class SwitchGuard implements AdmissionPlugIn {
 
   constructor(private readonly authorizer: RbacAuthorizer) {}
 
-  /** A subresource takes annotations, too. */
+  /** Includes subresources, because they can change annotations too. */
   looksAt({ definition, operation }: Parameters<AdmissionPlugIn['looksAt']>[0]): boolean {
     return definition.type === 'namespaces' && operation === 'UPDATE';
   }

@@ -1,4 +1,4 @@
-/** The query of pods/log. */
+/** Parses the query parameters of pods/log. */
 import { BadRequestError, type FieldError, InvalidError } from '../../../schemas/errors.js';
 import { parseInstant } from '../../../schemas/go/time.js';
 import type { LogOptions } from '../../../schemas/messages/node-link.js';
@@ -8,7 +8,7 @@ const STREAMS = ['All', 'Stderr', 'Stdout'] as const;
 const notNegative = 'must be greater than or equal to 0';
 const positive = 'must be greater than 0';
 
-/** Throws BadRequestError for what can't be read, InvalidError for what can't be meant, both in Kubernetes' words. */
+/** Throws BadRequestError for malformed values and InvalidError for invalid ones, with Kubernetes' messages. */
 export function logOptionsOf(query: Query, podName: string): LogOptions {
   const tailLines = query.integer('tailLines');
   const limitBytes = query.integer('limitBytes');
@@ -38,7 +38,7 @@ function timeOf(text: string): string | undefined {
   if (text === '') return undefined;
   const instant = parseInstant(text);
   if (typeof instant === 'string') throw new BadRequestError(instant);
-  // Agents read it with Date.parse, which takes neither a comma, nor an hour of one digit, nor every offset.
+  // Agents use Date.parse, which rejects decimal commas, one-digit hours and some offsets.
   const ms = instant.seconds * 1_000 + Math.floor(instant.nanos / 1_000_000);
   return Date.parse(text) === ms ? text : new Date(ms).toISOString();
 }

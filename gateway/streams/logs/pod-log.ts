@@ -1,4 +1,4 @@
-/** Logs of a container, as an answer's body or as WebSocket messages. */
+/** Streams a container's log as a response body or as WebSocket messages. */
 import type { BusStream } from '../../../bus/stream.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { InternalError, StatusError } from '../../../schemas/errors.js';
@@ -8,13 +8,12 @@ import type { MessageSocket } from '../websocket/message-socket.js';
 
 export const webSocketLogProtocols: readonly string[] = ['binary.k8s.io', 'base64.binary.k8s.io'];
 
-/** Where log bytes go. */
 interface LogSink {
-  /** Resolves when there is room for more; rejects, or never resolves, once the reader has left. */
+  /** Resolves when there is room for more. After the reader disconnects, it may reject or never settle. */
   write(bytes: Uint8Array): Promise<void>;
 }
 
-/** The log of a node, with its first bytes taken out so far as they have come: errors mostly come before them. */
+/** A log stream from a node that prefetches its first chunk, because most errors occur before any output. */
 class StartedLog {
   readonly #chunks: AsyncIterator<Uint8Array>;
   #first: Promise<IteratorResult<Uint8Array>>;
@@ -25,7 +24,7 @@ class StartedLog {
     this.#first.catch(() => undefined);
   }
 
-  /** Throws the node's error if it comes soon. */
+  /** Waits briefly for the first chunk, and throws the node's error if that arrives instead. */
   async started(clock: Clock): Promise<void> {
     const enough = new AbortController();
     try {
@@ -35,7 +34,7 @@ class StartedLog {
     }
   }
 
-  /** Resolves at the log's end. Throws where it breaks off. */
+  /** Resolves at the end of the log. Throws if the stream is interrupted. */
   async copyTo(sink: LogSink): Promise<void> {
     for (let next = await this.#first; !next.done; next = await this.#chunks.next()) await sink.write(next.value);
   }
@@ -51,7 +50,7 @@ async function* chunksOf(node: BusStream): AsyncGenerator<Uint8Array> {
   if (error) throw error instanceof StatusError ? error : new InternalError(error.message);
 }
 
-/** Throws the node's StatusError where it comes before the first byte, or soon. */
+/** Throws the node's StatusError if it arrives before the first byte and within `logStartMs`. */
 export async function logResponse(node: BusStream, clock: Clock): Promise<ApiResponse> {
   const log = new StartedLog(node);
   await log.started(clock);
@@ -71,13 +70,13 @@ async function send(log: StartedLog, sink: ResponseSink): Promise<void> {
     await log.copyTo({ write });
     sink.end();
   } catch {
-    sink.abort(); // An answer that just ended would look whole.
+    sink.abort(); // A normal end would make the truncated log look complete.
   } finally {
     log.close();
   }
 }
 
-/** Resolves when the log or its reader is gone. Never rejects. */
+/** Resolves when the log ends or the client disconnects. Never rejects. */
 export async function logToWebSocket(node: BusStream, socket: MessageSocket, protocol: string): Promise<void> {
   const log = new StartedLog(node);
   void socket.closed.then(() => log.close());
@@ -94,7 +93,7 @@ export async function logToWebSocket(node: BusStream, socket: MessageSocket, pro
   }
 }
 
-/** Readers of logs have nothing to say. */
+/** Discards whatever the client sends. */
 async function drained(socket: MessageSocket): Promise<void> {
   for await (const _message of socket.messages);
 }

@@ -1,29 +1,29 @@
-/** One connection to a port of a pod, whatever brings it. */
+/** Forwards one connection to a pod's port, over any transport. */
 import type { BusStream } from '../../../bus/stream.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
 import type { PodTarget } from '../pod-target.js';
 import { statusOf } from '../node-streams.js';
 
-/** The client's end of the connection. */
+/** The client side of a forwarded connection. */
 export interface PortClient {
-  /** Until the client ends its side. */
+  /** Finishes when the client closes its side. */
   readonly input: AsyncIterable<Uint8Array>;
   readonly gone: Promise<void>;
-  /** Resolves when more may be written. Rejects once the client has left. */
+  /** Resolves when more may be written. Rejects once the client has disconnected. */
   write(data: Uint8Array): Promise<void>;
   fail(message: string): Promise<void>;
-  /** Nothing more comes from the pod. */
+  /** Signals that the pod will send nothing more. */
   finish(): void;
 }
 
 export type OpenPort = (port: number) => Promise<BusStream>;
 
-/** Resolves when the connection is over. Never rejects. */
+/** Resolves when the connection is closed. Never rejects. */
 export async function forwardPort(client: PortClient, port: number, target: PodTarget, open: OpenPort): Promise<void> {
   try {
     const node = await open(port);
     void client.gone.then(() => node.close());
-    copyInput(client, node).catch(() => undefined); // The pod has closed the connection: the other direction sees that.
+    copyInput(client, node).catch(() => undefined); // The pod closed the connection, which `copyOutput` sees too.
     try {
       await copyOutput(node, client);
       const error = await node.closed;
@@ -33,7 +33,7 @@ export async function forwardPort(client: PortClient, port: number, target: PodT
     }
   } catch (error) {
     const { message = '', details } = statusOf(error);
-    const why = details?.causes?.[0]?.message ?? message; // Without "Internal error occurred".
+    const why = details?.causes?.[0]?.message ?? message; // Omits the "Internal error occurred" prefix.
     await client
       .fail(`error forwarding port ${port} to pod ${target.pod}, uid ${target.uid}: ${why}`)
       .catch(() => undefined);
@@ -47,7 +47,7 @@ async function copyInput(client: PortClient, node: BusStream): Promise<void> {
   node.end(streamChannel.data);
 }
 
-/** Until the pod closes, or the client has left. */
+/** Copies until the pod closes the connection or the client disconnects. */
 async function copyOutput(node: BusStream, client: PortClient): Promise<void> {
   for await (const { data } of node.frames) {
     if (data.length === 0) continue;
@@ -59,7 +59,7 @@ async function copyOutput(node: BusStream, client: PortClient): Promise<void> {
   }
 }
 
-/** Throws Error in kubelet's words. */
+/** Throws an Error with the kubelet's message. */
 export function parsePort(text: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (!(port <= 65_535))

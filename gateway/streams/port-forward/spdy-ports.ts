@@ -9,7 +9,7 @@ import { streamLimits } from '../stream-limits.js';
 import { forwardPort, type OpenPort, parsePort, type PortClient } from './forward-port.js';
 
 export const spdyPortProtocol = 'portforward.k8s.io';
-/** The same SPDY inside a WebSocket. */
+/** The same protocol, tunneled through a WebSocket. */
 export const tunnelProtocol = 'SPDY/3.1+portforward.k8s.io';
 
 type StreamType = 'data' | 'error';
@@ -38,7 +38,7 @@ export class SpdyPorts {
     if (type !== 'data' && type !== 'error') return undefined;
     try {
       const port = parsePort(headers.get('port') ?? '');
-      // Clients older than request ids open the data stream right after the error stream.
+      // Old clients send no request ID, and open the data stream directly after the error stream.
       const requestId = headers.get('requestid') ?? String(type === 'error' ? id : id - 2);
       if (this.#pairs.get(requestId)?.[type]) return undefined;
       return (stream) => this.#add(requestId, port, type, stream);

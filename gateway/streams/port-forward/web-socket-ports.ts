@@ -1,4 +1,7 @@
-/** Port-forward over WebSocket channels: two for each port that the query names, one for data and one for an error. One connection per port. */
+/**
+ * Port-forward over WebSocket channels. Each port in the query gets one connection, a data channel and an error
+ * channel.
+ */
 import type { Query } from '../../query.js';
 import { BadRequestError } from '../../../schemas/errors.js';
 import { BoundedQueue } from '../bounded-queue.js';
@@ -33,7 +36,7 @@ function asPort(text: string): number {
   }
 }
 
-/** Resolves when all connections are over, or the client has left. Never rejects. */
+/** Resolves when all connections are closed or the client has disconnected. Never rejects. */
 export async function forwardWebSocketPorts(
   channels: ChannelSocket,
   ports: readonly number[],
@@ -61,7 +64,7 @@ class ChannelPortClient implements PortClient {
     private readonly index: number,
     readonly port: number,
   ) {
-    // Both channels begin with the port's number, in two bytes, the low one first.
+    // Both channels start with the port number as a little-endian uint16.
     const number = Uint8Array.of(port & 0xff, port >> 8);
     for (const channel of [2 * index, 2 * index + 1]) channels.write(channel, number).catch(() => undefined);
   }

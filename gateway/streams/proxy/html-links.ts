@@ -1,4 +1,4 @@
-/** Links in HTML, which a proxy makes lead through itself. Pure. */
+/** Rewrites the links in proxied HTML pages. */
 
 /** Attributes that hold one URL, by element (HTML 4.01's index of attributes, and HTML 5's). */
 const ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
@@ -33,7 +33,7 @@ function withLink(value: string, rewrite: (link: string) => string): string {
 }
 
 export function rewriteLinks(html: string, rewrite: (link: string) => string): string {
-  // Tags that never end would each be searched to the page's end.
+  // Stop at the last `>`. Otherwise each unclosed tag would be scanned to the end of the page.
   const end = html.lastIndexOf('>') + 1;
   const changed = html.slice(0, end).replace(TAG, (tag, element: string, attributes: string) => {
     const name = element.toLowerCase();

@@ -1,4 +1,6 @@
-/** Passes requests on to nodes, pods and other API servers: HTTP over a connection that mostly a node's agent makes. */
+/**
+ * Proxies HTTP requests to nodes, pods and aggregated API servers, usually over a connection that a node agent opens.
+ */
 import {
   type ClientRequest,
   type IncomingMessage,
@@ -121,7 +123,7 @@ function checkHead(response: IncomingMessage): void {
   if (headers['transfer-encoding'] !== undefined) delete headers['content-length'];
 }
 
-/** The target's own refusal, with which the connection ends. Throws InternalError for an answer that is neither. */
+/** Relays the target's error response and closes the connection. Throws InternalError if the status is below 400. */
 async function refuseAs(response: IncomingMessage, socket: Duplex): Promise<void> {
   const { statusCode = 0 } = response;
   if (statusCode < 400) {
@@ -158,7 +160,7 @@ function answered(call: ProxyCall, response: IncomingMessage): ApiResponse {
   return { status, headers: others, run: (sink) => copyPage(call, response, page, sink) };
 }
 
-/** At the pace of the client. An answer that breaks off doesn't look whole. */
+/** Copies with back-pressure. Aborts if the target's response is truncated, so that it does not look complete. */
 function copyBody(response: IncomingMessage, body: Readable, sink: ResponseSink): void {
   sink.onClose(() => response.destroy());
   body.on('data', (chunk: Buffer) => {
@@ -171,7 +173,7 @@ function copyBody(response: IncomingMessage, body: Readable, sink: ResponseSink)
   response.once('close', () => response.complete || sink.abort());
 }
 
-/** A page longer than that goes through as it is. */
+/** Buffers an HTML page and rewrites its links. A page larger than `pageBytesMax` is passed through unchanged. */
 function copyPage(call: ProxyCall, response: IncomingMessage, page: Readable, sink: ResponseSink): void {
   const chunks: Buffer[] = [];
   let length = 0;
@@ -184,7 +186,7 @@ function copyPage(call: ProxyCall, response: IncomingMessage, page: Readable, si
     copyBody(response, page, sink);
   };
   const finish = () => {
-    const html = Buffer.concat(chunks).toString('latin1'); // Whatever its charset: tags and links are ASCII.
+    const html = Buffer.concat(chunks).toString('latin1'); // Preserves any charset, since tags and links are ASCII.
     sink.write(
       Buffer.from(
         rewriteLinks(html, (link) => linkThrough(call, link)),

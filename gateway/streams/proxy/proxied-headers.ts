@@ -1,4 +1,4 @@
-/** Which headers go through a proxy, and how links of the target are made to lead through it again. Pure. */
+/** Filters the headers of proxied requests and responses, and rewrites the target's links to go through the proxy. */
 import type { RequestHeaders, ResponseHeaders } from '../../api-request.js';
 import type { ProxyCall } from '../../proxy-port.js';
 
@@ -15,7 +15,7 @@ const HOP_BY_HOP = new Set([
   'transfer-encoding',
   'upgrade',
 ]);
-/** The client's credentials are for us and are not passed on. */
+/** The gateway handles these headers itself. In particular, the client's credentials must not be forwarded. */
 const OWN = new Set(['authorization', 'expect']);
 const BEARER_PROTOCOL = 'base64url.bearer.authorization.k8s.io.';
 
@@ -51,7 +51,7 @@ export function requestHeaders({ request, prefix, path, target, asker }: ProxyCa
   }
   headers['host'] = hostOf(request.headers) ?? target.host;
   headers['x-forwarded-uri'] = prefix + (path.split('?', 1)[0] ?? '');
-  // Without either, Node sends the body of a DELETE as what follows the request.
+  // Without either header, Node sends the body of a DELETE unframed, as if it were the next request.
   if (request.live?.body && headers['content-length'] === undefined) headers['transfer-encoding'] = 'chunked';
   return { ...headers, ...asker };
 }
@@ -61,7 +61,10 @@ function hostOf(headers: RequestHeaders): string | undefined {
   return typeof host === 'string' ? host : undefined;
 }
 
-/** `http://10.1.2.3:8080/a/b` and `/a/b` become paths below the proxy; other hosts and relative links stay. */
+/**
+ * Rewrites `http://10.1.2.3:8080/a/b` and `/a/b` to paths below the proxy. Relative links and other hosts are
+ * unchanged.
+ */
 export function linkThrough({ request, target, prefix }: ProxyCall, link: string): string {
   const [, , host, path = '', rest = ''] = /^(?:([a-z][a-z\d+.-]*:)?\/\/([^/?#]*))?([^?#]*)(.*)$/is.exec(link) ?? [];
   const isOurs = host === undefined || host === target.host || host === hostOf(request.headers);
@@ -71,7 +74,7 @@ export function linkThrough({ request, target, prefix }: ProxyCall, link: string
 
 export function responseHeaders(call: ProxyCall, headers: RequestHeaders): ResponseHeaders {
   const kept = withoutHops(headers);
-  if (call.asker) delete kept['audit-id']; // Our own answer has one.
+  if (call.asker) delete kept['audit-id']; // The gateway's response has its own.
   const { location } = kept;
   if (typeof location === 'string') kept['location'] = linkThrough(call, location);
   return kept;

@@ -1,4 +1,4 @@
-/** What the query of exec and attach asks for. */
+/** Parses the query parameters of exec and attach. */
 import { BadRequestError } from '../../../schemas/errors.js';
 import type { Query } from '../../query.js';
 import type { UpgradeKind } from '../handshake.js';
@@ -11,8 +11,8 @@ export interface StreamOptions {
 }
 
 /**
- * Output is on unless it's said to be off. But a SPDY client opens exactly the streams that it names, and waiting for one that it doesn't would be in vain.
- * A terminal has no stderr of its own. Throws BadRequestError where nothing is left.
+ * Output is enabled by default, except for a SPDY client that names streams: it opens only those, so waiting for others
+ * would hang. A terminal has no separate stderr. Throws BadRequestError if no stream is enabled.
  */
 export function streamOptionsOf(query: Query, kind: UpgradeKind): StreamOptions {
   const named = (['stdin', 'stdout', 'stderr'] as const).some((name) => query.boolean(name));
@@ -25,7 +25,7 @@ export function streamOptionsOf(query: Query, kind: UpgradeKind): StreamOptions 
   return { stdin, stdout, stderr, tty };
 }
 
-/** Throws BadRequestError where there is none. */
+/** Throws BadRequestError if there is no command. */
 export function commandOf(query: Query): string[] {
   const command = query.all('command');
   if (command.length === 0) throw new BadRequestError('you must specify at least one command for the container');

@@ -1,21 +1,24 @@
-/** exec and attach: a client's channels joined to a container's. */
+/** Connects a client's exec or attach channels to those of a container. */
 import type { BusStream, StreamFrame } from '../../../bus/stream.js';
 import { InternalError, type Status } from '../../../schemas/errors.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
 import { statusOf } from '../node-streams.js';
 
-/** A client of any transport. Channel numbers are Kubernetes' own. */
+/** A client on any transport. Channels have Kubernetes' numbers. */
 export interface RemoteCommandClient {
-  /** stdin and resize, until the client leaves. Empty data ends its channel. */
+  /** The stdin and resize frames, until the client disconnects. Empty data closes its channel. */
   readonly input: AsyncIterable<StreamFrame>;
   readonly gone: Promise<void>;
-  /** Resolves when more may be written. Rejects once the client has left. Output that it didn't ask for is dropped. */
+  /** Resolves when more may be written, and rejects once the client has disconnected. Unrequested output is dropped. */
   write(channel: number, data: Uint8Array): Promise<void>;
-  /** Closes once everything is out. Repeatable. */
+  /** Closes after all output has been sent. Idempotent. */
   finish(): void;
 }
 
-/** The form of the outcome on the error channel: since v4 a Status; before, a plain text for a failure and nothing for a success. */
+/**
+ * The format of the result on the error channel. Since v4 it is a Status. Earlier protocols send plain text on failure
+ * and nothing on success.
+ */
 export type OutcomeFormat = 'status' | 'text';
 
 /** Resolves when both sides are closed. Never rejects. */
@@ -41,14 +44,14 @@ function outcomeBytes(status: Status, format: OutcomeFormat): Uint8Array {
   return Buffer.from(status.status === 'Success' ? '' : (status.message ?? ''));
 }
 
-/** The outcome, or undefined when the client left before there was one. */
+/** Copies in both directions. Returns the result, or undefined if the client disconnected first. */
 async function joined(client: RemoteCommandClient, node: BusStream): Promise<Status | undefined> {
   let hasLeft = false;
   void client.gone.then(() => {
     hasLeft = true;
     node.close();
   });
-  copyInput(client, node).catch(() => undefined); // The node has ended the stream: its outcome says why.
+  copyInput(client, node).catch(() => undefined); // The node closed the stream, and its result says why.
   try {
     const outcome = await copyOutput(node, client);
     if (hasLeft) return undefined;
@@ -75,7 +78,7 @@ async function copyOutput(node: BusStream, client: RemoteCommandClient): Promise
     try {
       await client.write(channel, data);
     } catch {
-      return undefined; // The client has left.
+      return undefined; // The client has disconnected.
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-/** exec and attach over SPDY/3.1: a stream for each channel, which the client opens and names. */
+/** exec and attach over SPDY/3.1. The client opens one named stream per channel. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { StreamFrame } from '../../../bus/stream.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
@@ -43,7 +43,7 @@ const channelNames: ReadonlyMap<string, number> = new Map(
 );
 
 export class SpdyCommandClient implements RemoteCommandClient {
-  /** Resolves with true when the client has opened its streams, with false when it left or took too long. */
+  /** Resolves with true when the client has opened its streams, or with false if it disconnects or times out. */
   readonly isReady: Promise<boolean>;
   readonly gone: Promise<void>;
   readonly #connection: SpdyConnection;
@@ -75,7 +75,7 @@ export class SpdyCommandClient implements RemoteCommandClient {
     await this.#streams.get(channel)?.write(data);
   }
 
-  /** Ends output, so that the client sees its end, takes input away, and closes. */
+  /** Ends the output streams, resets the input streams and closes the connection. */
   finish(): void {
     for (const [channel, stream] of this.#streams) {
       if (channel === streamChannel.stdin || channel === streamChannel.resize) stream.reset();
@@ -101,7 +101,7 @@ export class SpdyCommandClient implements RemoteCommandClient {
     await this.#input.push({ channel, data: new Uint8Array() });
   }
 
-  /** Sizes are JSON objects one after the other, cut anywhere. */
+  /** Terminal sizes are concatenated JSON objects, which may be split across frames. */
   async #copySizes(stream: SpdyStream): Promise<void> {
     let text = '';
     for await (const data of stream.input) {

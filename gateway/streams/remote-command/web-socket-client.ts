@@ -9,7 +9,7 @@ interface Protocol extends ChannelFormat {
   readonly outcome: OutcomeFormat;
 }
 
-/** Without a subprotocol a client gets the oldest. */
+/** A client that offers no subprotocol gets the oldest format. */
 const protocols: Readonly<Record<string, Protocol>> = {
   '': { base64: false, closes: false, outcome: 'text' },
   'v5.channel.k8s.io': { base64: false, closes: true, outcome: 'status' },

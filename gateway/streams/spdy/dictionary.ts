@@ -1,4 +1,4 @@
-/** The zlib dictionary of SPDY/3 header blocks, as its specification lists it: words with their length before them, then bare text. */
+/** The zlib dictionary for SPDY/3 header blocks, from the specification: length-prefixed words, then plain text. */
 const WORDS = [
   ...'options head post put delete trace accept accept-charset accept-encoding accept-language accept-ranges age allow'.split(
     ' ',

@@ -1,4 +1,4 @@
-/** Cuts a byte stream into SPDY frames. Data is passed on as it comes; only control frames are held until they are whole. */
+/** Splits a byte stream into SPDY frames. Data is passed on as it arrives; only control frames are buffered. */
 import { SpdyProtocolError, spdyVersion } from './frames.js';
 
 export interface ControlFrame {
@@ -8,7 +8,7 @@ export interface ControlFrame {
   readonly payload: Buffer;
 }
 
-/** A data frame, or a part of one: flags come with its last part. */
+/** A data frame or a part of one. Only the last part has the flags. */
 export interface DataPiece {
   readonly kind: 'data';
   readonly streamId: number;
@@ -19,7 +19,7 @@ export interface DataPiece {
 export type SpdyFrame = ControlFrame | DataPiece;
 
 const HEADER_BYTES = 8;
-/** Pods' streams have a handful of short headers. */
+/** Enough for pod streams, which have only a few short headers. */
 const controlBytesMax = 16 * 1024;
 
 interface OpenData {
@@ -32,7 +32,7 @@ export class FrameParser {
   #held: Buffer = Buffer.alloc(0);
   #data: OpenData | undefined;
 
-  /** Throws SpdyProtocolError. The frames' bytes are views of the chunk where they can be. */
+  /** Throws SpdyProtocolError. Payloads share memory with `chunk` if possible. */
   *push(chunk: Uint8Array): Generator<SpdyFrame> {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     this.#held = this.#held.length === 0 ? bytes : Buffer.concat([this.#held, bytes]);

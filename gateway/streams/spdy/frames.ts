@@ -1,4 +1,4 @@
-/** SPDY/3.1 on the wire: the numbers of its frames, and those that a server sends. */
+/** The SPDY/3.1 wire format: constants, and encoders for the frames that a server sends. */
 export const frameType = {
   synStream: 1,
   synReply: 2,
@@ -26,7 +26,7 @@ const CONTROL_BIT = 0x8000;
 const STREAM_ID_MASK = 0x7fff_ffff;
 const HEADER_BYTES = 8;
 
-/** The peer broke the protocol: the session ends. */
+/** The peer violated the protocol, which closes the session. */
 export class SpdyProtocolError extends Error {
   override readonly name = 'SpdyProtocolError';
 }

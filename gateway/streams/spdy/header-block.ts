@@ -6,10 +6,10 @@ import { SpdyProtocolError } from './frames.js';
 /** Names in lower case. */
 export type SpdyHeaders = ReadonlyMap<string, string>;
 
-/** What one block may inflate to: a few kilobytes could become megabytes otherwise. */
+/** The limit on a block's inflated size. A few kilobytes could otherwise expand to megabytes. */
 const blockBytesMax = 64 * 1024;
 
-/** Reads the blocks of one connection, which must come in order, one at a time. */
+/** Reads one connection's header blocks. They must be read in order, one at a time. */
 export class HeaderBlockReader {
   readonly #inflate: Inflate = createInflate({ dictionary: spdyDictionary });
   #parts: Buffer[] = [];
@@ -23,7 +23,7 @@ export class HeaderBlockReader {
     );
   }
 
-  /** Throws SpdyProtocolError; the reader is of no use then. */
+  /** Throws SpdyProtocolError, after which the reader is unusable. */
   async read(block: Uint8Array): Promise<SpdyHeaders> {
     this.#parts = [];
     this.#bytes = 0;
@@ -68,10 +68,13 @@ function parsePairs(bytes: Buffer): SpdyHeaders {
 }
 
 const ZLIB_HEADER = Buffer.from([0x78, 0x01]);
-/** An empty stored block. Go's inflate hands out what came before only when it reads one. */
+/** An empty stored block. Go's inflater returns the preceding data only after reading one. */
 const FLUSH = Buffer.from([0, 0, 0, 0xff, 0xff]);
 
-/** Writes the blocks of one connection as stored blocks of deflate: what we send isn't worth compressing, and this needs no waiting. */
+/**
+ * Writes one connection's header blocks as uncompressed deflate blocks. They are not worth compressing, and this keeps
+ * writing synchronous.
+ */
 export class HeaderBlockWriter {
   #isFirst = true;
 

@@ -1,6 +1,6 @@
 /**
- * How much a peer lets us send. Kubernetes' own clients speak SPDY/3.1 without flow control: they never grant anything. So a window binds only once its
- * peer has shown that it grants.
+ * A flow-control window for sending. Kubernetes' clients speak SPDY/3.1 without flow control and never send window
+ * updates, so a window is enforced only after the peer has shown that it uses flow control.
  */
 import { initialWindowBytes } from './frames.js';
 
@@ -8,7 +8,7 @@ export class SendWindow {
   #left = initialWindowBytes;
   #waiters: (() => void)[] = [];
 
-  /** Bytes that may go now, were the window to bind; may be negative. */
+  /** The bytes that may be sent now if the window is enforced. May be negative. */
   get left(): number {
     return this.#left;
   }
@@ -17,13 +17,13 @@ export class SendWindow {
     this.#left -= bytes;
   }
 
-  /** Also less than nothing, when the peer makes windows smaller. */
+  /** `bytes` is negative when the peer reduces its initial window size. */
   grant(bytes: number): void {
     this.#left += bytes;
     if (this.#left > 0) this.release();
   }
 
-  /** Resolves at the next grant, or when the stream is over. */
+  /** Resolves when the window opens or the stream closes. */
   changed(): Promise<void> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }

@@ -1,4 +1,4 @@
-/** The server's side of a SPDY/3.1 session, whatever carries its bytes. */
+/** The server side of a SPDY/3.1 session, over any transport. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ByteTransport } from '../byte-transport.js';
 import { KeepAlive } from '../keep-alive.js';
@@ -21,22 +21,25 @@ import { HeaderBlockReader, HeaderBlockWriter, type SpdyHeaders } from './header
 import { SendWindow } from './send-window.js';
 import { SpdyStream, type StreamCarrier } from './spdy-stream.js';
 
-/** Streams open at once; more are refused. */
+/** The maximum number of concurrent streams. */
 const STREAMS_MAX = 512;
-/** Grants are given when this much was consumed, not for each frame. */
+/** A window update is sent after this many bytes are consumed, instead of for each frame. */
 const GRANT_BYTES = initialWindowBytes / 2;
 /** This bit is set in the first byte of all frames except data frames. */
 const CONTROL_BIT = 0x80;
 const PING_ID_MAX = 0x7fff_fffe;
 const noHeaders: SpdyHeaders = new Map();
 
-/** Decides about a stream that a client opens: undefined refuses it; what is returned gets the stream once the client knows that it's accepted. */
+/**
+ * Handles a stream that the client opens. Returns undefined to refuse it, or a callback that receives the stream after
+ * the reply has been sent.
+ */
 export type AcceptStream = (headers: SpdyHeaders, id: number) => ((stream: SpdyStream) => void) | undefined;
 
 export class SpdyConnection implements StreamCarrier {
   readonly sessionWindow = new SendWindow();
   isWindowed = false;
-  /** Resolves when the client has left, or was sent away. Never rejects. */
+  /** Resolves when either side has closed the connection. Never rejects. */
   readonly closed: Promise<void>;
   readonly #streams = new Map<number, SpdyStream>();
   readonly #parser = new FrameParser();
@@ -63,11 +66,11 @@ export class SpdyConnection implements StreamCarrier {
     this.closed = this.#run();
   }
 
-  /** Says good-bye, and closes once what was written is out. Repeatable. */
+  /** Sends GOAWAY and closes after pending data has been sent. Idempotent. */
   close(status: number = goAwayStatus.ok): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
-    this.#keepAlive.stop(); // It may take its time to read the rest.
+    this.#keepAlive.stop(); // The client may need time to read the remaining data.
     void this.transport.write(goAwayFrame(this.#lastStreamId, status));
     this.transport.end();
     for (const stream of this.#streams.values()) stream.finish();
@@ -119,7 +122,7 @@ export class SpdyConnection implements StreamCarrier {
       return;
     }
     if (data.length > 0) {
-      this.#isBlocked = true; // Until its reader has room, nothing else of this client is read.
+      this.#isBlocked = true; // The whole connection pauses until this stream's reader has room.
       await stream.accept(data);
       this.#isBlocked = false;
     }
@@ -135,7 +138,8 @@ export class SpdyConnection implements StreamCarrier {
       case frameType.synStream:
         return this.#onSynStream(word(0) & 0x7fff_ffff, flags, payload.subarray(10));
       case frameType.headers:
-        await this.#headers.read(payload.subarray(4)); // Means nothing here, but is part of the compressed stream.
+        // The headers are unused, but must be inflated to keep the zlib stream in sync.
+        await this.#headers.read(payload.subarray(4));
         if ((flags & frameFlag.fin) !== 0) this.#streams.get(word(0))?.endInput();
         return;
       case frameType.rstStream:
@@ -147,7 +151,7 @@ export class SpdyConnection implements StreamCarrier {
         return;
       case frameType.windowUpdate:
         return this.#onWindowUpdate(word(0) & 0x7fff_ffff, word(1) & 0x7fff_ffff);
-      default: // GOAWAY needs no answer: the client closes when its streams are done. Unknown types are to be ignored.
+      default: // GOAWAY needs no reply: the client closes when its streams are done. Unknown types must be ignored.
     }
   }
 

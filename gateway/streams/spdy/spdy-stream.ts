@@ -1,4 +1,4 @@
-/** One stream that a client has opened: bytes both ways, each way ended by itself. */
+/** A bidirectional stream that the client opened. Each direction closes independently. */
 import { BoundedQueue } from '../bounded-queue.js';
 import { streamLimits } from '../stream-limits.js';
 import { dataFrame, resetStatus, rstStreamFrame } from './frames.js';
@@ -8,7 +8,7 @@ import { SendWindow } from './send-window.js';
 const FRAME_BYTES_MAX = 32 * 1024;
 const nothing = new Uint8Array();
 
-/** What a stream needs of its connection. */
+/** The part of the connection that a stream uses. */
 export interface StreamCarrier {
   readonly sessionWindow: SendWindow;
   /** Whether the client has shown that it does flow control. */
@@ -24,7 +24,7 @@ class StreamGoneError extends Error {
 
 export class SpdyStream {
   readonly window = new SendWindow();
-  /** Resolves when the client has reset the stream, or its connection is over. */
+  /** Resolves when the stream is reset or its connection is closed. */
   readonly gone: Promise<void>;
   #resolveGone!: () => void;
   #isGone = false;
@@ -49,7 +49,7 @@ export class SpdyStream {
     );
   }
 
-  /** What the client sends, until it ends its side or resets the stream. */
+  /** The client's data, until it closes its side or resets the stream. */
   get input(): AsyncIterable<Uint8Array> {
     return this.#input;
   }
@@ -58,7 +58,7 @@ export class SpdyStream {
     return this.#isRemoteEnded;
   }
 
-  /** Resolves when more may be written. Rejects with StreamGoneError once that is in vain. */
+  /** Resolves when more may be written. Rejects with StreamGoneError if the stream is closed. */
   async write(data: Uint8Array): Promise<void> {
     for (let at = 0; at < data.length; ) {
       const length = await this.#room(Math.min(FRAME_BYTES_MAX, data.length - at));
@@ -67,7 +67,7 @@ export class SpdyStream {
     }
   }
 
-  /** No more from our side. Repeatable. */
+  /** Closes the sending direction. Idempotent. */
   end(): void {
     if (this.#isLocalEnded || this.#isGone) return;
     this.#isLocalEnded = true;
@@ -75,26 +75,26 @@ export class SpdyStream {
     this.#forgetIfDone();
   }
 
-  /** Ends both ways at once. Repeatable. */
+  /** Aborts both directions. Idempotent. */
   reset(status: number = resetStatus.cancel): void {
     if (this.#isGone) return;
     void this.carrier.send(rstStreamFrame(this.id, status));
     this.finish();
   }
 
-  /** From the connection: data has come. Resolves when more may come. */
+  /** Called by the connection when data arrives. Resolves when there is room for more. */
   accept(data: Uint8Array): Promise<void> {
     return this.#input.push(data);
   }
 
-  /** From the connection: the client's side is ended. */
+  /** Called by the connection when the client has closed its side. */
   endInput(): void {
     this.#isRemoteEnded = true;
     this.#input.end();
     this.#forgetIfDone();
   }
 
-  /** From the connection: the stream is over, whatever was to come. */
+  /** Marks the stream as gone after a reset or the close of the connection. */
   finish(): void {
     this.#isGone = true;
     this.#input.end();

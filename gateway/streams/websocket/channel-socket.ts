@@ -1,8 +1,11 @@
-/** Kubernetes' channels inside WebSocket messages: a channel number before each message's data. */
+/** Kubernetes' channel protocol over WebSocket: each message starts with its channel number. */
 import type { StreamFrame } from '../../../bus/stream.js';
 import type { MessageSocket } from './message-socket.js';
 
-/** `base64`: the number is a digit, and the data base64. `closes`: since v5, channel 255 ends the channel that its data names. */
+/**
+ * With `base64`, the channel number is an ASCII digit and the data is base64. With `closes` (since v5), a message on
+ * channel 255 closes the channel that its data names.
+ */
 export interface ChannelFormat {
   readonly base64: boolean;
   readonly closes: boolean;
@@ -12,7 +15,7 @@ const CLOSE_CHANNEL = 255;
 const DIGIT_ZERO = 0x30;
 const nothing = new Uint8Array();
 
-/** Undefined for a message that says nothing. Empty data is the end of its channel. */
+/** Returns undefined for a message without data. A frame with empty data closes its channel. */
 function decodeMessage(message: Buffer, { base64, closes }: ChannelFormat): StreamFrame | undefined {
   if (message.length === 0) return undefined;
   const first = message[0] as number;
@@ -45,7 +48,7 @@ export class ChannelSocket {
     return this.socket.closed;
   }
 
-  /** Empty data is the end of its channel. */
+  /** A frame with empty data closes its channel. */
   get input(): AsyncIterable<StreamFrame> {
     return decoded(this.socket, this.format);
   }

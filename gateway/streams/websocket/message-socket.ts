@@ -1,4 +1,4 @@
-/** A WebSocket as a queue of messages in, and messages out at the pace that the client takes them. */
+/** Wraps a WebSocket with a queue for incoming messages and back-pressure for outgoing ones. */
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocket, WebSocketServer } from 'ws';
@@ -24,7 +24,7 @@ const server = new WebSocketServer({
   handleProtocols: (_offered, request) => (request as unknown as Handshake).chosenProtocol || false,
 });
 
-/** Answers the handshake. Throws BadRequestError where the request isn't one, or nobody is there any more. */
+/** Completes the handshake. Throws BadRequestError if the request is invalid or the client has disconnected. */
 export function acceptWebSocket(
   request: ApiRequest,
   socket: Duplex,
@@ -38,11 +38,11 @@ export function acceptWebSocket(
     throw new BadRequestError(`WebSocket version ${version ?? 'unset'} is not supported`);
   if (!/^[+/0-9A-Za-z]{22}==$/.test(headerOf(request, 'sec-websocket-key') ?? ''))
     throw new BadRequestError('the Sec-WebSocket-Key header is missing or invalid');
-  // Extensions are left out: none is served.
+  // No extensions are supported.
   const { 'sec-websocket-extensions': _extensions, ...headers } = request.headers;
   const handshake: Handshake = { method: request.method, url: request.target, headers, chosenProtocol: protocol };
   return new Promise((resolve, reject) => {
-    // The package says nothing where the client has left already, or is refused for its protocols.
+    // `ws` does not call back if the client has already disconnected or its protocols are rejected.
     const gone = () => reject(new BadRequestError('the WebSocket ended before it began'));
     if (socket.destroyed) return gone();
     socket.once('close', gone);
@@ -54,7 +54,7 @@ export function acceptWebSocket(
 }
 
 export class MessageSocket {
-  /** Resolves when the client has left, or the closing handshake is done. */
+  /** Resolves when the client has disconnected or the closing handshake is complete. */
   readonly closed: Promise<void>;
   readonly #keepAlive: KeepAlive;
   readonly #messages: BoundedQueue<Buffer>;
@@ -83,12 +83,12 @@ export class MessageSocket {
     webSocket.on('error', () => webSocket.terminate());
   }
 
-  /** Until the client leaves. */
+  /** Finishes when the client disconnects. */
   get messages(): AsyncIterable<Buffer> {
     return this.#messages;
   }
 
-  /** Resolves when more may be sent. Rejects once the client has left. */
+  /** Resolves when more may be sent. Rejects once the client has disconnected. */
   send(message: Uint8Array | string): Promise<void> {
     const { webSocket } = this;
     this.#keepAlive.said();
@@ -98,19 +98,20 @@ export class MessageSocket {
     });
   }
 
-  /** Sent, but not yet taken by the client's connection. */
+  /** Bytes that were sent but not yet accepted by the socket. */
   get queuedBytes(): number {
     return this.webSocket.bufferedAmount;
   }
 
-  /** Closes once what was sent is out. Repeatable. */
+  /** Closes after pending messages have been sent. Idempotent. */
   close(code = 1000, reason = ''): void {
-    // The package gives the client half a minute from the call of `close`. The ping's callback runs when everything before it was sent, so the time begins only then.
+    // `ws` gives the client 30 seconds from the call of `close`. The ping's callback runs after everything before it
+    // has been sent, so that the timeout starts only then.
     if (this.webSocket.bufferedAmount > 0)
       this.webSocket.ping(undefined, undefined, () => this.webSocket.close(code, reason));
     else this.webSocket.close(code, reason);
     this.#messages.abort();
-    this.webSocket.resume(); // The client's part of the good-bye is behind what it sent.
+    this.webSocket.resume(); // The client's close frame is queued behind its other messages.
   }
 
   terminate(): void {

@@ -1,4 +1,4 @@
-/** SPDY's bytes inside binary WebSocket messages, cut anywhere. */
+/** Carries SPDY in binary WebSocket messages. Message boundaries have no meaning. */
 import type { ByteTransport } from '../byte-transport.js';
 import type { MessageSocket } from './message-socket.js';
 
