@@ -1,16 +1,19 @@
-/** The plug-ins of a process, and which of them look at which writes. A write that nobody looks at costs one look-up. */
+/**
+ * Holds a process's admission plugins and caches which of them match each kind of write. A write that matches none
+ * costs one lookup.
+ */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { AdmissionPlugIn, AdmissionRequest, Operation } from './plug-in.js';
 import type { Originator } from './resource-client.js';
 
-/** The plug-ins that look at one kind of write, by stage and in their order. */
+/** The plugins that match one kind of write, grouped by stage and in order. */
 export interface Lookers {
   readonly change: readonly AdmissionPlugIn[];
   readonly complete: readonly AdmissionPlugIn[];
   readonly check: readonly AdmissionPlugIn[];
   readonly reserve: readonly AdmissionPlugIn[];
-  /** Webhooks or policies are among them. */
+  /** Whether they include webhooks or policies. */
   readonly hasForeign: boolean;
 }
 
@@ -18,10 +21,10 @@ export class Admission {
   #lookers = new WeakMap<KindDefinition, Map<string, Lookers | undefined>>();
 
   readonly #forSome: readonly AdmissionPlugIn[];
-  /** By the names of the plug-ins that are for those whose writes they lead. */
+  /** The variants for particular originators, keyed by the names of the additional plugins. */
   readonly #others = new Map<string, Admission>();
 
-  /** In the order in which they see a write. `included`: those of them that are for some, and look here. */
+  /** `plugIns` are in execution order. `included` are the originator-specific ones that this instance runs. */
   constructor(
     private readonly plugIns: readonly AdmissionPlugIn[],
     private readonly included: readonly AdmissionPlugIn[] = [],
@@ -30,7 +33,9 @@ export class Admission {
     for (const plugIn of plugIns) plugIn.onChange?.(() => (this.#lookers = new WeakMap()));
   }
 
-  /** With the plug-ins that are for this originator. Mostly there are none, and then it is this one. */
+  /**
+   * Returns the variant that includes the plugins specific to this originator. Usually there are none, so it is `this`.
+   */
   of(originator: Originator): Admission {
     const isIncluded = (plugIn: AdmissionPlugIn) => plugIn.isFor!(originator);
     if (!this.#forSome.some(isIncluded)) return this;
@@ -41,7 +46,7 @@ export class Admission {
     return other;
   }
 
-  /** Undefined where nobody looks at such writes. */
+  /** Returns undefined if no plugin matches. */
   lookersAt(definition: KindDefinition, operation: Operation, subresource: string): Lookers | undefined {
     let ofKind = this.#lookers.get(definition);
     if (!ofKind) this.#lookers.set(definition, (ofKind = new Map()));
@@ -66,11 +71,11 @@ export class Admission {
   }
 }
 
-/** Whether the first stage is all there is: then the write needs no pipeline. */
+/** Whether there are only mutating plugins, in which case the write needs no pipeline. */
 export const areDoneAfterChange = ({ complete, check, reserve }: Lookers): boolean =>
   complete.length + check.length + reserve.length === 0;
 
-/** Those that have something to do with this very object. */
+/** Drops the `check` and `reserve` plugins that have nothing to do for this object. */
 export function concerned(lookers: Lookers, request: AdmissionRequest): Lookers {
   const isConcerned = (plugIn: AdmissionPlugIn) => !plugIn.letsPass?.(request);
   return { ...lookers, check: lookers.check.filter(isConcerned), reserve: lookers.reserve.filter(isConcerned) };
@@ -79,15 +84,15 @@ export function concerned(lookers: Lookers, request: AdmissionRequest): Lookers 
 type Answer = KubeObject | undefined;
 
 interface Progress {
-  /** With the object as the plug-ins so far have left it. */
+  /** Has the object as mutated so far. */
   readonly request: AdmissionRequest;
   readonly round: 1 | 2;
   readonly isAgain: boolean;
 }
 
 /**
- * First stage. Answers the request's own object where nobody changed it. After a change by foreign code all plug-ins see the object once more. Throws what plug-ins throw.
- * Most of them need no promise for most writes, and then there is none here.
+ * Runs the mutating stage. Returns the request's own object if nothing changed. If a webhook or policy mutates it, all
+ * plugins run a second time. Stays synchronous until a plugin returns a promise. Throws what plugins throw.
  */
 export function changed({ change }: Lookers, request: AdmissionRequest): Answer | Promise<Answer> {
   return changedFrom(0, change, { request, round: 1, isAgain: false });
@@ -113,7 +118,7 @@ function after(progress: Progress, { isForeign = false }: AdmissionPlugIn, objec
   return { request: { ...request, object }, round, isAgain: isAgain || isForeign };
 }
 
-/** Third stage. Throws what plug-ins throw. */
+/** Runs the validating stage. Throws what plugins throw. */
 export async function checked({ check }: Lookers, request: AdmissionRequest): Promise<void> {
   for (const plugIn of check) await plugIn.check!(request);
 }

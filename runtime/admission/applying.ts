@@ -1,4 +1,4 @@
-/** Server-side apply of an object that isn't there yet: it is created as it was applied. */
+/** Server-side apply of an object that does not exist yet, which creates it from the applied configuration. */
 import { textOfSet } from '../../schemas/apply/field-set-text.js';
 import { appliedFields } from '../../schemas/apply/kind-fields.js';
 import { ConflictError, InvalidError, NotFoundError } from '../../schemas/errors.js';
@@ -10,7 +10,7 @@ import { type KubeObject, keyOf, type ObjectKey, splitKey } from '../../schemas/
 import { structureOf } from '../../schemas/openapi/structural.js';
 import { aboutKey } from './write-pipeline.js';
 
-/** The object is a copy. Throws ConflictError, InvalidError. */
+/** Builds the Create message, with a copy of the object. Throws ConflictError or InvalidError. */
 export function createdByApply(
   { patch, dryRun, fieldValidation, fieldManager }: Patch,
   definition: KindDefinition,
@@ -19,7 +19,7 @@ export function createdByApply(
   refuseIdentity(applied, definition);
   const ownFields = textOfSet(appliedFields(applied, definition));
   const { object, error } = definition.custom?.prune(applied) ?? structureOf(applied, definition.schema, 'Ignore');
-  // As for a part of an object that is there.
+  // The same error as when applying to an existing object.
   if (error !== undefined)
     throw new InvalidError({ group: '', kind: '', name: '' }, [invalid('patch', JSON.stringify(applied), error)]);
   return {
@@ -32,7 +32,7 @@ export function createdByApply(
   };
 }
 
-/** An applied object that names the one it means can't make another. Throws ConflictError. */
+/** A configuration with a UID refers to an existing object and cannot create one. Throws ConflictError. */
 function refuseIdentity({ metadata }: KubeObject, definition: KindDefinition): void {
   const { uid, name, namespace } = metadata;
   if (!uid) return;
@@ -40,7 +40,7 @@ function refuseIdentity({ metadata }: KubeObject, definition: KindDefinition): v
   throw new ConflictError(aboutKey(definition, keyOf(namespace, name)), why);
 }
 
-/** Does the error say that there is no such object, and not that something else is missing? */
+/** Whether the error is a NotFound for this object, and not for something else such as its namespace. */
 export function isAbsent(error: unknown, definition: KindDefinition, key: ObjectKey): boolean {
   if (!(error instanceof NotFoundError)) return false;
   return error.details?.kind === definition.plural && error.details.name === splitKey(key).name;

@@ -1,4 +1,7 @@
-/** ResourceClient over the directory: leads each write through the plug-ins that look at it, asks the object's actor, and notes the revisions that its writes made. */
+/**
+ * The ResourceClient implementation. It runs each write through the matching admission plugins, sends it to the
+ * object's actor, and records the committed revisions.
+ */
 import { createdFieldsText } from '../../schemas/apply/created-fields.js';
 import { managersOfNew } from '../../schemas/apply/managers.js';
 import { AlreadyExistsError } from '../../schemas/errors.js';
@@ -34,7 +37,7 @@ import { retriedChange } from './retried-change.js';
 import { managersLeftIn, withManagers } from './shown-managers.js';
 import { aboutKey, type Removal, type WriteFacts, WritePipeline } from './write-pipeline.js';
 
-/** The originator of what plug-ins reserve for a user's write. */
+/** The identity with which plugins make reservations for a write. */
 const CLUSTER: Originator = { username: 'system:apiserver', groups: ['system:masters'], class: 'system' };
 
 export class AskingClient extends ResourceClient {
@@ -64,14 +67,16 @@ export class AskingClient extends ResourceClient {
     const { guards, random } = this.parts;
     const definition = this.#kind(type);
     const lookers = this.#lookersAt(definition, 'CREATE', '');
-    // Users' objects are fresh from the decoder; ours may share templates with stored objects, and the actor works in place.
+    // The actor modifies the object in place. A user's object is freshly decoded, but a controller's may share
+    // templates with stored objects.
     const object = (this.originator.class === 'system' ? cloneJson(draft) : draft) as KubeObject;
     const isCompleted = lookers !== undefined && lookers.change.length + lookers.complete.length > 0;
     const ownFields = isCompleted ? ownFieldsOf(object, definition, options.ownFields) : options.ownFields;
-    // What users send may be a copy, whose uid is another's; our own parts count on those that they give.
+    // A user may submit a copy with another object's UID. Internal components rely on the UID that they set.
     if (this.originator.class === 'user' || !object.metadata.uid) object.metadata.uid = random.uuid();
     const namespace = guards.namespaceUid(definition, object, this.#mayProvide(options));
-    // Written out, so that all creates have one shape: they are what a busy cluster does most.
+    // All fields are listed, so that every Create has the same V8 shape. Creates are a busy cluster's most frequent
+    // write.
     const message: Create = {
       object,
       namespaceUid: namespace instanceof Promise ? await namespace : namespace,
@@ -114,7 +119,7 @@ export class AskingClient extends ResourceClient {
     });
   }
 
-  /** The list of managers that a new object would get. */
+  /** Computes the managedFields that the new object would get. */
   #managersOf(definition: KindDefinition, message: Create): string {
     const { object } = message;
     const time = formatTime(this.parts.clock.now());
@@ -181,8 +186,9 @@ export class AskingClient extends ResourceClient {
   }
 
   /**
-   * What isn't there is created. The cache tells what to do, and must be up to date to say that there is nothing: a part of an object that exists could be invalid as a
-   * new one. Should it be overtaken all the same, the answer tells.
+   * Patches the object, or creates it if it does not exist. A cache miss is confirmed with a refresh, because a partial
+   * configuration may be invalid as a new object. If the object appears or disappears meanwhile, the other action is
+   * tried.
    */
   async #apply(definition: KindDefinition, key: ObjectKey, message: Patch, options: AskOptions): Promise<Written> {
     const cache = this.#cacheOf(definition.type) ?? (await this.parts.caches.of(definition.type));
@@ -249,7 +255,7 @@ export class AskingClient extends ResourceClient {
     return this.#admitted(this.#factsOf(definition, key, operation, subresource, { dryRun }), lookers, object);
   }
 
-  /** First and third stage of what has no object of its own in the store. */
+  /** Runs the mutating and validating stages for an object that is not stored itself. */
   async #admitted(write: WriteFacts, lookers: Lookers, sent: KubeObject): Promise<KubeObject> {
     const object = (await changed(lookers, { ...write, object: sent })) ?? sent;
     await checked(lookers, { ...write, object });
@@ -273,7 +279,7 @@ export class AskingClient extends ResourceClient {
     return this.#retried<T>(type, key, uid, changed, (object) => this.#replaceStatus(type, object));
   }
 
-  /** The rest of the object stays at home. */
+  /** Sends only the metadata and the status. */
   #replaceStatus(type: string, { kind, apiVersion, metadata, status }: KubeObject): Promise<Written> {
     const object = { kind, apiVersion, metadata, status };
     return this.replace(type, object, { target: 'status', isStatusAlone: true, isBrief: true });
@@ -301,7 +307,7 @@ export class AskingClient extends ResourceClient {
     return retriedChange({ cached, read, about, uid }, change, send);
   }
 
-  /** Whether a namespace may be made for it: what the cluster itself writes late must bring no deleted one back. */
+  /** Whether the namespace may be auto-provisioned. A late write by a controller must not recreate a deleted one. */
   #mayProvide({ dryRun }: Pick<Create, 'dryRun'>): boolean {
     return this.originator.class === 'user' && !dryRun;
   }
@@ -324,7 +330,7 @@ export class AskingClient extends ResourceClient {
     return { id, definition, key, operation, subresource, originator, dryRun, options, warnings };
   }
 
-  /** A second ask is another one than the first, whose answer is none to it: only the first has the caller's id. */
+  /** Only the first ask gets the caller's ID. A retry is a different request and must not get the first one's reply. */
   #pipeline({ askId, budgetMs }: AskOptions): WritePipeline {
     let id = askId;
     return new WritePipeline({
@@ -353,11 +359,14 @@ export class AskingClient extends ResourceClient {
   }
 }
 
-/** Objects are completed and named in place where that can be, so mostly it is the same message. */
+/** Usually returns the same message, because objects are mutated and named in place if possible. */
 const withObject = (message: Create, object: KubeObject): Create =>
   object === message.object ? message : { ...message, object };
 
-/** Before admission adds to it. Gives it the defaults that admission sees, which belong to its creator unless it says what does. */
+/**
+ * Computes the creator's managed fields before admission adds any. First applies the defaults, which admission must see
+ * and which belong to the creator unless `known` lists its fields.
+ */
 function ownFieldsOf(object: KubeObject, definition: KindDefinition, known: string | undefined): string {
   definition.applyDefaults(object);
   return known ?? createdFieldsText(object, definition);

@@ -1,4 +1,7 @@
-/** Writes the events of a process: counts repeats instead of writing them again, keeps a flood of one object from the rest, and writes in the background. */
+/**
+ * Writes a process's Events in the background. Repeats update a count, and each source is rate-limited per object so
+ * that a flood does not crowd out other Events.
+ */
 import { events as limits } from '../../schemas/limits.js';
 import { dropOldest } from '../../schemas/meta/drop-oldest.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -9,7 +12,7 @@ import type { Draft, EventRecorder, ResourceClient } from './resource-client.js'
 
 type Recorded = Parameters<EventRecorder['record']>[0];
 
-/** An event that was written or waits to be: repeats raise its count. */
+/** An Event that is written or queued. Repeats increment its count. */
 interface Known {
   readonly event: Recorded;
   readonly client: ResourceClient;
@@ -21,7 +24,7 @@ interface Known {
   state: 'new' | 'counted' | 'written';
 }
 
-/** Allowance of one source about one object: `burstPerObject` at once, one more every `refillMs`. */
+/** The token bucket of one component and object: `burstPerObject` at once, then one every `refillMs`. */
 interface Allowance {
   left: number;
   atMs: number;
@@ -36,18 +39,23 @@ export class BatchingEventRecorder {
   #dropped = 0;
   #stopped = false;
 
-  /** `isNear`: is this shard of Events owned by this process? Names are chosen so that it is, where there is a choice: then nothing of them travels. */
+  /**
+   * `isNear` reports whether this process owns a shard of Events. Names are chosen to fall into such a shard if
+   * possible, so that the write stays in the process.
+   */
   constructor(
     private readonly clock: Clock,
     private readonly isNear: (slot: number) => boolean = () => true,
   ) {}
 
-  /** Events not written because their source said too much, or the queue was full. */
+  /** The number of Events dropped by the rate limit, a full queue or a failed write. */
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** The recorder of one component, whose events are written in its own name, as admission and the audit log see them. */
+  /**
+   * Returns a recorder that writes with a component's own client, so that admission and the audit log see its identity.
+   */
   by(client: ResourceClient): EventRecorder {
     return { record: (event) => this.#record(event, client) };
   }
@@ -89,7 +97,7 @@ export class BatchingEventRecorder {
   #repeat(key: string, known: Known): void {
     known.count++;
     known.lastMs = this.clock.now();
-    this.#known.delete(key); // Back to the young end.
+    this.#known.delete(key); // Marks the entry as most recently used.
     this.#known.set(key, known);
     if (known.state !== 'written') return;
     known.state = 'counted';
@@ -109,7 +117,7 @@ export class BatchingEventRecorder {
 
   #serials = 0;
 
-  /** Makes names of one millisecond differ. */
+  /** Distinguishes names generated in the same millisecond. */
   #serial(): string {
     this.#serials = (this.#serials + 1) & 0xffff;
     return this.#serials.toString(16).padStart(4, '0');
@@ -124,7 +132,7 @@ export class BatchingEventRecorder {
     this.#timer ??= this.clock.after(limits.tickMs, () => void this.#tick());
   }
 
-  /** One batch after the other, and the longer one takes, the longer the next one waits: where the cluster is busy, pods come first. */
+  /** Writes one batch at a time. A slower batch causes a longer pause, so that pods take priority in a busy cluster. */
   async #tick(): Promise<void> {
     const begunMs = this.clock.monotonic();
     await Promise.all(this.#queue.splice(0, limits.writtenPerTick).map((known) => this.#write(known)));
@@ -148,7 +156,7 @@ export class BatchingEventRecorder {
           isBrief: true,
         });
     } catch {
-      // An Event is a courtesy: its namespace may be going, or it may have expired.
+      // Events are best effort: the namespace may be terminating, or the Event may have expired.
       this.#dropped++;
     }
   }
@@ -157,7 +165,8 @@ export class BatchingEventRecorder {
     const nowMs = this.clock.monotonic();
     const allowance = this.#allowances.get(source) ?? { left: limits.burstPerObject, atMs: nowMs };
     const left = Math.min(limits.burstPerObject, allowance.left + (nowMs - allowance.atMs) / limits.refillMs);
-    // Back to the young end. V8 passes each deleted entry of a key to find it, so not for each of a flood.
+    // Marks the entry as most recently used. Skipped for consecutive Events of one source, because V8's lookup walks
+    // every deleted entry of a key.
     if (source !== this.#lastSource) this.#allowances.delete(source);
     this.#lastSource = source;
     this.#allowances.set(source, { left: left >= 1 ? left - 1 : left, atMs: nowMs });

@@ -1,4 +1,4 @@
-/** A bind as plug-ins see it: the Binding that a client of Kubernetes would send. */
+/** Presents a bind to admission plugins as the Binding that a Kubernetes client would send. */
 import type { Bind } from '../../schemas/messages/resource.js';
 import { type KubeObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';
 
@@ -8,7 +8,7 @@ export function bindingOf(key: ObjectKey, { uid, node, labels, annotations }: Bi
   return { apiVersion: 'v1', kind: 'Binding', metadata, target: { kind: 'Node', name: node } };
 }
 
-/** What the pod gets with its node. */
+/** The Binding's labels and annotations, which are copied to the pod. */
 export const boundAs = ({ metadata: { labels, annotations } }: KubeObject): Pick<Bind, 'labels' | 'annotations'> => ({
   ...(labels && { labels }),
   ...(annotations && { annotations }),

@@ -1,4 +1,4 @@
-/** What the clients of one process share: the way to actors, the caches, and the plug-ins. */
+/** The dependencies that all resource clients of a process share. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Clock } from '../process/clock.js';
 import type { Random } from '../process/random.js';
@@ -11,15 +11,15 @@ import type { Asks } from './resource-client.js';
 export interface ClientParts {
   readonly directory: Asks;
   readonly caches: ResourceCaches;
-  /** What resource actors do with a write: run at the originator for the plug-ins that must see what it leads to. */
+  /** The resource actors' write logic. The client runs it too, for plugins that must see the resulting object. */
   readonly rules: Rules;
   readonly clock: Clock;
   readonly random: Random;
   readonly kindByType: (type: string) => KindDefinition | undefined;
-  /** False where the bus loses nothing: then asks need no id. */
+  /** Whether asks may be retransmitted. False on a lossless bus, where they need no ID. */
   readonly repeats: boolean;
   readonly admission: Admission;
   readonly guards: CreationGuards;
-  /** The version of a type that objects are read and written in, where it isn't the stored one. */
+  /** Set if objects of one type are read and written in a version other than the storage version. */
   readonly version?: { readonly definition: KindDefinition; readonly cache: ResourceCache } | undefined;
 }

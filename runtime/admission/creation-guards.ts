@@ -1,4 +1,7 @@
-/** What must still be there when a new object is committed: its namespace, and the definition of its type. Each is a guard of the commit, so a view that lags does no harm. */
+/**
+ * Looks up what must still exist when a new object is committed: its namespace and its CRD. The commit is guarded by
+ * their UIDs, so a stale cache does no harm.
+ */
 import { ForbiddenError, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { definitionTerminating } from '../../schemas/custom/terminating.js';
 import { customResourceDefinition } from '../../schemas/kinds/extensions/custom-resource-definition.js';
@@ -13,13 +16,16 @@ export class CreationGuards {
 
   constructor(
     private readonly caches: ResourceCaches,
-    /** Makes a namespace, where users needn't. Throws StatusErrors. */
+    /** Creates a missing namespace, if auto-provisioning is enabled. Throws StatusError. */
     private readonly provide?: (namespace: string) => Promise<void>,
   ) {
     this.#known = new KnownObjects(caches);
   }
 
-  /** `mayProvide`: the object is a user's, and no dry run. Throws NotFoundError, and ForbiddenError for a namespace that is going. */
+  /**
+   * `mayProvide` is true for a user's write that is not a dry run. Throws NotFoundError, or ForbiddenError if the
+   * namespace is terminating.
+   */
   namespaceUid(
     definition: KindDefinition,
     draft: KubeObject,
@@ -52,7 +58,7 @@ export class CreationGuards {
     return this.#known.find('namespaces', namespace);
   }
 
-  /** The uid of a custom type's definition. Throws ForbiddenError for one that is being deleted. */
+  /** Returns the UID of a custom resource's CRD. Throws ForbiddenError if the CRD is being deleted. */
   definitionUid(definition: KindDefinition, { metadata }: KubeObject): string | undefined {
     if (!definition.custom) return undefined;
     const entry = this.caches.loaded(customResourceDefinition.type)?.get(definition.type);

@@ -1,6 +1,6 @@
 /**
- * All admission plug-ins, in the order in which they see a write, which is Kubernetes'. To add one, write a file in `plug-ins/` and a line here: each says itself which
- * operations, kinds and subresources it looks at, and a write that nobody looks at costs nothing.
+ * The default admission plugins, in Kubernetes' order. To add one, write a file in `plug-ins/` and add a line here.
+ * Each plugin declares the operations, kinds and subresources that it handles, and costs nothing for other writes.
  */
 import type { KindCatalog } from '../kinds/kind-catalog.js';
 import type { Clock } from '../process/clock.js';
@@ -59,7 +59,7 @@ export interface PlugInParts {
   readonly choice?: PlugInChoice | undefined;
   /** Calls a webhook. */
   readonly post: PostJson;
-  /** Hears what would be refused where limits and policies aren't enforced. */
+  /** Records what would be denied in a cluster that does not enforce limits and policies yet. */
   readonly refusals?: RefusalBook;
 }
 

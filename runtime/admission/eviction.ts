@@ -1,4 +1,4 @@
-/** An eviction through the API: a deletion that may be refused, for the pod as it is at that moment. */
+/** API-initiated eviction: a deletion that plugins may deny, based on the pod's current state. */
 import { NotFoundError, StatusError } from '../../schemas/errors.js';
 import { eviction as limits } from '../../schemas/limits.js';
 import type { Evict, Written } from '../../schemas/messages/resource.js';
@@ -18,7 +18,7 @@ export interface EvictionParts {
 
 const isConflict = (error: unknown): boolean => error instanceof StatusError && error.reason === 'Conflict';
 
-/** `request` has been admitted. Throws StatusErrors. */
+/** `request` must already have been admitted. Throws StatusError. */
 export async function evicted(
   request: AdmissionRequest,
   { reserve }: Lookers,
@@ -37,7 +37,7 @@ export async function evicted(
         return taken.send(() => send(restsOnVersion() ? asSeen(message, pod) : message));
       });
     } catch (error) {
-      // The pod may have begun to run since, and then it counts.
+      // Retry, because the pod may have started running and would then count against its budget.
       const isOver = message.preconditions.resourceVersion || tries === limits.triesMax;
       if (!restsOnVersion() || !isConflict(error) || isOver) throw error;
     }
@@ -52,7 +52,7 @@ function asSeen(message: Evict, { resourceVersion }: SeenObject): Evict {
   };
 }
 
-/** What plug-ins are shown where no client has sent one. */
+/** Builds the Eviction that plugins see if no client sent one. */
 export function evictionOf(key: ObjectKey, { preconditions, gracePeriodSeconds }: Evict): KubeObject {
   const { namespace, name } = splitKey(key);
   const metadata = { name, namespace, uid: '', resourceVersion: '', creationTimestamp: '' };

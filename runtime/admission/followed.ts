@@ -1,10 +1,13 @@
-/** What a plug-in must know of all objects of a type to say which writes it looks at: at hand without a promise, since every write asks. */
+/**
+ * Maintains a value derived from all objects of a type, which a plugin needs to decide which writes it handles. The
+ * value is available synchronously, because every write needs it.
+ */
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { ChangeEvent } from '../views/change.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 
 interface Reading<T> {
-  /** Read anew after each change that may matter. */
+  /** Recomputes the value after each change for which `mayMatter` is true. */
   readonly read: (cache: ResourceCache) => T;
   readonly mayMatter: (change: ChangeEvent) => boolean;
 }
@@ -20,17 +23,17 @@ export class Followed<T> {
     private readonly reading: Reading<T>,
   ) {}
 
-  /** Undefined until the objects are loaded, which this begins. */
+  /** Undefined until the objects are loaded. The first access starts the load. */
   get known(): T | undefined {
     if (this.#known !== undefined) return this.#known;
     const loaded = this.caches.loaded(this.type);
     if (loaded && !this.#loading) return this.#follow(loaded);
-    // The write that needs these objects meets the same error, and says so. Whoever asks after it begins anew.
+    // The write that needs these objects gets the same error and reports it. The next access tries again.
     if (!this.#loading) this.load().catch(() => this.#tell());
     return undefined;
   }
 
-  /** Repeatable, also after it has thrown because the store was away. */
+  /** Idempotent. Can be retried after a failure, e.g. while the store was unavailable. */
   load(): Promise<T> {
     this.#loading ??= this.caches.of(this.type).then(
       (cache) => {
@@ -47,7 +50,7 @@ export class Followed<T> {
     return this.#loading.then((first) => this.#known ?? first);
   }
 
-  /** Called when a load has ended, and whenever it is something else. */
+  /** Calls `listener` when a load finishes and whenever the value changes. */
   onChange(listener: () => void): void {
     this.#listeners.add(listener);
   }
@@ -71,7 +74,7 @@ export class Followed<T> {
   }
 }
 
-/** All of them, in the order of their names. */
+/** Follows all objects of a type, sorted by name. */
 export const followedObjects = <T extends KubeObject>(caches: ResourceCaches, type: string): Followed<readonly T[]> =>
   new Followed(caches, type, {
     read: (cache) => cache.list().map(({ object }) => object as T),
@@ -80,7 +83,7 @@ export const followedObjects = <T extends KubeObject>(caches: ResourceCaches, ty
 
 type IsMeant = (labels: CacheEntry['labels']) => boolean;
 
-/** Whether there are any, or any whose labels are meant. Looking for one of these may mean looking at all. */
+/** Follows whether any object exists, or any whose labels match. The latter may require a full scan. */
 export const followedPresence = (caches: ResourceCaches, type: string, isMeant?: IsMeant): Followed<boolean> =>
   new Followed(caches, type, {
     read: (cache) =>
@@ -88,7 +91,7 @@ export const followedPresence = (caches: ResourceCaches, type: string, isMeant?:
     mayMatter: ({ entry, previous }) => !isMeant || isMeant(entry?.labels) || isMeant(previous?.labels),
   });
 
-/** Whether a namespace has none, as far as is known at once. */
+/** True if the cache is loaded and has no such objects in the namespace. */
 export function hasNone(caches: ResourceCaches, type: string, namespace: string | undefined): boolean {
   const cache = caches.loaded(type);
   return cache !== undefined && namespace !== undefined && cache.list(namespace).length === 0;

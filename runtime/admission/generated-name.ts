@@ -1,4 +1,4 @@
-/** metadata.generateName: the name is made up by whoever originates the write, so that the object's actor is known. */
+/** Implements metadata.generateName. The client generates the name, because the name determines the object's actor. */
 import { AlreadyExistsError, GeneratedNameError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Written } from '../../schemas/messages/resource.js';
@@ -8,7 +8,7 @@ import { nameSuffix, type Random } from '../process/random.js';
 const NAME_LENGTH_MAX = 63;
 const SUFFIX_LENGTH = 5;
 
-/** If a name that was made up is taken, the next one is tried. Throws GeneratedNameError after the last. */
+/** Retries with another name if a generated one is taken. Throws GeneratedNameError after the last attempt. */
 export function withName(
   object: KubeObject,
   random: Random,

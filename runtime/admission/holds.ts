@@ -1,11 +1,13 @@
-/** The holds of one try of one write: taken in order, and settled when the outcome of the write is known. */
+/** The holds of one attempt at a write. They are taken in order, and settled when the write's outcome is known. */
 import { StatusError } from '../../schemas/errors.js';
 import type { Allocation, WriteResult, Written } from '../../schemas/messages/resource.js';
 import type { Hold } from './plug-in.js';
 
 const UNWRITTEN: readonly WriteResult[] = ['dry-run', 'unsettled'];
 
-/** After a timeout the write may have happened, or may still happen: its holds are for the controllers to judge. */
+/**
+ * After a timeout the write may have committed or may still commit, so its holds are left for controllers to settle.
+ */
 const isKnown = (error: unknown): boolean => error instanceof StatusError && error.code !== 504;
 
 export class Holds {
@@ -13,7 +15,7 @@ export class Holds {
   #isSent = false;
 
   async take(hold: Hold): Promise<Allocation | undefined> {
-    this.#taken.push(hold); // Before the outcome: what was taken by then must be given back.
+    this.#taken.push(hold); // Registered first, so that a partly taken hold is released after a failure.
     return hold.take();
   }
 
@@ -35,7 +37,7 @@ export class Holds {
   }
 }
 
-/** Rejects as `work` does. */
+/** Runs `work` and settles its holds. Rejects if `work` rejects. */
 export async function withHolds(work: (holds: Holds) => Promise<Written>): Promise<Written> {
   const holds = new Holds();
   try {

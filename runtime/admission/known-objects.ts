@@ -1,21 +1,24 @@
-/** Objects that plug-ins look up by name. What a cache doesn't have is asked for once more when the cache is up to date, so nothing counts as missing that was just made. */
+/**
+ * Looks up objects for admission plugins. A cache miss is retried after a refresh, so that a newly created object is
+ * never reported as missing.
+ */
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
 import type { Clock } from '../process/clock.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../views/resource-cache.js';
 
-/** Goes on at once with what is there already, since a promise more for each write would be felt. */
+/** Calls `next` synchronously unless `found` is a promise. An extra promise per write has a noticeable cost. */
 export const whenThere = <T, R>(found: T | Promise<T>, next: (found: T) => R | Promise<R>): R | Promise<R> =>
   found instanceof Promise ? found.then(next) : next(found);
 
 export class KnownObjects {
   constructor(private readonly caches: ResourceCaches) {}
 
-  /** Without a promise where the cache has it, as most writes need the same few objects. */
+  /** Synchronous on a cache hit, which is the usual case: most writes need the same few objects. */
   find(type: string, key: ObjectKey): CacheEntry | Promise<CacheEntry | undefined> {
     return this.caches.loaded(type)?.get(key) ?? this.#fresh(type, key);
   }
 
-  /** The same for an object that a controller is about to make: it may still come within `waitMs`. */
+  /** Like `find`, but waits up to `waitMs` for an object that a controller is about to create. */
   findSoon(type: string, key: ObjectKey, clock: Clock, waitMs: number): ReturnType<KnownObjects['find']> {
     return this.caches.loaded(type)?.get(key) ?? this.#coming(type, key, clock, waitMs);
   }
@@ -27,7 +30,7 @@ export class KnownObjects {
     return this.#fresh(type, key);
   }
 
-  /** The objects of one namespace, or all without it. */
+  /** Lists the objects of one namespace, or of all if none is given. */
   all<T extends KubeObject>(type: string, namespace?: string): readonly T[] | Promise<readonly T[]> {
     const cache = this.caches.loaded(type) ?? this.caches.of(type);
     return whenThere(cache, (there) => there.list(namespace).map(({ object }) => object as T));

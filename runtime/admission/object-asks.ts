@@ -1,4 +1,7 @@
-/** Asks of objects' actors on behalf of one originator, repeated inside their budget with the same id; notes the revisions that they made. */
+/**
+ * Sends asks to resource actors for one originator, and records the revisions that they commit. An ask is retried with
+ * the same ID within its time budget.
+ */
 import type { ResourceProtocol, WriteResult, Written } from '../../schemas/messages/resource.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import { decodeResourceVersion, type ResourceVersion } from '../../schemas/meta/resource-version.js';
@@ -7,7 +10,7 @@ import type { SeenObject } from '../host/resource-host.js';
 import type { Random } from '../process/random.js';
 import type { AskOptions, Asks, Originator } from './resource-client.js';
 
-/** Type → the newest version that a client's writes made. */
+/** The latest version that a client has written, by resource type. */
 export type RevisionsSeen = Map<string, ResourceVersion>;
 
 export type WriteMethod = Exclude<keyof ResourceProtocol, 'read'>;
@@ -15,7 +18,7 @@ export type WriteMethod = Exclude<keyof ResourceProtocol, 'read'>;
 interface AskParts {
   readonly directory: Asks;
   readonly random: Random;
-  /** False where the bus loses nothing: then asks need no id. */
+  /** Whether asks may be retransmitted. False on a lossless bus, where they need no ID. */
   readonly repeats: boolean;
 }
 

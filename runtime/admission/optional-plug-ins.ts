@@ -1,6 +1,6 @@
 /**
- * Admission plug-ins that an administrator may switch on, with their places in Kubernetes' order, and which of the others he may switch off. Loaded with the first flag that
- * says so.
+ * The admission plugins that an administrator can enable, with their positions in Kubernetes' order, and the default
+ * ones that can be disabled. Loaded only if a flag configures admission.
  */
 import { AdmissionSettingsError } from '../../schemas/admission-settings/admission-configuration.js';
 import { eventLimits } from '../../schemas/admission-settings/event-limits.js';
@@ -25,14 +25,16 @@ import { podTolerationRestriction } from './plug-ins/optional/pod-toleration-res
 
 type Make = (parts: OptionalPlugInParts) => AdmissionPlugIn;
 
-/** The way to another server, which a kubeconfig names. Throws an Error that says what is wrong with that. */
+/**
+ * Creates a client for the webhook that a kubeconfig names. Throws a descriptive Error if the kubeconfig is invalid.
+ */
 type Reviews = (kubeconfig: string) => PostReview;
 
 interface OptionalPlugIn {
   readonly name: string;
-  /** The plug-in of every process that comes after it. */
+  /** The default plugin that this one runs before. */
   readonly before: string;
-  /** `configuration`: its document, undefined where there is none. Throws AdmissionSettingsError. */
+  /** `configuration` is the plugin's configuration document, if any. Throws AdmissionSettingsError. */
   readonly configured: (configuration: unknown, reviewsBy: Reviews) => Make;
 }
 
@@ -93,7 +95,7 @@ const OPTIONAL: readonly OptionalPlugIn[] = [
 
 const AUTO_PROVISION = 'NamespaceAutoProvision';
 
-/** Kubernetes, or kubeadm, has them on, too. All else that every process has is a part of the product. */
+/** The plugins that Kubernetes or kubeadm also enable by default. Troupe's other default plugins cannot be disabled. */
 const BY_DEFAULT: readonly string[] = [
   'CertificateSubjectRestriction',
   'DefaultIngressClass',
@@ -126,8 +128,8 @@ export const plugInNames: readonly string[] = [
 ].toSorted();
 
 /**
- * Kubernetes has them on as well, and people bring their flags along. What they look after is so in any case here, or has to do with types that Kubernetes serves only where
- * somebody switches them on.
+ * Further plugins that Kubernetes enables by default, and that users therefore have in their flags. Troupe either
+ * always enforces their rules, or they concern types that Kubernetes does not serve by default.
  */
 export const impliedPlugIns: readonly string[] = [
   'CertificateApproval',
@@ -142,12 +144,12 @@ export const impliedPlugIns: readonly string[] = [
 export interface Wished {
   readonly enabled: readonly string[];
   readonly disabled: readonly string[];
-  /** The document of a plug-in; undefined where there is none. */
+  /** Returns a plugin's configuration document, if any. */
   readonly configurationOf: (name: string) => unknown;
   readonly reviewsBy: Reviews;
 }
 
-/** Throws AdmissionSettingsError, which names the plug-in. */
+/** Prefixes an AdmissionSettingsError with the plugin's name. */
 function about<T>(name: string, read: () => T): T {
   try {
     return read();
@@ -156,7 +158,7 @@ function about<T>(name: string, read: () => T): T {
   }
 }
 
-/** The names are known. Throws AdmissionSettingsError. */
+/** The plugin names must already be validated. Throws AdmissionSettingsError. */
 export function plugInChoice({ enabled, disabled, configurationOf, reviewsBy }: Wished): PlugInChoice {
   const chosen = OPTIONAL.filter(({ name }) => enabled.includes(name)).map(({ name, before, configured }) => {
     return { before, make: about(name, () => configured(configurationOf(name), reviewsBy)) };

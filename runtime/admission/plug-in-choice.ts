@@ -1,4 +1,4 @@
-/** What an administrator has chosen of the admission plug-ins of a process. */
+/** The administrator's selection and configuration of admission plugins. */
 import type { LimitedResource } from '../../schemas/admission-settings/limited-resources.js';
 import type { PodSecuritySettings } from '../../schemas/admission-settings/pod-security-settings.js';
 import type { KindCatalog } from '../kinds/kind-catalog.js';
@@ -18,8 +18,8 @@ export interface OptionalPlugInParts {
 export interface PlugInChoice {
   readonly podSecurity?: PodSecuritySettings | undefined;
   readonly limitedResources?: readonly LimitedResource[] | undefined;
-  /** Makes a namespace that a user's new object needs. Absent where users make their namespaces themselves. */
+  /** Creates the namespace of a user's new object. Absent unless NamespaceAutoProvision is enabled. */
   readonly provideNamespace?: ((cluster: ResourceClient, name: string) => Promise<void>) | undefined;
-  /** Puts the chosen ones into their places among those that every process has, and takes out what is switched off. */
+  /** Inserts the enabled plugins among the default ones, and removes the disabled ones. */
   arranged(byDefault: readonly AdmissionPlugIn[], parts: OptionalPlugInParts): readonly AdmissionPlugIn[];
 }

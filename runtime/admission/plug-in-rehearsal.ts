@@ -1,4 +1,7 @@
-/** Asks plug-ins what they would refuse, beside a write that doesn't wait for them: as a dry run, so that nothing is charged and webhooks change nothing. */
+/**
+ * Records what plugins would deny if they were enforced, without delaying the write. They run as a dry run, so no quota
+ * is charged and webhooks have no side effects.
+ */
 import { StatusError } from '../../schemas/errors.js';
 import { accessReport as limits } from '../../schemas/limits.js';
 import { cloneJson } from '../../schemas/meta/clone.js';
@@ -11,10 +14,10 @@ export class PlugInRehearsal {
 
   constructor(private readonly book: RefusalBook) {}
 
-  /** What only sets defaults refuses nothing. */
+  /** Runs only webhooks and policies. Plugins that merely set defaults deny nothing. */
   change(plugIn: AdmissionPlugIn, request: AdmissionRequest, round: 1 | 2): void {
     if (!plugIn.isForeign || round === 2) return;
-    // The object is a draft, which the write completes meanwhile.
+    // A copy, because the real write keeps modifying the draft.
     const object = request.object && cloneJson(request.object);
     this.#try(request, async (dry) => void (await plugIn.change!({ ...dry, object }, round)));
   }
@@ -27,7 +30,7 @@ export class PlugInRehearsal {
     this.#try(request, async (dry) => void (await plugIn.reserve!(dry, cluster).take()));
   }
 
-  /** A webhook that hangs must not pile up writes, so some go unasked then. */
+  /** Skips the rehearsal if too many are running, so that a hanging webhook cannot pile them up. */
   #try(request: AdmissionRequest, act: (dry: AdmissionRequest) => Promise<void>): void {
     if (request.dryRun || this.#underWay >= limits.rehearsalsMax) return;
     this.#underWay++;
@@ -45,7 +48,7 @@ export class PlugInRehearsal {
   }
 }
 
-/** Who refuses, without what differs from write to write. */
+/** Patterns for the part of a denial message that names the cause and is the same for every write. */
 const REFUSERS = [
   /exceeded quota: [^,]+/,
   /failed quota: [^:]+: must specify [^:]+/,

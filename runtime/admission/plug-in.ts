@@ -1,6 +1,7 @@
 /**
- * What may change, refuse or account for a write before it is sent to its object's actor. A plug-in stands in a file of its own below `plug-ins/` and in the ordered table
- * of `default-plug-ins.ts`; it says which writes it looks at, and has a method for each stage in which it has something to do.
+ * The interface of admission plugins, which can mutate, deny or account for a write before it is sent to the object's
+ * actor. Each plugin has a file in `plug-ins/` and an entry in `default-plug-ins.ts`. It declares which writes it
+ * handles, and implements a method for each stage that it takes part in.
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Allocation, Delete, Patch, Written } from '../../schemas/messages/resource.js';
@@ -10,7 +11,7 @@ import type { Originator, ResourceClient } from './resource-client.js';
 /** As in Kubernetes' AdmissionReview. CONNECT opens a stream to an object. */
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
 
-/** What decides whether a plug-in looks at a write. */
+/** The attributes that determine whether a plugin handles a write. */
 export interface WriteKind {
   readonly definition: KindDefinition;
   readonly operation: Operation;
@@ -18,63 +19,79 @@ export interface WriteKind {
   readonly subresource: string;
 }
 
-/** What the client wishes beside the object, as far as it says so. */
+/** The options that the client sent with the write. */
 export type WriteOptions = Partial<
   Pick<Patch, 'fieldManager' | 'fieldValidation' | 'force'> &
     Pick<Delete, 'gracePeriodSeconds' | 'propagationPolicy' | 'preconditions'>
 >;
 
-/** One write, with all that is known of it. Objects are immutable, but for the draft that `change` gets. */
+/** A write as plugins see it. The objects are immutable, except for the draft that `change` gets. */
 export interface AdmissionRequest extends WriteKind {
-  /** The same in all stages, rounds and tries of one write. */
+  /** The same in all stages, rounds and attempts of one write. */
   readonly id: string;
   readonly key: ObjectKey;
-  /** The client has named a whole collection. */
+  /** True if the write is part of a deletecollection. */
   readonly isUnnamed?: boolean | undefined;
   readonly originator: Originator;
   readonly dryRun: boolean;
   readonly options: WriteOptions;
-  /** What the client is told beside the answer, whether the write is let in or not. Plug-ins add to it. */
+  /** Warnings for the client, which are sent even if the write is denied. Plugins may add to them. */
   readonly warnings: string[];
-  /** What is written: of a subresource its own kind (Scale, Binding, Eviction, PodExecOptions). Absent for a deletion. */
+  /**
+   * The new object. A subresource may have its own kind (Scale, Binding, Eviction, PodExecOptions). Absent on DELETE.
+   */
   readonly object?: KubeObject | undefined;
-  /** As it is stored, in the same kind. Absent for a creation. */
+  /** The stored object, in the same kind. Absent on CREATE. */
   readonly oldObject?: KubeObject | undefined;
 }
 
 export interface AdmissionPlugIn {
-  /** As Kubernetes calls it. */
+  /** The name that Kubernetes uses. */
   readonly name: string;
-  /** Whose writes it is for; everybody's without it. Those of others cost nothing then. */
+  /** Restricts the plugin to some originators, at no cost to the others. By default it applies to all. */
   isFor?(originator: Originator): boolean;
-  /** Asked once for each kind of write, until `onChange` says that the answer may be another. */
+  /** Whether the plugin handles this kind of write. The result is cached until `onChange` fires. */
   looksAt(write: WriteKind): boolean;
-  /** Calls `listener` whenever `looksAt` may answer differently. */
+  /** Calls `listener` whenever the result of `looksAt` may have changed. */
   onChange?(listener: () => void): void;
 
-  /** It runs foreign code (webhooks, policies): objects are shown with their managedFields, and after a change of its own, all plug-ins see the object once more. */
+  /**
+   * True for webhooks and policies. They see objects with managedFields, and a mutation by them causes a second round
+   * of all mutating plugins.
+   */
   readonly isForeign?: boolean;
   /**
-   * First stage: answers the object to write in place of the request's, or nothing. `object` has its defaults and is not validated. That of a creation is nobody else's
-   * yet, so it may also be completed in place, which costs less. Throws a StatusError to refuse.
+   * The mutating stage. Returns the mutated object, or undefined for no change. `object` is defaulted but not
+   * validated. On CREATE it is not shared yet, so it may be modified in place, which is cheaper. Throws a StatusError
+   * to deny.
    */
   change?(request: AdmissionRequest, round: 1 | 2): KubeObject | undefined | Promise<KubeObject | undefined>;
-  /** Reserves what becomes a part of the object, such as a Service's addresses, before it is validated. */
+  /** Allocates values that become part of the object, such as a Service's addresses, before validation. */
   complete?(request: AdmissionRequest, cluster: ResourceClient): Hold;
-  /** Asked after the first stage of a creation: whether it has nothing to check or reserve for this object, as far as it knows at once. Where that is so of all, the object is written without a look at what would be stored, which costs a fifth less. */
+  /**
+   * Called after the mutating stage of a CREATE. Returns true if the plugin can tell synchronously that it has nothing
+   * to check or reserve for this object. If all plugins do, the client skips computing the stored form, which saves a
+   * fifth of the cost.
+   */
   letsPass?(request: AdmissionRequest): boolean;
-  /** After validation: `object` is what will be stored. Throws a StatusError to refuse. */
+  /** The validating stage. `object` is validated and is what will be stored. Throws a StatusError to deny. */
   check?(request: AdmissionRequest): void | Promise<void>;
-  /** After all checks: takes what the write uses of something that others share, such as a quota. */
+  /** After all checks, reserves what the write uses of a shared resource, such as a quota. */
   reserve?(request: AdmissionRequest, cluster: ResourceClient): Hold;
 }
 
-/** What one write takes from a stock. It is taken before the write and settled once the outcome is known; a process that dies in between leaves it to a controller. */
+/**
+ * A write's reservation of a shared resource. It is taken before the write and settled when the outcome is known. If
+ * the process dies in between, a controller settles it.
+ */
 export interface Hold {
-  /** Answers what must travel with the write, if anything. Throws the StatusError that refuses the write. */
+  /** Returns any allocation that must be sent with the write. Throws a StatusError to deny the write. */
   take(): Promise<Allocation | undefined>;
-  /** After `take`: nothing was taken because of the state of the object, so the write counts only while that stays the same. */
+  /**
+   * Set by `take` if the object's current state made a reservation unnecessary. The write must then be conditional on
+   * the object's resourceVersion.
+   */
   readonly restsOnVersion?: boolean;
-  /** `written` is absent where nothing was written. Gives back what the write doesn't use. Never throws. */
+  /** Releases what the write did not use. `written` is undefined if nothing was written. Never throws. */
   settle(written: Written | undefined): Promise<void>;
 }

@@ -1,9 +1,9 @@
-/** Keeps a process's part of the access report in the cluster. */
+/** Publishes a process's part of the access report in a ConfigMap. */
 import { ACCESS_REPORT, type AccessReport } from '../../schemas/messages/access-report.js';
 import type { Logger } from '../process/logger.js';
 import type { ResourceClient } from './resource-client.js';
 
-/** `process` tells the processes of a cluster apart; '' where there is only one. */
+/** `process` distinguishes the processes of a cluster, and is '' if there is only one. */
 export function refusalsPublisher(
   client: () => ResourceClient,
   process: string,
@@ -18,12 +18,12 @@ export function refusalsPublisher(
     try {
       await client().patch('configmaps', `${namespace}/${name}`, message);
     } catch (error) {
-      // The next refusal tries again.
+      // The next denial publishes again.
       logger.warn({ error: (error as Error).message }, 'the access report could not be written');
     }
   };
 }
 
-/** An object's name, whatever a process is called. */
+/** Derives the ConfigMap's name from an arbitrary process name. */
 const nameFor = (process: string): string =>
   [ACCESS_REPORT.name, process.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-')].filter(Boolean).join('-').slice(0, 253);

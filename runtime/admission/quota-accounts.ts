@@ -1,6 +1,7 @@
 /**
- * The way of a process's charges to the quotas' actors. What comes while a quota is being asked goes with the next message, so that many writes at once share a commit of
- * the quota and don't fill its mailbox. They are nobody's own: an originator that ends must not take others' charges with it.
+ * Batches a process's charges to the quota actors. Charges that arrive during a request to a quota go into the next
+ * one, so that concurrent writes share a commit and do not fill its mailbox. A batch belongs to no originator, because
+ * one that stops must not cancel the charges of others.
  */
 import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
 import { chargesOf, whyRefused } from '../../schemas/kinds/quota/charges.js';
@@ -12,7 +13,7 @@ import type { ObjectAsks } from './object-asks.js';
 
 interface Answer {
   readonly quota: ResourceQuota;
-  /** Ids of the charges that it remembers. */
+  /** The IDs of the charges that the quota has recorded. */
   readonly charged: { has(id: string): boolean };
 }
 
@@ -23,13 +24,13 @@ interface Batch {
 }
 
 export class QuotaAccounts {
-  /** The last message to each quota that is asked now, under way or still to be sent. */
+  /** The latest batch of each quota, whether in flight or not yet sent. */
   readonly #last = new Map<ObjectKey, Batch>();
   readonly #open = new Set<Batch>();
 
   constructor(private readonly asks: ObjectAsks) {}
 
-  /** Why the quota has refused, in Kubernetes' words. Throws StatusErrors. */
+  /** Returns Kubernetes' denial message, or undefined if the quota accepted the charge. Throws StatusError. */
   async charge(key: ObjectKey, charge: Charge): Promise<string | undefined> {
     const batch = this.#batchFor(key);
     batch.charges.push(charge);
@@ -64,7 +65,7 @@ export class QuotaAccounts {
     before: Batch | undefined,
     close: () => void,
   ): Promise<Answer> {
-    // Where there is nothing to wait for, what is charged in this very turn still comes along.
+    // Even without a previous batch, this await lets charges from the same synchronous run join.
     await before?.answer.catch(() => {});
     close();
     const { stored } = await this.asks.write(resourceQuota.type, key, 'account', message, {});

@@ -1,4 +1,7 @@
-/** What access rules would have refused in a cluster that doesn't enforce them yet. Alike refusals share a row, and only so many are kept, however long the process lives. */
+/**
+ * Records what access rules would have denied in a cluster that does not enforce them yet. Equal denials share a row,
+ * and the number of rows is bounded.
+ */
 import { accessReport as limits } from '../../schemas/limits.js';
 import type { AccessReport, ReportedRefusal } from '../../schemas/messages/access-report.js';
 import { formatTime } from '../../schemas/meta/time.js';
@@ -13,7 +16,7 @@ export class RefusalBook {
   #timer: Timer | undefined;
   #dueMs = Infinity;
 
-  /** `publish` never rejects. */
+  /** `publish` must never reject. */
   constructor(
     private readonly clock: Clock,
     private readonly publish: (report: AccessReport) => Promise<void>,

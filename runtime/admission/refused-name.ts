@@ -1,4 +1,4 @@
-/** How a refusal calls an object whose name may yet have to be made up, as in Kubernetes. */
+/** The object's name for a denial message. Falls back to `generateName`, as in Kubernetes. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 type Named = { readonly metadata: Partial<Pick<KubeObject['metadata'], 'name' | 'generateName'>> };

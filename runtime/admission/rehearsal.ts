@@ -1,4 +1,4 @@
-/** Runs the rules of an object's actor where a write originates, to learn what the object would become. Nothing is committed. */
+/** Runs the resource actor's rules in the client to compute the result of a write. Nothing is committed. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Create, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 import type { KubeObject, ObjectKey } from '../../schemas/meta/object.js';
@@ -13,7 +13,7 @@ export type Change =
 
 export interface Outcome {
   readonly object: KubeObject;
-  /** The JSON of its managedFields; undefined where the write changes nothing, or must be settled first. */
+  /** The JSON of its managedFields. Undefined if the write changes nothing or still needs an allocation. */
   readonly managers: string | undefined;
   readonly warnings: readonly string[];
 }
@@ -39,13 +39,13 @@ class RehearsalContext implements ResourceContext {
     return this.put(last, managers);
   }
 
-  /** The sender names the version that it has seen. */
+  /** No check is needed, because the real write is conditional on the version seen here. */
   async check(): Promise<void> {}
 }
 
 /**
- * `isDraft`: only the merged object with its defaults is wanted, and whether it is valid is judged later. A Service whose addresses are not settled yet is answered before
- * validation. Throws what the actor would throw.
+ * With `isDraft`, returns the merged and defaulted object without validating it. A Service whose addresses are not
+ * allocated yet is also returned before validation. Throws what the actor would throw.
  */
 export async function rehearsed(
   rules: Rules,

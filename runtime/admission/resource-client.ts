@@ -1,6 +1,7 @@
 /**
- * How everybody writes: controllers, scheduler and node-links, and the gateway for users. A write passes the plug-ins that look at it (write-pipeline.ts), then the
- * object's actor is asked, which is repeated inside the budget with the same id. All methods throw StatusErrors.
+ * The client for all writes: by controllers, the scheduler, node links, and the gateway on behalf of users. A write
+ * passes the matching admission plugins (write-pipeline.ts) and is then sent to the object's actor. The ask is retried
+ * with the same ID within its time budget. All methods throw StatusError.
  */
 import type { StatusError } from '../../schemas/errors.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
@@ -11,34 +12,34 @@ import type { ResourceCache } from '../views/resource-cache.js';
 import type { Account } from '../../schemas/messages/account.js';
 import type { Bind, Create, Delete, Evict, Patch, Replace, Written } from '../../schemas/messages/resource.js';
 
-/** Who originates a write. */
+/** The identity that makes a write. */
 export interface Originator {
   readonly username: string;
   readonly uid?: string | undefined;
   readonly groups: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
   readonly class: 'system' | 'user';
-  /** What its writes are known by in managedFields, where they don't say it themselves. */
+  /** The default field manager of its writes. */
   readonly fieldManager?: string;
-  /** Where plug-ins put what it is told beside the answer to its write, also if that is an error. Absent where nobody would read it. */
+  /** Collects the plugins' warnings, which are sent with error responses too. Absent if nothing reads them. */
   readonly warnings?: string[];
-  /** Tells the audit log something of its writes. Absent where none is kept. */
+  /** Adds an annotation to the audit event. Absent if auditing is disabled. */
   readonly annotate?: ((key: string, value: string, level?: 'Request') => void) | undefined;
 }
 
 export interface AskOptions {
   readonly budgetMs?: number;
-  /** Repeat-safe id; made by chance where absent. */
+  /** The idempotency ID. Random by default. */
   readonly askId?: string;
-  /** A deletion that nobody asked for, since the object's time is over: plug-ins don't see it. */
+  /** The object is deleted because it has expired, not on request, so admission is skipped. */
   readonly isExpiry?: boolean;
-  /** One of a whole collection that is deleted: its request names no object, and so plug-ins see it. */
+  /** The deletion is part of a deletecollection, so plugins see a request without a name. */
   readonly isUnnamed?: boolean;
-  /** Thrown in place of creating an object that an update or an apply doesn't find. */
+  /** If set, an update or apply of a missing object throws this error instead of creating it. */
   readonly whyNoCreation?: StatusError | undefined;
 }
 
-/** What is asked of an object and stored nowhere: a stream to it, a token for it, a review. */
+/** A request that passes admission but is not stored, such as a stream, a TokenRequest or a review. */
 export interface UnstoredWrite {
   readonly definition: KindDefinition;
   readonly key: ObjectKey;
@@ -48,25 +49,28 @@ export interface UnstoredWrite {
   readonly dryRun?: boolean | undefined;
 }
 
-/** An object to create: uid, resourceVersion and creationTimestamp are filled in on the way. */
+/** An object to create. Its uid, resourceVersion and creationTimestamp are set during the write. */
 export type Draft = Omit<KubeObject, 'metadata'> & { metadata: Partial<KubeObject['metadata']> };
 
-/** How messages reach actors. */
+/** The transport to actors. */
 export interface Asks {
   ask(parameters: AskParameters): Promise<unknown>;
 }
 
 export abstract class ResourceClient {
-  /** The same client for another originator. */
+  /** Returns a client for another originator. */
   abstract as(originator: Originator): ResourceClient;
 
-  /** The same client, whose messages go another way; `way` is given the one that they go now. `version`: the one in which it reads and writes objects of that type, in place of the stored one. */
+  /**
+   * Returns a client whose transport is wrapped by `way`. With `version`, it reads and writes objects of that type in
+   * that version instead of the storage version.
+   */
   abstract by(
     way: (asks: Asks) => Asks,
     version?: { readonly definition: KindDefinition; readonly cache: ResourceCache },
   ): ResourceClient;
 
-  /** `generateName` is resolved here, with up to 8 tries. */
+  /** Resolves `generateName`, with up to 8 attempts. */
   abstract create(type: string, draft: Draft, options?: AskOptions & Omit<Create, 'object'>): Promise<Written>;
   abstract replace(
     type: string,
@@ -81,20 +85,27 @@ export abstract class ResourceClient {
     options?: AskOptions,
   ): Promise<Written>;
   abstract delete(type: string, key: ObjectKey, message?: Partial<Delete>, options?: AskOptions): Promise<Written>;
-  /** Answers no object, only its resourceVersion. */
+  /** The reply has only the resourceVersion, not the object. */
   abstract bind(key: ObjectKey, message: Bind, options?: AskOptions): Promise<Written>;
-  /** Deletes a pod that must make way, whatever its disruption budget says. */
+  /** Deletes a pod regardless of its disruption budget. */
   abstract evict(key: ObjectKey, message: Evict, options?: AskOptions): Promise<Written>;
-  /** An eviction as through the API: a disruption budget may refuse it (429). `eviction` is the client's own object, if one was sent. */
+  /**
+   * Evicts a pod as the Eviction API does, so a disruption budget may deny it with a 429. `eviction` is the object that
+   * the client sent, if any.
+   */
   abstract evictWithinBudgets(key: ObjectKey, message: Evict, eviction?: KubeObject): Promise<Written>;
-  /** Charges a quota, or corrects what it has been charged. Plug-ins don't see it. */
+  /** Charges a quota or corrects its usage. Skips admission. */
   abstract account(quota: ObjectKey, message: Account): Promise<Written>;
-  /** Leads what no actor stores through the plug-ins. Answers the object as they have left it. */
+  /** Runs admission for a request that is not stored. Returns the object as the plugins mutated it. */
   abstract admit(write: UnstoredWrite): Promise<KubeObject>;
-  /** Fenced: undefined means that it really is absent. */
+  /** A fenced read: undefined means that the object does not exist, not that a cache is behind. */
   abstract read(type: string, key: ObjectKey, options?: AskOptions): Promise<StoredObject | undefined>;
 
-  /** Replaces the status of an object: `change` gets the newest object and returns the new status (undefined: nothing to do). Repeats on conflict up to 5 times; a changed uid ends it as NotFound. Answers no object, only its resourceVersion. */
+  /**
+   * Replaces an object's status. `change` gets the object and returns the new status, or undefined for no change. On a
+   * conflict it is called again with the latest object, for up to 5 attempts. Throws NotFoundError if the UID has
+   * changed. The reply has only the resourceVersion, not the object.
+   */
   abstract updateStatus<T extends KubeObject>(
     type: string,
     key: ObjectKey,
@@ -111,7 +122,7 @@ export abstract class ResourceClient {
   ): Promise<Written | undefined>;
 }
 
-/** Writes Kubernetes Events: aggregates repeats (count), bounds its queue, never fails or delays its caller. */
+/** Writes Kubernetes Events. Counts repeats, bounds its queue, and never fails or delays its caller. */
 export abstract class EventRecorder {
   abstract record(event: {
     involved: {

@@ -1,11 +1,11 @@
-/** Read, change, write: again with the newest object where somebody else was faster. */
+/** Read-modify-write that retries with the latest object after a conflict. */
 import { type About, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 export interface ChangedObject {
-  /** May be old: the resourceVersion in the write makes that a conflict, after which the object is read. */
+  /** May be stale. The write then conflicts on its resourceVersion, and the object is read. */
   readonly cached: KubeObject | undefined;
   /** A fenced read. */
   readonly read: () => Promise<KubeObject | undefined>;
@@ -13,7 +13,10 @@ export interface ChangedObject {
   readonly uid: string;
 }
 
-/** `change` answers undefined, or its own argument, where there is nothing to do. Throws NotFoundError where the object is gone, or is another one by now. */
+/**
+ * `change` returns undefined or its own argument if there is nothing to do. Throws NotFoundError if the object has been
+ * deleted or recreated.
+ */
 export async function retriedChange<T extends KubeObject>(
   { cached, read, about, uid }: ChangedObject,
   change: (object: T) => T | undefined,

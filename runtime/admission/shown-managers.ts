@@ -1,14 +1,17 @@
-/** Parsed objects lack `metadata.managedFields`, which is kept as a text. Webhooks and policies see it and may change it, so it is put in for them and taken out again. */
+/**
+ * Adds `metadata.managedFields` to objects for webhooks and policies, which may read and change it, and extracts it
+ * again. Parsed objects lack the field, because it is stored as text.
+ */
 import { managedOfSent, textOfManaged } from '../../schemas/apply/managed-fields.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
-/** `managers` is the JSON of the list, '' where there is none. */
+/** `managers` is the JSON of the list, or '' if there is none. */
 export function withManagers(object: KubeObject, managers: string): KubeObject {
   const { managedFields: _sent, ...metadata } = object.metadata;
   return { ...object, metadata: managers === '' ? metadata : { ...metadata, managedFields: JSON.parse(managers) } };
 }
 
-/** The list that plug-ins have left in an object that was shown with `before`. One that can't be read doesn't count. */
+/** Returns the managedFields that plugins left in the object, or `before` if they left an invalid list. */
 export function managersLeftIn({ metadata }: KubeObject, before: string): string {
   const list: unknown = metadata['managedFields'];
   if (!Array.isArray(list)) return '';

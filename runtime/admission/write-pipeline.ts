@@ -1,6 +1,9 @@
 /**
- * The way of a write that plug-ins look at, for every originator: change → complete and validate by the kind's rules → check → reserve → send → settle. What was seen is
- * also what is written: the object's actor is asked to write only if the object is still in the version that plug-ins saw; otherwise all of it is done again.
+ * The stages of a write that admission plugins handle: change → complete and validate by the kind's rules → check →
+ * reserve → send → settle.
+ *
+ * The write is conditional on the resourceVersion that the plugins saw. If the object has changed, all stages run
+ * again.
  */
 import { type About, ConflictError, NotFoundError, StatusError } from '../../schemas/errors.js';
 import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
@@ -24,14 +27,14 @@ export type Removal =
 
 export interface PipelineParts {
   readonly rules: Rules;
-  /** Writes as the cluster itself, for what plug-ins reserve. */
+  /** A client with the control plane's identity, for the plugins' reservations. */
   readonly cluster: () => ResourceClient;
-  /** From a cache unless `isFresh`, which is a fenced read. */
+  /** Reads from a cache or, with `isFresh`, makes a fenced read. */
   current(type: string, key: ObjectKey, isFresh: boolean): Promise<SeenObject | undefined>;
   send(type: string, key: ObjectKey, write: Change | Removal): Promise<Written>;
 }
 
-/** What all requests of one write have in common. */
+/** The fields that all AdmissionRequests of one write share. */
 export type WriteFacts = Pick<
   AdmissionRequest,
   | 'id'
@@ -46,11 +49,11 @@ export type WriteFacts = Pick<
   | 'warnings'
 >;
 
-/** All methods throw StatusErrors. */
+/** All methods throw StatusError. */
 export class WritePipeline {
   constructor(private readonly parts: PipelineParts) {}
 
-  /** The object has its name and has been through the first stage. */
+  /** The object must be named and must have passed the mutating stage. */
   create(write: WriteFacts, lookers: Lookers, message: Create): Promise<Written> {
     return this.#finish(write, lookers, { method: 'create', message }, undefined);
   }
@@ -66,7 +69,8 @@ export class WritePipeline {
     return this.#seen(write, (current) =>
       withHolds(async (holds) => {
         const request = { ...write, oldObject: shownAs(write, lookers, current, current) };
-        await changed(lookers, request); // As in Kubernetes, mutating plug-ins may refuse a deletion; there is nothing to change.
+        // There is nothing to mutate but, as in Kubernetes, mutating plugins may deny a deletion.
+        await changed(lookers, request);
         await this.#complete(holds, lookers, request);
         await checked(lookers, request);
         await this.#reserve(holds, lookers, request);
@@ -75,7 +79,7 @@ export class WritePipeline {
     );
   }
 
-  /** An error that rests on an old version of the object says nothing about the new one. */
+  /** Retries after a 4xx error if the object has changed, because the error may not apply to the new version. */
   async #seen(write: WriteFacts, attempt: (current: SeenObject) => Promise<Written>): Promise<Written> {
     const { definition, key } = write;
     let current = await this.parts.current(definition.type, key, false);
@@ -92,14 +96,14 @@ export class WritePipeline {
     }
   }
 
-  /** First stage of an update: the change itself, or a replacement where a plug-in has changed what it leads to. */
+  /** The mutating stage of an update. Returns `change` itself, or a replace if a plugin mutated its result. */
   async #changed(write: WriteFacts, lookers: Lookers, change: Change, current: SeenObject): Promise<Change> {
     const draft = await rehearsed(this.parts.rules, change, { ...write, current }, true);
     const object = shownAs(write, lookers, draft, current);
     const admitted = await changed(lookers, { ...write, object, oldObject: shownAs(write, lookers, current, current) });
     if (!admitted || admitted === object || change.method === 'create') return change;
     const { dryRun, target, preconditions, fieldManager } = change.message;
-    // What plug-ins add belongs to nobody, unless they say so in the list.
+    // Fields that plugins add have no manager, unless the plugins also edit managedFields.
     const isShown = draft.managers !== undefined && showsManagers(write, lookers);
     const managers = isShown ? managersLeftIn(admitted, draft.managers) : draft.managers;
     return { method: 'replace', message: { object: admitted, target, preconditions, dryRun, fieldManager, managers } };
@@ -141,17 +145,20 @@ export class WritePipeline {
   async #send(write: WriteFacts, sent: Change | Removal, current: SeenObject | undefined): Promise<Written> {
     const { definition, key } = write;
     const written = await this.parts.send(definition.type, key, current ? ofVersion(sent, current) : sent);
-    // Its actor knows a newer state, for which something else must be settled.
+    // The actor has a newer state, which needs a different allocation.
     if (written.result === 'unsettled') throw new ConflictError(aboutKey(definition, key));
     return written;
   }
 }
 
-/** The cluster's own plug-ins don't need the list, so no write pays for it where they alone look. */
+/** Only webhooks and policies need managedFields, so other writes do not pay for parsing them. */
 const showsManagers = ({ subresource }: WriteFacts, { hasForeign }: Lookers): boolean =>
   hasForeign && subresource !== 'scale';
 
-/** An object as plug-ins see it, which for a subresource may be a kind of its own. `stored` has the list of managers where the object brings none. */
+/**
+ * Returns an object as plugins see it, which for `scale` is a Scale. If `managers` is absent, those of `stored` are
+ * used.
+ */
 function shownAs(
   write: WriteFacts,
   lookers: Lookers,
@@ -163,13 +170,13 @@ function shownAs(
   return withManagers(object, managers ?? (stored ? managedFieldsIn(stored.bytes) : ''));
 }
 
-/** Rules of a creation work in place. */
+/** Copies the object of a create, because the rules modify it in place. */
 const givenAway = (change: Change): Change =>
   change.method === 'create'
     ? { ...change, message: { ...change.message, object: cloneJson(change.message.object) } }
     : change;
 
-/** Holds are settled by the object in the answer. */
+/** Requests the full object in the reply, which is needed to settle holds. */
 const wholly = <C extends Change>(change: C): C => ({ ...change, message: { ...change.message, isBrief: false } });
 
 const withAllocation = <C extends Change>(change: C, settled: Allocation): C => ({
@@ -177,7 +184,10 @@ const withAllocation = <C extends Change>(change: C, settled: Allocation): C => 
   message: { ...change.message, settled },
 });
 
-/** A version that the client names itself stays: the actor refuses it where it is an older one. */
+/**
+ * Makes the write conditional on the seen version. A client's own version is kept, so that the actor rejects a stale
+ * one.
+ */
 function ofVersion<W extends Change | Removal>(write: W, seen: SeenObject): W {
   if (write.method === 'create') return write;
   const { preconditions } = write.message;

@@ -1,11 +1,11 @@
-/** The conditions under which a webhook or a policy wants to see a write that its rules mean. */
+/** Evaluates the `matchConditions` of webhooks and policies. */
 import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { BOOL } from '../../../schemas/cel/types/type.js';
 import { type Compiled, compiledFor } from '../../../schemas/kinds/admission/admission-expression.js';
 import { compiledVariables, type PolicyVariables } from '../../../schemas/kinds/admission/policy-variables.js';
 import { BudgetError, Evaluation, type Facts } from '../policies/evaluation.js';
 
-/** What all conditions of one webhook or policy may cost together. */
+/** The CEL cost budget for all conditions of one webhook or policy. */
 const COST_MAX = 2_500_000;
 
 export interface MatchConditions {
@@ -13,7 +13,7 @@ export interface MatchConditions {
   readonly conditions: readonly { readonly text: string; readonly compiled: Compiled }[];
 }
 
-/** `variables`: those of the policy; webhooks have none. */
+/** `variables` are those of the policy. Webhooks have none. */
 export function compiledConditions(
   conditions: readonly IMatchCondition[] = [],
   variables = compiledVariables([], false),
@@ -27,7 +27,7 @@ export function compiledConditions(
   };
 }
 
-/** One that says no decides, whatever the others say. Otherwise throws an Error with what went wrong. */
+/** A false condition wins even if others fail. Otherwise a failure throws. */
 export function areMet({ conditions, variables }: MatchConditions, facts: Facts): boolean {
   if (conditions.length === 0) return true;
   const evaluation = new Evaluation({ ...facts, namespaceObject: null }, variables, COST_MAX);
@@ -41,9 +41,9 @@ export function areMet({ conditions, variables }: MatchConditions, facts: Facts)
   return true;
 }
 
-/** Whether a condition is met can't be said. */
+/** A condition could not be evaluated. */
 class ConditionError extends Error {}
 
-/** What `areMet` throws about the conditions themselves, which counts as a failure of their webhook or policy. */
+/** Whether an error from `areMet` is an evaluation failure, which counts as a failure of the webhook or policy. */
 export const isConditionFailure = (error: unknown): error is Error =>
   error instanceof ConditionError || error instanceof BudgetError;

@@ -1,4 +1,4 @@
-/** A write as the expressions of webhooks and policies see it: an AdmissionRequest without uid and objects. */
+/** Describes a write for webhooks and policy expressions: an AdmissionRequest without its UID and objects. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { AdmissionRequest, Operation } from '../plug-in.js';
 import { kindOf, placeOf, resourceOf } from '../webhooks/write-names.js';
@@ -10,7 +10,7 @@ const OPTIONS: Readonly<Record<Operation, string | undefined>> = {
   CONNECT: undefined,
 };
 
-/** `version`: the one that the rules ask for. Empty fields are left out, as Go does it. */
+/** `version` is the one that the rules matched. Empty fields are omitted, as in Go. */
 export function requestFacts(request: AdmissionRequest, version: KindDefinition): Readonly<Record<string, unknown>> {
   const { definition, subresource, operation, dryRun, originator } = request;
   const { username, uid, groups, extra } = originator;
@@ -31,7 +31,7 @@ export function requestFacts(request: AdmissionRequest, version: KindDefinition)
   };
 }
 
-/** A patch has UpdateOptions too; whoever connects has none. */
+/** A patch has UpdateOptions too. CONNECT has no options. */
 function optionsOf({ operation, options, dryRun }: AdmissionRequest): Readonly<Record<string, unknown>> | undefined {
   const kind = OPTIONS[operation];
   if (!kind) return undefined;
@@ -43,7 +43,7 @@ function optionsOf({ operation, options, dryRun }: AdmissionRequest): Readonly<R
   return { kind, apiVersion: 'meta.k8s.io/v1', ...(dryRun && { dryRun: ['All'] }), ...given(own) };
 }
 
-/** Undefined where nothing is. */
+/** Drops undefined fields. Returns undefined if none remain. */
 function given(fields: object = {}): Readonly<Record<string, unknown>> | undefined {
   const all = Object.entries(fields).filter(([, value]) => value !== undefined);
   return all.length > 0 ? Object.fromEntries(all) : undefined;

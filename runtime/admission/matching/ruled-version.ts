@@ -1,4 +1,4 @@
-/** Which writes the rules of webhooks and admission policies mean. */
+/** Matches writes against the resource rules of webhooks and admission policies. */
 import type { INamedRuleWithOperations } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { ADMISSION_GROUP } from '../../../schemas/kinds/admission/webhook-configuration.js';
@@ -10,8 +10,9 @@ export interface Rules {
 }
 
 /**
- * The version in which the rules mean such a write: the client's own, or with the match policy Equivalent another one of the same objects. Undefined where they don't mean
- * it. `versions` are all in which the type is served. Without a `name`: whether they may mean an object of any name.
+ * Returns the version in which the rules match the write, or undefined if they do not match. It is the request's
+ * version or, with the match policy Equivalent, another of the served `versions`. Without `name`, `resourceNames` are
+ * ignored.
  */
 export function ruledVersion(
   { rules = [], matchPolicy }: Rules,
@@ -26,7 +27,10 @@ export function ruledVersion(
   return matchPolicy === 'Equivalent' ? versions.find(isMeant) : undefined;
 }
 
-/** Whoever may change webhooks and policies could otherwise be kept from mending them. What no client sees is shown to none of them either. */
+/**
+ * Webhooks and policies never apply to their own API group, so that a broken one can always be fixed. Nor do they see
+ * internal types, which the API does not serve.
+ */
 export const isBeyondRules = ({ group }: KindDefinition, versions: readonly KindDefinition[]): boolean =>
   group === ADMISSION_GROUP || versions.length === 0;
 
@@ -46,7 +50,7 @@ function means(rule: INamedRuleWithOperations, write: WriteKind, name: string | 
   );
 }
 
-/** `pods/*` means pods themselves too, as in Kubernetes. */
+/** As in Kubernetes, `pods/*` also matches `pods`. */
 function meansResource(text: string, plural: string, subresource: string): boolean {
   const [resource, part = ''] = text.split('/', 2);
   return (resource === '*' || resource === plural) && (part === '*' || part === subresource);

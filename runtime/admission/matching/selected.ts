@@ -1,4 +1,4 @@
-/** Whether the selectors of a webhook or an admission policy let it look at a write. */
+/** Matches writes against the namespace and object selectors of webhooks and admission policies. */
 import { NotFoundError } from '../../../schemas/errors.js';
 import { type Labels, type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';
 import { splitKey } from '../../../schemas/meta/object.js';
@@ -13,7 +13,7 @@ export interface Selectors {
 const isEmpty = ({ matchLabels, matchExpressions }: LabelSelector): boolean =>
   Object.keys(matchLabels ?? {}).length + (matchExpressions?.length ?? 0) === 0;
 
-/** Throws NotFoundError where the namespace must be known and isn't there. */
+/** Throws NotFoundError if the namespace's labels are needed and it does not exist. */
 export function isSelected(
   { namespaceSelector = {}, objectSelector = {} }: Selectors,
   request: AdmissionRequest,
@@ -26,11 +26,11 @@ export function isSelected(
   return whenThere(namespaceLabels(request, known), (labels) => matchesSelector(namespaceSelector, labels));
 }
 
-/** Selectors of namespaces hold back no object that lives outside of them. */
+/** Namespace selectors always match cluster-scoped objects, except for namespaces themselves. */
 const isBesideNamespaces = ({ definition }: AdmissionRequest): boolean =>
   !definition.namespaced && definition.type !== 'namespaces';
 
-/** A namespace counts by the labels that it is about to have. */
+/** A write to a namespace is matched against its new labels. */
 function namespaceLabels(
   { definition, key, object, operation, subresource }: AdmissionRequest,
   known: KnownObjects,

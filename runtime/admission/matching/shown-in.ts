@@ -1,10 +1,10 @@
-/** Objects in the version that a webhook or a policy asks for. */
+/** Converts objects to the version that a webhook or a policy matched. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { WriteKind } from '../plug-in.js';
 import { hasOwnKind } from '../webhooks/write-names.js';
 
-/** What a subresource has of its own kind stays as it is. */
+/** Objects of a subresource's own kind are not converted. */
 export function shownIn(version: KindDefinition, object: KubeObject, write: WriteKind): KubeObject {
   const { definition, subresource } = write;
   if (version === definition || hasOwnKind(definition, subresource)) return object;

@@ -1,15 +1,15 @@
-/** What a rule for the writes of nodes gets and answers. */
+/** The input and the result of a NodeRestriction rule. */
 import type { AdmissionRequest } from '../plug-in.js';
 import type { KnownObjects } from '../known-objects.js';
 import type { Rights } from '../rights/process-rights.js';
 
 export interface NodeWrite {
   readonly request: AdmissionRequest;
-  /** The node that writes. */
+  /** The name of the requesting node. */
   readonly node: string;
   readonly known: KnownObjects;
   readonly rights: Rights;
 }
 
-/** Answers why the node may not, in Kubernetes' words. Throws a StatusError for what isn't there. */
+/** Returns Kubernetes' denial message, or undefined to allow. Throws a StatusError if a needed object is missing. */
 export type NodeRule = (write: NodeWrite) => string | undefined | Promise<string | undefined>;

@@ -1,4 +1,4 @@
-/** The rules for what nodes write, by type. Loaded when the first node writes. */
+/** The NodeRestriction rules by resource type. Loaded on the first write by a node. */
 import type { NodeRule } from './node-rule.js';
 import { ownNode } from './own-node.js';
 import { ownPods } from './own-pods.js';

@@ -1,4 +1,4 @@
-/** A node writes no other node, and nothing into its own by which it would get other pods than the scheduler gives it. */
+/** A node may modify only its own Node, and not the fields that would let it steer pods to itself. */
 import { forbiddenNodeLabels } from '../../../schemas/kinds/core/node-labels.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { splitKey } from '../../../schemas/meta/object.js';

@@ -1,4 +1,7 @@
-/** A node makes pods only as mirrors of those that it runs by files of its own, and reports, deletes and evicts only pods that are bound to it. */
+/**
+ * A node may create only mirror pods for its static pods. It may update the status of, delete or evict only pods that
+ * are bound to it.
+ */
 import { NotFoundError } from '../../../schemas/errors.js';
 import { MIRROR } from '../../../schemas/kinds/pod/pod-annotations.js';
 import { neededOfApi } from '../../../schemas/kinds/pod/pod-api-use.js';

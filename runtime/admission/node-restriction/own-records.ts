@@ -1,4 +1,6 @@
-/** What a node writes about itself beside its Node: leases, drivers, devices, certificates, and how far its volumes have grown. */
+/**
+ * The rules for a node's Lease, CSINode, ResourceSlices and certificate requests, and for reporting volume expansion.
+ */
 import { requestedCertificate } from '../../../schemas/kinds/access/requested-certificate.js';
 import { KUBELET_CLIENT_SIGNER, KUBELET_SERVING_SIGNER } from '../../../schemas/kinds/access/signer-checks.js';
 import { NODE_USER_PREFIX } from '../../../schemas/kinds/access/node-user.js';
@@ -17,7 +19,7 @@ export const ownLease: NodeRule = ({ request: { key }, node }) => {
 export const ownCsiNode: NodeRule = ({ request: { key }, node }) =>
   key === node ? undefined : 'can only access CSINode with the same name as the requesting node';
 
-/** The Node authorizer has looked at updates. */
+/** The Node authorizer has already checked updates. */
 export const ownSlices: NodeRule = ({ request: { operation, object, oldObject }, node }) => {
   if (operation === 'UPDATE' || (object ?? oldObject)?.['spec']?.nodeName === node) return undefined;
   return `can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`;
@@ -37,7 +39,7 @@ export const ownCertificate: NodeRule = ({ request: { operation, object }, node 
 
 const REPORTED = ['capacity', 'conditions', 'allocatedResources', 'allocatedResourceStatuses'];
 
-/** All but what a node finds out while it makes a volume larger. */
+/** Returns the claim without the status fields that a node reports during volume expansion. */
 function unreported(claim: KubeObject | undefined): object {
   const metadata = { ...claim?.metadata, resourceVersion: '', managedFields: [] };
   const status = Object.entries(claim?.['status'] ?? {}).filter(([field]) => !REPORTED.includes(field));

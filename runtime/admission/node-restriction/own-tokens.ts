@@ -1,4 +1,4 @@
-/** A node gets tokens only for pods that run on it. */
+/** A node may request tokens only for pods that are bound to it. */
 import { NotFoundError } from '../../../schemas/errors.js';
 import { keyOf, type Pod, splitKey } from '../../../schemas/meta/object.js';
 import type { NodeRule } from './node-rule.js';

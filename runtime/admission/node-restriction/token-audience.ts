@@ -1,4 +1,7 @@
-/** For whom a node may have a pod's token made: those that the pod's volumes name, and others where a role says so. */
+/**
+ * Restricts the token audiences that a node may request for a pod to those that the pod's volumes use, or that a role
+ * allows.
+ */
 import { NotFoundError } from '../../../schemas/errors.js';
 import { claimNameOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { type KubeObject, keyOf, type Pod, splitKey, type Volume } from '../../../schemas/meta/object.js';
@@ -13,7 +16,7 @@ async function existing(known: KnownObjects, group: string, resource: string, ke
   throw new NotFoundError({ group, resource, name: splitKey(key).name });
 }
 
-/** The driver that mounts a volume, and may want tokens of its pods. */
+/** Returns the volume's CSI driver, which may request tokens for the pod. */
 async function driverOf(pod: Pod, volume: Volume, known: KnownObjects): Promise<string | undefined> {
   const name = claimNameOf(pod, volume);
   if (name === undefined) return volume.csi?.driver;
@@ -31,7 +34,7 @@ async function isFor(audience: string, pod: Pod, volume: Volume, known: KnownObj
   return requests.some((request: { audience?: string }) => (request.audience ?? '') === audience);
 }
 
-/** Answers why the node may not have such a token, if so. `pod` runs on it. */
+/** Returns the denial message, or undefined to allow. `pod` must be bound to the node. */
 export async function whyNotFor(
   audiences: readonly string[],
   pod: Pod,

@@ -1,4 +1,4 @@
-/** Writes into a CertificateSigningRequest who asked, whatever the request says: its signer goes by that. */
+/** Overwrites the requester's identity in a CertificateSigningRequest with the actual user. Signers rely on it. */
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import type { AdmissionPlugIn } from '../plug-in.js';
 

@@ -1,4 +1,6 @@
-/** CertificateSubjectRestriction: nobody gets a certificate of an administrator, which no role could take back. */
+/**
+ * CertificateSubjectRestriction: denies requests for administrator certificates, whose permissions RBAC cannot revoke.
+ */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import { requestedCertificate } from '../../../schemas/kinds/access/requested-certificate.js';

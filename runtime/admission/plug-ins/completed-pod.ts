@@ -1,4 +1,4 @@
-/** Completing new pods. */
+/** Helpers for plugins that mutate new pods. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import type { WriteKind } from '../plug-in.js';
@@ -7,7 +7,10 @@ import { refusedName } from '../refused-name.js';
 export const isNewPod = ({ definition, operation, subresource }: WriteKind): boolean =>
   definition.type === 'pods' && operation === 'CREATE' && subresource === '';
 
-/** Completes the pod in place, as a creation's object is nobody else's yet. One without a spec gets an empty one: validation says what it lacks. */
+/**
+ * Mutates a new pod in place, which is safe because it is not shared yet. A missing spec becomes an empty one, for
+ * validation to report.
+ */
 export function completePod(object: KubeObject, complete: (pod: Pod) => void): KubeObject {
   object['spec'] ??= {};
   complete(object as Pod);

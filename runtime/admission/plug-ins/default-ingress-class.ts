@@ -1,4 +1,4 @@
-/** DefaultIngressClass: an Ingress that names no class gets the default one, so that its controller looks after it. */
+/** DefaultIngressClass: gives an Ingress without a class the default one, so that its controller serves it. */
 import { CLASS_ANNOTATION, ingress } from '../../../schemas/kinds/networking/ingress.js';
 import { defaultIngressClassOf } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import { ingressClass } from '../../../schemas/kinds/networking/ingress-class.js';

@@ -1,4 +1,4 @@
-/** A part of Priority: one PriorityClass at most is the default. */
+/** Part of the Priority plugin: at most one PriorityClass may be the global default. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { priorityClass } from '../../../schemas/kinds/core/priority-class.js';
 import type { PriorityClass } from '../../../schemas/meta/object.js';

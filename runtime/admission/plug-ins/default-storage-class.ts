@@ -1,4 +1,4 @@
-/** DefaultStorageClass: a claim that names no class gets the default one before anybody can bind it. */
+/** DefaultStorageClass: gives a claim without a class the default one, before it can be bound. */
 import type { PersistentVolumeClaim, StorageClass } from '../../../schemas/meta/object.js';
 import { namesClass } from '../../../schemas/kinds/storage/claim-spec.js';
 import { defaultClassOf, storageClass } from '../../../schemas/kinds/storage/storage-class.js';

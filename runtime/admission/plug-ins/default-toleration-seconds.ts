@@ -1,4 +1,4 @@
-/** DefaultTolerationSeconds: a pod stays for five minutes on a node that can't be reached, unless it says otherwise. */
+/** DefaultTolerationSeconds: by default, a pod tolerates a not-ready or unreachable node for five minutes. */
 import type { KubeObject, Pod, Toleration } from '../../../schemas/meta/object.js';
 import type { AdmissionPlugIn } from '../plug-in.js';
 import { completePod } from './completed-pod.js';
@@ -13,13 +13,13 @@ export const defaultTolerationSeconds: AdmissionPlugIn = {
     object && (operation === 'CREATE' ? completePod(object, giveTolerations) : withTolerations(object)),
 };
 
-/** In place. Repeatable. */
+/** Mutates the pod in place. Idempotent. */
 export function giveTolerations({ spec }: Pod): void {
   const missing = missingOf(spec.tolerations);
   if (missing.length > 0) spec.tolerations = [...(spec.tolerations ?? []), ...missing];
 }
 
-/** The object of an update is shared: itself where it lacks nothing. */
+/** Copies on change, because the object of an update is shared. */
 function withTolerations(object: KubeObject): KubeObject {
   const tolerations: readonly Toleration[] | undefined = object['spec']?.tolerations;
   const missing = missingOf(tolerations);

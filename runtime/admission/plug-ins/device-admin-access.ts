@@ -1,4 +1,4 @@
-/** Devices that others use may be looked at only from namespaces that are labelled for it. */
+/** Allows admin access to devices, which other pods may be using, only from namespaces that are labeled for it. */
 import { InvalidError } from '../../../schemas/errors.js';
 import { adminAccessPath, DEVICE_GROUP } from '../../../schemas/kinds/devices/device-rules.js';
 import { forbidden } from '../../../schemas/meta/field-errors.js';

@@ -25,7 +25,7 @@ export const disruptionBudgets = (caches: ResourceCaches, clock: Clock): Admissi
 interface BudgetParts {
   readonly caches: ResourceCaches;
   readonly clock: Clock;
-  /** Writes as the cluster itself. */
+  /** A client with the control plane's identity. */
   readonly client: ResourceClient;
 }
 
@@ -46,10 +46,10 @@ class BudgetHold implements Hold {
     if (budget && !this.restsOnVersion) await this.#takeFrom(budget);
   }
 
-  /** The budget's controller forgets a disruption whose pod is still there after two minutes, so there is nothing to give back. */
+  /** There is nothing to release: the disruption controller drops an entry whose pod still exists after two minutes. */
   async settle(): Promise<void> {}
 
-  /** Throws StatusError (500) where several budgets cover the pod. */
+  /** Throws a 500 StatusError if several budgets cover the pod. */
   async #currentBudget(): Promise<PodDisruptionBudget | undefined> {
     const { caches } = this.parts;
     const cache = caches.loaded(BUDGETS) ?? (await caches.of(BUDGETS));

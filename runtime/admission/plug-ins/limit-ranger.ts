@@ -1,4 +1,4 @@
-/** LimitRanger: containers that don't say what they need get it from the LimitRanges of their namespace, and nothing may ask for less or more than these say. */
+/** LimitRanger: applies the default requests and limits of a namespace's LimitRanges, and enforces their bounds. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { limitRange } from '../../../schemas/kinds/core/limit-range.js';
 import { giveLimits, type LimitRange, whyOutOfRange } from '../../../schemas/kinds/core/limits-of-range.js';
@@ -10,7 +10,7 @@ import type { AdmissionPlugIn, WriteKind } from '../plug-in.js';
 import { followedPresence, hasNone } from '../followed.js';
 import { completePod } from './completed-pod.js';
 
-/** A pod's containers change only by `resize`. */
+/** A pod's resources change only through `resize`. */
 function isLimited({ definition, operation, subresource }: WriteKind): boolean {
   if (definition.type === 'pods')
     return operation === 'CREATE' ? subresource === '' : operation === 'UPDATE' && subresource === 'resize';
@@ -42,7 +42,7 @@ export function limitRanger(caches: ResourceCaches): AdmissionPlugIn {
   };
 }
 
-/** The object of an update is shared. */
+/** Works on a copy unless `isOurs`, because the object of an update is shared. */
 function withLimits(object: KubeObject, ranges: readonly LimitRange[], isOurs: boolean): KubeObject {
   if (ranges.length === 0) return object;
   let isChanged = false;

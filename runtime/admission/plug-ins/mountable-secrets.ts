@@ -1,13 +1,16 @@
-/** An account may be held to the Secrets that it lists itself: then its pods get no others. Pure. */
+/**
+ * Enforces `kubernetes.io/enforce-mountable-secrets`: pods of such a service account may use only the Secrets that it
+ * lists.
+ */
 import type { Container, Pod, ServiceAccount } from '../../../schemas/meta/object.js';
 
 const HELD = 'kubernetes.io/enforce-mountable-secrets';
-/** What Go takes for true. */
+/** The values that Go's ParseBool reads as true. */
 const TRUE = /^(1|t|T|TRUE|true|True)$/;
 
 export const isHeldToSecrets = ({ metadata }: ServiceAccount): boolean => TRUE.test(metadata.annotations?.[HELD] ?? '');
 
-/** In Kubernetes' words; undefined where the pod may have all that it names. */
+/** Returns Kubernetes' denial message, or undefined if the pod may use all Secrets that it references. */
 export function whyNotMountable({ spec }: Pod, account: ServiceAccount): string | undefined {
   const listed = new Set((account.secrets ?? []).map(({ name }) => name));
   const { name } = account.metadata;

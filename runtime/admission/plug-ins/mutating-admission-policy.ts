@@ -1,4 +1,4 @@
-/** MutatingAdmissionPolicy: changes that administrators write as expressions. */
+/** MutatingAdmissionPolicy: applies mutations that administrators write as CEL expressions. */
 import { mutatingAdmissionPolicyBinding } from '../../../schemas/kinds/admission/admission-policy-binding.js';
 import { mutatingAdmissionPolicy as policyKind } from '../../../schemas/kinds/admission/mutating-admission-policy.js';
 import type { ResourceCaches } from '../../views/resource-cache.js';
@@ -12,7 +12,7 @@ import { RepeatedCalls } from '../webhooks/repeated-calls.js';
 export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyParts): AdmissionPlugIn {
   const types = { policies: policyKind.type, bindings: mutatingAdmissionPolicyBinding.type };
   const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, parts.kinds, types);
-  /** By the options of the write, which are one object in both rounds. */
+  /** Keyed by the write's options, which are the same object in both rounds. */
   const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
   return {
     name: 'MutatingAdmissionPolicy',

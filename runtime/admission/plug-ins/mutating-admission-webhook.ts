@@ -1,4 +1,4 @@
-/** MutatingAdmissionWebhook: webhooks change an object, one after another, each as the one before has left it. */
+/** MutatingAdmissionWebhook: calls webhooks in sequence, each with the result of the previous one. */
 import { mutatingWebhookConfiguration } from '../../../schemas/kinds/admission/webhook-configuration.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { AdmissionPlugIn, AdmissionRequest, WriteOptions } from '../plug-in.js';
@@ -9,7 +9,7 @@ import { RegisteredWebhooks, type RegistryParts } from '../webhooks/registered-w
 import { RepeatedCalls } from '../webhooks/repeated-calls.js';
 import type { WebhookCaller } from '../webhooks/webhook-caller.js';
 
-/** In the audit log. */
+/** Annotates the audit event with whether the webhook mutated the object. */
 function tellOf(invocation: Invocation, { originator }: AdmissionRequest, turn: string, mutated: boolean): void {
   const value = { configuration: configurationOf(invocation), webhook: invocation.webhook.name, mutated };
   originator.annotate?.(`mutation.webhook.admission.k8s.io/${turn}`, JSON.stringify(value));
@@ -17,10 +17,10 @@ function tellOf(invocation: Invocation, { originator }: AdmissionRequest, turn: 
 
 export function mutatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCaller): AdmissionPlugIn {
   const registered = new RegisteredWebhooks(parts, mutatingWebhookConfiguration.type);
-  /** By the options of the write, which are one object in both rounds. */
+  /** Keyed by the write's options, which are the same object in both rounds. */
   const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
 
-  /** The object after all webhooks, or `request.object` itself. */
+  /** Returns the object after all webhooks, or `request.object` itself if none mutated it. */
   async function afterAll(request: AdmissionRequest, round: 1 | 2): Promise<KubeObject | undefined> {
     let { object } = request;
     const calls = (round === 2 && firstRounds.get(request.options)) || new RepeatedCalls();

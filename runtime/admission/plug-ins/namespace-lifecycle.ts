@@ -1,4 +1,7 @@
-/** NamespaceLifecycle: the namespaces that every cluster has can't be deleted. That a namespace takes no new objects once it ends is a guard of each commit (creation-guards.ts). */
+/**
+ * NamespaceLifecycle: prevents the deletion of system namespaces. Creations in a terminating namespace are rejected by
+ * a commit guard instead (creation-guards.ts).
+ */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { PROTECTED_NAMESPACES } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import type { AdmissionPlugIn } from '../plug-in.js';

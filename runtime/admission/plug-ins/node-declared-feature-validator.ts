@@ -1,4 +1,7 @@
-/** NodeDeclaredFeatureValidator: a pod that runs isn't changed in ways that its node's agent doesn't know, such as an older one (KEP-5328). */
+/**
+ * NodeDeclaredFeatureValidator: denies pod updates that need a feature which the pod's node does not declare, e.g.
+ * because its agent is older (KEP-5328).
+ */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { quoted } from '../../../schemas/meta/field-errors.js';
@@ -6,7 +9,7 @@ import type { Container, Pod } from '../../../schemas/meta/object.js';
 import type { KnownObjects } from '../known-objects.js';
 import type { AdmissionPlugIn } from '../plug-in.js';
 
-/** In Kubernetes' names and order. */
+/** Returns the features that the update needs, with Kubernetes' names and in its order. */
 function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly string[] {
   const isResized = ({ restartPolicy, resources }: Container, i: number) =>
     restartPolicy !== 'Always' && !deepEqual(resources ?? {}, after.initContainers?.[i]?.resources ?? {});
@@ -18,7 +21,7 @@ function neededFeatures({ spec: after }: Pod, { spec: before }: Pod): readonly s
 
 export const nodeDeclaredFeatureValidator = (known: KnownObjects): AdmissionPlugIn => ({
   name: 'NodeDeclaredFeatureValidator',
-  // Nothing else changes resources.
+  // Only `resize` can change resources.
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'pods' && operation === 'UPDATE' && subresource === 'resize',
   async check({ object, oldObject }) {

@@ -1,4 +1,4 @@
-/** NodeRestriction: what a node may write of what it has the right to write. Nobody else's writes are looked at. */
+/** NodeRestriction: limits which objects and fields a node may write. It applies to no other users. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { nodeOfUser } from '../../../schemas/kinds/access/node-user.js';
 import { splitKey } from '../../../schemas/meta/object.js';
@@ -8,7 +8,7 @@ import type { Rights } from '../rights/process-rights.js';
 
 export const nodeRestriction = (known: KnownObjects, rights: Rights): AdmissionPlugIn => ({
   name: 'NodeRestriction',
-  // What a node's own link writes comes from the control plane, which knows the node's name itself.
+  // Writes by a node link are exempt: they come from the control plane, which knows the node's name itself.
   isFor: ({ class: origin, username, groups }) => origin === 'user' && nodeOfUser(username, groups) !== undefined,
   looksAt: ({ operation }) => operation !== 'CONNECT',
   async change(request) {

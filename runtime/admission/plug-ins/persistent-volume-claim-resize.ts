@@ -1,4 +1,4 @@
-/** PersistentVolumeClaimResize: claims grow only where their class says that its volumes can. */
+/** PersistentVolumeClaimResize: a claim may grow only if its StorageClass allows volume expansion. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { storageClass } from '../../../schemas/kinds/storage/storage-class.js';
@@ -17,7 +17,7 @@ export const persistentVolumeClaimResize = (known: KnownObjects): AdmissionPlugI
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'persistentvolumeclaims' && operation === 'UPDATE' && subresource === '',
   async check({ definition, object, oldObject }) {
-    // The size of a claim that isn't bound can't change at all, which validation says.
+    // Validation already rejects any size change of an unbound claim.
     if (!object || oldObject?.['status']?.phase !== 'Bound') return;
     if (compareQuantities(sizeOf(object), sizeOf(oldObject)) <= 0) return;
     const name = storageClassOf(oldObject);

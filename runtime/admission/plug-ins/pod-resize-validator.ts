@@ -1,4 +1,6 @@
-/** PodResizeValidator: a pod that runs can't be given more than its node has, which the node would only find out later. */
+/**
+ * PodResizeValidator: denies a resize beyond the node's allocatable resources, which would otherwise fail only later.
+ */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { amountsOf, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';

@@ -1,4 +1,4 @@
-/** Users, namespaces and runtime classes that PodSecurity lets do anything, as an administrator has set it. */
+/** The users, namespaces and runtime classes that the administrator has exempted from PodSecurity. */
 import type { PodSecuritySettings } from '../../../schemas/admission-settings/pod-security-settings.js';
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { isAnyStrict, isPrivileged, type Policy, textOf } from '../../../schemas/pod-security/policy-labels.js';
@@ -10,7 +10,7 @@ const MODES = ['enforce', 'audit', 'warn'] as const;
 export class PodSecurityExemptions {
   constructor(private readonly settings: PodSecuritySettings | undefined) {}
 
-  /** Why nothing is checked, as the audit log tells it. `pod`: the one that is written, or that of a template. */
+  /** Returns the kind of exemption, if any, for the audit log. `pod` is the written pod or a workload's template. */
   of({ object, originator }: AdmissionRequest, pod: object | undefined): string | undefined {
     const { namespaces, usernames } = this.settings?.exempt ?? {};
     if (namespaces?.has(object?.metadata.namespace ?? '')) return 'namespace';
@@ -27,7 +27,7 @@ export class PodSecurityExemptions {
     return this.settings?.exempt.namespaces.has(name) ?? false;
   }
 
-  /** What to tell whoever labels an exempt namespace. */
+  /** Returns a warning if an exempt namespace has policy labels, which have no effect. */
   warningsFor({ metadata: { name, labels = {} } }: KubeObject, policy: Policy): readonly string[] {
     if (!isAnyStrict(policy)) return [];
     const said = MODES.filter((mode) => `${PREFIX}${mode}` in labels || `${PREFIX}${mode}-version` in labels);

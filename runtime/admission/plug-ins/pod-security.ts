@@ -1,4 +1,7 @@
-/** PodSecurity: a namespace's labels say how much its pods may do. Pods beyond that are refused; what would make such pods, and what already runs, is warned of. */
+/**
+ * PodSecurity: enforces the Pod Security Standards that a namespace's labels select. Violating pods are denied.
+ * Workload templates and existing pods only produce warnings.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { PodSecuritySettings } from '../../../schemas/admission-settings/pod-security-settings.js';
 import { ForbiddenError, InvalidError } from '../../../schemas/errors.js';
@@ -25,7 +28,10 @@ const PREFIX = 'pod-security.kubernetes.io/';
 type Standards = typeof import('../../../schemas/pod-security/violations.js');
 let loading: Promise<Standards> | undefined;
 
-/** Most clusters never need them. Each `import` takes 20 µs, also of what is there. */
+/**
+ * Loaded lazily, because most clusters never need it. The promise is cached, because even a repeated `import` takes 20
+ * µs.
+ */
 const standards = (): Promise<Standards> => (loading ??= import('../../../schemas/pod-security/violations.js'));
 
 const isWritten = ({ operation, subresource }: WriteKind): boolean =>
@@ -104,7 +110,7 @@ async function refuseBeyond({ object }: AdmissionRequest, enforced: LevelVersion
   throw new ForbiddenError({ group: '', resource: 'pods', name: object!.metadata.name }, why);
 }
 
-/** Only where an audit log is kept. */
+/** Adds violations to the audit event, if auditing is enabled. */
 async function auditOf({ originator }: AdmissionRequest, pod: object | undefined, audited: LevelVersion) {
   if (!pod || isPrivileged(audited) || !originator.annotate) return;
   const { violationsOf, detailsOf } = await standards();
@@ -114,7 +120,7 @@ async function auditOf({ originator }: AdmissionRequest, pod: object | undefined
   originator.annotate(`${PREFIX}audit-violations`, why);
 }
 
-/** Only if somebody reads it: controllers don't. */
+/** Skipped for originators that receive no warnings, such as controllers. */
 async function warnOf({ originator, warnings }: AdmissionRequest, pod: object | undefined, wanted: LevelVersion) {
   if (!pod || isPrivileged(wanted) || !originator.warnings) return;
   const { violationsOf, detailsOf } = await standards();

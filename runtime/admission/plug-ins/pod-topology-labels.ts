@@ -1,4 +1,4 @@
-/** PodTopologyLabels: a pod has the zone and the region of its node as labels, so that it may learn them itself. */
+/** PodTopologyLabels: copies the node's zone and region labels to a pod, so that the pod can read them. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { type KnownObjects, whenThere } from '../known-objects.js';
 import type { AdmissionPlugIn } from '../plug-in.js';

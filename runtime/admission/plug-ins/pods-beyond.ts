@@ -1,9 +1,12 @@
-/** What is said of the pods that a namespace has when its level becomes stricter: they go on, but would not be let in again. */
+/**
+ * Builds the warnings about existing pods when a namespace's PodSecurity level becomes stricter. The pods keep running,
+ * but would not be admitted again.
+ */
 import { admission as limits } from '../../../schemas/limits.js';
 import { type Clock, sleep } from '../../process/clock.js';
 import type { CacheEntry } from '../../views/resource-cache.js';
 
-/** Pods of one controller are mostly alike, so each controller's first one comes before all others. */
+/** Moves the first pod of each controller to the front, because a controller's pods are mostly alike. */
 function firstOfEach(pods: readonly CacheEntry[]): readonly CacheEntry[] {
   const seen = new Set<string>();
   const others: CacheEntry[] = [];
@@ -19,7 +22,7 @@ function firstOfEach(pods: readonly CacheEntry[]): readonly CacheEntry[] {
   return [...first, ...others];
 }
 
-/** Pods for the same reasons are told of together, by the first name. */
+/** Builds one line per set of violations, which names only the first pod. */
 function grouped(beyond: ReadonlyMap<string, readonly string[]>): string[] {
   const lines = [...beyond].map(([reasons, names]) => {
     const [first] = names.toSorted();
@@ -30,7 +33,7 @@ function grouped(beyond: ReadonlyMap<string, readonly string[]>): string[] {
   return lines.sort();
 }
 
-/** `reasonsOf`: what a pod does against the new level, '' where it does nothing. */
+/** `reasonsOf` returns a pod's violations of the new level, or '' if there are none. */
 export async function warningsOfPods(
   namespace: { readonly name: string; readonly level: string },
   pods: readonly CacheEntry[],

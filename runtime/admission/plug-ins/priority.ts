@@ -1,4 +1,4 @@
-/** Priority: a pod gets the value and the preemption policy of its PriorityClass, or of the default one. */
+/** Priority: sets a pod's priority and preemption policy from its PriorityClass, or from the default one. */
 import type { KubeObject, Pod, PodSpec, PriorityClass } from '../../../schemas/meta/object.js';
 import { priorityClass } from '../../../schemas/kinds/core/priority-class.js';
 import { type KnownObjects, whenThere } from '../known-objects.js';
@@ -13,7 +13,7 @@ export const priorityPlugIn = (known: KnownObjects): AdmissionPlugIn => ({
     if (!object) return undefined;
     if (oldObject) return withPriorityOf(oldObject, object);
     const name: string | undefined = object['spec']?.priorityClassName;
-    // Looking for it by name brings the cache up to date where it doesn't have a class that was just made.
+    // The lookup by name refreshes the cache if it lacks a newly created class.
     const named = name ? known.find(priorityClass.type, name) : undefined;
     return whenThere(named, () =>
       whenThere(known.all<PriorityClass>(priorityClass.type), (classes) =>
@@ -23,14 +23,14 @@ export const priorityPlugIn = (known: KnownObjects): AdmissionPlugIn => ({
   },
 });
 
-/** Nobody can change them, and a manifest doesn't name them. */
+/** Restores the priority and preemption policy on update. They are immutable, and manifests omit them. */
 function withPriorityOf({ spec: before }: KubeObject, object: KubeObject): KubeObject | undefined {
   const { priority = before.priority, preemptionPolicy = before.preemptionPolicy } = object['spec'];
   if (priority === object['spec'].priority && preemptionPolicy === object['spec'].preemptionPolicy) return undefined;
   return { ...object, spec: { ...object['spec'], priority, preemptionPolicy } };
 }
 
-/** Repeatable. Throws ForbiddenError for an unknown class, or a priority that the client made up. */
+/** Idempotent. Throws ForbiddenError for an unknown class, or for values that contradict the class. */
 export function givePriority(pod: Pod, classes: readonly PriorityClass[]): void {
   const { spec } = pod;
   const chosen = classOf(pod, classes);
@@ -60,7 +60,7 @@ function classOf(pod: Pod, classes: readonly PriorityClass[]): PriorityClass | u
   return found ?? forbidPod(pod, `no PriorityClass with name ${name} was found`);
 }
 
-/** The lowest of the classes that call themselves the default. */
+/** Returns the global default class, or the one with the lowest value if there are several. */
 export function defaultClass(classes: readonly PriorityClass[]): PriorityClass | undefined {
   let lowest: PriorityClass | undefined;
   for (const one of classes) {

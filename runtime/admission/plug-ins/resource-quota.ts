@@ -1,4 +1,7 @@
-/** ResourceQuota: what a write takes is charged to the quotas of its namespace before it happens. It comes last, so that only what all others admit is charged. */
+/**
+ * ResourceQuota: charges a write to its namespace's quotas before it is committed. Runs last, so that only writes which
+ * all other plugins admit are charged.
+ */
 import type { LimitedResource } from '../../../schemas/admission-settings/limited-resources.js';
 import { ForbiddenError, StatusError } from '../../../schemas/errors.js';
 import { resourceQuota } from '../../../schemas/kinds/core/resource-quota.js';
@@ -20,7 +23,7 @@ import { followedPresence, hasNone } from '../followed.js';
 import { QuotaAccounts } from '../quota-accounts.js';
 import { refusedName } from '../refused-name.js';
 
-/** A claim's status says how much storage it was given, which may be more than its spec asks for. */
+/** Subresources that can raise usage. A claim's status may report more allocated storage than its spec requests. */
 const TAKING_SUBRESOURCES: Readonly<Record<string, string>> = { pods: 'resize', persistentvolumeclaims: 'status' };
 
 function mayTake({ definition, operation, subresource }: WriteKind): boolean {
@@ -36,7 +39,7 @@ interface QuotaParts {
   readonly limited: readonly LimitedResource[];
 }
 
-/** `limited`: what nobody gets without a quota. */
+/** `limited` lists the resources that may be used only if a quota covers them. */
 export function resourceQuotaPlugIn(
   caches: ResourceCaches,
   asks: ObjectAsks,
@@ -62,7 +65,7 @@ class QuotaHold implements Hold {
     private readonly parts: QuotaParts,
   ) {}
 
-  /** In the order of the quotas' names. Throws ForbiddenError. */
+  /** Charges the quotas in order of their names. Throws ForbiddenError. */
   async take(): Promise<undefined> {
     const { object, definition, dryRun } = this.request;
     if (!object || !this.#isCharged()) return;
@@ -77,7 +80,7 @@ class QuotaHold implements Hold {
     }
   }
 
-  /** A new object is found by the quota's controller. */
+  /** The charge of a created object needs no settling, because the quota controller finds the object. */
   async settle(written: Written | undefined): Promise<void> {
     if (written && this.request.operation === 'CREATE') return;
     const settled = { id: this.#id, isUsed: written !== undefined };
@@ -90,7 +93,7 @@ class QuotaHold implements Hold {
   }
 
   async #charge(key: ObjectKey, charge: Charge): Promise<string | undefined> {
-    this.#charged.push(key); // Before the answer, which may not come.
+    this.#charged.push(key); // Recorded first, because the charge may succeed without a reply.
     try {
       const why = await this.parts.accounts.charge(key, charge);
       if (why !== undefined) this.#charged.pop();
@@ -122,7 +125,10 @@ class QuotaHold implements Hold {
     return takenFrom(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
   }
 
-  /** Beside its resources, only a change of its deadline brings a pod under other quotas. A status that takes the same as before is never refused. */
+  /**
+   * Whether the write can change usage. Apart from a resize, a pod update can do so only by adding or removing its
+   * deadline, which changes its quota scopes. A status update with unchanged usage is never denied.
+   */
   #isCharged(): boolean {
     const { definition, operation, subresource, object, oldObject } = this.request;
     if (subresource === 'status' && object && oldObject)

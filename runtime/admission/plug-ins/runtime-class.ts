@@ -1,4 +1,4 @@
-/** RuntimeClass: a pod goes only where its runtime class can run, and counts with what that takes. */
+/** RuntimeClass: applies the scheduling constraints and the overhead of a pod's runtime class. */
 import { admitRuntimeClass } from '../../../schemas/kinds/core/runtime-class-admission.js';
 import { type RuntimeClass, runtimeClass } from '../../../schemas/kinds/core/runtime-class.js';
 import { type KnownObjects, whenThere } from '../known-objects.js';

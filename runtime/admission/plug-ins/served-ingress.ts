@@ -1,4 +1,7 @@
-/** Tells whoever writes an Ingress what of it the edge won't do: an access rule that does nothing looks like one that works. */
+/**
+ * Warns about the parts of an Ingress that the ingress proxy will not apply. Without a warning, an ignored access rule
+ * would look like one that works.
+ */
 import { servedClasses } from '../../../schemas/edge/ingress/served-classes.js';
 import { ingressClass } from '../../../schemas/kinds/networking/ingress-class.js';
 import { type IngressItem, ingressClassFeed, ingressFeed } from '../../../schemas/messages/edge-feeds.js';

@@ -1,4 +1,6 @@
-/** ServiceAccount: a pod runs as an account of its namespace, with a token in each container and the account's pull secrets. */
+/**
+ * ServiceAccount: gives a pod a service account, mounts its token in each container and adds its image pull secrets.
+ */
 import { admission as limits } from '../../../schemas/limits.js';
 import { serviceAccount } from '../../../schemas/kinds/access/service-account.js';
 import { DEFAULT_SERVICE_ACCOUNT } from '../../../schemas/kinds/core/bootstrap-objects.js';
@@ -22,7 +24,7 @@ import { isHeldToSecrets, whyNotDebuggable, whyNotMountable } from './mountable-
 
 const TOKEN_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';
 const TOKEN_VOLUME_PREFIX = 'kube-api-access-';
-/** An hour and a few seconds: the few seconds mark tokens that nobody asked for. */
+/** One hour plus seven seconds. The odd value marks automatically mounted tokens. */
 const TOKEN_SECONDS = 3607;
 
 const isMirror = ({ metadata }: KubeObject): boolean => metadata.annotations?.[MIRROR] !== undefined;
@@ -45,7 +47,10 @@ export const serviceAccountPlugIn = (known: KnownObjects, clock: Clock, random: 
   },
 });
 
-/** A new namespace has its default account a moment later, and clients often create a pod right after it. */
+/**
+ * Waits briefly for the default account: it is created just after its namespace, and clients often create a pod at
+ * once.
+ */
 function accountOf(pod: KubeObject, known: KnownObjects, clock: Clock): ReturnType<KnownObjects['find']> {
   const name: string = pod['spec']?.serviceAccountName || DEFAULT_SERVICE_ACCOUNT;
   const key = keyOf(pod.metadata.namespace, name);
@@ -54,7 +59,10 @@ function accountOf(pod: KubeObject, known: KnownObjects, clock: Clock): ReturnTy
     : known.find(serviceAccount.type, key);
 }
 
-/** `account` is the one that the pod names, or `default`. `suffix` makes the name of the token's volume unique. Repeatable. Throws ForbiddenError. */
+/**
+ * `account` is the one that the pod names, or `default`. `suffix` makes the token volume's name unique. Idempotent.
+ * Throws ForbiddenError.
+ */
 export function giveAccount(pod: Pod, account: ServiceAccount | undefined, suffix: string): void {
   const { spec, metadata } = pod;
   if (isMirror(pod)) {
@@ -77,7 +85,7 @@ export function giveAccount(pod: Pod, account: ServiceAccount | undefined, suffi
 const whyNoAccount = (namespace: string, name: string) =>
   `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`;
 
-/** A node makes these, and must not give itself anything by them. */
+/** A node creates mirror pods, and must not gain access to secrets or tokens through them. */
 function whyNoMirror(pod: Pod): string | undefined {
   if (pod.spec.serviceAccountName) return 'reference service accounts';
   if (podReferences(pod).some((key) => key.startsWith('Secret/'))) return 'reference secrets';
@@ -87,7 +95,7 @@ function whyNoMirror(pod: Pod): string | undefined {
   return hasToken ? 'use ServiceAccountToken volume projections' : undefined;
 }
 
-/** Throws ForbiddenError for a container that would show a Secret which the pod's account may not have. */
+/** Throws ForbiddenError if an ephemeral container references a Secret that the pod's account may not use. */
 function checkDebugging(pod: Pod, account: ServiceAccount | undefined): void {
   const { serviceAccountName: name } = pod.spec;
   if (!name) forbidPod(pod, `no service account specified for pod ${pod.metadata.namespace}/${pod.metadata.name}`);
@@ -109,7 +117,7 @@ function mountToken(spec: Partial<PodSpec>, suffix: string): void {
   if (!existing) spec.volumes = [...(spec.volumes ?? []), tokenVolume(name)];
 }
 
-/** The containers with the token mounted; those that mount something of their own there stay as they are. */
+/** Mounts the token in each container that has no other mount at its path. */
 function withTokenMount(containers: readonly Container[], name: string): Container[] {
   return containers.map((container) => {
     const mounts = container.volumeMounts ?? [];

@@ -1,6 +1,7 @@
 /**
- * Gives Services their addresses and node ports. What a Service takes is reserved before it is written, and what it no longer has is given back afterwards; a process that
- * dies in between leaves reservations without a Service, which a controller gives back.
+ * Allocates the cluster IPs and node ports of Services. They are reserved before the write, and those that the Service
+ * no longer uses are released after it. If the process dies in between, a controller releases the orphaned
+ * reservations.
  */
 import { type FieldError, InvalidError } from '../../../schemas/errors.js';
 import { service as definition } from '../../../schemas/kinds/networking/service.js';
@@ -32,9 +33,12 @@ const without = (all: readonly Holding[], some: readonly Holding[]) =>
 class ServiceHold implements Hold {
   readonly #next: Service | undefined;
   readonly #previous: Service | undefined;
-  /** Undefined where the write changes nothing of what the Service has. */
+  /** Undefined if the write changes none of the Service's allocations. */
   #reservations: Reservations | undefined;
-  /** What the Service had before the write. It is looked up beforehand: what stands under the same names afterwards may be somebody else's. */
+  /**
+   * The Service's reservations before the write. They are looked up first, because afterwards the same names may belong
+   * to another Service.
+   */
   #before: readonly Reservation[] = [];
 
   constructor(
@@ -70,7 +74,7 @@ class ServiceHold implements Hold {
     if (released.length > 0) await giveBack(this.parts.client, released);
   }
 
-  /** As in Kubernetes, Endpoints of the same name go as well: a new Service must not begin with them. */
+  /** As in Kubernetes, deletes the Endpoints of the same name, so that a new Service does not inherit them. */
   async #clearAway(): Promise<void> {
     const { caches, client } = this.parts;
     const { key } = this.request;
@@ -91,7 +95,7 @@ class ServiceHold implements Hold {
   }
 }
 
-/** Nothing can be reserved for a Service without a good name. Throws InvalidError. */
+/** A reservation needs valid metadata for its Service. Throws InvalidError. */
 function refuseBadName(next: Service): void {
   const errors: FieldError[] = definition.validate(next);
   if (errors.some(({ field }) => field.startsWith('metadata.')))

@@ -1,4 +1,7 @@
-/** StorageObjectInUseProtection: finalizers keep a claim while pods use it, and a volume while a claim has it. */
+/**
+ * StorageObjectInUseProtection: adds the finalizers that protect a claim while pods use it, and a volume while it is
+ * bound.
+ */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../../schemas/kinds/storage/storage-admission.js';
 import type { AdmissionPlugIn } from '../plug-in.js';

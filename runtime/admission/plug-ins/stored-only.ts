@@ -1,4 +1,7 @@
-/** Tells whoever makes an object where nothing acts on it: a policy that lets everything through looks like one that doesn't. */
+/**
+ * Warns when a NetworkPolicy is created while some nodes do not enforce policies. Without a warning, an ignored policy
+ * would look like one that works.
+ */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { enforcesPolicies } from '../../../schemas/network/policies/enforcement.js';
 import { type KnownObjects, whenThere } from '../known-objects.js';

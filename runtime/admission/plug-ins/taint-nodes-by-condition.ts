@@ -1,4 +1,4 @@
-/** TaintNodesByCondition: a node that joins through the API takes no pods before its own agent has said that it is ready. */
+/** TaintNodesByCondition: a node that registers through the API gets no pods until it reports that it is ready. */
 import type { Taint } from '../../../schemas/meta/object.js';
 import type { AdmissionPlugIn } from '../plug-in.js';
 
@@ -9,7 +9,8 @@ export const taintNodesByCondition: AdmissionPlugIn = {
   looksAt: ({ definition, operation, subresource }) =>
     definition.type === 'nodes' && operation === 'CREATE' && subresource === '',
   change({ object, originator }) {
-    if (originator.class === 'system') return undefined; // Troupe's own agents make their nodes when they are ready.
+    // Troupe's own agents register their nodes only once they are ready.
+    if (originator.class === 'system') return undefined;
     const taints: readonly Taint[] = object?.['spec']?.taints ?? [];
     if (!object || taints.some(({ key, effect }) => key === NOT_READY.key && effect === NOT_READY.effect))
       return undefined;

@@ -1,4 +1,4 @@
-/** ValidatingAdmissionPolicy: rules that administrators write as expressions. */
+/** ValidatingAdmissionPolicy: checks rules that administrators write as CEL expressions. */
 import { validatingAdmissionPolicyBinding } from '../../../schemas/kinds/admission/admission-policy-binding.js';
 import { validatingAdmissionPolicy as policyKind } from '../../../schemas/kinds/admission/validating-admission-policy.js';
 import type { ResourceCaches } from '../../views/resource-cache.js';

@@ -1,4 +1,7 @@
-/** ValidatingAdmissionWebhook: webhooks judge what would be stored, all at once. The first to refuse is heard, after all have answered. */
+/**
+ * ValidatingAdmissionWebhook: calls all matching webhooks in parallel with the object that would be stored. When all
+ * have finished, the denial that arrived first is thrown.
+ */
 import { validatingWebhookConfiguration } from '../../../schemas/kinds/admission/webhook-configuration.js';
 import type { AdmissionPlugIn } from '../plug-in.js';
 import type { Invocation } from '../webhooks/admission-webhook.js';

@@ -1,6 +1,7 @@
 /**
- * Limits and policies hold in clusters that were founded with them. An older version only stored such objects, and what runs in its clusters shall not stop with an
- * update: there it is only noted what they would refuse, until the administrator switches them on.
+ * Applies limits and policies only in clusters that enforce them. Older versions merely stored such objects, and an
+ * upgrade must not break running workloads. In their clusters, would-be denials are only recorded until an
+ * administrator turns enforcement on.
  */
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
 import type { KnownObjects } from '../known-objects.js';
@@ -8,7 +9,7 @@ import { whenThere } from '../known-objects.js';
 import type { AdmissionPlugIn, Hold } from '../plug-in.js';
 import type { PlugInRehearsal } from '../plug-in-rehearsal.js';
 
-/** The same plug-in, which has no effect as long as the cluster doesn't enforce. */
+/** Wraps a plugin so that it has no effect while enforcement is off. */
 export function whereEnforced(
   known: KnownObjects,
   plugIn: AdmissionPlugIn,

@@ -1,4 +1,4 @@
-/** The admission policies that bindings put into effect, as this process knows them now. */
+/** Tracks the admission policies that have at least one binding. */
 import type {
   IMatchResources,
   IParamRef,
@@ -11,7 +11,7 @@ import { type Followed, followedObjects } from '../followed.js';
 import { isBeyondRules, ruledVersion } from '../matching/ruled-version.js';
 import type { WriteKind } from '../plug-in.js';
 
-/** What policies of both kinds have in common. */
+/** The fields that validating and mutating policies share. */
 export type Policy = KubeObject & {
   readonly spec: Pick<
     IValidatingAdmissionPolicySpec,
@@ -32,13 +32,13 @@ export interface BoundPolicy<P, B> {
   readonly bindings: readonly B[];
 }
 
-/** Reviews ask what would be allowed; policies are never shown them. */
+/** Policies never apply to authentication and authorization reviews. */
 const REVIEWS: readonly string[] = ['authentication.k8s.io', 'authorization.k8s.io'];
 
 export class BoundPolicies<P extends Policy, B extends Binding> {
   readonly #policies: Followed<readonly P[]>;
   readonly #bindings: Followed<readonly B[]>;
-  /** Gathered when somebody looks, after each change. */
+  /** Computed on demand and cleared on every change. */
   #bound: readonly BoundPolicy<P, B>[] | undefined;
 
   constructor(
@@ -58,7 +58,9 @@ export class BoundPolicies<P extends Policy, B extends Binding> {
     this.#bindings.onChange(listener);
   }
 
-  /** Whether a policy may look at such a write. It may as long as policies are being loaded, which the write then waits for. */
+  /**
+   * Whether any policy may match such a write. True while the policies are loading, so that the write waits for them.
+   */
   mayMean(write: WriteKind): boolean {
     const { definition } = write;
     const versions = this.kinds.versionsOf(definition.type);

@@ -1,4 +1,4 @@
-/** Evaluates the expressions of a policy or a webhook for one write, within a budget that they share. */
+/** Evaluates the CEL expressions of a policy or a webhook for one write, within a shared cost budget. */
 import type { Authorizer } from '../../../schemas/cel/values/authorizer.js';
 import { plainValue } from '../../../schemas/cel/values/plain.js';
 import { Failure } from '../../../schemas/cel/values/failure.js';
@@ -7,7 +7,7 @@ import { Extension, type Value } from '../../../schemas/cel/values/value.js';
 import type { Compiled } from '../../../schemas/kinds/admission/admission-expression.js';
 import type { PolicyVariables } from '../../../schemas/kinds/admission/policy-variables.js';
 
-/** What expressions may mention, as JSON but for the authorizer. */
+/** The variables that expressions can use. All but `authorizer` are JSON values. */
 export interface Facts {
   readonly object: unknown;
   readonly oldObject: unknown;
@@ -17,12 +17,12 @@ export interface Facts {
   readonly params?: unknown;
 }
 
-/** For one expression: about a tenth of a second. */
+/** The cost limit of one expression: about 100 ms. */
 const CALL_COST_MAX = 1_000_000;
 
 export type Answer = { readonly value: Value } | { readonly error: string };
 
-/** Nothing more is evaluated then. */
+/** The budget is exhausted, so no further expressions are evaluated. */
 export class BudgetError extends Error {
   constructor() {
     super('validation failed due to running out of cost budget, no further validation rules will be run');
@@ -32,7 +32,7 @@ export class BudgetError extends Error {
 export class Evaluation {
   readonly #values: ReadonlyMap<string, Value>;
 
-  /** `budget`: in units of CEL's cost, a tenth of a second for each million. */
+  /** `budget` is in CEL cost units. A million take about 100 ms. */
   constructor(
     facts: Facts,
     private readonly variables: PolicyVariables,
@@ -44,12 +44,12 @@ export class Evaluation {
     this.#values = values.set('variables', new NamedValues(variables.compiled, (compiled) => this.#valueOf(compiled)));
   }
 
-  /** What is left of the budget; below 0 nothing more is evaluated. */
+  /** The remaining budget. Evaluation stops when it is negative. */
   get left(): number {
     return this.budget;
   }
 
-  /** `known`: the variables that it was compiled with. Throws BudgetError. */
+  /** `known` are the variables that the expression was compiled with. Throws BudgetError. */
   answer(compiled: Compiled, text: string, known = this.variables.known): Answer {
     if ('error' in compiled) return { error: `compilation error: ${compiled.error}` };
     const result = this.#run(compiled, known);
@@ -74,7 +74,7 @@ export class Evaluation {
   }
 }
 
-/** Each is worked out once, when an expression first reads it. */
+/** The `variables` map. Each variable is evaluated once, when an expression first reads it. */
 class NamedValues extends MapValue {
   readonly #found = new Map<string, Value>();
 

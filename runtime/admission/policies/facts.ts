@@ -1,4 +1,4 @@
-/** What policies and webhooks may mention of a write. */
+/** Builds the CEL variables of a write for policies and webhook conditions. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import type { KnownObjects } from '../known-objects.js';
@@ -15,7 +15,7 @@ export interface FactParts {
   readonly rights: Rights;
 }
 
-/** `version`: the one in which objects are asked for. What evaluates expressions with them is `answeredBy`. */
+/** Converts the objects to `version`. Expressions that use the result must be evaluated inside `answeredBy`. */
 export async function factsOf(
   request: AdmissionRequest,
   version: KindDefinition,

@@ -1,4 +1,4 @@
-/** Which policies look at a write, through which binding, with which parameters. */
+/** Determines the combinations of policy, binding and parameters that apply to a write. */
 import type { IMatchResources } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -12,16 +12,16 @@ import type { Binding, BoundPolicy, Policy } from './bound-policies.js';
 import type { FactParts } from './facts.js';
 import { ConfigurationError, paramDefinition, parametersOf } from './parameters.js';
 
-/** One run of a policy. */
+/** One evaluation of a policy. */
 export interface Invocation<P, B> {
   readonly policy: P;
   readonly binding: B;
-  /** In which the policy's rules ask for the object. */
+  /** The version that the policy's rules matched. */
   readonly version: KindDefinition;
   readonly params: KubeObject | undefined;
 }
 
-/** What can't be run, since the policy or its binding is wrong. Policies that ignore failures have none. */
+/** A misconfigured policy or binding. Not reported if the failure policy is Ignore. */
 export interface Mistake<P, B> {
   readonly policy: P;
   readonly binding?: B;
@@ -70,7 +70,7 @@ export async function invocationsOf<P extends Policy, B extends Binding>(
   return { invocations, mistakes };
 }
 
-/** Undefined where the write isn't meant. What isn't limited means all. */
+/** Returns undefined if the write does not match. Absent criteria match everything. */
 async function matchedVersion(
   request: AdmissionRequest,
   match: IMatchResources | undefined,

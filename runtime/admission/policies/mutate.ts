@@ -1,4 +1,4 @@
-/** Lets all MutatingAdmissionPolicies change one write. Loaded with the first policy that looks at one. */
+/** Applies all MutatingAdmissionPolicies to one write. Loaded when a policy first matches. */
 import { StatusError } from '../../../schemas/errors.js';
 import { type KubeObject, keyOfObject } from '../../../schemas/meta/object.js';
 import { isConditionFailure } from '../matching/match-conditions.js';
@@ -17,11 +17,14 @@ interface Failure {
   readonly policy: KubeObject;
   readonly binding?: KubeObject;
   readonly message: string;
-  /** Forbidden where the policy is configured wrongly. */
+  /** Absent for a misconfigured policy, which is reported as Forbidden. */
   readonly reason?: string;
 }
 
-/** Answers the request's own object where nothing is to change. Throws the StatusError of the first policy that fails and doesn't ignore it. */
+/**
+ * Returns the request's own object if nothing changes. Throws a StatusError for the first failure that its policy does
+ * not ignore.
+ */
 export async function mutate(
   request: AdmissionRequest & { readonly object: KubeObject },
   all: readonly BoundPolicy<MutatingPolicy, Binding>[],
@@ -52,7 +55,7 @@ export async function mutate(
 const idOf = ({ policy, binding, params }: Invocation<MutatingPolicy, Binding>): string =>
   [policy, binding, params].map((one) => one && keyOfObject(one)).join(' ');
 
-/** Undefined where the policy's conditions keep it from acting. */
+/** Returns undefined if the policy's match conditions are not met or fail. */
 async function changed(
   request: AdmissionRequest & { readonly object: KubeObject },
   { policy, version, params }: Invocation<MutatingPolicy, Binding>,

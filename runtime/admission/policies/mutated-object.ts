@@ -1,4 +1,4 @@
-/** What a mutation makes of an object: parts that are merged with it as by server-side apply, or a JSON patch. */
+/** Applies one mutation: an ApplyConfiguration, which is merged as in server-side apply, or a JSON patch. */
 import { whyUntyped } from '../../../schemas/apply/check-applied.js';
 import { merged } from '../../../schemas/apply/merge.js';
 import { partsOf, structureOf } from '../../../schemas/apply/values.js';
@@ -12,10 +12,10 @@ import type { ValueSchema } from '../../../schemas/meta/value-schema.js';
 import { applyJsonPatch } from '../../../schemas/patch/json-patch.js';
 import { PatchTestError, UnprocessablePatchError } from '../../../schemas/patch/patch-errors.js';
 
-/** A mutation that can't be made. The policy's failure policy says what that means. */
+/** A mutation failed. The policy's `failurePolicy` determines the outcome. */
 export class MutationError extends Error {}
 
-/** Fields that the parts don't name stay. Throws MutationError. */
+/** Merges an ApplyConfiguration, leaving the fields that it does not mention unchanged. Throws MutationError. */
 export function withParts(object: KubeObject, value: Value, schema: ValueSchema): KubeObject {
   checkNames(value, 'Object');
   const parts = { ...(jsonOf(value) as object), apiVersion: object.apiVersion, kind: object.kind };
@@ -27,7 +27,7 @@ export function withParts(object: KubeObject, value: Value, schema: ValueSchema)
   throw new MutationError(`error applying patch: invalid ApplyConfiguration: ${what}: ${atomic}`);
 }
 
-/** Where a test finds another value, the object stays as it is. Throws MutationError. */
+/** Returns the object unchanged if a `test` operation fails. Throws MutationError. */
 export function withPatch(object: KubeObject, value: Value): KubeObject {
   if (value instanceof ListValue) for (let i = 0; i < value.size; i++) checkPatchValue(value.at(i));
   try {
@@ -44,7 +44,10 @@ function checkPatchValue(operation: Value): void {
   if (value instanceof MadeObject) checkNames(value, value.typeName);
 }
 
-/** The type of a part is the path to it, lists and maps left out. A slip there would otherwise go unnoticed. */
+/**
+ * Checks that each nested type name equals its field path, without list indexes and map keys. A typo would otherwise go
+ * unnoticed.
+ */
 function checkNames(value: Value, path: string): void {
   if (value instanceof ListValue) for (let i = 0; i < value.size; i++) checkNames(value.at(i), path);
   if (!(value instanceof MapValue)) return;
@@ -57,7 +60,7 @@ function checkNames(value: Value, path: string): void {
     checkNames(value.find(key) ?? null, isMade && typeof key === 'string' ? `${path}.${key}` : path);
 }
 
-/** Setting a list or a map that has one owner would remove whatever the policy doesn't know of. */
+/** Finds atomic lists, maps and structs. Setting one would remove the entries that the policy does not know about. */
 function* atomicsIn(value: unknown, schema: ValueSchema, path: string): Generator<string> {
   if (typeof value !== 'object' || value === null) return;
   if (structureOf(value, schema) === 'whole') return void (yield path);

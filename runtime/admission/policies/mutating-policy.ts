@@ -1,4 +1,4 @@
-/** What a MutatingAdmissionPolicy makes of one object. */
+/** Evaluates one MutatingAdmissionPolicy against one object. */
 import type { IMutatingAdmissionPolicySpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { Compiled } from '../../../schemas/kinds/admission/admission-expression.js';
 import { compiledMutation, mutationText } from '../../../schemas/kinds/admission/mutation-expression.js';
@@ -11,7 +11,7 @@ import type { ObjectForm } from './object-form.js';
 
 export type MutatingPolicy = KubeObject & { readonly spec: IMutatingAdmissionPolicySpec };
 
-/** What one mutation may cost. */
+/** The CEL cost budget of one mutation. */
 const COST_MAX = 10_000_000;
 
 interface Mutation {
@@ -52,11 +52,11 @@ function compile({
   };
 }
 
-/** Whether the policy's conditions let it act. Throws what `areMet` throws. */
+/** Whether the policy's match conditions are met. Throws what `areMet` throws. */
 export const isWanted = (policy: MutatingPolicy, facts: Facts): boolean =>
   areMet(compiledPolicy(policy).conditions, facts);
 
-/** Each mutation sees what those before it have made. One that fails changes nothing. */
+/** Each mutation sees the result of the previous ones. A failed mutation changes nothing. */
 export function mutated(
   policy: MutatingPolicy,
   object: KubeObject,

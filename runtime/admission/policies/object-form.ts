@@ -1,4 +1,4 @@
-/** What kind of object a mutation changes: how its fields merge, and what completes it afterwards. */
+/** Describes the kind that a mutation changes: its merge schema, and how to prune and default the result. */
 import { valuesOf } from '../../../schemas/apply/kind-fields.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { cloneJson } from '../../../schemas/meta/clone.js';
@@ -10,7 +10,7 @@ import { MutationError } from './mutated-object.js';
 
 export interface ObjectForm {
   readonly schema: ValueSchema;
-  /** With its defaults, and without fields that the kind doesn't have; `before` where nothing was changed. Throws MutationError for values of wrong types. */
+  /** Prunes and defaults `after`, or returns `before` if nothing changed. Throws MutationError for a wrong type. */
   completed(before: KubeObject, after: KubeObject): KubeObject;
 }
 
@@ -31,7 +31,7 @@ export function formOf(version: KindDefinition, subresource: string): ObjectForm
   };
 }
 
-/** The full definition name of a Scale, a Binding, an Eviction, … */
+/** Returns the full definition name of a subresource's own kind, such as Scale, Binding or Eviction. */
 function ownSchema(definition: KindDefinition, subresource: string): string {
   const { group, version, kind } = kindOf(definition, subresource);
   return `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}`;

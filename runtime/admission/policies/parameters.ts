@@ -1,4 +1,4 @@
-/** The objects that parameterize a policy for one write. */
+/** Resolves a policy's parameter objects for one write. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
@@ -7,20 +7,20 @@ import type { KindCatalog } from '../../kinds/kind-catalog.js';
 import type { KnownObjects } from '../known-objects.js';
 import type { Binding, Policy } from './bound-policies.js';
 
-/** A mistake in a policy or a binding, which counts as its failure. */
+/** A misconfigured policy or binding, which counts as a failure of the policy. */
 export class ConfigurationError extends Error {}
 
 type ParamKind = NonNullable<Policy['spec']['paramKind']>;
 type ParamRef = NonNullable<Binding['spec']['paramRef']>;
 
-/** Throws ConfigurationError for what clients can't read. */
+/** Throws ConfigurationError unless the kind is served and stored. */
 export function paramDefinition({ apiVersion = '', kind = '' }: ParamKind, kinds: KindCatalog): KindDefinition {
   const found = kinds.kinds.find((one) => one.stored && one.kind === kind && apiVersionOf(one) === apiVersion);
   if (found) return found;
   throw new ConfigurationError(`failed to find resource referenced by paramKind: '${apiVersion}, Kind=${kind}'`);
 }
 
-/** None at all means that the policy isn't asked; an undefined one that it is asked without. Throws ConfigurationError. */
+/** An empty result skips the policy, and `[undefined]` evaluates it without parameters. Throws ConfigurationError. */
 export async function parametersOf(
   definition: KindDefinition | undefined,
   ref: ParamRef | undefined,

@@ -1,4 +1,4 @@
-/** Asks all ValidatingAdmissionPolicies about one write. Loaded with the first policy that looks at one. */
+/** Evaluates all ValidatingAdmissionPolicies for one write. Loaded when a policy first matches. */
 import type { IValidatingAdmissionPolicyBindingSpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { ForbiddenError, StatusError } from '../../../schemas/errors.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -15,7 +15,9 @@ const FAILURE = 'validation.policy.admission.k8s.io/validation_failure';
 
 const CODES: Readonly<Record<string, number>> = { Forbidden: 403, Invalid: 422, RequestEntityTooLarge: 413 };
 
-/** Throws the StatusError of the first violation that a binding says to deny. */
+/**
+ * Throws a StatusError for the first misconfiguration, or else the first violation whose binding has the Deny action.
+ */
 export async function validate(
   request: AdmissionRequest,
   all: readonly BoundPolicy<ValidatingPolicy, ValidatingBinding>[],
@@ -37,7 +39,7 @@ export async function validate(
   if (refusals[0]) throw refusals[0];
 }
 
-/** Kubernetes says the first one alone. */
+/** The audit annotation. As in Kubernetes, only the first failure is recorded. */
 const failureText = (policy: KubeObject, binding: ValidatingBinding, { message, index = 0 }: Violation): string =>
   JSON.stringify([
     {

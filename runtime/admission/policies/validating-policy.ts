@@ -1,4 +1,4 @@
-/** What a ValidatingAdmissionPolicy says of one write. */
+/** Evaluates one ValidatingAdmissionPolicy against one write. */
 import type { IValidatingAdmissionPolicySpec, IValidation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { BOOL, NULL, STRING } from '../../../schemas/cel/types/type.js';
 import { type Compiled, compiledFor } from '../../../schemas/kinds/admission/admission-expression.js';
@@ -15,18 +15,18 @@ import { BudgetError, Evaluation, type Facts } from './evaluation.js';
 
 export type ValidatingPolicy = KubeObject & { readonly spec: IValidatingAdmissionPolicySpec };
 
-/** Kubernetes' budget for one run of a policy: about a second. */
+/** Kubernetes' cost budget for one evaluation of a policy: about a second. */
 const COST_MAX = 10_000_000;
-/** A hundredth of a second. */
+/** About 10 ms. */
 const LONG_COST = 100_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
 const ANNOTATION_LENGTH_MAX = 10 * 1024;
 
 export interface Violation {
-  /** That of the refusal; absent where the policy itself has failed. */
+  /** The reason for the denial. Absent if the policy itself failed. */
   readonly reason?: string;
   readonly message: string;
-  /** Which validation of the policy it is. */
+  /** The index of the validation in the policy. */
   readonly index?: number;
 }
 
@@ -66,8 +66,8 @@ function compile(spec: IValidatingAdmissionPolicySpec): CompiledPolicy {
 }
 
 /**
- * All that is wrong with the write, in the policy's order. What fails counts as wrong unless the policy ignores failures. `annotate` hears what the audit log is to tell.
- * Others have their turn after each expression that takes long.
+ * Returns all violations, in the policy's order. Evaluation errors count as violations unless the failure policy is
+ * Ignore. `annotate` receives the audit annotations. Yields to the event loop after each expensive expression.
  */
 export async function violationsOf(
   policy: ValidatingPolicy,
@@ -110,7 +110,9 @@ function violations(
   return [{ reason, message: own || message?.trim() || `failed expression: ${expression.trim()}` }];
 }
 
-/** Undefined where it can't be shown. */
+/**
+ * Evaluates `messageExpression`. Returns undefined if it is absent, fails, or yields a multi-line or oversized message.
+ */
 function madeMessage(
   { compiledMessage, messageExpression = '' }: CompiledPolicy['validations'][number],
   evaluation: Evaluation,
@@ -123,7 +125,7 @@ function madeMessage(
   return text.includes('\n') || Buffer.byteLength(text) > MESSAGE_BYTES_MAX ? undefined : text;
 }
 
-/** An audit annotation that can't be worked out is a failure, whether or not anybody keeps an audit log. */
+/** An audit annotation that cannot be evaluated is a failure, even if auditing is disabled. */
 function annotationFailures(
   { annotations, variables }: CompiledPolicy,
   facts: Facts,

@@ -1,15 +1,18 @@
-/** The `authorizer` of expressions. They are evaluated without waiting, so where an answer takes time, the evaluation is given up and begun anew once it is there. */
+/**
+ * The `authorizer` variable of CEL expressions. Evaluation is synchronous, so if a decision is asynchronous, the
+ * evaluation is aborted and restarted once the decision is known.
+ */
 import { type AccessAnswer, type AccessQuestion, Authorizer } from '../../../schemas/cel/values/authorizer.js';
 import type { AdmissionRequest, WriteOptions } from '../plug-in.js';
 import { placeOf } from '../webhooks/write-names.js';
 import type { Rights } from './process-rights.js';
 
-/** Thrown through an evaluation whose answer isn't there yet. */
+/** Aborts an evaluation that needs a pending decision. */
 class Unanswered {
   constructor(readonly coming: Promise<unknown>) {}
 }
 
-/** All that has been asked for one write, so that no policy asks again; by its options, which are one object in all stages and tries. */
+/** Caches the decisions for one write. Keyed by its options, which are the same object in all stages and attempts. */
 const answers = new WeakMap<WriteOptions, Map<string, AccessAnswer>>();
 
 const failed = (error: unknown): AccessAnswer => ({ allowed: false, reason: '', error: (error as Error).message });
@@ -42,7 +45,10 @@ function answered(rights: Rights, question: AccessQuestion): AccessAnswer | Prom
   }
 }
 
-/** `evaluate` may ask an `authorizerFor` and is repeated until all is answered, so it must not do anything else. What a check costs bounds how often. */
+/**
+ * Repeats `evaluate` until all its authorization checks are decided, so it must have no side effects. The CEL cost of a
+ * check bounds the number of repetitions.
+ */
 export async function answeredBy<T>(evaluate: () => T): Promise<T> {
   for (;;) {
     try {

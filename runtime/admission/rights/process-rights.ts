@@ -1,19 +1,19 @@
-/** What somebody may do, for plug-ins that must know it. */
+/** Authorization for the admission plugins that need it. */
 import type { AccessAnswer, AccessQuestion } from '../../../schemas/cel/values/authorizer.js';
 
 export interface Rights {
-  /** At once where it can. */
+  /** Returns synchronously if possible. */
   authorize(question: AccessQuestion): AccessAnswer | Promise<AccessAnswer>;
 }
 
-/** Those that the API of this process grants. A process without an API finds out when somebody first asks. */
+/** Delegates to the authorizer of this process's API server. A process without one loads an authorizer on first use. */
 export class ProcessRights implements Rights {
   #granted: Rights | undefined;
   #loading: Promise<Rights> | undefined;
 
   constructor(private readonly otherwise: () => Promise<Rights>) {}
 
-  /** From now on `rights` decide. */
+  /** Sets the authorizer to delegate to. */
   follow(rights: Rights): void {
     this.#granted = rights;
   }

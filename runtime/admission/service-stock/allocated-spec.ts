@@ -1,4 +1,4 @@
-/** Decides with a Service's write which addresses and ports it gets, and reserves them, in Kubernetes' order. */
+/** Allocates and reserves the cluster IPs and node ports for a write of a Service, in Kubernetes' order. */
 import { type FieldError, InternalError, InvalidError } from '../../../schemas/errors.js';
 import { keepsPreference, settleFamilies } from '../../../schemas/kinds/networking/service-families.js';
 import {
@@ -14,7 +14,10 @@ import type { Service } from '../../../schemas/meta/object.js';
 import type { Reservations } from './reservations.js';
 import { type ServiceStock, StockError } from './service-stock.js';
 
-/** The spec that the Service gets: a copy of what `next` asks for, with all that the cluster gives it. Throws InvalidError, InternalError; what was reserved by then is in `reservations`. */
+/**
+ * Returns a copy of `next`'s spec with the allocated values filled in. Throws InvalidError or InternalError, leaving
+ * what was reserved so far in `reservations`.
+ */
 export async function allocatedSpec(
   next: Service,
   previous: Service | undefined,
@@ -50,7 +53,10 @@ class Allocator {
     if (errors.length > 0) throw new InvalidError({ group: '', kind: 'Service', name: this.name }, errors);
   }
 
-  /** All for a Service that had none, else only a second one: others can't change, which validation will say. */
+  /**
+   * Allocates all addresses for a Service that had none, otherwise only a secondary one. Existing addresses are
+   * immutable, which validation enforces.
+   */
   async #takeAddresses(): Promise<void> {
     const { spec, old } = this;
     const families = (spec.ipFamilies ?? []) as IpFamily[];
@@ -80,7 +86,7 @@ class Allocator {
     }
   }
 
-  /** Of a new Service: one node port serves all protocols of a port. */
+  /** For a new Service, all protocols of a port share one node port. */
   async #takeFirstPorts(): Promise<void> {
     const { spec } = this;
     const ports = spec.ports ?? [];

@@ -1,10 +1,13 @@
-/** Finds numbers that nobody has, without a list of them. */
+/** Finds unused numbers in a range without keeping a free list. */
 import type { Random } from '../../process/random.js';
 
-/** As many misses mean that most numbers are taken: then each is looked at. */
+/** After this many random probes the range is probably almost full, so it is scanned. */
 const PROBES = 16;
 
-/** The numbers from `from` to below `to` that are free, beginning anywhere: at random first, then all in turn, so that a full range is noticed. */
+/**
+ * Yields free numbers in [`from`, `to`): random probes first, then a scan from a random offset, so that a full range is
+ * detected.
+ */
 export function* freeNumbers(
   from: number,
   to: number,

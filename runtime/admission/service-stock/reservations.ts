@@ -1,6 +1,7 @@
 /**
- * What one write of a Service takes from the cluster's stock. Each address and node port is reserved by creating the object of that name, so that two can never have
- * it; the Service is written after that, and names the uids of what it counts on. What the write doesn't use in the end is given back.
+ * The reservations of one write of a Service. An address or node port is reserved by creating an object with its name,
+ * so two Services can never hold the same one. The Service is written afterwards, with the UIDs of the reservations
+ * that it depends on. Unused reservations are released.
  */
 import { AlreadyExistsError } from '../../../schemas/errors.js';
 import { type Holding, isForGood, reservationOf } from '../../../schemas/kinds/networking/service-holdings.js';
@@ -12,7 +13,7 @@ import type { ResourceClient } from '../resource-client.js';
 export interface ReservationParts {
   readonly caches: ResourceCaches;
   readonly random: Random;
-  /** Writes as the cluster itself. */
+  /** A client with the control plane's identity. */
   readonly client: ResourceClient;
 }
 
@@ -37,7 +38,7 @@ export class Reservations {
     return this.#taken.some((taken) => taken.type === type && taken.name === name);
   }
 
-  /** False: somebody has it. A dry run only looks. Throws StatusErrors. */
+  /** Returns false if it is already taken. A dry run only checks. Throws StatusError. */
   async take(holding: Holding): Promise<boolean> {
     const { caches, client, random } = this.parts;
     const reservation = { ...holding, uid: random.uuid() };
@@ -47,7 +48,7 @@ export class Reservations {
       return true;
     }
     const { metadata, ...rest } = reservationOf(holding, this.owner);
-    this.#taken.push(reservation); // Before the answer, which may not come.
+    this.#taken.push(reservation); // Recorded first, because the create may succeed without a reply.
     try {
       await client.create(holding.type, { ...rest, metadata: { ...metadata, uid: reservation.uid } });
       return true;
@@ -64,7 +65,7 @@ export class Reservations {
     return parent?.namespace === this.owner.namespace && parent?.name === this.owner.name;
   }
 
-  /** All but what the Service has now. Only for a write whose outcome is known. */
+  /** Releases all reservations except `kept`. Call only if the write's outcome is known. */
   async giveBack(kept: readonly Holding[] = []): Promise<void> {
     if (this.isDryRun) return;
     const isKept = ({ type, name }: Holding) => kept.some((held) => held.type === type && held.name === name);
@@ -73,10 +74,13 @@ export class Reservations {
   }
 }
 
-/** The caller has its answer, and is told of it after this. */
+/** Kept short, because the write's outcome is already known and its reply waits for the release. */
 const GIVE_BACK_MS = 5_000;
 
-/** The uid makes sure that nobody else's reservation goes. What can't be given back now is found by a controller. Never throws. */
+/**
+ * The UID precondition protects other Services' reservations. A controller cleans up any that cannot be released now.
+ * Never throws.
+ */
 export async function giveBack(client: ResourceClient, reservations: readonly Reservation[]): Promise<void> {
   await Promise.allSettled(
     reservations.map(({ type, name, uid }) =>

@@ -1,4 +1,4 @@
-/** The addresses and node ports that Services are given: which there are, and one that is free. */
+/** The ranges of Service addresses and node ports, and allocation from them. */
 import { InternalError } from '../../../schemas/errors.js';
 import { isReady, type ServiceCidr } from '../../../schemas/kinds/networking/service-cidr.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/network/service-ranges.js';
@@ -19,15 +19,18 @@ import type { ReservationParts, Reservations } from './reservations.js';
 const CIDR_TYPE = 'servicecidrs.networking.k8s.io';
 /** kube-apiserver's --service-node-port-range. */
 const PORTS = { first: 30_000, last: 32_767 };
-/** Beyond this many, the addresses of one range are never looked at: enough for any cluster, few enough for a number. */
+/** Automatic allocation uses at most this many addresses of a range: enough for any cluster, and exact as a number. */
 const RANGE_MAX = 2n ** 40n;
-/** What Kubernetes shows in a dry run, where nothing is taken. */
+/** The port that Kubernetes shows in a dry run, which allocates nothing. */
 const DRY_RUN_PORT = 32_769;
 
-/** Why something can't be had; the caller knows of which field. */
+/** An allocation failed. The caller adds the field path. */
 export class StockError extends Error {}
 
-/** Numbers below `band` are given out only where they are asked for, or where the others are gone: people choose low ones (KEP-3070, KEP-3668). */
+/**
+ * The first `band` numbers are allocated only on request or when the rest are exhausted, because users tend to pick low
+ * ones (KEP-3070, KEP-3668).
+ */
 interface Numbers {
   readonly first: number;
   readonly end: number;
@@ -39,7 +42,7 @@ function numbersOf(first: number, end: number, share: number, bandMax: number): 
   return { first, end, band: size <= 16 ? 0 : Math.min(Math.max(16, Math.floor(size / share)), bandMax) };
 }
 
-/** Neither the network's own address nor the broadcast address is anybody's. */
+/** The network address and the IPv4 broadcast address cannot be allocated. */
 function isUsable(range: IpRange, ip: Pick<IpAddress, 'family' | 'value'>): boolean {
   if (!containsIp(range, ip) || ip.value === range.base) return false;
   return ip.family === 'IPv6' || ip.value !== range.base + sizeOf(range) - 1n;
@@ -48,7 +51,7 @@ function isUsable(range: IpRange, ip: Pick<IpAddress, 'family' | 'value'>): bool
 export class ServiceStock {
   constructor(private readonly parts: ReservationParts) {}
 
-  /** Those of the cluster's own range, the usual one first. Throws InternalError where there is none. */
+  /** Returns the IP families of the default ServiceCIDR, primary first. Throws InternalError if no range is ready. */
   async families(): Promise<readonly IpFamily[]> {
     const [own] = await this.#cidrs();
     if (!own) throw new InternalError('failed to allocate a serviceIP: allocator not ready');
@@ -66,7 +69,7 @@ export class ServiceStock {
     if (!isOurs) throw new StockError('provided IP is already allocated');
   }
 
-  /** Throws StockError where all are taken. */
+  /** Throws StockError if all are taken. */
   async takeAnyAddress(family: IpFamily, reservations: Reservations): Promise<string> {
     const ranges = await this.#ranges(family);
     if (reservations.isDryRun && ranges[0]) return ipText({ family, value: ranges[0].base });
@@ -90,11 +93,11 @@ export class ServiceStock {
     if (!isOurs) throw new StockError('provided port is already allocated');
   }
 
-  /** Throws StockError where all are taken. */
+  /** Throws StockError if all are taken. */
   async takeAnyPort(reservations: Reservations): Promise<number> {
     if (reservations.isDryRun) {
       const port = DRY_RUN_PORT + reservations.uids.length;
-      await reservations.take({ type: NODE_PORT_TYPE, name: String(port) }); // The next one is another.
+      await reservations.take({ type: NODE_PORT_TYPE, name: String(port) }); // Makes the next call return another port.
       return port;
     }
     const numbers = numbersOf(PORTS.first, PORTS.last + 1, 32, 128);
@@ -103,7 +106,7 @@ export class ServiceStock {
     return Number(name);
   }
 
-  /** What the cache shows as free may be taken all the same: then it is the next one's turn. */
+  /** A number that is free in the cache may already be taken, in which case the next one is tried. */
   async #takeAny(
     type: Holding['type'],
     { first, end, band }: Numbers,
@@ -129,7 +132,7 @@ export class ServiceStock {
     return texts.map((text) => parseIpRange(text)!).filter((range) => range.family === family);
   }
 
-  /** Those in use, the cluster's own first. */
+  /** Returns the ready ServiceCIDRs, the default one first. */
   async #cidrs(): Promise<readonly ServiceCidr[]> {
     const cache = await this.parts.caches.of(CIDR_TYPE);
     if (cache.size === 0) await cache.fresh();

@@ -1,15 +1,15 @@
-/** The question that a webhook is asked (admission.k8s.io/v1 and v1beta1 AdmissionReview, which have the same fields). */
+/** Builds the AdmissionReview for a webhook. admission.k8s.io/v1 and v1beta1 have the same fields. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { requestFacts } from '../matching/request-facts.js';
 import type { AdmissionRequest } from '../plug-in.js';
 
 const REVIEW_VERSIONS: readonly string[] = ['v1', 'v1beta1'];
 
-/** The first of the webhook's versions that is known here. Stored webhooks have one. */
+/** Returns the first supported version in the webhook's list. Every stored webhook has one. */
 export const reviewVersionOf = (versions: readonly string[]): string | undefined =>
   versions.find((version) => REVIEW_VERSIONS.includes(version));
 
-/** `request` has its objects in `version`, the one that the webhook asks for. */
+/** The objects in `request` must already be in `version`, which the webhook's rules matched. */
 export function reviewOf(request: AdmissionRequest, version: KindDefinition, uid: string, reviewVersion: string) {
   const { object = null, oldObject = null } = request;
   return {

@@ -1,4 +1,4 @@
-/** A webhook of a MutatingWebhookConfiguration or a ValidatingWebhookConfiguration, as it is stored: with its defaults. */
+/** A webhook of a MutatingWebhookConfiguration or ValidatingWebhookConfiguration, with its defaults applied. */
 import type { IMutatingWebhook, IValidatingWebhook } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -7,14 +7,14 @@ export type AdmissionWebhook = IValidatingWebhook & Pick<IMutatingWebhook, 'rein
 
 export type WebhookConfiguration = KubeObject & { readonly webhooks?: readonly AdmissionWebhook[] };
 
-/** The name of the configuration in which a webhook stands. */
+/** Returns the name of the configuration that contains the webhook. */
 export const configurationOf = ({ id, webhook }: Invocation): string => id.slice(0, -webhook.name.length - 1);
 
-/** A webhook that a write is for. */
+/** A webhook whose rules match a write. */
 export interface Invocation {
   readonly webhook: AdmissionWebhook;
-  /** Unique among those of one plug-in. */
+  /** Unique among the webhooks of one plugin. */
   readonly id: string;
-  /** The version of the object's kind in which its rules ask for it. */
+  /** The version that its rules matched. */
   readonly version: KindDefinition;
 }

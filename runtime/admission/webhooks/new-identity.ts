@@ -1,4 +1,7 @@
-/** Who a new object is, is settled after the webhooks that may change it: they neither see nor choose it. */
+/**
+ * Hides a new object's uid, resourceVersion and creationTimestamp from mutating webhooks and policies, which must
+ * neither see nor set them.
+ */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 export function withoutIdentity(object: KubeObject): KubeObject {

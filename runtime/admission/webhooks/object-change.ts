@@ -1,4 +1,4 @@
-/** What one mutating webhook makes of an object. */
+/** Calls one mutating webhook and applies its patch. */
 import { flawOfSent } from '../../../schemas/apply/managed-fields.js';
 import { InternalError } from '../../../schemas/errors.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -8,7 +8,9 @@ import { configurationOf, type Invocation } from './admission-webhook.js';
 import { patchedObject } from './patched-object.js';
 import type { WebhookCaller } from './webhook-caller.js';
 
-/** Undefined where it changes nothing. Throws a StatusError where it refuses the write, or can't be followed. */
+/**
+ * Returns undefined if nothing changed. Throws a StatusError if the webhook denies the write or its patch is invalid.
+ */
 export async function changedBy(
   invocation: Invocation,
   request: AdmissionRequest,
@@ -36,7 +38,7 @@ export async function changedBy(
 const BROKEN_MANAGERS =
   '.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests';
 
-/** Where a webhook has broken the list of managers, the former one stays, and the client is told. */
+/** Restores managedFields, with a warning, if the webhook made them invalid. */
 function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
   const { managedFields, ...metadata } = patched.metadata;
   const former = before.metadata['managedFields'];
@@ -47,7 +49,7 @@ function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }
   return { ...patched, metadata: former === undefined ? metadata : { ...metadata, managedFields: former } };
 }
 
-/** For a log that has bodies, too: a patch may hold what is in them. */
+/** Audits the patch only at level Request or above, because it may contain data from the object. */
 function tellOfPatch(invocation: Invocation, { originator }: AdmissionRequest, turn: string, patch: unknown): void {
   if (!originator.annotate) return;
   const value = {

@@ -1,4 +1,7 @@
-/** Objects of a write in the version that a webhook asks for, and back. Custom types may have a webhook that converts them. */
+/**
+ * Converts a write's objects to the version that a webhook matched, and back. Custom resources may need a conversion
+ * webhook for this.
+ */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { apiVersionOf } from '../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -11,7 +14,7 @@ import { hasOwnKind } from './write-names.js';
 export class ObjectVersions {
   constructor(private readonly parts: WebhookParts & { readonly kinds: KindCatalog }) {}
 
-  /** Rejects with a StatusError where conversion fails. */
+  /** Rejects with a StatusError if conversion fails. */
   async shown(version: KindDefinition, request: AdmissionRequest): Promise<AdmissionRequest> {
     const { definition, object, oldObject } = request;
     if (version === definition) return request;
@@ -19,7 +22,9 @@ export class ObjectVersions {
     return { ...request, object: await turned(object), oldObject: await turned(oldObject) };
   }
 
-  /** An object that `shown` has shown, as the write has it. Rejects with a StatusError where conversion fails. */
+  /**
+   * The inverse of `shown`: converts an object back to the request's version. Rejects with a StatusError on failure.
+   */
   async taken(version: KindDefinition, object: KubeObject, request: AdmissionRequest): Promise<KubeObject> {
     const { definition, subresource, operation } = request;
     if (version === definition) return object;

@@ -1,4 +1,4 @@
-/** An object after a webhook's patch: decoded anew, since foreign code may have put anything into it. */
+/** Applies a webhook's patch and decodes the result again, because the patch may contain anything. */
 import { BadRequestError, InternalError } from '../../../schemas/errors.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { cloneJson } from '../../../schemas/meta/clone.js';
@@ -9,7 +9,10 @@ import { applyJsonPatch } from '../../../schemas/patch/json-patch.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
 import { hasOwnKind, kindOf } from './write-names.js';
 
-/** With its defaults, and without what its kind doesn't know. Throws InternalError for a patch that doesn't apply or leaves no such object, BadRequestError for another namespace. */
+/**
+ * Returns the pruned and defaulted object. Throws InternalError if the patch does not apply or changes the kind, and
+ * BadRequestError if it changes the namespace.
+ */
 export function patchedObject(
   object: KubeObject,
   patch: unknown,
@@ -22,7 +25,7 @@ export function patchedObject(
   const { namespace } = object.metadata;
   if (patched.metadata.namespace && patched.metadata.namespace !== namespace)
     throw new BadRequestError('the namespace of the provided object does not match the namespace sent on the request');
-  // The patch's values are shared with nobody, but what it left alone is.
+  // Cloned, because the parts that the patch did not touch are shared with the original.
   const metadata = { ...patched.metadata, ...(namespace !== undefined && { namespace }) };
   const next = cloneJson({ ...patched, metadata }) as KubeObject;
   if (!hasOwnKind(definition, subresource)) definition.applyDefaults(next);
@@ -50,6 +53,6 @@ function structured(value: KubeObject, definition: KindDefinition, subresource: 
   const isOwn = hasOwnKind(definition, subresource);
   if (!isOwn && definition.custom) return definition.custom.prune(value);
   const schema = isOwn ? `io.k8s.api.${group.split('.')[0] || 'core'}.${version}.${kind}` : definition.schema;
-  // Options of streams are in no document of the API.
+  // The options of streams have no OpenAPI schema.
   return typeNamed(schema) ? structureOf(value, schema, 'Ignore') : { object: value, error: undefined };
 }

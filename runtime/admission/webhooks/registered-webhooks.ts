@@ -1,4 +1,4 @@
-/** The webhooks of one kind of configuration, in the order in which they are called: by the names of their configurations. */
+/** The mutating or the validating webhooks, in call order, which is by configuration name. */
 import type { KindCatalog } from '../../kinds/kind-catalog.js';
 import type { ResourceCaches } from '../../views/resource-cache.js';
 import type { KnownObjects } from '../known-objects.js';
@@ -26,34 +26,35 @@ export class RegisteredWebhooks {
     this.#configurations = followedObjects(parts.caches, type);
   }
 
-  /** Whether there may be webhooks for such writes. While nobody knows, there may. */
+  /** Whether any webhook may match such a write. True while the configurations are loading. */
   mayMean(write: WriteKind): boolean {
     if (isBeyondRules(write.definition, this.#versionsOf(write))) return false;
     const { known } = this.#configurations;
     return !known || this.#ruled(known, write).length > 0;
   }
 
-  /** Called whenever `mayMean` may answer differently. */
+  /** Calls `listener` whenever the result of `mayMean` may have changed. */
   onChange(listener: () => void): void {
     this.#configurations.onChange(listener);
     this.parts.kinds.onChange(listener);
   }
 
-  /** Those whose rules mean the write; whether they select its object, `selects` tells. */
+  /** Returns the webhooks whose rules match. `selects` checks their selectors and conditions. */
   async ruling(write: WriteKind): Promise<readonly Invocation[]> {
     const { known } = this.#configurations;
     return this.#ruled(known ?? (await this.#configurations.load()), write);
   }
 
   /**
-   * Whether the webhook wants to see this very write. Throws NotFoundError where its namespace must be known and isn't there, and ForbiddenError where a condition can't be
-   * told, unless the webhook ignores failures.
+   * Whether the write matches the webhook's selectors and conditions. Throws NotFoundError if a needed namespace does
+   * not exist, and ForbiddenError if a condition fails to evaluate, unless the failure policy is Ignore.
    */
   async selects(invocation: Invocation, request: AdmissionRequest): Promise<boolean> {
     const { webhook } = invocation;
     if (!(await isSelected(webhook, request, this.parts.known))) return false;
     if (!webhook.matchConditions?.length) return true;
-    const { wants } = await import('./wants.js'); // Most webhooks have no expressions, which take a lot of code.
+    // Loaded lazily, because most webhooks have no conditions and CEL is a lot of code.
+    const { wants } = await import('./wants.js');
     return wants(invocation, request, this.parts);
   }
 

@@ -1,20 +1,23 @@
-/** Which mutating webhooks a write's second round calls again: those that wish it, were called before, and have something new to see. */
+/**
+ * Implements `reinvocationPolicy: IfNeeded`. The second round calls again those webhooks or policies whose object
+ * changed after their first call.
+ */
 import { cloneJson } from '../../../schemas/meta/clone.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 export class RepeatedCalls {
-  /** Wish to be called again, should the object be changed after them. */
+  /** Those to call again if the object changes. */
   readonly #called = new Set<string>();
   readonly #due = new Set<string>();
   #left: unknown;
 
-  /** In the second round: other plug-ins may have changed what the first has left. */
+  /** Starts the second round. Other plugins may have changed the first round's result. */
   begin(object: KubeObject | undefined): void {
     if (this.#called.size > 0 && !deepEqual(object, this.#left)) this.changed();
   }
 
-  /** A copy is kept, since other plug-ins complete new objects in place. */
+  /** Keeps a copy, because other plugins mutate new objects in place. */
   end(object: KubeObject | undefined): void {
     if (this.#called.size > 0) this.#left = cloneJson(object);
   }
@@ -27,7 +30,7 @@ export class RepeatedCalls {
     this.#called.add(id);
   }
 
-  /** By a webhook, or by another plug-in. */
+  /** Records a mutation by a webhook or another plugin. */
   changed(): void {
     for (const id of this.#called) this.#due.add(id);
     this.#called.clear();

@@ -1,4 +1,4 @@
-/** What a webhook has answered, held to what an answer must be. */
+/** Parses and validates a webhook's AdmissionReview response. */
 import { parseJson } from '../../../schemas/decoding/parse-json.js';
 import type { StatusDetails } from '../../../schemas/errors.js';
 import { isJsonObject } from '../../../schemas/patch/json-value.js';
@@ -6,7 +6,7 @@ import { goTypeOf } from '../../../schemas/patch/merge-patch.js';
 
 export interface ReviewAnswer {
   readonly isAllowed: boolean;
-  /** Operations of a JSON patch; undefined where nothing is to change. */
+  /** The JSON patch, or undefined if there is none. */
   readonly patch: unknown;
   readonly result: {
     readonly code: number;
@@ -22,7 +22,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const BASE64 = /^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$/;
 
-/** `asked`: the review that it answers. Throws an Error in Go's words. */
+/** `asked` describes the review that was sent. Throws an Error with Kubernetes' message. */
 export function answerIn(
   answer: unknown,
   asked: { readonly uid: string; readonly apiVersion: string; readonly mayChange: boolean },

@@ -1,4 +1,4 @@
-/** Whether a write meets the conditions of a webhook. */
+/** Evaluates a webhook's match conditions for a write. */
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { areMet, compiledConditions, isConditionFailure, type MatchConditions } from '../matching/match-conditions.js';
 import type { AdmissionRequest } from '../plug-in.js';
@@ -7,7 +7,7 @@ import { answeredBy } from '../rights/asked-rights.js';
 import type { AdmissionWebhook, Invocation } from './admission-webhook.js';
 import { placeOf } from './write-names.js';
 
-/** By the webhook, which is another one after each change of its configuration. */
+/** Keyed by the webhook object, which is replaced whenever its configuration changes. */
 const compiled = new WeakMap<AdmissionWebhook, MatchConditions>();
 
 function conditionsOf(webhook: AdmissionWebhook): MatchConditions {
@@ -16,7 +16,7 @@ function conditionsOf(webhook: AdmissionWebhook): MatchConditions {
   return known;
 }
 
-/** Throws ForbiddenError where that can't be told, unless the webhook ignores failures. */
+/** Throws ForbiddenError if a condition fails to evaluate, unless the failure policy is Ignore. */
 export async function wants(
   { webhook, version }: Invocation,
   request: AdmissionRequest,

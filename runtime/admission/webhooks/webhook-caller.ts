@@ -1,4 +1,4 @@
-/** Asks one webhook about one write. */
+/** Calls one admission webhook for one write. */
 import { BadRequestError, InternalError, StatusError, TimeoutError } from '../../../schemas/errors.js';
 import { admissionWebhooks as limits } from '../../../schemas/limits.js';
 import type { KindCatalog } from '../../kinds/kind-catalog.js';
@@ -24,7 +24,10 @@ export interface CallerParts {
 const HARMLESS: readonly string[] = ['None', 'NoneOnDryRun'];
 
 export class WebhookCaller {
-  /** When a write has waited long enough for all of its webhooks; by its options, which are one object in all stages and tries. */
+  /**
+   * The deadline for all webhooks of a write. Keyed by its options, which are the same object in all stages and
+   * attempts.
+   */
   readonly #ends = new WeakMap<WriteOptions, number>();
 
   readonly versions: ObjectVersions;
@@ -34,8 +37,10 @@ export class WebhookCaller {
   }
 
   /**
-   * Answers its patch, if it has one. `request` has its objects in the version that the webhook asks for. `mayChange`: a patch is allowed. Throws the StatusError that refuses the write,
-   * also for a call that fails, unless the webhook's failure policy ignores those. `turn`: what the audit log calls this call.
+   * Returns the webhook's patch, if any. The objects in `request` must be in the version that it matched. `mayChange`
+   * allows a patch, and `turn` identifies the call in audit annotations.
+   *
+   * Throws a StatusError if the webhook denies the write, or if the call fails and the failure policy is not Ignore.
    */
   async patchBy(invocation: Invocation, request: AdmissionRequest, mayChange: boolean, turn: string): Promise<unknown> {
     const { webhook } = invocation;
@@ -45,7 +50,8 @@ export class WebhookCaller {
     if (this.#leftMs(request) <= 0) throw late();
     try {
       const answer = await this.#ask(invocation, request, mayChange);
-      for (const warning of answer.warnings) request.warnings.push(warning); // They may be too many for arguments.
+      // A loop, because there may be too many warnings to spread as arguments.
+      for (const warning of answer.warnings) request.warnings.push(warning);
       this.#annotate(name, answer, request);
       if (!answer.isAllowed) throw refusal(name, answer.result);
       return answer.patch;

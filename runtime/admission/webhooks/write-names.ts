@@ -1,4 +1,4 @@
-/** What a write is about, in the words of an AdmissionReview. */
+/** The kind, resource, name and namespace of a write, as an AdmissionReview reports them. */
 import type { KindDefinition, Subresource } from '../../../schemas/kinds/kind.js';
 import { splitKey } from '../../../schemas/meta/object.js';
 import type { AdmissionRequest } from '../plug-in.js';
@@ -9,7 +9,7 @@ export interface NamedKind {
   readonly kind: string;
 }
 
-/** What is written through a subresource may be of a kind of its own, such as a Binding. */
+/** A subresource may have its own kind, such as Binding. */
 export function kindOf(definition: KindDefinition, subresource: string): NamedKind {
   const { group, version, kind } = definition;
   const own: Partial<Subresource> = definition.subresources.find(({ name }) => name === subresource) ?? {};
@@ -21,7 +21,10 @@ export const hasOwnKind = (definition: KindDefinition, subresource: string): boo
 
 export const resourceOf = ({ group, version, plural }: KindDefinition) => ({ group, version, resource: plural });
 
-/** A name that is yet to be made up is none, and neither is that of one object among many that are deleted. A Namespace is in itself. */
+/**
+ * There is no name before `generateName` is resolved, or in a deletecollection. A Namespace counts as being inside
+ * itself.
+ */
 export function placeOf({ definition, key, isUnnamed, object, operation, subresource }: AdmissionRequest) {
   const isNew = operation === 'CREATE' && subresource === '';
   const { namespace, name: known } = isNew && object ? object.metadata : splitKey(key);

@@ -1,4 +1,6 @@
-/** AlwaysPullImages: nobody runs an image that another's credentials have brought to the node. */
+/**
+ * AlwaysPullImages: forces a pull, so that a pod cannot use an image that was pulled with someone else's credentials.
+ */
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import { notSupported } from '../../../../schemas/meta/field-errors.js';
 import type { PodSpec } from '../../../../schemas/meta/object.js';
@@ -7,7 +9,7 @@ import { containersIn, isPodWrite, specOf, withSpec } from './pods.js';
 
 const ALWAYS = 'Always' as const;
 
-/** An update that brings no image changes nothing about who has pulled what. */
+/** An update that adds no image needs no new pull. */
 function bringsImages({ operation, object, oldObject }: AdmissionRequest): boolean {
   if (operation === 'CREATE') return true;
   const before = new Set(containersIn(specOf(oldObject)).map(([, { image }]) => image));
@@ -28,7 +30,7 @@ function alwaysPulled({ initContainers, containers = [], ephemeralContainers, vo
   };
 }
 
-/** Where a pod says something else. */
+/** Returns the paths and values of all pull policies other than Always. */
 function others(spec: Partial<PodSpec>): readonly (readonly [path: string, policy: string | undefined])[] {
   const containers = containersIn(spec).map(
     ([path, { imagePullPolicy }]) => [`${path}.imagePullPolicy`, imagePullPolicy] as const,

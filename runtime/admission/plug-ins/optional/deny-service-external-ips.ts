@@ -1,4 +1,6 @@
-/** DenyServiceExternalIPs: no Service takes addresses that its owner may not have. Those that it has already may stay. */
+/**
+ * DenyServiceExternalIPs: denies adding external IPs, which the Service's owner may not own. Existing ones may stay.
+ */
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import type { AdmissionPlugIn } from '../../plug-in.js';

@@ -1,4 +1,4 @@
-/** EventRateLimit: how many Events may be written, by all, in a namespace, by one user, or about one object. */
+/** EventRateLimit: limits the rate of Event writes per server, namespace, user, or source and object. */
 import type { EventLimit } from '../../../../schemas/admission-settings/event-limits.js';
 import { TooManyRequestsError } from '../../../../schemas/errors.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -19,7 +19,7 @@ const KEYS: Readonly<Record<EventLimit['type'], (request: AdmissionRequest) => s
   SourceAndObject: ({ object }) => sourceAndObject(object),
 };
 
-/** Each process counts for itself. */
+/** The limits apply to each process separately. */
 export function eventRateLimit(limits: readonly EventLimit[], clock: Clock): AdmissionPlugIn {
   const counted = limits.map((limit) => ({ ...limit, buckets: new TokenBuckets(limit, limit.keysMax, clock) }));
   return {

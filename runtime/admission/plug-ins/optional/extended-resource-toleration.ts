@@ -1,4 +1,4 @@
-/** ExtendedResourceToleration: nodes with devices may be tainted by the name of these, and whoever asks for the device gets there. */
+/** ExtendedResourceToleration: a pod that requests an extended resource tolerates taints with that resource's name. */
 import { isExtendedResource } from '../../../../schemas/kinds/resource-names.js';
 import type { PodSpec, Toleration } from '../../../../schemas/meta/object.js';
 import type { AdmissionPlugIn } from '../../plug-in.js';

@@ -1,4 +1,4 @@
-/** ImagePolicyWebhook: another server says which images may run. */
+/** ImagePolicyWebhook: asks a webhook whether a pod's images may run. */
 import type { ImagePolicy } from '../../../../schemas/admission-settings/image-policy.js';
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import type { KubeObject, Pod } from '../../../../schemas/meta/object.js';
@@ -18,7 +18,7 @@ interface Verdict {
   readonly annotations: JsonObject;
 }
 
-/** Ephemeral containers have a subresource of their own, where they alone are looked at. */
+/** Ephemeral containers are reviewed only on their own subresource, and without the other containers. */
 function imagesOf({ spec }: Pod, subresource: string): readonly { readonly image: string | undefined }[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = spec;
   const all = subresource === DEBUGGING ? ephemeralContainers : [...containers, ...initContainers];
@@ -31,7 +31,7 @@ function specOf({ object, subresource }: AdmissionRequest & { readonly object: K
   return { containers: imagesOf(object as Pod, subresource), annotations: Object.fromEntries(meant), namespace };
 }
 
-/** Throws an Error for an answer that is none. */
+/** Throws if the response is malformed. */
 function verdictIn(review: unknown): Verdict {
   const status = isJsonObject(review) ? review['status'] : undefined;
   if (!isJsonObject(status)) throw new Error('the answer has no status');

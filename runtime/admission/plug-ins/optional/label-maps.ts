@@ -1,4 +1,4 @@
-/** Labels of nodes as people write them for a namespace: `zone=a,disk=ssd`. */
+/** Parses the node selectors that are configured for namespaces, such as `zone=a,disk=ssd`. */
 import { StatusError } from '../../../../schemas/errors.js';
 import type { Labels } from '../../../../schemas/meta/label-selector.js';
 import { labelValue, qualifiedName } from '../../../../schemas/meta/names.js';
@@ -15,6 +15,6 @@ export function labelsIn(text: string): Labels {
   return Object.fromEntries(pairs);
 }
 
-/** Whether they want different values for the same label. */
+/** Whether the two have different values for the same label. */
 export const conflict = (a: Labels, b: Labels): boolean =>
   Object.entries(a).some(([key, value]) => Object.hasOwn(b, key) && b[key] !== value);

@@ -1,4 +1,7 @@
-/** LimitPodHardAntiAffinityTopology: a pod may keep others off its node, not out of its zone. */
+/**
+ * LimitPodHardAntiAffinityTopology: allows required anti-affinity only per node, not for wider topologies such as
+ * zones.
+ */
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import type { AdmissionPlugIn } from '../../plug-in.js';
 import { isPodWrite, specOf } from './pods.js';

@@ -1,9 +1,12 @@
-/** NamespaceAutoProvision: a namespace is made when somebody creates the first object in it. That comes before all plug-ins, since these look into the namespace. */
+/**
+ * NamespaceAutoProvision: creates a namespace when its first object is created. Runs before all plugins, because they
+ * read the namespace.
+ */
 import { AlreadyExistsError } from '../../../../schemas/errors.js';
 import { namespace } from '../../../../schemas/kinds/core/namespace.js';
 import type { ResourceClient } from '../../resource-client.js';
 
-/** Resolves when it is there, whoever made it. Throws StatusErrors. */
+/** Resolves when the namespace exists, even if another request created it. Throws StatusError. */
 export async function provideNamespace(cluster: ResourceClient, name: string): Promise<void> {
   try {
     await cluster.create(namespace.type, { apiVersion: 'v1', kind: namespace.kind, metadata: { name } });

@@ -1,4 +1,7 @@
-/** OwnerReferencesPermissionEnforcement: whoever gives an object another owner must be allowed to delete it, and to keep its owner from going if it is to wait for it. */
+/**
+ * OwnerReferencesPermissionEnforcement: changing an object's owners requires permission to delete the object. Setting
+ * `blockOwnerDeletion` requires permission to update the owner's finalizers.
+ */
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import type { AccessAnswer, AccessQuestion } from '../../../../schemas/cel/values/authorizer.js';
 import type { KindDefinition } from '../../../../schemas/kinds/kind.js';
@@ -16,7 +19,7 @@ type Asked = Omit<AccessQuestion, 'user' | 'isQuestion'>;
 
 const ownersOf = (object: KubeObject | undefined): readonly Owner[] => object?.metadata?.ownerReferences ?? [];
 
-/** Those that from now on shall not go before the object. */
+/** Returns the owners for which the write newly sets `blockOwnerDeletion`. */
 function newlyBlocked({ object, oldObject }: AdmissionRequest): readonly Owner[] {
   const before = new Set(
     ownersOf(oldObject).flatMap(({ uid, blockOwnerDeletion }) => (blockOwnerDeletion ? [uid] : [])),

@@ -1,4 +1,4 @@
-/** PodNodeSelector: the pods of a namespace run on the nodes that an administrator has chosen for it. */
+/** PodNodeSelector: restricts a namespace's pods to the nodes that an administrator has selected for it. */
 import type { NodeSelectors } from '../../../../schemas/admission-settings/node-selectors.js';
 import { ForbiddenError } from '../../../../schemas/errors.js';
 import { containsLabels, type Labels } from '../../../../schemas/meta/label-selector.js';

@@ -1,4 +1,4 @@
-/** PodTolerationRestriction: which taints the pods of a namespace tolerate of themselves, and which they may. */
+/** PodTolerationRestriction: adds a namespace's default tolerations to its pods, and enforces its whitelist. */
 import type { TolerationRules } from '../../../../schemas/admission-settings/toleration-rules.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { parseHastily } from '../../../../schemas/decoding/parse-json.js';
@@ -19,10 +19,10 @@ const MEMORY_PRESSURE: Toleration = {
   effect: 'NoSchedule',
 };
 
-/** A mistake of whoever wrote the namespace, so no pod gets in. */
+/** A 500 without a reason, used for both malformed annotations and whitelist conflicts. */
 const mistake = (why: string) => new StatusError(500, '', why);
 
-/** Undefined where the namespace doesn't say it. Throws StatusError for what is no list. */
+/** Parses a namespace's annotation. Returns undefined if it is absent, and throws StatusError if it is not a list. */
 function saidBy(namespace: KubeObject | undefined, name: string): readonly Toleration[] | undefined {
   const text = namespace?.metadata.annotations?.[`${PREFIX}${name}`];
   if (text === undefined) return undefined;

@@ -1,13 +1,13 @@
-/** What plug-ins for pods have in common. */
+/** Helpers shared by the optional pod plugins. */
 import type { Container, KubeObject, Pod, PodSpec } from '../../../../schemas/meta/object.js';
 import type { AdmissionRequest, WriteKind } from '../../plug-in.js';
 import { completePod } from '../completed-pod.js';
 
-/** Pods themselves, new and changed. */
+/** Matches creates and updates of pods, but not of their subresources. */
 export const isPodWrite = ({ definition, operation, subresource }: WriteKind): boolean =>
   definition.type === 'pods' && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
 
-/** Puts other fields into a pod's spec. The object of a creation is nobody else's yet, that of an update is shared. */
+/** Sets fields of a pod's spec: in place on CREATE, and on a copy on UPDATE, where the object is shared. */
 export function withSpec({ operation, object }: AdmissionRequest, fields: Partial<PodSpec>): KubeObject | undefined {
   if (!object || operation !== 'CREATE') return object && { ...object, spec: { ...object['spec'], ...fields } };
   return completePod(object, (pod) => void Object.assign(pod.spec, fields));

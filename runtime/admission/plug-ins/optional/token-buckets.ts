@@ -1,9 +1,9 @@
-/** Allowances that refill with time, one for each key. */
+/** One token bucket per key, with a bounded number of keys. */
 import type { Clock } from '../../../process/clock.js';
 
 export interface Rate {
   readonly perSecond: number;
-  /** What may be taken at once. */
+  /** The bucket's capacity. */
   readonly burst: number;
 }
 
@@ -13,7 +13,7 @@ interface Bucket {
 }
 
 export class TokenBuckets {
-  /** In the order of their last use. */
+  /** Least recently used first. */
   readonly #buckets = new Map<string, Bucket>();
 
   constructor(
@@ -22,7 +22,7 @@ export class TokenBuckets {
     private readonly clock: Clock,
   ) {}
 
-  /** Whether there was one left. A key that was forgotten begins anew. */
+  /** Takes a token, or returns false if there is none. An evicted key starts again with a full bucket. */
   take(key: string): boolean {
     const { perSecond, burst } = this.rate;
     const atMs = this.clock.monotonic();

@@ -1,4 +1,4 @@
-/** Sets of tolerations, of which one may cover another. Pure. */
+/** Merges and compares sets of tolerations. */
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import type { Toleration } from '../../../../schemas/meta/object.js';
 
@@ -16,7 +16,7 @@ function covers(wide: Toleration, narrow: Toleration): boolean {
   return narrow.operator === 'Equal' && (narrow.value ?? '') === (wide.value ?? '');
 }
 
-/** Without those that others cover. Of equal ones the first stays. */
+/** Merges the lists and drops tolerations that others cover. Of equal ones, the first is kept. */
 export function mergedTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
   const all = [...first, ...second];
   const merged: Toleration[] = [];
