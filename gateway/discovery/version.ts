@@ -15,7 +15,10 @@ export interface VersionInfo {
   readonly platform: string;
 }
 
-/** The arguments are Troupe's own version, the platform and Node's version: `0.1.0`, `linux/amd64`, `v24.21.0`. goVersion is there because clients expect the field. */
+/**
+ * Takes Troupe's version, the platform and Node's version, e.g. `0.1.0`, `linux/amd64`, `v24.21.0`. `goVersion` is set
+ * because clients expect the field.
+ */
 export function versionInfo(troupeVersion: string, platform: string, nodeVersion: string): VersionInfo {
   return {
     major: '1',

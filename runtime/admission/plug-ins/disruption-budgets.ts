@@ -1,4 +1,7 @@
-/** Evictions through the API take one disruption from the budget that covers the pod: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/ */
+/**
+ * An API-initiated eviction takes one disruption from the budget that covers the pod:
+ * https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
+ */
 import { NotFoundError, StatusError, TimeoutError } from '../../../schemas/errors.js';
 import {
   BUDGETS,
