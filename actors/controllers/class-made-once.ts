@@ -1,4 +1,4 @@
-/** Makes a class of ours once in a cluster's life: whoever deletes it, or chooses another default, has his way for good. */
+/** Creates a built-in class once in a cluster's lifetime, so that deleting it or changing the default is permanent. */
 import type { Draft, ResourceClient } from '../../runtime/admission/resource-client.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { View } from '../../runtime/views/view.js';
@@ -6,7 +6,7 @@ import { isAlreadyExists } from './write-errors.js';
 
 export interface MadeOnce<Item> {
   readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
-  /** That it was made. */
+  /** Name of the record that marks the class as created. */
   readonly record: string;
   /** All classes of its kind. */
   readonly classes: View<Item>;
@@ -14,7 +14,7 @@ export interface MadeOnce<Item> {
   readonly classOf: (isDefault: boolean) => Draft;
 }
 
-/** A cluster that has a default class keeps it, and gets ours beside it. */
+/** If the cluster already has a default class, the built-in class is created as non-default. */
 export async function makeOnce<Item>(parts: MadeOnce<Item>, client: ResourceClient): Promise<void> {
   const { records, record, classes, isDefault, classOf } = parts;
   if (await records.getRecord(record)) return;

@@ -1,10 +1,10 @@
-/** What the garbage collector and the namespace controller keep of any object: who owns it, and what holds it back. */
+/** A metadata view of any type, with owners and finalizers, for the garbage collector and the namespace controller. */
 import type { ViewSpec } from '../../runtime/views/view.js';
 import { type Ties, tiesOf } from '../../schemas/meta/object.js';
 
 const specs = new Map<string, ViewSpec<Ties>>();
 
-/** Indexes: `namespace`, and `owner` by the uid of each owner. The same spec for the same type. */
+/** Indexed by `namespace` and by `owner` UID. Memoized, so that each type has a single spec. */
 export function objectsView(type: string): ViewSpec<Ties> {
   let spec = specs.get(type);
   if (!spec) {

@@ -1,4 +1,6 @@
-/** All controllers of a cluster, one line each. What else the cluster must know of one, its class says: see runtime/reconcile/controller.ts. */
+/**
+ * Lists all controllers. Each controller's class declares its other properties: see runtime/reconcile/controller.ts.
+ */
 import { hiddenKinds, kinds as builtInKinds } from '../../schemas/kinds/registry.js';
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
@@ -67,34 +69,34 @@ import { AttachDetachController } from './storage/attach-detach-controller.js';
 import { VolumeBindingController } from './storage/volume-binding-controller.js';
 
 export interface ControllerDependencies {
-  /** Only the built-in ones where absent. */
+  /** Defaults to the built-in kinds. */
   readonly kinds?: KindCatalog;
   readonly namespaceGuards: NamespaceGuards;
   readonly heartbeats: NodeHeartbeats;
   readonly folders: Pick<NodeFolders, 'make' | 'remove'>;
-  /** What pods use, for autoscalers. */
+  /** Pod resource usage, for autoscalers. */
   readonly usage: Pick<UsageReader, 'of'>;
-  /** The cluster's records: what was done once is noted there. */
+  /** Cluster-wide records, which mark one-time actions as done. */
   readonly records: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
   readonly tokens: SecretTokens;
   readonly authority: CertificateAuthority;
-  /** What other servers answer for, the way there, and by what they know us. */
+  /** This and the next two: the aggregated APIs, a client for their servers, and the front proxy's certificates. */
   readonly apis: Pick<RemoteApis, 'start' | 'all' | 'of'>;
   readonly servers: Pick<RemoteServers, 'ask'>;
   readonly frontProxy: FrontProxy;
-  /** All authorities that count, as PEM. It is read whenever a controller is made. */
+  /** All trusted CAs, as PEM. Read each time a controller is created. */
   readonly caCertificatePem: string;
-  /** From which nodes' ranges follow; that certificate where it is absent. */
+  /** Seed for the nodes' pod ranges. Defaults to `caCertificatePem`. */
   readonly rangesSeed?: string | undefined;
-  /** Where nodes' ranges come from; the usual where absent. */
+  /** The pool from which pod ranges are allocated. Defaults to `usualPodRanges`. */
   readonly podRanges?: PodRanges | undefined;
-  /** Addresses for load balancers; they have those of nodes where absent. */
+  /** The load balancer address pool, or 'off'. If absent, load balancers use node addresses. */
   readonly balancerPool?: BalancerSetting | undefined;
-  /** How long a node may be silent; 20 s where absent. */
+  /** How long a node may be silent. Defaults to 20 s. */
   readonly nodeGraceMs?: number | undefined;
 }
 
-/** Each has a shard of its own, but for those that share what one of them finds out. */
+/** Each controller has its own shard, except for those that must run together. */
 export function controllerShards(dependencies: ControllerDependencies): readonly ControllerShard[] {
   const { namespaceGuards, heartbeats, folders, usage, records, tokens, nodeGraceMs } = dependencies;
   const {
@@ -161,7 +163,7 @@ function balancerController(setting: BalancerSetting | undefined): Controller {
   return setting ? new BalancerPoolController(setting) : new LoadBalancerController();
 }
 
-/** New ones of all shards, not started: for a process that runs them all. */
+/** Creates the controllers of all shards without starting them, for a process that runs them all. */
 export function controllers(dependencies: ControllerDependencies): Controller[] {
   return controllerShards(dependencies).flatMap(({ create }) => create());
 }

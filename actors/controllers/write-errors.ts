@@ -1,9 +1,12 @@
-/** Errors of a controller's writes that need no mending, and the words for those that do. */
+/** Classifies and formats the errors of controller writes. */
 import { StatusError } from '../../schemas/errors.js';
 
 const GONE = [404, 409];
 
-/** Answers whether the write was made. An object that is gone, or has changed since, needs no more doing: `codes` are those of errors that say so. */
+/**
+ * Returns whether the write succeeded. Errors with one of `codes`, by default NotFound and Conflict, are ignored,
+ * because a deleted or changed object needs no further action.
+ */
 export async function unlessGone(write: Promise<unknown>, codes: readonly number[] = GONE): Promise<boolean> {
   try {
     await write;
@@ -14,7 +17,7 @@ export async function unlessGone(write: Promise<unknown>, codes: readonly number
   }
 }
 
-/** Somebody else was faster: the next look resolves it. */
+/** Whether the error results from a race with another writer, which the next reconcile resolves. */
 export function isRoutine(error: unknown): boolean {
   return error instanceof StatusError && GONE.includes(error.code);
 }
@@ -23,7 +26,7 @@ export function isAlreadyExists(error: unknown): boolean {
   return error instanceof StatusError && error.reason === 'AlreadyExists';
 }
 
-/** Nothing can be created in a namespace that is being deleted, and nothing needs to be. */
+/** Whether a create was rejected because the namespace is terminating, in which case it is no longer needed. */
 export function isNamespaceTerminating(error: unknown): boolean {
   return (
     error instanceof StatusError &&
@@ -31,7 +34,7 @@ export function isNamespaceTerminating(error: unknown): boolean {
   );
 }
 
-/** What a user may read of an error. */
+/** Returns an error's message for display to users. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : JSON.stringify(error);
 }

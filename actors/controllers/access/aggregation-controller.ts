@@ -1,4 +1,7 @@
-/** Gives ClusterRoles that aggregate others the rules of these: https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles. */
+/**
+ * Fills each aggregated ClusterRole with the rules of the ClusterRoles that it selects:
+ * https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles.
+ */
 import type { IClusterRole } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -13,7 +16,7 @@ const TYPE = 'clusterroles.rbac.authorization.k8s.io';
 export type ClusterRole = Omit<IClusterRole, 'metadata'> & KubeObject;
 type Rule = NonNullable<IClusterRole['rules']>[number];
 
-/** Index: `aggregates` by '' for those that take their rules from others. */
+/** The `aggregates` index lists all roles that have an aggregation rule under the key ''. */
 const rolesView: ViewSpec<ClusterRole> = {
   type: TYPE,
   project: (object) => object as ClusterRole,
@@ -25,7 +28,7 @@ const selectorsOf = ({ aggregationRule }: ClusterRole): readonly LabelSelector[]
 
 const byName = (a: ClusterRole, b: ClusterRole): number => (a.metadata.name < b.metadata.name ? -1 : 1);
 
-/** Selector by selector, and for each by name; a rule that several roles have is there once. */
+/** Collects rules in selector order, then by role name, without duplicates. */
 function aggregatedRules(role: ClusterRole, all: readonly ClusterRole[]): Rule[] {
   const others = all.filter(({ metadata }) => metadata.name !== role.metadata.name).toSorted(byName);
   const rules: Rule[] = [];
@@ -48,7 +51,7 @@ export class AggregationController implements Controller {
     context.watchChanges(this.#roles, (change) => this.#concerned(change));
   }
 
-  /** The role itself, and those that aggregate it, or did. */
+  /** Returns the aggregated roles that a change affects: the role itself, and those that select or selected it. */
   #concerned({ key, before, after }: ViewChange<ClusterRole>): readonly ObjectKey[] {
     const labels = [before, after].flatMap((role) => (role ? [role.metadata.labels] : []));
     const isConcerned = (role: ClusterRole) =>

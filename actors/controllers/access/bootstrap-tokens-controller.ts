@@ -1,5 +1,6 @@
 /**
- * Deletes bootstrap tokens that have ended, and signs the ConfigMap `cluster-info` with each of the others that may, so that who knows only a token can tell the real cluster:
+ * Deletes expired bootstrap tokens and signs the `cluster-info` ConfigMap with each valid signing token, so that a
+ * client that has only a token can verify the cluster:
  * https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/#configmap-signing.
  */
 import { createHmac } from 'node:crypto';
@@ -40,7 +41,7 @@ const tokensView: ViewSpec<KeptToken> = {
   },
 };
 
-/** HS256 as a compact JWS, without what is signed. */
+/** Returns a compact HS256 JWS with the payload omitted. */
 export function detachedSignature(content: string, { id, secret }: Pick<BootstrapToken, 'id' | 'secret'>): string {
   const encode = (text: string) => Buffer.from(text).toString('base64url');
   const header = encode(JSON.stringify({ alg: 'HS256', kid: id }));

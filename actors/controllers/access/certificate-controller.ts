@@ -1,5 +1,6 @@
 /**
- * Signs what was approved for the four signers of Kubernetes' own, approves what kubelets ask for to be clients, and deletes requests that are over:
+ * Signs approved CertificateSigningRequests for Kubernetes' four built-in signers, auto-approves kubelet client
+ * certificates and deletes expired requests:
  * https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/.
  */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
@@ -38,19 +39,25 @@ export interface Requester {
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
-/** The cluster's own authority for clients and kubelets. */
+/** The cluster's CA for client and kubelet certificates. */
 export interface CertificateAuthority {
-  /** PEM. `expirationSeconds` may be absent, and is shortened to what the authority gives. Throws once the authority itself has ended. */
+  /**
+   * Returns the certificate as PEM. `expirationSeconds` is optional and is capped at the CA's limit. Throws if the CA
+   * itself has expired.
+   */
   sign(
     request: RequestedCertificate,
     usages: readonly string[],
     expirationSeconds: number | undefined,
   ): Promise<string>;
-  /** Whether somebody may have the certificate of a kubelet without anybody's approval: `selfnodeclient` for his own name, `nodeclient` for any. */
+  /**
+   * Whether the requester may get a kubelet certificate without manual approval. `selfnodeclient` covers only the
+   * requester's own name, `nodeclient` any name.
+   */
   mayBeKubelet(requester: Requester, right: 'selfnodeclient' | 'nodeclient'): Promise<boolean>;
 }
 
-/** A right that is given later shall still help. */
+/** Interval at which an unapproved kubelet request is rechecked, because the permission may be granted later. */
 const LOOK_AGAIN_MS = 60_000;
 
 const APPROVALS = [
@@ -102,7 +109,7 @@ export class CertificateController implements Controller {
     }
   }
 
-  /** True for a kubelet's request that is not approved, because nobody gave the right to it. */
+  /** Auto-approves a valid kubelet client request. Returns true if it stays pending for lack of permission. */
   async #isLeftUndecided(request: SigningRequest, client: ResourceClient): Promise<boolean> {
     const { signerName, usages = [], username = '', uid, groups = [], extra } = request.spec;
     if (signerName !== KUBELET_CLIENT_SIGNER) return false;

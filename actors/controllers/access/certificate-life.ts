@@ -1,4 +1,4 @@
-/** CertificateSigningRequests as their controller sees them: what was decided, and how long they are kept. Pure. */
+/** The state of a CertificateSigningRequest and how long it is retained. Pure. */
 import { X509Certificate } from 'node:crypto';
 import type { ICertificateSigningRequest } from 'kubernetes-models/certificates.k8s.io/v1';
 import type { ViewSpec } from '../../../runtime/views/view.js';
@@ -14,7 +14,7 @@ export const signingRequestsView: ViewSpec<SigningRequest> = {
 };
 
 const HOUR_MS = 3_600_000;
-/** After the last change of a condition; whoever asked has had time to look. */
+/** Retention after a condition's last update, which gives the requester time to read the result. */
 const KEPT_MS = { finished: HOUR_MS, unfinished: 24 * HOUR_MS };
 
 export const conditionsOf = ({ status }: SigningRequest) => status?.conditions ?? [];
@@ -22,7 +22,6 @@ export const conditionsOf = ({ status }: SigningRequest) => status?.conditions ?
 const has = (request: SigningRequest, type: string): boolean =>
   conditionsOf(request).some((condition) => condition.type === type);
 
-/** Nobody has decided yet. */
 export const isPending = (request: SigningRequest): boolean => !has(request, 'Approved') && !has(request, 'Denied');
 
 export const isToSign = (request: SigningRequest): boolean =>
@@ -32,11 +31,12 @@ function certificateEndMs(certificate: string): number {
   try {
     return Date.parse(new X509Certificate(Buffer.from(certificate, 'base64')).validTo);
   } catch {
-    return Number.POSITIVE_INFINITY; // Another signer's. It goes with its approval.
+    // Another signer wrote an unparsable certificate. The request expires by its approval time instead.
+    return Number.POSITIVE_INFINITY;
   }
 }
 
-/** When it is deleted. Infinite for one that has only conditions of somebody else's. */
+/** Returns the time at which to delete the request, or Infinity if it has only third-party conditions. */
 export function endMs(request: SigningRequest): number {
   const conditions = conditionsOf(request);
   if (conditions.length === 0) return parseTime(request.metadata.creationTimestamp) + KEPT_MS.unfinished;

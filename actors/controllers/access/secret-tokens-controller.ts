@@ -1,6 +1,7 @@
 /**
- * Fills Secrets of the type `kubernetes.io/service-account-token`, and removes them with their account:
- * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#manual-secret-management-for-serviceaccounts. None is made by itself.
+ * Populates Secrets of type `kubernetes.io/service-account-token` and deletes them when their ServiceAccount is gone.
+ * It never creates such a Secret:
+ * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#manual-secret-management-for-serviceaccounts.
  */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -15,7 +16,7 @@ const ACCOUNTS = 'serviceaccounts';
 const NAME = 'kubernetes.io/service-account.name';
 const UID = 'kubernetes.io/service-account.uid';
 
-/** Signs tokens that are good as long as their Secret and its account are there. */
+/** Issues tokens that stay valid as long as their Secret and its ServiceAccount exist. */
 export interface SecretTokens {
   issue(request: {
     readonly namespace: string;
@@ -83,7 +84,7 @@ export class SecretTokensController implements Controller {
     return done;
   }
 
-  /** Its uid. The view may not have a new account yet. */
+  /** Returns the ServiceAccount's UID. Falls back to the store, because the view may not have a new account yet. */
   async #accountOf({ account, accountUid }: TokenSecret, client: ResourceClient): Promise<string | undefined> {
     const isMeant = (uid: string | undefined) => uid !== undefined && (!accountUid || accountUid === uid);
     const seen = this.#accounts.get(account)?.uid;

@@ -1,6 +1,8 @@
 /**
- * Cleans up tokens that Kubernetes before 1.24 made for each account by itself, and that came here with a backup: who hasn't used one for a year loses it, at first until the
- * label is taken away, and after another year for good: https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner.
+ * Cleans up the ServiceAccount tokens that Kubernetes generated automatically before 1.24 and that were imported with a
+ * backup. A token unused for a year is invalidated by a label; removing the label reactivates it. After another year it
+ * is deleted:
+ * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner.
  */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
@@ -21,7 +23,7 @@ import { isUnused, podSecretsView, type TokenSecret, tokenSecretsView, wasInvali
 const SWEEP = 'sweep';
 const DAY_MS = 86_400_000;
 const UNUSED_DAYS = 365;
-/** Since when uses are noted. Its name is Kubernetes'. */
+/** The ConfigMap that records since when token use is tracked. Kubernetes defines its name. */
 const TRACKING = { namespace: 'kube-system', name: 'kube-apiserver-legacy-service-account-token-tracking' };
 
 export class UnusedTokensController implements Controller {
@@ -66,7 +68,7 @@ export class UnusedTokensController implements Controller {
   }
 }
 
-/** The day is noted when the first token is there: nobody asks before. */
+/** Returns the day on which tracking began. It is recorded lazily, once the first token Secret exists. */
 async function trackedSince(client: ResourceClient, today: string): Promise<string> {
   const { namespace, name } = TRACKING;
   const stored = await client.read('configmaps', `${namespace}/${name}`);
@@ -80,7 +82,7 @@ async function trackedSince(client: ResourceClient, today: string): Promise<stri
   return today;
 }
 
-/** Accounts name the tokens that were made by themselves. One that somebody made by hand stays. */
+/** Whether the ServiceAccount lists the Secret, which marks it as auto-generated. Manually created tokens stay. */
 async function isOfAccount({ account, accountUid, name }: TokenSecret, client: ResourceClient): Promise<boolean> {
   const object = (await client.read('serviceaccounts', account))?.object;
   const names = (object?.['secrets'] ?? []) as readonly { readonly name?: string }[];

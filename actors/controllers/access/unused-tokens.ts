@@ -1,4 +1,4 @@
-/** Secrets with tokens, and which of them nobody seems to need. Pure. */
+/** Views and predicates for finding unused ServiceAccount token Secrets. Pure. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { dayOf, INVALID_SINCE, LAST_USED, TOKEN_SECRET } from '../../../schemas/kinds/access/token-use.js';
 import { keyOf, type ObjectKey } from '../../../schemas/meta/object.js';
@@ -9,10 +9,10 @@ export interface TokenSecret {
   readonly uid: string;
   readonly resourceVersion: string;
   readonly account: ObjectKey;
-  /** '' where the Secret doesn't say. */
+  /** '' if the Secret has no such annotation. */
   readonly accountUid: string;
   readonly createdOn: string;
-  /** Days; '' where there is none. */
+  /** This field and the next are dates (YYYY-MM-DD), or '' if the label is absent. */
   readonly lastUsed: string;
   readonly invalidSince: string;
 }
@@ -37,13 +37,13 @@ export const tokenSecretsView: ViewSpec<TokenSecret> = {
 
 const isDay = (text: string): boolean => /^\d{4}-\d\d-\d\d$/.test(text);
 
-/** Since before the day `limit`. What can't be read says nothing, so its Secret stays. */
+/** Whether the token was created and last used before the day `limit`. A malformed date counts as in use. */
 export const isUnused = ({ createdOn, lastUsed }: TokenSecret, limit: string): boolean =>
   createdOn < limit && (lastUsed === '' || (isDay(lastUsed) && lastUsed < limit));
 
 export const wasInvalid = ({ invalidSince }: TokenSecret): boolean => isDay(invalidSince);
 
-/** All texts below a field that is about secrets: rather one too many than one too few. */
+/** Returns every string below a field whose name contains "secret". A false positive is safer than a missed use. */
 function secretsIn(value: unknown, isSecret = false): string[] {
   if (typeof value === 'string') return isSecret ? [value] : [];
   if (typeof value !== 'object' || value === null) return [];
@@ -54,7 +54,7 @@ interface PodSecrets {
   readonly keys: readonly ObjectKey[];
 }
 
-/** Index: `secret` by its key. */
+/** The `secret` index finds pods by the key of a Secret that they may reference. */
 export const podSecretsView: ViewSpec<PodSecrets> = {
   type: 'pods',
   project: ({ metadata, spec }) => ({ keys: secretsIn(spec).map((name) => keyOf(metadata.namespace, name)) }),

@@ -1,4 +1,4 @@
-/** Says of each ValidatingAdmissionPolicy where its expressions don't fit the types of the objects that they are about. */
+/** Type-checks the expressions of each ValidatingAdmissionPolicy and reports the warnings in its status. */
 import type {
   IValidatingAdmissionPolicySpec,
   IValidatingAdmissionPolicyStatus,

@@ -1,4 +1,4 @@
-/** Where expressions of a ValidatingAdmissionPolicy don't fit the types of the objects that its rules name. */
+/** Type-checks the expressions of a ValidatingAdmissionPolicy against the kinds that its rules match. */
 import type {
   IExpressionWarning,
   INamedRuleWithOperations,
@@ -34,12 +34,12 @@ export function typeWarnings(spec: IValidatingAdmissionPolicySpec, kinds: KindCa
 
 function issuesOf(text: string, { kind, variables }: { kind: KindDefinition; variables: PolicyVariables }): string[] {
   const compiled = compileExpression(text, variables.known);
-  // What is constant and can't be worked out isn't a matter of types.
+  // A constant expression that fails to evaluate is not a type error.
   if (!('errors' in compiled) || !compiled.errors.startsWith('ERROR: ')) return [];
   return [`${kind.group}/${kind.version}, Kind=${kind.kind}: ${compiled.errors}\n`];
 }
 
-/** A star names no types. */
+/** Returns the kinds that the rules name explicitly, at most `TYPES_MAX`. Wildcards are ignored. */
 function namedKinds({ matchConstraints }: IValidatingAdmissionPolicySpec, kinds: KindCatalog): KindDefinition[] {
   const found = new Set<KindDefinition>();
   for (const rule of matchConstraints?.resourceRules ?? [])

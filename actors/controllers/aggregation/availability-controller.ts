@@ -1,4 +1,4 @@
-/** Finds out whether the servers of APIServices answer: requests are passed on only to those that do. */
+/** Probes the servers behind APIServices. Requests are proxied only to those that are available. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
   API_SERVICES,
@@ -27,22 +27,22 @@ import { serviceOf, SLICES } from '../networking/endpoints/slice-view.js';
 import { messageOf } from '../write-errors.js';
 import { type Availability, failedDiscovery, LOCAL, PASSED, type Reachable, whyUnreachable } from './availability.js';
 
-/** A server may stop to answer while its Service says nothing of it. */
+/** Probe interval. A server can stop responding without any change to its Service. */
 const LOOK_MS = 30_000;
 const SOON_MS = 5_000;
-/** One of several endpoints may be away. */
+/** Attempts per probe, because one of several endpoints may be down. */
 const TRIES = 3;
 
 interface Registered {
   readonly uid: string;
-  /** Undefined for one that this server answers, and whose status doesn't say so. */
+  /** Undefined for a locally served API whose status does not report that yet. */
   readonly api: RemoteApi | undefined;
   readonly spec: ApiService['spec'];
 }
 
 const serviceKeyOf = ({ service: { namespace, name } }: RemoteApi): ObjectKey => keyOf(namespace, name);
 
-/** Those that there is something to find out about. Index: `service` by its key. */
+/** APIServices that are remote or whose status needs an update. The `service` index uses the Service's key. */
 const registeredView: ViewSpec<Registered> = {
   type: API_SERVICES,
   project(object) {
@@ -56,7 +56,7 @@ const registeredView: ViewSpec<Registered> = {
 
 const backendsView: ViewSpec<Service> = { type: 'services', project: (object) => object as Service };
 
-/** Index: `service` by its key. */
+/** The `service` index uses the Service's key. */
 const reachableView: ViewSpec<Reachable & { readonly service: ObjectKey }> = {
   type: SLICES,
   project(object) {
@@ -73,7 +73,7 @@ interface Backends {
 
 export class AvailabilityController implements Controller {
   readonly name = 'apiservice-status-remote-available-controller';
-  /** The way to a server needs its pod. */
+  /** Reaching a server requires its pod. */
   readonly home = podsHome;
   readonly concurrency = 5;
   #context!: ControllerContext;
@@ -86,7 +86,7 @@ export class AvailabilityController implements Controller {
     this.#context = context;
     this.#registered = await context.views.of(registeredView);
     for (const [key] of this.#registered.all()) context.enqueue(key);
-    // What this controller writes itself is no reason to ask the server once more.
+    // Ignore status changes, so that this controller's own writes do not trigger another probe.
     context.watchChanges(this.#registered, ({ key, before, after }) => {
       return !after || deepEqual(before?.spec, after.spec) ? [] : [key];
     });
@@ -128,10 +128,10 @@ export class AvailabilityController implements Controller {
     return failedDiscovery(`failing or missing response from ${url}: ${why}`);
   }
 
-  /** Mostly nobody needs them. */
+  /** Opens the views of Services and EndpointSlices lazily, because most clusters have no remote API. */
   #opened(): Promise<Backends> {
     this.#backends ??= this.#open().catch((error: unknown) => {
-      this.#backends = undefined; // The store was away.
+      this.#backends = undefined; // The store was unavailable. The next call retries.
       throw error;
     });
     return this.#backends;

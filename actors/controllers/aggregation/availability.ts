@@ -1,4 +1,4 @@
-/** Whether an API that another server answers for can be had, as far as its Service says, in the aggregator's words. Pure. */
+/** Derives an aggregated API's availability from its Service, with kube-aggregator's reasons and messages. Pure. */
 import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { Service } from '../../../schemas/meta/object.js';
 import type { Endpoint, SlicePort } from '../networking/endpoints/slice-view.js';
@@ -11,7 +11,7 @@ export interface Availability {
   readonly message: string;
 }
 
-/** The part of an EndpointSlice that tells who takes connections. */
+/** The fields of an EndpointSlice that show whether an endpoint accepts connections. */
 export interface Reachable {
   readonly ports: readonly SlicePort[];
   readonly endpoints: readonly Endpoint[];
@@ -29,7 +29,7 @@ const hasEndpoint = (portName: string, { ports, endpoints }: Reachable): boolean
   endpoints.some(({ conditions }) => conditions?.ready !== false) &&
   ports.some(({ name = '', port }) => name === portName && port !== undefined);
 
-/** Undefined where only its server itself can tell. */
+/** Returns the failed condition, or undefined if only a probe of the server can decide. */
 export function whyUnreachable(
   { service: { namespace, name, port } }: RemoteApi,
   service: Service | undefined,

@@ -1,4 +1,4 @@
-/** What a decision says of the target itself, once it was carried out. Pure. */
+/** Adds the `AbleToScale` condition to a scaling decision, according to the result of applying it. Pure. */
 import type { Decision, Stated } from './autoscaler-decision.js';
 
 const ableToScale = (status: Stated['status'], reason: string, message: string): Stated => {
@@ -7,7 +7,7 @@ const ableToScale = (status: Stated['status'], reason: string, message: string):
 
 const others = ({ conditions }: Decision): Stated[] => conditions.filter(({ type }) => type !== 'AbleToScale');
 
-/** `why`: what became of the attempt to read its scale. */
+/** The decision when the target's scale could not be read. `why` is the error message. */
 export function withoutTarget(current: number, why: string): Decision {
   const message = `the HPA controller was unable to get the target's current scale: ${why}`;
   const conditions = [ableToScale('False', 'FailedGetScale', message)];

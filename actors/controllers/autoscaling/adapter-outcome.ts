@@ -1,4 +1,7 @@
-/** What a metric that an adapter has proposes, or why it can't: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details. Pure. */
+/**
+ * Computes the replica count that a custom or external metric proposes, or the reason why it failed:
+ * https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details. Pure.
+ */
 import type {
   IExternalMetricSource,
   IMetricSpec,
@@ -12,7 +15,7 @@ import { failure, type MetricOutcome } from './metric-outcome.js';
 import { isNear, type Measured, proposalByName } from './replica-proposal.js';
 import { MetricError } from './resource-metric.js';
 
-/** Thousandths, with the name of what each is about. */
+/** An adapter's response: values in milli-units with the name of the object that each describes, or an error. */
 export type Told = readonly { readonly name: string; readonly milli: number }[] | { readonly why: string };
 
 export interface MeasuredTarget extends Measured {
@@ -52,7 +55,7 @@ function ofObject(source: IObjectMetricSource, measured: MeasuredTarget, told: T
   const isShared = target.averageValue !== undefined;
   const what = `object metric value${isShared ? `: failed to get ${metric.name} object metric` : ''}`;
   const failed = (message: string) => failure('FailedGetObjectMetric', message, what);
-  // In the order in which Kubernetes says it.
+  // The odd order of the message's parts matches Kubernetes.
   const refused = (why: string) =>
     failed(`unable to get metric ${metric.name}: ${kind} on ${measured.namespace} ${name}/${why}`);
   if (isRefused(told)) return refused(told.why);
@@ -85,7 +88,7 @@ interface Proposed {
   readonly current: { value: string } | { averageValue: string };
 }
 
-/** By one number, whoever it is about; why there is none as text. */
+/** Proposes a replica count from the sum of the values. Returns an error message if it cannot. */
 function proposalOf(
   target: IObjectMetricSource['target'],
   values: Values,

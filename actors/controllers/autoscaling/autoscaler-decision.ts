@@ -1,4 +1,7 @@
-/** What an autoscaler does about what it sees: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/. Pure. */
+/**
+ * Decides a HorizontalPodAutoscaler's replica count and conditions from the observed state:
+ * https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/. Pure.
+ */
 import type { IMetricStatus } from 'kubernetes-models/autoscaling/v2';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
@@ -9,7 +12,7 @@ import { ruled } from './scaling-rules.js';
 
 export type AutoscalerSpec = NonNullable<HorizontalPodAutoscaler['spec']>;
 
-/** A condition of the three that autoscalers have. */
+/** One of the three HorizontalPodAutoscaler conditions. */
 export interface Stated {
   readonly type: 'AbleToScale' | 'ScalingActive' | 'ScalingLimited';
   readonly status: 'True' | 'False';
@@ -19,13 +22,13 @@ export interface Stated {
 
 export interface Decision {
   readonly replicas: number;
-  /** Why the size changes; '' where it doesn't. */
+  /** The reason for rescaling, or '' if the size does not change. */
   readonly why: string;
   readonly conditions: readonly Stated[];
   readonly metrics?: readonly IMetricStatus[];
   readonly warnings?: readonly (readonly [reason: string, message: string])[];
   readonly memory?: ScalingMemory;
-  /** Nothing could be decided. */
+  /** Reading the target, computing the replica count or rescaling failed. */
   readonly isFailed?: boolean;
 }
 
@@ -37,7 +40,7 @@ export function toleranceOf({ behavior }: AutoscalerSpec): Tolerance {
   return { up: share(behavior?.scaleUp?.tolerance), down: share(behavior?.scaleDown?.tolerance) };
 }
 
-/** What follows from the size alone; undefined where the metrics decide. */
+/** Returns the decision that follows from the replica count alone, or undefined if metrics are needed. */
 export function withoutMetrics(
   { minReplicas = 1, maxReplicas }: AutoscalerSpec,
   current: number,
@@ -53,7 +56,7 @@ export function withoutMetrics(
   return undefined;
 }
 
-/** The target's pods can't be told from others. `event`: where that says it in other words than the condition. */
+/** The decision when the selector is missing, invalid or ambiguous. `event` is given if its wording differs. */
 export function withoutPods(
   current: number,
   reason: string,
@@ -65,7 +68,7 @@ export function withoutPods(
   return { replicas: current, why: '', isFailed: true, conditions, warnings, metrics: [] };
 }
 
-/** `current`: what the target should have now. */
+/** Decides by the highest proposal of all metrics. `current` is the target's `spec.replicas`. */
 export function byMetrics(
   spec: AutoscalerSpec,
   current: number,
@@ -81,7 +84,7 @@ export function byMetrics(
     undefined,
   );
   const warnings = failures.map(({ reason, message }) => [reason, message] as const);
-  // What failed might have asked for more.
+  // Never scale down while a metric is failing: it might have proposed more replicas.
   if (!highest || (failures.length > 0 && highest.replicas < current))
     return failed(current, failures, outcomes.length, { metrics, warnings });
   const { replicas: proposed, name } = highest;

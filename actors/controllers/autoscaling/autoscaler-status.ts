@@ -1,4 +1,4 @@
-/** The status that an autoscaler writes. Pure. */
+/** Builds a HorizontalPodAutoscaler's status. Pure. */
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import type { Decision, Stated } from './autoscaler-decision.js';
@@ -6,7 +6,7 @@ import type { Decision, Stated } from './autoscaler-decision.js';
 type Status = NonNullable<HorizontalPodAutoscaler['status']>;
 type Condition = NonNullable<Status['conditions']>[number];
 
-/** Conditions stay in the order in which they first came, which is what Argo CD looks at. Those of others stay as they are. */
+/** Keeps conditions in the order of first appearance, which Argo CD relies on. Other conditions are preserved. */
 function withConditions(known: readonly Condition[] = [], stated: readonly Stated[], nowMs: number): Condition[] {
   const conditions = [...known];
   for (const next of stated) {
@@ -20,7 +20,7 @@ function withConditions(known: readonly Condition[] = [], stated: readonly State
   return conditions;
 }
 
-/** `current`: the size before the decision. */
+/** `current` is the replica count before the decision. */
 export function statusAfter(status: Status | undefined, current: number, decision: Decision, nowMs: number): Status {
   const { replicas, why, conditions, isFailed } = decision;
   const metrics = decision.metrics ?? (isFailed ? status?.currentMetrics : undefined);

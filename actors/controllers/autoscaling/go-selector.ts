@@ -1,4 +1,4 @@
-/** A selector as it stands in messages of Kubernetes' autoscaler, which prints its structure. Pure. */
+/** Formats a selector as the Go struct that Kubernetes prints in its autoscaler's messages. Pure. */
 import type { IMetricIdentifier } from 'kubernetes-models/autoscaling/v2';
 
 export function selectorInGo(selector: IMetricIdentifier['selector']): string {

@@ -1,16 +1,19 @@
-/** When autoscalers are looked at after a start, and from then on. Pure. */
+/** Schedules the evaluations of autoscalers, at startup and afterwards. Pure. */
 import type { HorizontalPodAutoscaler, ObjectKey } from '../../../schemas/meta/object.js';
 
-/** Those that an earlier version only stored may all want to resize their targets, so they begin one after the other, and all within this. */
+/**
+ * Autoscalers that an earlier release stored but never ran may all rescale at once, so their first evaluations are
+ * staggered within this period.
+ */
 const UNTOUCHED_MS = 5 * 60_000;
 const UNTOUCHED_STEP_MS = 1_000;
 
 const SHARED_MS = 1_000;
 
 export interface FirstLooks {
-  /** Spread over the time between two looks, so that they never come all at once. */
+  /** Delay of each first evaluation. The delays are spread so that evaluations do not all run at once. */
   readonly afterMs: ReadonlyMap<ObjectKey, number>;
-  /** No controller has ever looked at them. */
+  /** Autoscalers that no controller has evaluated yet. */
   readonly untouched: readonly ObjectKey[];
 }
 
@@ -27,6 +30,9 @@ export function firstLooks(all: Iterable<[ObjectKey, HorizontalPodAutoscaler]>, 
   };
 }
 
-/** The pause that ends at the nearest whole second. Looks at the same time share a wake-up and a commit, which cost more than a look itself. */
+/**
+ * Rounds a delay so that it ends on the nearest whole second. Simultaneous evaluations share a wake-up and a commit,
+ * which cost more than the evaluation itself.
+ */
 export const untilShared = (pauseMs: number, nowMs: number): number =>
   Math.round((nowMs + pauseMs) / SHARED_MS) * SHARED_MS - nowMs;

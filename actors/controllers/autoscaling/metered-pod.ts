@@ -1,4 +1,4 @@
-/** What autoscalers know of a pod: whether it counts, and what its containers request. */
+/** The autoscaler's view of a pod: the state that decides whether it counts, and its resource requests. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type Amounts, podNeeds } from '../../../schemas/kinds/pod/pod-needs.js';
 import type { Container, ObjectKey, Pod } from '../../../schemas/meta/object.js';
@@ -21,13 +21,13 @@ export interface MeteredPod {
   readonly nodeName: string;
   readonly phase: string;
   readonly isTerminating: boolean;
-  /** When its node took it up; undefined before. */
+  /** `status.startTime`; undefined until the node has accepted the pod. */
   readonly startedMs: number | undefined;
-  /** Undefined where nobody has said it. */
+  /** Undefined if the pod has no Ready condition. */
   readonly ready: { readonly isTrue: boolean; readonly sinceMs: number } | undefined;
-  /** Those that run until the pod ends, in their order. */
+  /** Regular containers, followed by sidecars. */
   readonly containers: readonly RequestingContainer[];
-  /** What the whole pod needs, where it says so itself for any resource (KEP-2837): those that it doesn't name are its containers'. */
+  /** Set if the pod has pod-level requests (KEP-2837). Other resources are taken from its containers. */
   readonly podRequests: Amounts | undefined;
 }
 
@@ -56,7 +56,7 @@ function projectPod({ metadata, spec, status }: Pod, key: ObjectKey): MeteredPod
   };
 }
 
-/** Where objects with a label, or any object of the namespace, are found. */
+/** Returns the index key for objects with a label, or for all objects of the namespace if no label is given. */
 export const placeOf = (namespace: string, label?: string, value?: string): string =>
   label === undefined ? namespace : `${namespace}/${label}=${value}`;
 
@@ -67,7 +67,7 @@ const placesOf = ({ namespace, labels = {} }: MeteredPod): string[] => [
 
 const isPod = (object: { kind: string }): object is Pod => object.kind === 'Pod';
 
-/** Index: `place`. Opened only where there is an autoscaler. */
+/** Indexed by `place`. Opened only if an autoscaler exists. */
 export const meteredPodsView: ViewSpec<MeteredPod> = {
   type: 'pods',
   project: (object, key) => (isPod(object) ? projectPod(object, key) : undefined),

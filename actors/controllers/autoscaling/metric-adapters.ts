@@ -1,4 +1,4 @@
-/** Asks the adapters of custom and external metrics, which are API servers of their own. */
+/** Queries the custom and external metrics adapters, which are aggregated API servers. */
 import type { IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
@@ -19,7 +19,7 @@ const VERSIONS = {
   external: ['external.metrics.k8s.io/v1beta1'],
 } as const;
 
-/** In both versions of custom metrics, and in external ones. */
+/** The fields shared by both versions of the custom metrics API and by the external metrics API. */
 interface MetricValueList {
   readonly items?: readonly { readonly describedObject?: { readonly name?: string }; readonly value: string }[];
 }
@@ -31,7 +31,7 @@ export class MetricAdapters {
     private readonly kinds: KindCatalog,
   ) {}
 
-  /** Never rejects. */
+  /** Fetches a metric's values. Never rejects: a failure is returned as `why`. */
   async told(metric: IMetricSpec, asking: Omit<Asking, 'resourceOf'>): Promise<Told> {
     const api = metric.external ? 'external' : 'custom';
     try {
@@ -73,10 +73,10 @@ export class MetricAdapters {
   }
 }
 
-/** Why, says the condition of its APIService. */
+/** Stands in for the response of an unavailable adapter. The APIService's condition has the cause. */
 const AWAY = { status: 503, body: Buffer.alloc(0) };
 
-/** The message of a Status. */
+/** Returns the message if the body is a Status. */
 function saidBy(body: Buffer): string | undefined {
   try {
     return (parseJson(body).value as { message?: string }).message;
@@ -85,7 +85,7 @@ function saidBy(body: Buffer): string | undefined {
   }
 }
 
-/** What clients of Kubernetes say of an answer that isn't a Status. */
+/** Returns the message that Kubernetes clients produce for a response that is not a Status. */
 function refusal(status: number, about: string): string {
   const why =
     status === 404

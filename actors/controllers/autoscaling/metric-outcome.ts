@@ -1,4 +1,4 @@
-/** What each metric of an autoscaler proposes, or why it can't. Pure. */
+/** The result of evaluating one metric: a proposed replica count or a failure. Pure. */
 import type { IMetricSpec, IMetricStatus, IMetricTarget } from 'kubernetes-models/autoscaling/v2';
 import { type Measured, proposalOf } from './replica-proposal.js';
 import { MetricError } from './resource-metric.js';
@@ -22,7 +22,7 @@ export const failure = (reason: string, message: string, what: string): MetricFa
   return { reason, message, whole: `failed to get ${what}: ${message}` };
 };
 
-/** Undefined for a metric that only an adapter has. */
+/** Evaluates a resource metric. Returns undefined for a metric that requires an adapter. */
 export function resourceOutcome(metric: IMetricSpec, measured: Measured): MetricOutcome | undefined {
   const source = metric.resource ?? metric.containerResource;
   return source && ofResource(metric.type, source, measured);

@@ -1,22 +1,22 @@
-/** What autoscalers ask the adapters of metrics: https://github.com/kubernetes/metrics has both APIs. Pure. */
+/** Builds requests for the custom and external metrics APIs (https://github.com/kubernetes/metrics). Pure. */
 import type { IMetricIdentifier, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 
 export interface MetricQuestion {
-  /** The API that has the metric: custom.metrics.k8s.io or external.metrics.k8s.io. */
+  /** Selects custom.metrics.k8s.io or external.metrics.k8s.io. */
   readonly api: 'custom' | 'external';
-  /** Below the version of that API, with the query. */
+  /** Path and query, relative to the API version. */
   readonly path: string;
-  /** As clients of Kubernetes call it where they get no better answer: `pods.custom.metrics.k8s.io *`. */
+  /** The resource as Kubernetes clients name it in generic errors, such as `pods.custom.metrics.k8s.io *`. */
   readonly about: string;
 }
 
-/** Whose metrics are asked for. */
+/** The target whose metrics are requested. */
 export interface Asking {
   readonly namespace: string;
   /** The label selector of the target's pods, as text. */
   readonly podSelector: string;
-  /** The resource's name in a URL, `ingresses.networking.k8s.io`. Throws an Error for a kind that nobody knows. */
+  /** Maps a kind to its resource name in URLs, such as `ingresses.networking.k8s.io`. Throws if it is unknown. */
   readonly resourceOf: (apiVersion: string, kind: string) => string;
 }
 

@@ -1,4 +1,4 @@
-/** Whether a status tells nothing new: each write costs a commit, and usage is never quite the same. Pure. */
+/** Detects status changes that are not worth writing: usage always fluctuates, and each write costs a commit. Pure. */
 import type { IMetricStatus } from 'kubernetes-models/autoscaling/v2';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
@@ -6,7 +6,7 @@ import { milliOf } from '../../../schemas/meta/quantity.js';
 
 type Status = NonNullable<HorizontalPodAutoscaler['status']>;
 
-/** As a share of the greater one: the tolerance by which nothing is scaled either. */
+/** Fraction of the larger value. It equals the default tolerance for scaling. */
 const MINOR = 0.1;
 
 function amountOf({ resource, containerResource, pods, object, external }: IMetricStatus): number | undefined {
@@ -24,7 +24,7 @@ function isNear(before: IMetricStatus | undefined, after: IMetricStatus): boolea
   return Math.abs(a - b) <= MINOR * Math.max(a, b);
 }
 
-/** Only the metrics differ, and those by little. */
+/** Whether the statuses differ only by small changes in their metrics. */
 export function isMinorChange(before: Status | undefined, after: Status): boolean {
   const [was = [], is = []] = [before?.currentMetrics, after.currentMetrics];
   if (!before || was.length !== is.length || !is.every((metric, i) => isNear(was[i], metric))) return false;

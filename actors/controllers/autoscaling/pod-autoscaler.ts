@@ -1,4 +1,4 @@
-/** Scales workloads by what their pods use, and by what adapters say: a look at each HorizontalPodAutoscaler every 15 seconds. */
+/** Scales workloads by resource usage and adapter metrics. Evaluates each HorizontalPodAutoscaler every 15 seconds. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import {
@@ -33,10 +33,13 @@ import { TargetSelectors } from './target-selectors.js';
 
 const AUTOSCALERS = 'horizontalpodautoscalers.autoscaling';
 const LOOK_MS = 15_000;
-/** While a new one has no metrics yet: those who wait for a rollout take it for broken. */
+/**
+ * Retry interval while a new autoscaler fails, usually for lack of metrics. Tools that wait for a rollout treat it as
+ * broken until then.
+ */
 const SOON_MS = 5_000;
 const NEW_MS = 60_000;
-/** So old may the metrics in a status be that have hardly changed. */
+/** How stale the metrics in a status may become if they have changed only slightly. */
 const MINOR_MS = 60_000;
 
 const isAutoscaler = (object: KubeObject): object is HorizontalPodAutoscaler =>
@@ -47,13 +50,13 @@ const autoscalersView: ViewSpec<HorizontalPodAutoscaler> = {
   project: (object) => (isAutoscaler(object) ? object : undefined),
 };
 
-/** Throws what the next try mends. */
+/** Returns the error's message. Rethrows transient errors, so that the key is retried. */
 function whyNone(error: unknown): string {
   if (error instanceof StatusError && [503, 504].includes(error.code)) throw error;
   return messageOf(error);
 }
 
-/** What is known of an autoscaler beside its status. */
+/** In-memory state of an autoscaler. */
 interface Known {
   readonly uid: string;
   memory: ScalingMemory;
@@ -159,7 +162,7 @@ export class PodAutoscaler implements Controller {
   #knownOf(key: ObjectKey, { metadata: { uid }, status }: HorizontalPodAutoscaler, replicas: number): Known {
     const known = this.#known.get(key);
     if (known?.uid === uid) return known;
-    // What it remembers has monotonic times: a clock that is set back would keep a target from shrinking for as long.
+    // The history uses monotonic time. Otherwise setting the clock back would delay scale-down by as much.
     const { clock } = this.#context;
     const agoMs = status?.lastScaleTime ? Math.max(0, clock.now() - parseTime(status.lastScaleTime)) : undefined;
     const nowMs = clock.monotonic();
@@ -171,13 +174,13 @@ export class PodAutoscaler implements Controller {
 
   #podsView(): Promise<View<MeteredPod>> {
     this.#pods ??= this.#context.views.of(meteredPodsView).catch((error: unknown) => {
-      this.#pods = undefined; // The store was away: the next look tries again.
+      this.#pods = undefined; // The store was unavailable. The next evaluation retries.
       throw error;
     });
     return this.#pods;
   }
 
-  /** Answers the decision with what became of it. Throws ConflictError where the target has changed meanwhile. */
+  /** Decides and rescales. Returns the decision with its result. Throws ConflictError if the target has changed. */
   async #carryOut(
     key: ObjectKey,
     autoscaler: HorizontalPodAutoscaler,

@@ -1,30 +1,30 @@
-/** Which pods count for a metric, and with what. Pure. */
+/** Classifies pods for a metric as measured, unready or missing. Pure. */
 import type { PodUsage } from '../../../schemas/messages/node-usage.js';
 import type { MeteredPod } from './metered-pod.js';
 
-/** So long a pod may still be starting, which takes more CPU than its work. */
+/** Period in which a pod may still be starting, and so using more CPU than its normal load. */
 const STARTING_MS = 5 * 60_000;
-/** A pod whose readiness last changed so soon after its start never was ready. */
+/** An unready pod whose readiness last changed within this time of its start has never been ready. */
 const FIRST_READINESS_MS = 30_000;
 
-/** Thousandths: of a core, or of a byte. */
+/** Usage per pod, in millicores or millibytes. */
 export type Used = Map<MeteredPod, number>;
 
 export interface Samples {
-  /** Of pods that are ready as far as it matters for the resource. */
+  /** Usage of the pods that count as ready for this resource. */
   readonly used: Used;
   readonly unready: readonly MeteredPod[];
-  /** Those that run and of which nothing is known. */
+  /** Pods that are past Pending but have no metric. */
   readonly missing: readonly MeteredPod[];
 }
 
 export interface Asked {
   readonly resource: string;
-  /** All of them where absent. */
+  /** If absent, all containers count. */
   readonly container?: string | undefined;
 }
 
-/** Undefined where the resource isn't measured, or there is no such container. */
+/** Returns undefined if the resource is not measured or the container does not exist. */
 function amountOf({ containers }: PodUsage, { resource, container }: Asked): number | undefined {
   if (resource !== 'cpu' && resource !== 'memory') return undefined;
   const chosen = containers.filter(({ name }) => container === undefined || name === container);
@@ -34,14 +34,14 @@ function amountOf({ containers }: PodUsage, { resource, container }: Asked): num
   return chosen.reduce((sum, one) => sum + milliOf(one), 0);
 }
 
-/** Whether the CPU that it used says nothing yet of what its work takes. */
+/** Whether the pod is still starting, so that its CPU sample does not reflect its load. */
 function isStarting({ startedMs, ready }: MeteredPod, { timeMs, windowMs }: PodUsage, nowMs: number): boolean {
   if (startedMs === undefined || !ready) return true;
   if (startedMs + STARTING_MS > nowMs) return !ready.isTrue || timeMs < ready.sinceMs + windowMs;
   return !ready.isTrue && startedMs + FIRST_READINESS_MS > ready.sinceMs;
 }
 
-/** `amountOf` answers undefined where nobody knows it; `isIdle`, whether it says nothing yet. */
+/** `amountOf` returns undefined for a missing metric. `isIdle` marks a pod whose metric is not meaningful yet. */
 export function samplesBy(
   pods: readonly MeteredPod[],
   amountOf: (pod: MeteredPod) => number | undefined,

@@ -1,10 +1,10 @@
-/** What pods use, asked once of each node for all autoscalers that look within some seconds. */
+/** Caches pod usage per node, so that autoscalers evaluated within a few seconds share one request to each node. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { UsageReader } from '../../../runtime/usage/usage-reader.js';
 import type { PodUsage } from '../../../schemas/messages/node-usage.js';
 import type { MeteredPod } from './metered-pod.js';
 
-/** A third of the time between two looks of an autoscaler. */
+/** A third of an autoscaler's evaluation interval. */
 const SHARED_MS = 5_000;
 
 type OfNode = ReadonlyMap<string, PodUsage>;
@@ -18,7 +18,7 @@ export class RecentUsages {
     private readonly clock: Clock,
   ) {}
 
-  /** By uid; pods are missing of which nobody knows. Never rejects. */
+  /** Returns usage by pod UID, omitting pods without data. Never rejects. */
   async of(pods: readonly MeteredPod[]): Promise<ReadonlyMap<string, PodUsage>> {
     const nodes = [...new Set(pods.map(({ nodeName }) => nodeName))].filter((name) => name !== '');
     const usages = new Map(await Promise.all(nodes.map(async (name) => [name, await this.#ofNode(name)] as const)));

@@ -1,4 +1,7 @@
-/** Warnings of autoscalers, which find the same fault at each look: an event tells of it at once, and then every few minutes. */
+/**
+ * Rate-limits autoscaler warnings. A fault recurs at every evaluation, so its event is recorded at once and then only
+ * every five minutes.
+ */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Concerned, ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 
@@ -6,7 +9,7 @@ const AGAIN_MS = 5 * 60_000;
 const REMEMBERED_MAX = 10_000;
 
 export class RepeatedWarnings {
-  /** When each was last told. */
+  /** When each warning was last recorded. */
   readonly #toldMs = new Map<string, number>();
 
   constructor(

@@ -1,6 +1,8 @@
 /**
- * How many replicas a metric of the pods' own resources asks for: https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details. Pure.
- * Unlike Kubernetes it multiplies by no more pods than are wanted, so that the additional ones of a rollout don't make it grow.
+ * Computes the replica count that a per-pod metric proposes:
+ * https://kubernetes.io/docs/tasks/run-application/horizontal-pod-autoscale/#algorithm-details. Pure.
+ *
+ * Unlike Kubernetes, it caps the pod count at `spec.replicas`, so that a rollout's surge pods do not cause a scale-up.
  */
 import type { PodUsage } from '../../../schemas/messages/node-usage.js';
 import type { MeteredPod } from './metered-pod.js';
@@ -8,7 +10,7 @@ import { type Samples, samplesBy, samplesOf, type Used } from './pod-samples.js'
 import { MetricError, type Proposal, type ResourceMetric } from './resource-metric.js';
 import { averageTarget, type Target, utilizationTarget } from './resource-target.js';
 
-/** How far usage may be from its target before anything changes, as a share. */
+/** The fraction by which usage may deviate from its target without causing a rescale. */
 export interface Tolerance {
   readonly up: number;
   readonly down: number;
@@ -16,7 +18,7 @@ export interface Tolerance {
 
 export interface Measured {
   readonly pods: readonly MeteredPod[];
-  /** By the pods' uids. */
+  /** Keyed by pod UID. */
   readonly usages: ReadonlyMap<string, PodUsage>;
   /** `spec.replicas` of the target. */
   readonly replicas: number;
@@ -37,7 +39,7 @@ export function proposalOf(metric: ResourceMetric, measured: Measured): Proposal
   return proposedBy(targetOf, samplesOf(pods, usages, metric, nowMs), measured);
 }
 
-/** The same by an amount that somebody else knows of each pod, in thousandths. Throws MetricError. */
+/** Like `proposalOf`, for an adapter's values in milli-units, keyed by pod name. Throws MetricError. */
 export function proposalByName(
   averageValue: string | number,
   amounts: ReadonlyMap<string, number>,
@@ -61,7 +63,7 @@ function wanted(target: Target, { used, unready, missing }: Samples, { replicas,
   const isGrowing = ratio > 1;
   if (missing.length === 0 && !(isGrowing && unready.length > 0))
     return isNear(ratio, tolerance) ? replicas : scaled(ratio, used.size);
-  // What isn't known is taken to speak against the change.
+  // For missing and unready pods, assume the values that weigh against the change.
   const cautious: Used = new Map(used);
   if (ratio !== 1) for (const pod of missing) cautious.set(pod, isGrowing ? 0 : target.fullOf(pod));
   if (isGrowing) for (const pod of unready) cautious.set(pod, 0);

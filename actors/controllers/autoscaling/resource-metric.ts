@@ -1,17 +1,17 @@
-/** A metric of the pods' own resources, and what it leads to. */
+/** Types for resource metrics and the proposals computed from them. */
 import type { Asked } from './pod-samples.js';
 
-/** A metric can't be had or used; the message says why. */
+/** A metric is unavailable or unusable. The message gives the reason. */
 export class MetricError extends Error {}
 
 export interface ResourceMetric extends Asked {
-  /** One of these. */
+  /** Either this or `averageValue` is set. */
   readonly utilizationPercent?: number | undefined;
   readonly averageValue?: string | number | undefined;
 }
 
 export interface Proposal {
   readonly replicas: number;
-  /** The metric as it is, for the status. */
+  /** The metric's current value, for the status. */
   readonly current: { averageUtilization?: number; averageValue: string };
 }

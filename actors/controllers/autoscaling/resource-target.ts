@@ -1,13 +1,13 @@
-/** The two ways to say what pods should use: a share of what they request, or an amount. Pure. */
+/** The two kinds of resource target: a percentage of the pods' requests, or an average value. Pure. */
 import { milliOf, quantityOfBytes, quantityOfMilli } from '../../../schemas/meta/quantity.js';
 import type { MeteredPod, RequestingContainer } from './metered-pod.js';
 import type { Used } from './pod-samples.js';
 import { MetricError, type Proposal, type ResourceMetric } from './resource-metric.js';
 
 export interface Target {
-  /** Usage over what it should be. */
+  /** Current usage divided by target usage. */
   ratioOf(used: Used): number;
-  /** What a pod is taken to use of which nothing is known, if fewer pods would do. */
+  /** The usage assumed for a pod without metrics when scaling down. */
   fullOf(pod: MeteredPod): number;
   currentOf(used: Used): Proposal['current'];
 }
@@ -15,7 +15,7 @@ export interface Target {
 const sumOf = (amounts: Iterable<number>): number => [...amounts].reduce((sum, one) => sum + one, 0);
 const averageOf = (used: Used): number => Math.trunc(sumOf(used.values()) / used.size);
 
-/** In the unit in which people write it. */
+/** Formats the amount in the resource's customary unit. */
 const quantityOf = (resource: string, milli: number): string =>
   resource === 'memory' ? quantityOfBytes(Math.trunc(milli / 1000)) : quantityOfMilli(milli);
 
@@ -28,7 +28,7 @@ export function averageTarget({ resource, averageValue = 0 }: ResourceMetric): T
   };
 }
 
-/** Throws MetricError where a pod doesn't say what it requests. */
+/** Throws MetricError if a pod has no request for the resource. */
 export function utilizationTarget(metric: ResourceMetric, pods: readonly MeteredPod[]): Target {
   const { resource, utilizationPercent = 0 } = metric;
   const requests = new Map(pods.map((pod) => [pod, requestOf(pod, metric)]));

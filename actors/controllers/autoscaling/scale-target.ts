@@ -1,4 +1,4 @@
-/** What an autoscaler scales: any kind with a scale, custom ones too. */
+/** Reads and resizes an autoscaler's target: any kind with a scale subresource, including custom resources. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { NotFoundError } from '../../../schemas/errors.js';
@@ -8,15 +8,15 @@ import { type HorizontalPodAutoscaler, type KubeObject, keyOf, keyOfObject } fro
 export interface ScaleTarget {
   readonly type: string;
   readonly scale: KubeObject;
-  /** Those that are wanted. */
+  /** `spec.replicas` of the scale. */
   readonly replicas: number;
-  /** Those that there are. */
+  /** `status.replicas` of the scale. */
   readonly present: number;
-  /** Of its pods, as text; '' where it has none. */
+  /** The pod selector as text, or '' if there is none. */
   readonly selector: string;
 }
 
-/** Fenced. Throws an Error that says why there is none. */
+/** Reads the target's scale with a fenced read. Throws an Error with the reason if that fails. */
 export async function targetOf(
   { metadata, spec }: HorizontalPodAutoscaler,
   kinds: KindCatalog,
@@ -44,7 +44,7 @@ export async function targetOf(
   };
 }
 
-/** Only if nobody has changed the target since. Throws StatusErrors. */
+/** Sets the replica count, provided that the target is unchanged since it was read. Throws StatusError. */
 export async function resize({ type, scale }: ScaleTarget, replicas: number, client: ResourceClient): Promise<void> {
   const { uid, resourceVersion } = scale.metadata;
   const preconditions = { uid, resourceVersion };

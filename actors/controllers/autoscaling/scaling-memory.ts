@@ -1,6 +1,6 @@
-/** What was proposed for a target lately, and how its size was changed. It is lost with the process. Pure. */
+/** A target's recent proposals and rescales. The history is held in memory and lost on restart. Pure. */
 
-/** The longest window and period that an autoscaler may have. */
+/** The longest stabilization window or policy period that an autoscaler may specify. */
 const KEPT_MS = 3_600_000;
 
 interface Proposed {
@@ -11,7 +11,7 @@ interface Proposed {
 
 interface Change {
   readonly atMs: number;
-  /** Below 0 where replicas were taken away; undefined for one of a former process. */
+  /** Negative for a scale-down. Undefined for a rescale by a previous process, whose size is unknown. */
   readonly replicas: number | undefined;
 }
 
@@ -20,7 +20,10 @@ export interface ScalingMemory {
   readonly changes: readonly Change[];
 }
 
-/** The size that is found counts as proposed, so that a restart delays shrinking and never hastens it. `lastScaleMs`: of the status. */
+/**
+ * Seeds the history with the current size as a proposal, so that a restart can delay a scale-down but never hasten it.
+ * `lastScaleMs` comes from the status.
+ */
 export function firstMemory(replicas: number, lastScaleMs: number | undefined, nowMs: number): ScalingMemory {
   const changes = lastScaleMs === undefined ? [] : [{ atMs: lastScaleMs, replicas: undefined }];
   return { proposals: [{ replicas, atMs: nowMs }], changes };
@@ -36,12 +39,12 @@ export function withChange({ proposals, changes }: ScalingMemory, replicas: numb
   return { proposals, changes: [...changes.filter((one) => atMs - one.atMs <= KEPT_MS), { replicas, atMs }] };
 }
 
-/** All proposals of the last seconds. */
+/** Returns the proposals made in the last `seconds`. */
 export function proposedWithin({ proposals }: ScalingMemory, seconds: number, nowMs: number): number[] {
   return proposals.filter(({ atMs }) => atMs > nowMs - seconds * 1000).map(({ replicas }) => replicas);
 }
 
-/** By how much the size has grown in the last seconds; undefined where nobody knows. */
+/** Returns the net replica change in the last `seconds`, or undefined if it is unknown. */
 export function grownWithin({ changes }: ScalingMemory, seconds: number, nowMs: number): number | undefined {
   let grown = 0;
   for (const { atMs, replicas } of changes) {

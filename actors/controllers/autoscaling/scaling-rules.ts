@@ -1,4 +1,4 @@
-/** How fast a target may follow what its metrics propose: windows, policies and bounds. Pure. */
+/** Limits a proposed replica count by stabilization windows, scaling policies and min/max bounds. Pure. */
 import type { IHPAScalingPolicy, IHPAScalingRules } from 'kubernetes-models/autoscaling/v2';
 import type { HorizontalPodAutoscaler } from '../../../schemas/meta/object.js';
 import { grownWithin, proposedWithin, type ScalingMemory } from './scaling-memory.js';
@@ -44,7 +44,7 @@ const SHRINKS_TOO_FAST: Said = [
   'the desired replica count is decreasing faster than the maximum scale rate',
 ];
 
-/** `memory` doesn't have the proposal yet. */
+/** `memory` must not contain the current proposal yet. */
 export function ruled(
   behavior: NonNullable<HorizontalPodAutoscaler['spec']>['behavior'],
   sizes: Sizes,
@@ -104,7 +104,7 @@ function limitOf(
   return isWidest === direction > 0 ? Math.max(...allowed) : Math.min(...allowed);
 }
 
-/** Growth is rounded up, or a small target would never grow. */
+/** Rounds up when scaling up. Otherwise a small target would never grow. */
 function changed(atPeriodStart: number, { type, value }: IHPAScalingPolicy, direction: 1 | -1): number {
   if (type === 'Pods') return atPeriodStart + direction * value;
   const size = atPeriodStart * (1 + (direction * value) / 100);

@@ -1,4 +1,7 @@
-/** Which pods each autoscaler's target selects, as far as it has looked: two that scale the same pods would work against each other. */
+/**
+ * Tracks the pod selector of each autoscaler evaluated so far. Two autoscalers that select the same pods would work
+ * against each other.
+ */
 import type { View } from '../../../runtime/views/view.js';
 import { compileLabelSelector, type LabelPredicate } from '../../../schemas/meta/label-selector.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
@@ -7,19 +10,19 @@ import { type MeteredPod, placeOf } from './metered-pod.js';
 
 interface Selecting {
   readonly text: string;
-  /** Everything that it selects is found there. */
+  /** An index key under which all selected pods are found. */
   readonly place: string;
   readonly matches: LabelPredicate;
 }
 
-/** The first label that must have one value. */
+/** Matches a selector's first equality requirement. */
 const EQUALITY = /(?:^|,)([^=!<>(),\s]+)=([^=!<>(),\s]*)(?=,|$)/;
 
 export class TargetSelectors {
   readonly #known = new Map<ObjectKey, Selecting>();
   readonly #byPlace = new Map<string, Set<ObjectKey>>();
 
-  /** The pods that the selector finds, or why it can't be read: custom kinds may say anything there. */
+  /** Returns the selected pods, or an error message: a custom resource's selector can be any string. */
   select(autoscaler: ObjectKey, namespace: string, text: string, pods: View<MeteredPod>): MeteredPod[] | string {
     let selecting: Selecting;
     try {

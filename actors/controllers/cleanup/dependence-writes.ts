@@ -1,11 +1,11 @@
-/** The garbage collector's writes. Each may be repeated, and an object that is gone is no error. */
+/** The garbage collector's writes. All are idempotent, and a missing object is not an error. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { PropagationPolicy } from '../../../schemas/messages/resource.js';
 import type { KubeObject, Ties } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';
 import { sameOwners } from './dependence.js';
 
-/** An object of a type, as views know it. */
+/** An object from a view, with its type. */
 export interface Dependent {
   readonly type: string;
   readonly item: Ties;
@@ -13,7 +13,7 @@ export interface Dependent {
 
 type Metadata = KubeObject['metadata'];
 
-/** `change` answers undefined where nothing is left to do. */
+/** `change` returns undefined if no write is needed. */
 async function changeMetadata(
   client: ResourceClient,
   { type, item: { key, uid } }: Dependent,
@@ -31,20 +31,23 @@ export const dropFinalizer = (client: ResourceClient, owner: Dependent, finalize
     finalizers?.includes(finalizer) ? { finalizers: finalizers.filter((name) => name !== finalizer) } : undefined,
   );
 
-/** `lost`: uids. */
+/** Removes the owner references whose UIDs are in `lost`. */
 export const dropOwners = (client: ResourceClient, dependent: Dependent, lost: ReadonlySet<string>): Promise<void> =>
   changeMetadata(client, dependent, ({ ownerReferences = [] }) => {
     const left = ownerReferences.filter(({ uid }) => !lost.has(uid));
     return left.length === ownerReferences.length ? undefined : { ownerReferences: left };
   });
 
-/** Its owners no longer wait for it. */
+/** Clears `blockOwnerDeletion` on all of the dependent's owner references. */
 export const unblockOwners = (client: ResourceClient, dependent: Dependent): Promise<void> =>
   changeMetadata(client, dependent, ({ ownerReferences = [] }) => ({
     ownerReferences: ownerReferences.map((owner) => ({ ...owner, blockOwnerDeletion: false })),
   }));
 
-/** Only what was seen: an object that got another owner meanwhile is looked at again, as that change names it. False where it has just changed otherwise. */
+/**
+ * Deletes the object only if its owners are still the observed ones; a change of owners enqueues it again anyway.
+ * Returns false if the delete hit a concurrent change and must be retried.
+ */
 export async function deleteAsSeen(
   client: ResourceClient,
   { type, item: { key, uid, ownerReferences: owners } }: Dependent,

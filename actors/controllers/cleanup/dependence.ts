@@ -1,4 +1,4 @@
-/** What an object's owners and finalizers mean for its life. Pure. */
+/** Predicates on owner references and finalizers, for garbage collection. Pure. */
 import type { PropagationPolicy } from '../../../schemas/messages/resource.js';
 import type { OwnerReference, Ties } from '../../../schemas/meta/object.js';
 
@@ -9,11 +9,11 @@ export const isTerminating = ({ deletionTimestamp }: Ties): boolean => deletionT
 
 export const holds = ({ finalizers }: Ties, finalizer: string): boolean => finalizers?.includes(finalizer) ?? false;
 
-/** Something to do, or to find out. */
+/** Whether the object has owners, or is terminating with an orphan or foreground finalizer. */
 export const isConcerned = (item: Ties): boolean =>
   Boolean(item.ownerReferences?.length) || (isTerminating(item) && (holds(item, ORPHAN) || holds(item, FOREGROUND)));
 
-/** Nothing that matters here: most changes are of statuses. */
+/** Whether a change is irrelevant to garbage collection. Most changes affect only the status. */
 export function isAsBefore(before: Ties, after: Ties): boolean {
   return (
     before.uid === after.uid &&
@@ -24,7 +24,7 @@ export function isAsBefore(before: Ties, after: Ties): boolean {
   );
 }
 
-/** Whether the owner waits for the item, when it is deleted in the foreground. */
+/** Whether the item blocks the owner's foreground deletion. */
 export const blocks = (item: Ties, ownerUid: string): boolean =>
   item.ownerReferences?.some(({ uid, blockOwnerDeletion }) => uid === ownerUid && blockOwnerDeletion === true) ?? false;
 

@@ -1,6 +1,7 @@
 /**
- * Forgets Events an hour after they were last told, those that this process owns: nobody has to follow all Events of the cluster, which are more than half of its
- * writes. It looks at all of them twice a minute, a few at a time.
+ * Deletes Events an hour after they were last observed. Each process expires only the Events of its own shards, so none
+ * has to watch all Events, which make up more than half of a cluster's writes. It scans them in small batches every 30
+ * seconds.
  */
 import type { Event } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
@@ -14,7 +15,7 @@ import { bufferOf } from '../../../schemas/meta/buffer-of.js';
 /** kube-apiserver's --event-ttl. */
 const EVENT_TTL_MS = 3_600_000;
 const ROUND_MS = 30_000;
-/** Events of one look: what a process may be held up for. */
+/** Events per batch. This bounds how long the scan blocks the process. */
 const LOOK_MAX = 1_000;
 const NEXT_LOOK_MS = 50;
 const CREATED = Buffer.from('"creationTimestamp":"');
@@ -24,7 +25,7 @@ export class EventExpiry {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  /** `owned`: the Events of this process's shards. */
+  /** `owned` returns the Events of this process's shards. */
   constructor(
     private readonly client: ResourceClient,
     private readonly clock: Clock,
@@ -48,7 +49,7 @@ export class EventExpiry {
     const { expired, isLast } = this.#nextExpired(events);
     const forget = ({ key, uid, resourceVersion }: CacheEntry) =>
       unlessGone(this.client.delete('events', key, { preconditions: { uid, resourceVersion } }, { isExpiry: true }));
-    await inBatches(expired, forget).catch(() => undefined); // What can't be deleted now is found again.
+    await inBatches(expired, forget).catch(() => undefined); // The next scan retries failed deletes.
     if (isLast) this.start();
     else this.#after(NEXT_LOOK_MS, () => void this.#look(events));
   }
@@ -60,20 +61,20 @@ export class EventExpiry {
     for (let i = 0; i < LOOK_MAX; i++) {
       const { done, value: entry } = events.next();
       if (done) return { expired, isLast: true };
-      // Most are younger than that, which their bytes tell without being parsed.
+      // Most Events were created too recently, which can be checked without parsing them.
       if (createdAt(entry.bytes) <= oldest && lastTold(entry.object as Event) <= oldestMs) expired.push(entry);
     }
     return { expired, isLast: false };
   }
 }
 
-/** Milliseconds since the epoch. */
+/** Returns the Event's latest timestamp, in milliseconds since the epoch. */
 function lastTold({ metadata, lastTimestamp, eventTime, series }: Event): number {
   const times = [metadata.creationTimestamp, lastTimestamp, eventTime, series?.lastObservedTime];
   return Math.max(...times.map((time) => (time ? parseTime(String(time)) || 0 : 0)));
 }
 
-/** As on the wire, which sorts; '' where it isn't found. */
+/** Extracts `creationTimestamp` in its wire format, which sorts chronologically. Returns '' if it is not found. */
 function createdAt(bytes: Uint8Array): string {
   const buffer = bufferOf(bytes);
   const at = buffer.indexOf(CREATED);

@@ -1,6 +1,6 @@
 /**
- * Deletes what has lost its owners: https://kubernetes.io/docs/concepts/architecture/garbage-collection/. Keys are `<type>|<key>`.
- * That an owner is gone is never concluded from a view: it is asked for, fenced, first.
+ * Deletes objects whose owners are gone: https://kubernetes.io/docs/concepts/architecture/garbage-collection/. Keys are
+ * `<type>|<key>`. An owner's absence is always confirmed by a fenced read, never inferred from a view.
  */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { ObjectKey, OwnerReference, Ties } from '../../../schemas/meta/object.js';
@@ -15,10 +15,10 @@ import { blocks, FOREGROUND, holds, isAsBefore, isConcerned, isTerminating, ORPH
 import { deleteAsSeen, type Dependent, dropFinalizer, dropOwners, unblockOwners } from './dependence-writes.js';
 import { OwnerStates } from './owner-states.js';
 
-/** Everything but Events, which own nothing and are owned by nothing. */
+/** All types except Events, which neither own nor are owned. */
 const isCollected = ({ type }: KindDefinition): boolean => type !== 'events';
 
-/** In place of an object's: a type is new. */
+/** Used instead of an object key to signal that a type was added. */
 const NO_KEY = '';
 const UNCLEAR_MAX = 10_000;
 
@@ -32,7 +32,7 @@ export class GarbageCollector implements Controller {
   readonly #states: OwnerStates;
   #context!: ControllerContext;
 
-  /** Keys with an owner of a kind that nobody knows: it may be defined later. */
+  /** Keys of objects with an unresolvable owner. They are retried when a new type is defined. */
   readonly #unclear = new Set<string>();
   #unsubscribe = () => {};
 
@@ -50,7 +50,7 @@ export class GarbageCollector implements Controller {
     this.#unsubscribe();
   }
 
-  /** Of every type that is known by now. */
+  /** Opens a view of every known type that has none yet. */
   async #openAll(): Promise<void> {
     const missing = this.kinds.stored.filter((kind) => isCollected(kind) && !this.#views.has(kind.type));
     await Promise.all(missing.map(({ type }) => this.#open(type)));
@@ -83,15 +83,15 @@ export class GarbageCollector implements Controller {
     if (!after) return;
     if (before && isAsBefore(before, after)) return;
     if (this.#needsLook(after)) this.#enqueue(type, after.key);
-    // An owner that waits for this one may wait no longer.
+    // An owner may have been waiting for this dependent.
     if (before) this.#enqueueOwners(before);
-    // Owners that begin to wait for their dependents.
+    // The object has entered foreground deletion, so its dependents must be deleted.
     if (isTerminating(after) && !(before && isTerminating(before)) && holds(after, FOREGROUND)) {
       for (const { type: other, item } of this.#dependentsOf(after.uid)) this.#enqueue(other, item.key);
     }
   }
 
-  /** Most objects have living owners, whose own changes bring them here again. */
+  /** Skips objects whose owners all exist. Deleting an owner enqueues its dependents again. */
   #needsLook(item: Ties): boolean {
     return isConcerned(item) && (isTerminating(item) || !this.#states.areSeenSolid(item));
   }
@@ -127,15 +127,15 @@ export class GarbageCollector implements Controller {
     return done;
   }
 
-  // Owners that are going.
+  // Terminating owners.
 
-  /** With the definitions come the types that were new. */
+  /** Brings all views up to date, then opens views for any types that were defined in the meantime. */
   async #allFresh(): Promise<void> {
     await Promise.all([...this.#views.values()].map((view) => view.fresh()));
     await this.#openAll();
   }
 
-  /** Frees all dependents of this owner, then the owner. */
+  /** Removes the owner's reference from all dependents, then removes its orphan finalizer. */
   async #orphan(owner: Dependent, client: ResourceClient): Promise<void> {
     await this.#allFresh();
     const lost = new Set([owner.item.uid]);
@@ -143,7 +143,7 @@ export class GarbageCollector implements Controller {
     await dropFinalizer(client, owner, ORPHAN);
   }
 
-  /** Lets the owner go when nothing that blocks its deletion is left. */
+  /** Removes the owner's foreground finalizer once no blocking dependent is left. */
   async #awaitDependents(owner: Dependent, client: ResourceClient): Promise<void> {
     await this.#allFresh();
     const { uid } = owner.item;
@@ -173,7 +173,10 @@ export class GarbageCollector implements Controller {
   }
 }
 
-/** A dependent of the item waits for it as well: neither must block the other. */
+/**
+ * Detects a possible ownership cycle: a dependent of the item is itself waiting in foreground deletion, and the item
+ * blocks an owner. The two must not block each other.
+ */
 const isCircle = ({ ownerReferences = [] }: Ties, dependents: readonly Dependent[]): boolean =>
   dependents.some(({ item }) => isTerminating(item) && holds(item, FOREGROUND)) &&
   ownerReferences.some(({ blockOwnerDeletion }) => blockOwnerDeletion);

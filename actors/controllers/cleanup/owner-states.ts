@@ -1,11 +1,11 @@
-/** Is an owner there, gone, or waiting for its dependents? */
+/** Determines whether an owner exists, is gone, or is waiting for its dependents. */
 import { keyOf, type ObjectKey, type OwnerReference, type Ties } from '../../../schemas/meta/object.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 
-/** waiting: being deleted in the foreground. */
+/** `solid` means that the owner exists, `waiting` that it is being deleted in the foreground. */
 export type OwnerState = 'solid' | 'gone' | 'waiting';
 
 interface Address {
@@ -22,16 +22,16 @@ const stateOf = ({ deletionTimestamp, finalizers }: Pick<Ties, 'deletionTimestam
 const isOutOfReach = ({ namespaced }: KindDefinition, namespace: string | undefined): boolean =>
   namespaced && namespace === undefined;
 
-/** Undefined where nobody serves it. */
+/** Returns undefined if the kind is not served. */
 export function kindOfOwner(kinds: KindCatalog, { apiVersion, kind }: OwnerReference): KindDefinition | undefined {
   const slash = apiVersion.indexOf('/');
   return kinds.byGroupAndKind(slash < 0 ? '' : apiVersion.slice(0, slash), kind);
 }
 
 export class OwnerStates {
-  /** Address and uid: a uid that is gone never comes back. */
+  /** Addresses and UIDs of deleted owners. Safe to cache, because a UID is never reused. */
   readonly #gone = new Set<string>();
-  /** By `group/Kind`. */
+  /** Kinds whose definition was deleted, keyed by `group/Kind`. */
   readonly #ended = new Map<string, KindDefinition>();
   readonly #asked = new Map<string, Promise<OwnerState>>();
 
@@ -40,20 +40,23 @@ export class OwnerStates {
     private readonly viewOf: (type: string) => View<Ties> | undefined,
   ) {}
 
-  /** Undefined for kinds that nobody serves, and for an owner in a namespace where the dependent is in none: it can't be told which, so nothing follows from it. */
+  /**
+   * Returns undefined if the owner cannot be resolved: its kind is not served, or it is namespaced while the dependent
+   * is cluster-scoped.
+   */
   addressOf(owner: OwnerReference, namespace: string | undefined): Address | undefined {
     const kind = kindOfOwner(this.kinds, owner);
     if (!kind || isOutOfReach(kind, namespace)) return undefined;
     return { type: kind.type, key: keyOf(kind.namespaced ? namespace : undefined, owner.name) };
   }
 
-  /** The definition of the owners' type is gone, which it is only after all of them. */
+  /** Records that a kind's definition was deleted, which happens only after all of its objects are gone. */
   ended(kind: KindDefinition): void {
     if (this.#ended.size >= GONE_MAX) this.#ended.clear();
     this.#ended.set(`${kind.group}/${kind.kind}`, kind);
   }
 
-  /** By the views alone: false says nothing. */
+  /** Whether the views show that all owners exist. False is inconclusive. */
   areSeenSolid({ ownerReferences = [], namespace }: Ties): boolean {
     return ownerReferences.every((owner) => {
       const address = this.addressOf(owner, namespace);
@@ -66,7 +69,7 @@ export class OwnerStates {
     return seen?.uid === uid ? stateOf(seen) : undefined;
   }
 
-  /** An owner of an unknown kind counts as there: nothing is known of its absence. */
+  /** An owner of an unknown kind counts as existing, because its absence cannot be confirmed. */
   async of(owner: OwnerReference, dependent: Ties, client: ResourceClient): Promise<OwnerState> {
     const address = this.addressOf(owner, dependent.namespace);
     if (!address) {

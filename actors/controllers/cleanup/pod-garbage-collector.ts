@@ -1,6 +1,7 @@
 /**
- * Removes pods that nobody else will: of nodes that are gone or out of service, deleted before they were bound, and finished ones beyond a limit. Each has failed before it goes, since
- * whoever counts pods may hold it until then.
+ * Deletes pods that nothing else will delete: pods on deleted or out-of-service nodes, terminating pods that were never
+ * bound, and finished pods beyond a limit. An unfinished pod is marked Failed first, because a controller that counts
+ * pods may hold a finalizer until then.
  */
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition, ObjectKey, Pod } from '../../../schemas/meta/object.js';
@@ -20,14 +21,17 @@ import { type NodeItem, nodesView } from '../nodes/node-view.js';
 import { isFinished, type PodItem, podsView } from '../workloads/pod-view.js';
 import { unlessGone } from '../write-errors.js';
 
-/** No pod's key: those have a namespace. */
+/** Cannot collide with a pod's key, which always includes a namespace. */
 const SWEEP = 'sweep';
 const PERIOD_MS = 20_000;
 /** kube-controller-manager's --terminated-pod-gc-threshold. */
 const FINISHED_MAX = 12_500;
-/** A node that was just made may be in the views later than its pods. */
+/** How long a node must be missing. A new node may appear in the views later than its pods. */
 const QUARANTINE_MS = 40_000;
-/** Set by whoever knows that a machine is down: https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown */
+/**
+ * The taint that an operator sets on a node that is known to be down:
+ * https://kubernetes.io/docs/concepts/cluster-administration/node-shutdown/#non-graceful-node-shutdown
+ */
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
 const isOutOfService = (node: NodeItem | undefined): boolean =>
@@ -37,7 +41,7 @@ export class PodGarbageCollector implements Controller {
   readonly name = 'pod-garbage-collector';
   readonly home = podsHome;
   readonly concurrency = 1;
-  /** Node → since when it is missing (monotonic). */
+  /** The monotonic time since which each node has been missing. */
   readonly #missing = new Map<string, number>();
   #context!: ControllerContext;
   #pods!: View<PodItem>;
@@ -57,7 +61,7 @@ export class PodGarbageCollector implements Controller {
     context.enqueue(SWEEP);
   }
 
-  /** It is being deleted, and no agent will ever say that it has ended. */
+  /** Whether the pod is terminating and no agent will ever confirm that it has stopped. */
   #isLeft({ terminating, nodeName }: PodItem): boolean {
     return terminating && (nodeName === '' || isOutOfService(this.#nodes.get(nodeName)));
   }
@@ -83,7 +87,7 @@ export class PodGarbageCollector implements Controller {
     return again(PERIOD_MS);
   }
 
-  /** Evicted ones go first: others may be what a Job or somebody else still looks at. */
+  /** Evicted pods are deleted first, because a Job or a user may still need the others. */
   #surplusOf(finished: PodItem[]): readonly PodItem[] {
     const surplus = finished.length - this.finishedMax;
     if (surplus <= 0) return [];
@@ -98,7 +102,7 @@ export class PodGarbageCollector implements Controller {
       if (this.#nodes.get(node)) continue;
       const since = this.#missing.get(node);
       if (since === undefined) this.#missing.set(node, now);
-      // Absence is never concluded from a view.
+      // A view can be stale, so confirm the node's absence in the store.
       else if (now - since >= QUARANTINE_MS && !(await client.read('nodes', node)))
         await inBatches([...this.#pods.by('node', node)], (pod) => this.#remove(pod, client, NODE_GONE));
     }
@@ -116,7 +120,7 @@ export class PodGarbageCollector implements Controller {
 
 const NODE_GONE = { reason: 'DeletionByPodGC', message: 'PodGC: node no longer exists' };
 
-/** `why` the pod was disrupted, where nobody has said so before. */
+/** Returns the status with phase Failed. If `why` is given, it is set as the DisruptionTarget condition. */
 function failedStatus({ metadata, status }: Pod, now: string, why?: Partial<Condition>): Pod['status'] {
   if (!why) return { ...status, phase: 'Failed' };
   const observed = metadata.generation ? { observedGeneration: metadata.generation } : {};

@@ -1,4 +1,4 @@
-/** Deletes all objects of a custom type before its definition goes, so that nothing is left that nobody could see. */
+/** Deletes all custom resources before their definition is removed, so that no unreachable objects remain. */
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { customResourceCleanup } from '../../../schemas/custom/terminating.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
@@ -25,7 +25,7 @@ const LOOK_AGAIN_MAX_MS = 30_000;
 export class CustomCleanupController implements Controller {
   readonly name = 'customresourcedefinition-finalizer';
   readonly concurrency = 5;
-  /** Uids of definitions whose type's door is shut. */
+  /** UIDs of definitions whose type has been closed to new objects. */
   readonly #closed = new Set<string>();
   #context!: ControllerContext;
   #definitions!: View<CustomResourceDefinition>;
@@ -54,13 +54,13 @@ export class CustomCleanupController implements Controller {
     return done;
   }
 
-  /** A tenth of what it has taken so far: a finalizer may hold for days. */
+  /** Waits a tenth of the time elapsed so far, within bounds, because a finalizer can block for days. */
   #waitMs(since: string): number {
     const tenth = (this.#context.clock.now() - parseTime(since)) / 10;
     return Math.min(Math.max(tenth, LOOK_AGAIN_MS), LOOK_AGAIN_MAX_MS);
   }
 
-  /** Shuts the door, looks at what is there by then, and deletes it. True when nothing is left. */
+  /** Closes the type to new objects and deletes the existing ones. Returns true if none remain. */
   async #empty(type: string, uid: string, client: ResourceClient): Promise<boolean> {
     if (!this.#closed.has(uid)) await this.guards.close(type, `definition/${uid}`);
     this.#closed.add(uid);

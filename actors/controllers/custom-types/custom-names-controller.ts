@@ -1,4 +1,7 @@
-/** Grants the names of CustomResourceDefinitions, the first come first, and establishes a definition once its type is served. */
+/**
+ * Accepts the names of CustomResourceDefinitions on a first-come basis, and marks a definition Established once its
+ * type is served.
+ */
 import { caBundleOf, whyNoCaBundle } from '../../../schemas/custom/ca-bundle.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
@@ -14,7 +17,7 @@ import { unlessGone } from '../write-errors.js';
 
 export class CustomNamesController implements Controller {
   readonly name = 'customresourcedefinition-names-controller';
-  /** Two at once could be granted the same name. */
+  /** Concurrent runs could accept the same name twice. */
   readonly concurrency = 1;
   #context!: ControllerContext;
   #definitions!: View<CustomResourceDefinition>;
@@ -24,7 +27,7 @@ export class CustomNamesController implements Controller {
     this.#definitions = await context.views.of(definitionsView);
     context.watch(this.#definitions, (_, key) => [key]);
     this.#definitions.onChange(({ before, after }) => {
-      // Names that are given back may be what others wait for.
+      // Other definitions may be waiting for the released names.
       if (before && !deepEqual(before.status?.acceptedNames, after?.status?.acceptedNames)) this.#nameWaiting(before);
     });
   }
@@ -46,7 +49,7 @@ export class CustomNamesController implements Controller {
       others.flatMap(({ status }) => (status?.acceptedNames ? [status.acceptedNames] : [])),
     );
     const isAccepted = condition.status === 'True';
-    // Who waits for the condition writes the next moment: an actor of the type must be there to answer.
+    // Clients write as soon as they see Established, so first verify that the type's actors respond.
     if (isAccepted && !isEstablished) await client.read(key, definition.spec.scope === 'Cluster' ? '-' : '-/-');
     const established = isAccepted ? establishing(definition) : NOT_ACCEPTED;
     const now = formatTime(this.#context.clock.now());
@@ -61,7 +64,7 @@ export class CustomNamesController implements Controller {
     return done;
   }
 
-  /** The next definition is judged by what this one was granted. */
+  /** Waits for the view to catch up, because the next definition is checked against the names accepted here. */
   async #write(definition: KubeObject, client: ResourceClient): Promise<void> {
     const { uid, resourceVersion } = definition.metadata;
     const options = { target: 'status', preconditions: { uid, resourceVersion } } as const;

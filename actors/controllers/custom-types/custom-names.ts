@@ -1,17 +1,17 @@
-/** Which names of a CustomResourceDefinition are its own: none may be another's of the same group. Pure. */
+/** Checks a CustomResourceDefinition's names for conflicts with other definitions in its group. Pure. */
 import type { CustomResourceDefinition, DefinitionNames } from '../../../schemas/custom/definition.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Condition } from '../../../schemas/meta/object.js';
 
 export interface NamesVerdict {
   readonly acceptedNames: DefinitionNames;
-  /** Of type NamesAccepted. */
+  /** The NamesAccepted condition. */
   readonly condition: Condition;
 }
 
 const nothing: DefinitionNames = { plural: '', kind: '' };
 
-/** `others`: what the group's other definitions have been granted. What can't be granted stays as it was. */
+/** `others` are the accepted names of the group's other definitions. A conflicting name keeps its previous value. */
 export function judgedNames(
   { spec, status }: CustomResourceDefinition,
   others: readonly DefinitionNames[],
@@ -46,14 +46,14 @@ export function judgedNames(
   };
 }
 
-/** Whether there is nothing to judge. */
+/** Whether the requested names are already the accepted ones. */
 export function areAccepted({ spec, status }: CustomResourceDefinition): boolean {
   return deepEqual(spec.names, status?.acceptedNames);
 }
 
 const pascal = (name: string): string => name[0]!.toUpperCase() + name.slice(1);
 
-/** plural and kind are always there. */
+/** Drops undefined fields. `plural` and `kind` are always defined. */
 function withoutAbsent(names: DefinitionNames): DefinitionNames {
   return Object.fromEntries(Object.entries(names).filter(([, value]) => value !== undefined)) as never;
 }

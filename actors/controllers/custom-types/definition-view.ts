@@ -1,4 +1,4 @@
-/** CustomResourceDefinitions as their controllers see them: whole, by group. */
+/** A view of complete CustomResourceDefinitions, indexed by group. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import type { CustomResourceDefinition } from '../../../schemas/custom/definition.js';
 import { customResourceDefinition } from '../../../schemas/kinds/extensions/custom-resource-definition.js';

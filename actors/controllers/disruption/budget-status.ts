@@ -1,4 +1,4 @@
-/** The status that its pods give a disruption budget. Pure; the arithmetic of Kubernetes' disruption controller. */
+/** Computes a PodDisruptionBudget's status from its pods, as Kubernetes' disruption controller does. Pure. */
 import {
   type BudgetStatus,
   DISRUPTION_ALLOWED,
@@ -24,12 +24,12 @@ function scaled(value: number | string, of: number): number {
   return typeof value === 'number' ? value : Math.ceil((Number.parseInt(value, 10) * of) / 100);
 }
 
-/** Whether the budget counts in shares of what the pods' controllers want. */
+/** Whether the budget is relative to the desired replica count of the pods' controllers. */
 export function needsScale({ spec }: PodDisruptionBudget): boolean {
   return spec?.maxUnavailable !== undefined || typeof spec?.minAvailable === 'string';
 }
 
-/** `scale`: what the controllers of the pods want in all; asked for only where `needsScale`. */
+/** `scale` is the total desired replica count of the pods' controllers. It is used only if `needsScale`. */
 export function expectationOf({ spec }: PodDisruptionBudget, pods: number, scale: number): Expectation {
   const { maxUnavailable, minAvailable } = spec ?? {};
   if (maxUnavailable !== undefined) {
@@ -41,11 +41,11 @@ export function expectationOf({ spec }: PodDisruptionBudget, pods: number, scale
 }
 
 export interface Disrupted {
-  /** Pods whose eviction was allowed and is not seen yet. */
+  /** Pods whose eviction was allowed but whose deletion has not been observed yet. */
   readonly pods: Readonly<Record<string, string>>;
-  /** Those that should have gone by now. */
+  /** Pods that should have been deleted by now. */
   readonly overdue: readonly PodItem[];
-  /** When to look again; infinite where there are none. */
+  /** When the next entry times out, or Infinity if there is none. */
   readonly nextMs: number;
 }
 
@@ -94,7 +94,7 @@ export function budgetStatus(
   return withAllowedCondition(counted, nowMs);
 }
 
-/** Nothing is allowed while nothing is known. */
+/** The status when the budget cannot be computed. It allows no disruptions. */
 export function failedStatus(budget: PodDisruptionBudget, why: string, nowMs: number): BudgetStatus {
   const status = statusOf(budget);
   const condition: Condition = {

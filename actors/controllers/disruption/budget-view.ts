@@ -1,4 +1,4 @@
-/** Disruption budgets, whole: they are few and small. */
+/** A view of complete PodDisruptionBudgets, which are few and small. */
 import type { PodDisruptionBudget } from '../../../schemas/meta/object.js';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 

@@ -1,4 +1,4 @@
-/** Keeps the status of disruption budgets: https://kubernetes.io/docs/concepts/workloads/pods/disruptions/. */
+/** Maintains the status of PodDisruptionBudgets: https://kubernetes.io/docs/concepts/workloads/pods/disruptions/. */
 import { InternalError } from '../../../schemas/errors.js';
 import { type BudgetStatus, BUDGETS, covers, SYNC_FAILED } from '../../../schemas/kinds/policy/disruptions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -28,10 +28,10 @@ import { WorkloadScales } from './workload-scales.js';
 const UNMANAGED =
   'were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.';
 
-/** Whoever controls the pods may be defined, or say what it wants, only later. */
+/** Retry interval after a failure. The pods' controller may be defined, or report its scale, only later. */
 const FAILED_AGAIN_MS = 30_000;
 
-/** A controller of pods that nobody knows: the budget cannot be worked out. */
+/** A pod's controller cannot be found, so the budget cannot be computed. */
 class UnknownScale extends Error {}
 
 export class DisruptionController implements Controller {
@@ -113,7 +113,7 @@ export class DisruptionController implements Controller {
     }
   }
 
-  /** What all the controllers of the pods want together. Throws UnknownScale, InternalError. */
+  /** Returns the total desired replica count of the pods' controllers. Throws UnknownScale or InternalError. */
   async #scaleOf(budget: PodDisruptionBudget, pods: readonly PodItem[], client: ResourceClient): Promise<number> {
     const replicas = new Map<string, number>();
     const oneOfEach = new Map(pods.map((pod) => [pod.controller?.uid, pod]));

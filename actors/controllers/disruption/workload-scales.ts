@@ -1,4 +1,4 @@
-/** How many pods the controllers of pods want: of every kind that has a scale. */
+/** Looks up the desired replica count of a pod's controller, for any kind with a scale subresource. */
 import { scaleOfKind } from '../../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { controllerOf, keyOf, type KubeObject, type OwnerReference } from '../../../schemas/meta/object.js';
@@ -23,7 +23,7 @@ const projectScale = (object: KubeObject): WorkloadScale => ({
 
 const specs = new Map<string, ViewSpec<WorkloadScale>>();
 
-/** The same spec for the same type. */
+/** Memoized, so that each type has a single spec. */
 function scalesView(type: string): ViewSpec<WorkloadScale> {
   let spec = specs.get(type);
   if (!spec) specs.set(type, (spec = { type, project: projectScale }));
@@ -33,7 +33,10 @@ function scalesView(type: string): ViewSpec<WorkloadScale> {
 const isScalable = ({ subresources }: KindDefinition): boolean => subresources.some(({ name }) => name === 'scale');
 
 export class WorkloadScales {
-  /** By type, the built-in ones. What controls pods beside them is read when it is asked for: it is rare, and its type may come at any time. */
+  /**
+   * Views of the built-in scalable types. Custom controllers are read on demand, because they are rare and their type
+   * may be defined at any time.
+   */
   readonly #views = new Map<string, View<WorkloadScale>>();
 
   constructor(private readonly kinds: KindCatalog) {}
@@ -44,7 +47,10 @@ export class WorkloadScales {
     return [...this.#views.values()];
   }
 
-  /** The controller's, or that of the Deployment which controls it. Undefined where there is none. Throws InternalError where it doesn't say how many it wants. */
+  /**
+   * Returns the scale of the controller, or of the Deployment that owns it, or undefined if there is none. Throws
+   * InternalError if the object does not specify a replica count.
+   */
   async of(controller: OwnerReference, namespace: string, client: ResourceClient): Promise<WorkloadScale | undefined> {
     const scale = this.#seen(controller, namespace) ?? (await this.#read(controller, namespace, client));
     const above = scale?.controller && this.#seen(scale.controller, namespace);

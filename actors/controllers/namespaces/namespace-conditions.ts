@@ -1,17 +1,17 @@
-/** The conditions that tell how far a namespace's deletion is, in Kubernetes' words. Pure. */
+/** Builds the conditions that report the progress of a namespace's deletion, with Kubernetes' messages. Pure. */
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition } from '../../../schemas/meta/object.js';
 
 export interface Remains {
-  /** `pods.`, `deployments.apps` → objects that are still there. */
+  /** Number of remaining objects per resource, such as `pods.` or `deployments.apps`. */
   readonly instances: ReadonlyMap<string, number>;
-  /** Finalizer → objects that it holds. */
+  /** Number of objects that each finalizer holds. */
   readonly finalizers: ReadonlyMap<string, number>;
   /** Messages of deletes that failed. */
   readonly failures: readonly string[];
 }
 
-/** `unavailable`: versions of APIs whose servers are away. */
+/** `unavailable` lists the API versions whose servers are unavailable. */
 function discoveryFailure(unavailable: readonly string[]): Condition {
   const type = 'NamespaceDeletionDiscoveryFailure';
   if (unavailable.length === 0)
@@ -58,7 +58,7 @@ function finalizersRemaining({ finalizers }: Remains): Condition {
   return { type, status: 'True', reason: 'SomeFinalizersRemain', message };
 }
 
-/** All five, as `now` (as on the wire) sees them; the same array if nothing is new. */
+/** Sets all five conditions. `now` is a wire-format timestamp. Returns the same array if nothing changed. */
 export function namespaceConditions(
   old: readonly Condition[] | undefined,
   remains: Remains,

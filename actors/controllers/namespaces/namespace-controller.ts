@@ -1,4 +1,4 @@
-/** Empties a namespace that is being deleted, pods first (KEP-5080), and lets it go when nothing is left. */
+/** Deletes a terminating namespace's contents, pods first (KEP-5080), and removes its finalizer once it is empty. */
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { customResourceDefinition } from '../../../schemas/kinds/extensions/custom-resource-definition.js';
 import type { Condition, KubeObject, Namespace, ObjectKey, Ties } from '../../../schemas/meta/object.js';
@@ -26,9 +26,9 @@ import { unlessGone } from '../write-errors.js';
 
 const FINALIZER = 'kubernetes';
 const LOOK_AGAIN_MS = 500;
-/** Another server that is away is looked for by others, and may never come back. */
+/** Retry interval while an aggregated API is unavailable. Another controller probes it, and it may never return. */
 const AWAY_MS = 5_000;
-/** Who was admitted to a namespace is not on the way for longer. */
+/** How long a deleted namespace's guards stay closed. No admitted write is in flight for longer. */
 const SHUT_MS = 24 * 3_600_000;
 
 /** How a type is named in the condition's message. */
@@ -38,9 +38,9 @@ export class NamespaceController implements Controller {
   readonly name = 'namespace-controller';
   readonly home = podsHome;
   readonly concurrency = 10;
-  /** Namespace uid → types whose door is shut. */
+  /** The types whose guard has been closed, by namespace UID. */
   readonly #closed = new Map<string, Set<string>>();
-  /** Uids of namespaces that are gone → since when (monotonic), the oldest first. */
+  /** The monotonic time at which each namespace was finalized, by UID, oldest first. */
   readonly #gone = new Map<string, number>();
   #context!: ControllerContext;
   #namespaces!: View<Namespace>;
@@ -58,7 +58,7 @@ export class NamespaceController implements Controller {
     this.#namespaces = await context.views.of(namespacesView);
     this.#definitions = await context.views.of(objectsView(customResourceDefinition.type));
     context.watch(this.#namespaces, (_, key) => [key]);
-    // The last pod that goes lets the rest begin.
+    // The other types are deleted only after the last pod is gone.
     this.#pods = await context.views.of(podsView);
     context.watch(this.#pods, ({ namespace, terminating }) =>
       terminating && this.#isTerminating(namespace) ? [namespace] : [],
@@ -72,7 +72,7 @@ export class NamespaceController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const namespace = this.#namespaces.get(key);
     if (!namespace?.metadata.deletionTimestamp || !namespace.spec?.finalizers?.includes(FINALIZER)) return done;
-    await this.#definitions.fresh(); // There may be types that are new.
+    await this.#definitions.fresh(); // New types may have been defined.
     const kinds = this.kinds.stored.filter(({ namespaced }) => namespaced);
     const isPod = ({ type }: KindDefinition) => type === 'pods';
     let remains = await this.#empty(namespace, kinds.filter(isPod), client);
@@ -87,7 +87,10 @@ export class NamespaceController implements Controller {
     return again(isEmpty(remains) ? AWAY_MS : LOOK_AGAIN_MS);
   }
 
-  /** Everything else waits for them, but for one that has ended and that only its Job holds: a Job that limits the failures of each index does so until it is deleted itself. */
+  /**
+   * Whether pods remain that must be gone before other types are deleted. A finished pod held only by the Job finalizer
+   * does not count: a Job with a per-index failure limit holds it until the Job itself is deleted.
+   */
   async #waitsForPods(name: string): Promise<boolean> {
     const left = await this.#context.views.of(objectsView('pods'));
     return [...left.by('namespace', name)].some(({ key, finalizers = [] }) => {
@@ -97,7 +100,7 @@ export class NamespaceController implements Controller {
     });
   }
 
-  /** Shuts the doors, lists at the newest revision, deletes; answers what is still there by then. */
+  /** Closes the guards, lists at the latest revision and deletes. Returns what remains. */
   async #empty(namespace: Namespace, kinds: readonly KindDefinition[], client: ResourceClient): Promise<Remains> {
     const { name, uid } = namespace.metadata;
     const instances = new Map<string, number>();
@@ -117,7 +120,7 @@ export class NamespaceController implements Controller {
         for (const finalizer of item.finalizers ?? []) finalizers.set(finalizer, (finalizers.get(finalizer) ?? 0) + 1);
       }
     };
-    // Events are made to the end, and would otherwise be deleted again and again.
+    // Delete Events last. New ones appear until the end, and would otherwise be deleted repeatedly.
     const isEvent = ({ type }: KindDefinition) => type === 'events';
     await inBatches(
       kinds.filter((kind) => !isEvent(kind)),
@@ -157,7 +160,10 @@ export class NamespaceController implements Controller {
     this.#gone.set(uid, this.#context.clock.monotonic());
   }
 
-  /** There is one beside each type for each namespace that ever was: with every one that goes, those of long ago are forgotten. */
+  /**
+   * Removes the guards of long-deleted namespaces, each time another one is finalized. Otherwise one guard would remain
+   * per type for every namespace that ever existed.
+   */
   async #forgetDoors(): Promise<void> {
     const now = this.#context.clock.monotonic();
     for (const [uid, since] of this.#gone) {

@@ -1,4 +1,7 @@
-/** Gives each namespace what every namespace has, and mends it: the ServiceAccount `default`, the ConfigMap `kube-root-ca.crt`. */
+/**
+ * Creates and repairs the objects that every namespace has: the `default` ServiceAccount and the `kube-root-ca.crt`
+ * ConfigMap.
+ */
 import {
   DEFAULT_SERVICE_ACCOUNT,
   defaultServiceAccount,
@@ -21,13 +24,13 @@ interface Present {
   readonly isRight: boolean;
 }
 
-/** One object in each namespace. */
+/** Describes an object that must exist in every namespace. */
 export interface NamespaceDefault {
   readonly controller: string;
   readonly type: string;
   readonly objectName: string;
   make(namespace: string): NewObject;
-  /** Does the object say what it should? What differs is replaced by `mend`. */
+  /** Whether the object has the expected content. If not, `mend` corrects it. */
   isRight(object: KubeObject): boolean;
   mend(object: KubeObject): KubeObject;
 }

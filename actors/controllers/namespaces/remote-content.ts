@@ -1,4 +1,4 @@
-/** What other API servers keep in a namespace that is being deleted. */
+/** Deletes the objects that aggregated API servers store in a terminating namespace. */
 import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
 import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.js';
@@ -18,7 +18,10 @@ interface Resource {
 const isKept = ({ namespaced, verbs = [] }: Resource): boolean =>
   namespaced === true && verbs.includes('list') && verbs.includes('deletecollection');
 
-/** Nothing is ever kept there. In other clusters no namespace can go while the server of one is away, as after an incomplete removal of an add-on. */
+/**
+ * Metrics APIs store nothing, so their outage does not block deletion. In Kubernetes it blocks the deletion of every
+ * namespace, for example after an add-on was removed incompletely.
+ */
 const isMeasured = ({ group }: RemoteApi): boolean => /^(custom\.|external\.)?metrics\.k8s\.io$/.test(group);
 
 export class RemoteContent {
@@ -27,12 +30,15 @@ export class RemoteContent {
     private readonly servers: Pick<RemoteServers, 'ask'>,
   ) {}
 
-  /** Versions of APIs of which nobody knows now what they keep. A namespace that went without them would leave that to its successor. */
+  /**
+   * API versions whose contents cannot be listed now. Finalizing the namespace regardless would leave their objects to
+   * a later namespace of the same name.
+   */
   get unavailable(): readonly string[] {
     return this.apis.all.filter((api) => !api.isAvailable && !isMeasured(api)).map(({ apiVersion }) => apiVersion);
   }
 
-  /** Deletes all that can be had, and answers what is still there by then. */
+  /** Deletes the namespace's objects in all available APIs. Returns what remains. */
   async empty(namespace: string): Promise<Remains> {
     await this.apis.start();
     const instances = new Map<string, number>();

@@ -1,4 +1,7 @@
-/** Gives each Service of type LoadBalancer an address of its own out of a pool, and one node the task to answer for it on the local network. */
+/**
+ * Assigns each LoadBalancer Service its own address from a pool, and selects the node that announces it on the local
+ * network.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -106,7 +109,7 @@ export class BalancerPoolController implements Controller {
         ),
       ),
     );
-    await this.#services.fresh(); // The next Service must see which address this one has.
+    await this.#services.fresh(); // The next Service must see this assignment.
     if (address !== undefined && address !== service.address)
       this.#say(service, 'Normal', 'EnsuredLoadBalancer', 'Ensured load balancer');
     return done;
@@ -120,7 +123,7 @@ export class BalancerPoolController implements Controller {
     await unlessGone(client.updateStatus<Service>('services', service.key, service.uid, unannounced));
   }
 
-  /** Undefined where any node may answer. */
+  /** Returns the nodes that have endpoints of the Service, or undefined if any node may announce it. */
   #withEnds({ key, isLocal }: PooledService): ReadonlySet<string> | undefined {
     return isLocal ? new Set([...this.#slices.by('service', key)].flatMap(({ nodes }) => nodes)) : undefined;
   }
@@ -134,7 +137,10 @@ export class BalancerPoolController implements Controller {
 
 const listOf = (address: string | undefined): readonly string[] => (address === undefined ? [] : [address]);
 
-/** An edge that has a problem at its node's own address may still serve at another, so it is the last choice. */
+/**
+ * Returns the ingress proxy nodes that may announce a Gateway's address. A proxy with a problem on its node's own
+ * address may still serve another address, so it is the last resort.
+ */
 function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
   const labelled = nodes.filter(({ hasEdgeLabel }) => hasEdgeLabel);
   const edges = labelled.length > 0 ? labelled : nodes;
@@ -145,7 +151,7 @@ function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
 const whyNone = ({ wanted }: PooledService): string =>
   `Error syncing load balancer: ${wanted ? `${wanted} is not free, or not among` : 'all are in use of'} the addresses of --load-balancer-pool`;
 
-/** Undefined for one that somebody else serves: one of another's class, or with another's address. */
+/** Returns undefined for a Service of another load balancer, recognized by its class or its address. */
 function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Service): PooledService | undefined {
   const { metadata, spec, status } = service;
   if (spec?.type !== 'LoadBalancer' || metadata.deletionTimestamp) return undefined;

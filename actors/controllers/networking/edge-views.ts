@@ -1,4 +1,4 @@
-/** What controllers of the edge see of Services and Secrets: enough to say what is missing. */
+/** Minimal views of Services and Secrets, enough for the Ingress and Gateway controllers to report what is missing. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type EdgeSecret, type EdgeService, edgeSecret } from '../../../schemas/edge/ingress/ingress-sources.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
@@ -14,7 +14,7 @@ export const servicesView: ViewSpec<EdgeService> = {
   },
 };
 
-/** A controller that only warns needs no keys. */
+/** Drops the certificate chain and private key, which a controller that only reports does not need. */
 export const secretsView: ViewSpec<EdgeSecret> = {
   type: 'secrets',
   project(secret) {

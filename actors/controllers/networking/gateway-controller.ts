@@ -1,4 +1,7 @@
-/** Says of the Gateway API's objects what the edge makes of them. Most clusters have no such types: what does the work is read when they are defined. */
+/**
+ * Writes the status of Gateway API objects. Most clusters do not define these types, so the implementation is loaded
+ * only once they exist.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
@@ -7,7 +10,7 @@ import { gatewayTypes, newerGatewayTypes } from '../../../schemas/messages/gatew
 import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
 import type { GatewayStatuses } from './gateway-statuses.js';
 
-/** All of them together: what one says may concern any other. */
+/** The single key for all objects, because any of them may affect any other. */
 const ALL = '*';
 const COLLECT_MS = 100;
 
@@ -16,7 +19,7 @@ export class GatewayController implements Controller {
   readonly concurrency = 1;
   #context!: ControllerContext;
   #statuses: GatewayStatuses | undefined;
-  /** Counts what makes opened views those of another time. */
+  /** Counts type changes, to detect views that became stale while they were being opened. */
   #changes = 0;
   #leave = () => {};
 
@@ -30,7 +33,7 @@ export class GatewayController implements Controller {
     this.#context = context;
     this.#leave = this.kinds.onChange((type) => {
       if (!gatewayTypes.includes(type) && !newerGatewayTypes.includes(type)) return;
-      this.#forget(); // A type that went and came back has other objects.
+      this.#forget(); // The views of a type that was deleted and defined again are stale.
       this.#wake();
     });
     if (this.#isDefined) this.#wake();
@@ -59,10 +62,10 @@ export class GatewayController implements Controller {
     if (!this.#isDefined) return done;
     const { GatewayStatuses: Statuses } = await import('./gateway-statuses.js');
     const changes = this.#changes;
-    // A type is served a moment after it was defined: until then this fails, and is tried again.
+    // A type is served shortly after it is defined. Until then this fails and is retried.
     const statuses = this.#statuses ?? (await Statuses.open(this.#context, this.records, this.#isKnown, this.#wake));
     if (changes !== this.#changes) {
-      statuses.stop(); // What has changed meanwhile has called for another run.
+      statuses.stop(); // The change has already enqueued another run.
       return done;
     }
     this.#statuses = statuses;

@@ -1,4 +1,6 @@
-/** Makes, changes and deletes the Services that go with Gateways. Those of Gateways that are gone are left to the garbage collector. */
+/**
+ * Creates, updates and deletes the Service of each Gateway. The garbage collector deletes those of deleted Gateways.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
@@ -11,13 +13,13 @@ import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { isNamespaceTerminating, unlessGone } from '../write-errors.js';
 
 export interface OwnedService {
-  /** The uid of its Gateway. */
+  /** The UID of the owning Gateway. */
   readonly owner: string;
   readonly metadata: KubeObject['metadata'];
   readonly isPooled: boolean;
 }
 
-/** Other implementations make Services for their Gateways, too, under other names. */
+/** Matches by name as well as owner, because other implementations also create Services for their Gateways. */
 export const ownedServicesView: ViewSpec<OwnedService> = {
   type: 'services',
   project({ metadata, spec }) {
@@ -29,7 +31,10 @@ export const ownedServicesView: ViewSpec<OwnedService> = {
   },
 };
 
-/** Takes one step towards `wanted`; its effect on the view calls for the next. Rejects with AlreadyExists where somebody else's Service has the name. */
+/**
+ * Takes one step towards `wanted`; the resulting view change triggers the next. Rejects with AlreadyExists if an
+ * unrelated Service has the name.
+ */
 export async function keepService(
   client: ResourceClient,
   services: View<OwnedService>,
@@ -41,7 +46,7 @@ export async function keepService(
   if (!found) return wanted && create(client, wanted);
   const { uid, deletionTimestamp } = found.metadata;
   if (found.owner !== gateway.uid || deletionTimestamp) return;
-  // No Service gets a cluster IP that began without one.
+  // A Service created without a cluster IP cannot get one later, so a change of type recreates it.
   if (!wanted || found.isPooled !== (wanted.spec.type === 'LoadBalancer'))
     await unlessGone(client.delete('services', key, { preconditions: { uid } }));
   else if (!bears(found, wanted)) await unlessGone(client.update('services', key, uid, (now) => changed(now, wanted)));

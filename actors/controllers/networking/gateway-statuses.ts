@@ -1,4 +1,4 @@
-/** Works out what all Gateways and routes say, and writes what differs. */
+/** Computes the status of all Gateways and routes, and writes those that differ. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
@@ -59,10 +59,10 @@ import { GatewayWarnings } from './gateway-warnings.js';
 import { edgeNodesView } from './seen-ingresses.js';
 
 const CLASS_RECORD = 'cluster/gateway-class';
-/** Codes that are about the one object: a policy may refuse its status, or its type has other fields. */
+/** Status codes that affect only one object: a policy may reject its status, or its type may have other fields. */
 const REFUSED: readonly number[] = [400, 403, 422];
 
-/** An object and what the edge reads of it. */
+/** An object with its projection for the ingress proxy. */
 interface Seen<Item> {
   readonly object: KubeObject;
   readonly item: Item;
@@ -82,7 +82,7 @@ const listenerSets = seen(listenerSetFeed);
 const policies = seen(backendPolicyFeed);
 const routes = routeFeeds.map((feed) => seen(feed));
 
-/** Nearly all ConfigMaps hold something else. */
+/** Only ConfigMaps with a `ca.crt` entry, which very few have. */
 const authoritiesView: ViewSpec<ReadAuthorities> = {
   type: 'configmaps',
   project(object) {
@@ -100,7 +100,7 @@ interface WantedService {
 interface GatewayViews {
   readonly classes: View<Seen<true>>;
   readonly gateways: View<Seen<GatewayItem>>;
-  /** None where the type isn't defined. */
+  /** Empty if the type is not defined. */
   readonly sets: readonly View<Seen<ListenerSetItem>>[];
   readonly policies: readonly View<Seen<PolicyItem>>[];
   readonly authorities: View<ReadAuthorities>;
@@ -162,7 +162,7 @@ export class GatewayStatuses {
     for (const end of this.ends) end();
   }
 
-  /** Rejects where one was refused, once all others have been told. */
+  /** If a write is rejected, the others are still made, and the first rejection is thrown at the end. */
   async write(client: ResourceClient, pool: readonly PoolSpan[]): Promise<void> {
     this.#refusals.length = 0;
     this.#warnings.beginRound();
@@ -179,7 +179,8 @@ export class GatewayStatuses {
     );
     const serving = Array.from(nodes.all(), ([, node]) => node);
     const ours = [...all.all()].filter(([, { item }]) => own.get(item.className) !== undefined);
-    // An agent that has just begun says nothing yet of its edge, which goes on: until it does, Gateways stay where they are.
+    // A restarted agent does not report its proxy yet, although the proxy keeps running. Until it does, Gateways keep
+    // their addresses.
     const homesOf = ({ addresses = [] }: GatewayItem) => addresses.map(homeOf);
     const ofNodes = servedAt(
       serving,
@@ -198,7 +199,7 @@ export class GatewayStatuses {
       policies: policiesOf.map(({ key, item }) => [key, item] as const),
       authorities: this.views.authorities,
     });
-    // A Gateway that has gone to another class gives its Service up.
+    // A Gateway that has moved to another class loses its Service.
     const wanted = new Map<ObjectKey, WantedService>(Array.from(all.all(), ([key, { object }]) => [key, { object }]));
     for (const [key, { object }] of own.all())
       await this.#say(client, own.type, key, object, (status: GatewayStatus | undefined, saying) =>
@@ -237,7 +238,7 @@ export class GatewayStatuses {
       await this.#say(client, type, key, object, (status: StoredPolicyStatus | undefined, saying) =>
         policyStatus(plan.policies.get(key)!, status, saying),
       );
-    // They come last, as webhooks and quotas have a say in them.
+    // Services are written last, because webhooks and quotas may reject them.
     for (const [key, one] of wanted) await this.#keepService(client, key, one);
     const [refusal] = this.#refusals;
     if (refusal) throw refusal;

@@ -1,4 +1,4 @@
-/** Events about what keeps a Gateway from being served although nothing is wrong with it. Each is recorded once while it lasts. */
+/** Records events for problems that keep a valid Gateway from being served. Each is recorded once while it lasts. */
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
 import { listenerIdOf } from '../../../schemas/edge/gateway/gateway-plan.js';
@@ -6,7 +6,7 @@ import { isServed, type SeenListener } from '../../../schemas/edge/gateway/liste
 import type { EdgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
-/** Where all nodes have the same in the way, a few of them tell enough. */
+/** If all nodes have the same problem, reporting a few of them is enough. */
 const NODES_MAX = 5;
 
 export class GatewayWarnings {
@@ -15,7 +15,7 @@ export class GatewayWarnings {
 
   constructor(private readonly events: ControllerEvents) {}
 
-  /** What isn't said again until the next call is over. */
+  /** Starts a round. A warning that is not repeated before the next call counts as resolved. */
   beginRound(): void {
     [this.#before, this.#now] = [this.#now, new Set()];
   }
@@ -27,7 +27,7 @@ export class GatewayWarnings {
     this.#now.add(id);
   }
 
-  /** Names the programs that have its ports, and the nodes that serve nothing. */
+  /** Reports the Gateway's ports that are in use on a node, and the nodes whose proxy has a problem. */
   ofNodes(gateway: KubeObject, listeners: readonly SeenListener[], nodes: readonly EdgeNode[]): void {
     const ids = new Set(listeners.filter(isServed).map(listenerIdOf));
     const ports = nodes.flatMap(({ name, taken = [] }) =>

@@ -1,6 +1,6 @@
 /**
- * Says of Ingresses that the edge serves where clients reach them, and warns of what isn't served. The nodes decide what they do by themselves (schemas/edge). Also makes the class
- * of those Ingresses, without which nothing is served.
+ * Publishes the addresses of Ingresses that the ingress proxy serves, and warns about what is not served. Also creates
+ * the built-in IngressClass, without which nothing is served. Each node computes its own routes (schemas/edge).
  */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
@@ -27,12 +27,12 @@ import { edgeNodesView, type SeenIngress, seenIngresses } from './seen-ingresses
 
 const classesView: ViewSpec<IngressClassItem> = ingressClassFeed;
 
-/** No Ingress has these keys: what is wrong with all of them, and their class. */
+/** Keys for the warnings of all Ingresses and for creating the class. Neither can be an Ingress's key. */
 const [WARNINGS, CLASS] = ['*', '+'];
 const CLASS_RECORD = 'cluster/ingress-class';
-/** Another host may be started with `--edge on`. */
+/** Interval at which the switch is checked again, because another host may be started with `--edge on`. */
 const LOOK_AGAIN_MS = 60_000;
-/** People apply an Ingress with its Service: a warning about one that comes a moment later helps nobody. */
+/** An Ingress is usually applied together with its Service. The delay avoids warning about one that follows shortly. */
 const WARN_AFTER_MS = 3_000;
 
 type Ingress = Omit<IIngress, 'metadata'> & KubeObject;

@@ -1,4 +1,7 @@
-/** Events about what of Ingresses isn't served. Read when there is a first one that the edge serves: its views keep something of every Service and Secret. */
+/**
+ * Records events for the parts of Ingresses that are not served. Loaded with the first served Ingress, because its
+ * views hold data for every Service and Secret.
+ */
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { EdgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
@@ -10,7 +13,7 @@ import { secretsView, servicesView } from './edge-views.js';
 import type { SeenIngress } from './seen-ingresses.js';
 
 export class IngressWarnings {
-  /** What was said of each Ingress already. */
+  /** The messages already recorded for each Ingress. */
   #told = new Map<ObjectKey, ReadonlySet<string>>();
 
   private constructor(
@@ -20,7 +23,7 @@ export class IngressWarnings {
     private readonly ends: readonly (() => void)[],
   ) {}
 
-  /** `wake`: what was said may be over, or more is to be said. */
+  /** `wake` is called when a Service or Secret changes, which may resolve or add warnings. */
   static async open({ views, events }: ControllerContext, wake: () => void): Promise<IngressWarnings> {
     const [services, secrets] = await Promise.all([views.of(servicesView), views.of(secretsView)]);
     const ends = [services, secrets].map((view: View<unknown>) =>
@@ -60,7 +63,7 @@ export class IngressWarnings {
   }
 }
 
-/** Where no node serves, each Ingress says why. */
+/** If no node serves Ingresses, returns a warning with the nodes' problems for each Ingress. */
 function unserved(ingresses: View<SeenIngress>, classes: ReadonlySet<string>, nodes: View<EdgeNode>) {
   const all = Array.from(nodes.all(), ([, node]) => node);
   const problems = all.flatMap(({ name, problem }) => (problem ? [`node ${name}: ${problem}`] : []));

@@ -1,4 +1,7 @@
-/** Gives Services of type LoadBalancer the addresses of the nodes that serve them, where no load balancer of its own was asked for. Kubernetes leaves that to clouds. */
+/**
+ * Assigns LoadBalancer Services the addresses of the nodes that serve them, unless they request another load balancer.
+ * Kubernetes leaves this to cloud providers.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -57,7 +60,7 @@ export class LoadBalancerController implements Controller {
   #contention!: BalancerContention;
   #nodes!: View<SeenNode>;
   #services!: View<BalancedService>;
-  /** Opened when the first Service needs it: most clusters have none. */
+  /** Opened when the first Service needs it, which in most clusters is never. */
   #slices: View<ServedNodes> | undefined;
   #leaveSlices = () => {};
 
@@ -77,7 +80,7 @@ export class LoadBalancerController implements Controller {
     this.#leaveSlices();
   }
 
-  /** Services that may have what this one gives up. */
+  /** Returns the Services that may be waiting for a port that this one releases. */
   *#waitingFor({ key, before, after }: ViewChange<BalancedService>): Iterable<ObjectKey> {
     if (!before?.addresses.length || deepEqual(before, after)) return;
     for (const port of before.ports)

@@ -1,6 +1,7 @@
 /**
- * Keeps the addresses and node ports that are reserved in step with the Services that have them. A reservation without a Service is what a writer left that died between
- * its steps; a Service without a reservation is what a store that lost its tail left, or a person who deleted an IPAddress.
+ * Keeps reserved cluster IPs and node ports consistent with Services. A reservation without a Service is left by a
+ * writer that crashed between its steps. A Service without a reservation results from a store that lost its latest
+ * writes, or from a user deleting an IPAddress.
  */
 import {
   ADDRESS_TYPE,
@@ -24,9 +25,9 @@ import type { NamespaceGuards } from '../../../runtime/reconcile/namespace-guard
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { unlessGone } from '../write-errors.js';
 
-/** As long as a write may take: its reservation comes before its Service. */
+/** The longest that a write may take. A reservation is created before its Service. */
 const UNUSED_MS = 60_000;
-/** As long as one view may lag behind another. */
+/** The longest that one view may lag behind another. */
 const MISSING_MS = 5_000;
 
 interface Holder {
@@ -37,7 +38,7 @@ interface Holder {
 
 interface Reserved {
   readonly uid: string;
-  /** The Service that it is for. */
+  /** The key of the Service that holds the reservation. */
   readonly owner: ObjectKey;
 }
 
@@ -61,7 +62,7 @@ const reservedViews = [reservedView(ADDRESS_TYPE), reservedView(NODE_PORT_TYPE)]
 export class ReservationController implements Controller {
   readonly name = 'ipallocator-repair-controller';
   readonly concurrency = 10;
-  /** Since when something has been amiss (monotonic), by what it is about. */
+  /** The monotonic time since which each key has been inconsistent. */
   readonly #since = new Map<string, number>();
   readonly #reserved = new Map<string, View<Reserved>>();
   #context!: ControllerContext;
@@ -106,7 +107,10 @@ export class ReservationController implements Controller {
     return since + patienceMs - nowMs;
   }
 
-  /** First nothing can be committed any more that counts on the reservation, then its Service is asked: what the view doesn't show may be there all the same. */
+  /**
+   * Releases an unused reservation. It first closes the guard, so that no write that relies on the reservation can
+   * still commit. It then reads the Service from the store, because the view may be stale.
+   */
   async #free(holding: Holding, { uid, owner }: Reserved, client: ResourceClient): Promise<void> {
     const { namespace, name } = splitKey(owner);
     if (isForGood(holding, { namespace, name })) return;
@@ -126,7 +130,7 @@ export class ReservationController implements Controller {
     return stored !== undefined && holdingsOf(stored.object as Service).some((held) => idOf(held) === idOf(holding));
   }
 
-  /** Only a store that has lost what it had acknowledged lets this happen. */
+  /** Reports a double allocation, which can happen only if the store lost acknowledged writes. */
   #tellOfConflict({ key, uid }: Holder, { type, name: what }: Holding): void {
     const isAddress = type === ADDRESS_TYPE;
     const { namespace, name } = splitKey(key);

@@ -1,4 +1,4 @@
-/** Ingresses, and the nodes that serve them, as controllers see them. */
+/** Views of Ingresses and of the nodes that serve them. */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type IngressItem, ingressFeed } from '../../../schemas/messages/edge-feeds.js';
@@ -10,7 +10,7 @@ export const edgeNodesView: ViewSpec<EdgeNode> = { type: 'nodes', project: (node
 export interface SeenIngress {
   readonly uid: string;
   readonly item: IngressItem;
-  /** Those of its status. */
+  /** `status.loadBalancer.ingress`. */
   readonly addresses: NonNullable<NonNullable<NonNullable<IIngress['status']>['loadBalancer']>['ingress']>;
 }
 

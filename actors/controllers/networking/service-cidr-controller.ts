@@ -1,4 +1,4 @@
-/** Says of ServiceCIDRs whether addresses are given out of them, and lets one go only when no address would be without a range. */
+/** Maintains the Ready condition of ServiceCIDRs, and blocks a deletion that would leave an address without a range. */
 import { isReservation, ADDRESS_TYPE } from '../../../schemas/kinds/networking/service-holdings.js';
 import type { ServiceCidr } from '../../../schemas/kinds/networking/service-cidr.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
@@ -17,7 +17,7 @@ import type { View, ViewSpec } from '../../../runtime/views/view.js';
 
 const TYPE = 'servicecidrs.networking.k8s.io';
 const FINALIZER = 'networking.k8s.io/service-cidr-finalizer';
-/** Until everybody who gives out addresses has heard that the range is going. */
+/** Time for all allocators to observe that the range is being deleted. */
 const GRACE_MS = 10_000;
 
 const cidrsView: ViewSpec<ServiceCidr> = { type: TYPE, project: (object) => object as ServiceCidr };
@@ -41,7 +41,7 @@ export class ServiceCidrController implements Controller {
     this.#context = context;
     this.#cidrs = await context.views.of(cidrsView);
     this.#addresses = await context.views.of(addressesView);
-    // Another range may take over the addresses of one that is going.
+    // Another range may cover the addresses of a terminating one.
     context.watch(this.#cidrs, (_, key) => [key, ...this.#terminating()]);
     context.watch(this.#addresses, () => this.#terminating());
   }

@@ -1,14 +1,17 @@
-/** What a node's silence and conditions mean: conditions, taints, and when so many are silent that it is rather us. Pure. */
+/**
+ * Derives conditions and taints from a node's health, and detects when so many nodes are silent that the control plane
+ * is the likelier cause. Pure.
+ */
 import type { Condition, Node, Taint } from '../../../schemas/meta/object.js';
 import type { NodeItem } from './node-view.js';
 
-/** Above this share of silent nodes the fault is taken to be on our side. */
+/** If a larger share of nodes is silent, the fault is assumed to be the control plane's. */
 const SILENT_SHARE_MAX = 0.55;
 const ZONE_NODES_MIN = 3;
 
 const REPORTED = ['Ready', 'MemoryPressure', 'DiskPressure', 'PIDPressure'] as const;
 
-/** Condition → status → the taint that shows it. */
+/** The taint for each condition type and status. */
 const NO_SCHEDULE: readonly [type: string, status: string, key: string][] = [
   ['Ready', 'False', 'node.kubernetes.io/not-ready'],
   ['Ready', 'Unknown', 'node.kubernetes.io/unreachable'],
@@ -21,7 +24,10 @@ const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable';
 const NO_EXECUTE = new Set(['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable']);
 const OURS = new Set([...NO_SCHEDULE.map(([, , key]) => key), UNSCHEDULABLE]);
 
-/** Nodes whose silence is to have consequences. Empty while most of all nodes are silent; without those of a zone where most are. */
+/**
+ * Returns the silent nodes to act on: none if most of all nodes are silent, and none from a zone of at least
+ * `ZONE_NODES_MIN` nodes of which most are silent.
+ */
 export function believablySilent(nodes: readonly NodeItem[], silent: ReadonlySet<string>): ReadonlySet<string> {
   const isMassive = (some: readonly NodeItem[]) =>
     some.filter(({ name }) => silent.has(name)).length > SILENT_SHARE_MAX * some.length;
@@ -33,7 +39,7 @@ export function believablySilent(nodes: readonly NodeItem[], silent: ReadonlySet
   return believable;
 }
 
-/** Conditions of a node that says nothing any more; the same array if they say so already. */
+/** Returns a silent node's conditions set to Unknown, or the same array if they already are. */
 export function silentConditions(node: Node, now: string): readonly Condition[] {
   const conditions = (node.status?.conditions ?? []) as unknown as readonly Condition[];
   const next = REPORTED.reduce<readonly Condition[]>((list, type) => {
@@ -64,8 +70,9 @@ function neverReported(type: string, created: string, now: string): Condition {
 }
 
 /**
- * The taints that a node's conditions ask for, beside those of others; the same array if they are there. Those for silence only where it `isBelieved`: not while it may
- * be our own fault, and where nobody has judged it yet (undefined) they stay as they are.
+ * Returns the taints that the node's conditions require plus all unrelated taints, or the same array if nothing
+ * changes. The unreachable taints depend on `isBelieved`: they are added if true, removed if false (the control plane
+ * may be at fault), and left unchanged if undefined (not evaluated yet).
  */
 export function taintsFor(node: Node, isBelieved: boolean | undefined, now: string): readonly Taint[] {
   const taints: readonly Taint[] = node.spec?.taints ?? [];

@@ -1,6 +1,6 @@
 /**
- * Gives each node a range of addresses for its pods, once (`spec.podCIDR`): none that another node has, nor one that a machine of the cluster knows as another network. Where Services
- * have addresses of IPv6, too, so have pods: a second range that is paired with the first.
+ * Assigns each node a `spec.podCIDR`, once. The range overlaps neither another node's range nor a network that any node
+ * reports. In a dual-stack cluster the node also gets an IPv6 range that is paired with the first.
  */
 import { hash } from 'node:crypto';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
@@ -28,7 +28,7 @@ import {
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/network/service-ranges.js';
 
 const REASON = 'CIDRNotAvailable';
-/** Another node may have gone meanwhile. */
+/** Retry interval when no range is free. Another node may be deleted in the meantime. */
 const FULL_MS = 30_000;
 
 interface RangedNode {
@@ -36,7 +36,7 @@ interface RangedNode {
   readonly hasRange: boolean;
   readonly isAsking: boolean;
   readonly ranges: readonly Span[];
-  /** What its machine knows. */
+  /** The networks that the node reports for its machine. */
   readonly networks: readonly Span[];
 }
 
@@ -56,7 +56,7 @@ const nodesView: ViewSpec<RangedNode> = {
   },
 };
 
-/** How many families of addresses Services have. */
+/** The number of IP families in the default ServiceCIDR. */
 const familiesView: ViewSpec<number> = {
   type: 'servicecidrs.networking.k8s.io',
   project: (object) =>
@@ -71,10 +71,10 @@ export class NodeIpamController implements Controller {
   #nodes!: View<RangedNode>;
   #families!: View<number>;
   readonly #paired: PairedAddresses;
-  /** Ranges are given out in turn, so that one that is free again rests. */
+  /** Ranges are allocated round-robin, so that a released range is not reused at once. */
   #next: number;
 
-  /** `seed`: clusters with different ones begin at different places, so that they seldom meet on a machine. */
+  /** `seed` selects the first range, so that clusters that share a machine rarely collide. */
   constructor(
     seed: string,
     private readonly ranges: PodRanges = usualPodRanges,
@@ -96,10 +96,10 @@ export class NodeIpamController implements Controller {
   }
 
   async reconcile(name: ObjectKey, client: ResourceClient): Promise<Outcome> {
-    await this.#nodes.fresh(); // The last node's range must be there.
+    await this.#nodes.fresh(); // The view must include the previous allocation.
     const node = this.#nodes.get(name);
     const families = this.#families.get(DEFAULT_SERVICE_CIDR);
-    // What a node gets stays as it is, so the cluster must have said which families it has: the first gateway does.
+    // A node's ranges are immutable, so wait until the IP families are known. The first gateway publishes them.
     if (!node || families === undefined || !this.#needsRange(node)) return done;
     const free = freeRange(this.ranges, this.#taken(), this.#next);
     if (!free) {

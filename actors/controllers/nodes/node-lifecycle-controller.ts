@@ -1,6 +1,7 @@
 /**
- * Turns silence and bad conditions of nodes into conditions and taints: https://kubernetes.io/docs/concepts/architecture/nodes/. A node's grace counts only time in
- * which we were in touch ourselves, and while most nodes are silent at once nothing is tainted.
+ * Updates node conditions and taints from missed heartbeats and reported conditions:
+ * https://kubernetes.io/docs/concepts/architecture/nodes/. The grace period counts only time in which the control plane
+ * itself was connected. While most nodes are silent at once, none is tainted as unreachable.
  */
 import type { Condition, Node, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
@@ -23,11 +24,14 @@ import { isFinished, type PodItem, podsView } from '../workloads/pod-view.js';
 import { unlessGone } from '../write-errors.js';
 import type { Silence } from './silence.js';
 
-/** Not a node's name: those are DNS names. */
+/** Cannot collide with a node's name, which is a DNS name. */
 const MONITOR = '*';
 const PERIOD_MS = 5_000;
 const PERIOD_MIN_MS = 500;
-/** Half of Kubernetes': agents speak every 5 s, and a node that missed four of these is asked itself before it counts as silent. */
+/**
+ * About half of Kubernetes' default. Agents send a heartbeat every 5 s, and a node that has missed four is probed
+ * directly before it counts as silent.
+ */
 const GRACE_MS = 20_000;
 
 const REASON = 'NodeNotReady';
@@ -36,9 +40,9 @@ export class NodeLifecycleController implements Controller {
   readonly name = 'node-controller';
   readonly home = podsHome;
   readonly concurrency = 16;
-  /** Node → since when we know it (monotonic). */
+  /** The monotonic time at which each node's grace period starts at the earliest. */
   readonly #known = new Map<string, number>();
-  /** Nodes whose silence is in their conditions. */
+  /** Nodes whose conditions this controller has set to Unknown. */
   readonly #noted = new Set<string>();
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
@@ -73,10 +77,13 @@ export class NodeLifecycleController implements Controller {
     this.#noted.delete(name);
   }
 
-  /** Finds who is silent, and names those for whom that is new. All are asked themselves each time: who was silent may answer by now, while nobody serves its node-link. */
+  /**
+   * Finds the silent nodes and enqueues those whose state changed. Every quiet node is probed directly on each run,
+   * because it may be reachable again while no host serves its node-link.
+   */
   async #monitor(): Promise<Outcome> {
     const now = this.#context.clock.monotonic();
-    // We slept: nobody could have reached us.
+    // This process was suspended, so it could not have received heartbeats.
     if (now - this.#lookedMs > 2 * PERIOD_MS) this.#inTouchSinceMs = now;
     const quiet = this.#quietNodes();
     const confirmed: ReadonlySet<string> = quiet.length > 0 ? await this.heartbeats.stillSilent(quiet) : new Set();
@@ -88,7 +95,7 @@ export class NodeLifecycleController implements Controller {
     return again(this.#untilNextLookMs());
   }
 
-  /** Sooner where a node's grace ends before: its pods get connections until then. */
+  /** Checks earlier if a node's grace period ends sooner, because its pods receive traffic until then. */
   #untilNextLookMs(): number {
     const now = this.#context.clock.monotonic();
     let nextMs = PERIOD_MS;
@@ -111,17 +118,17 @@ export class NodeLifecycleController implements Controller {
   #heardMs(name: string, now: number): number {
     let known = this.#known.get(name);
     if (known === undefined) this.#known.set(name, (known = now));
-    // What was heard of an earlier node of that name proves nothing.
+    // Ignore heartbeats from an earlier node with the same name.
     const heard = Math.max(this.heartbeats.lastSeen(name) ?? known, known);
     return Math.max(heard, this.#inTouchSinceMs, this.heartbeats.inTouchSinceMs);
   }
 
   async #mend({ name, uid, conditions }: NodeItem, client: ResourceClient): Promise<void> {
     const now = formatTime(this.#context.clock.now());
-    // It has spoken since, to another host, of which its heartbeats come here a little later than its conditions.
+    // The node has reported to another host since. Its heartbeats arrive here slightly later than its conditions.
     if (conditions['Ready'] !== 'Unknown' && this.#noted.delete(name))
       this.#known.set(name, this.#context.clock.monotonic());
-    // It may have been heard since we last looked round: then what it said holds.
+    // A heartbeat may have arrived since the last monitor run. In that case the node's own report stands.
     const isSilent = this.silence.isSilent(name) && this.#isQuiet(name, this.#context.clock.monotonic());
     if (isSilent) await this.#noteSilence(name, uid, now, client);
     const isBelieved = isSilent ? this.silence.isBelieved(name) : undefined;
@@ -151,7 +158,7 @@ export class NodeLifecycleController implements Controller {
     await this.#unready(name, now, client);
   }
 
-  /** Pods of a silent node serve nobody that we know of. */
+  /** Marks the pods of a silent node as not ready. */
   async #unready(node: string, now: string, client: ResourceClient): Promise<void> {
     const ready = [...this.#pods.by('node', node)].filter((pod) => pod.ready && !isFinished(pod));
     await inBatches(ready, async ({ key, uid, namespace, name }) => {

@@ -1,4 +1,4 @@
-/** What the controllers keep of a node. */
+/** The controllers' view of a node. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import type { Condition, Node, Taint } from '../../../schemas/meta/object.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
@@ -7,15 +7,15 @@ import { parseTime } from '../../../schemas/meta/time.js';
 export interface NodeItem {
   readonly name: string;
   readonly uid: string;
-  /** Without a prototype: selectors may ask for names like `constructor`. */
+  /** Has no prototype, because selectors may use keys such as `constructor`. */
   readonly labels: Readonly<Record<string, string>>;
   readonly zone: string;
   readonly taints: readonly Taint[];
   readonly unschedulable: boolean;
-  /** Type → status. */
+  /** Status by condition type. */
   readonly conditions: Readonly<Record<string, Condition['status']>>;
   readonly createdMs: number;
-  /** What pods may use; 0 where it isn't said. */
+  /** Allocatable CPU, or 0 if it is not reported. */
   readonly cpuMillis: number;
 }
 

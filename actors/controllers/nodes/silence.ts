@@ -1,21 +1,24 @@
-/** Who is silent, as the node lifecycle controller last found it; shared with whoever must not act on a silence that may be our own fault. */
+/**
+ * The silent nodes, as last determined by the node lifecycle controller. Shared with controllers that must not act on a
+ * silence that the control plane may have caused.
+ */
 export class Silence {
   #silent: ReadonlySet<string> = new Set();
   #believed: ReadonlySet<string> = new Set();
 
-  /** Silent for longer than the grace. */
+  /** Whether the node has been silent for longer than the grace period. */
   isSilent(node: string): boolean {
     return this.#silent.has(node);
   }
 
-  /** Silent, while most others are not. */
+  /** Whether the node is silent while most others are not. */
   isBelieved(node: string): boolean {
     return this.#believed.has(node);
   }
 
-  /** Answers the nodes for which something changed. */
+  /** Returns the nodes whose state changed. */
   set(silent: ReadonlySet<string>, believed: ReadonlySet<string>): readonly string[] {
-    const all = new Set([...silent, ...this.#silent]); // Who is believed is silent as well.
+    const all = new Set([...silent, ...this.#silent]); // `believed` is a subset of `silent`.
     const changed = [...all].filter(
       (node) => silent.has(node) !== this.#silent.has(node) || believed.has(node) !== this.#believed.has(node),
     );

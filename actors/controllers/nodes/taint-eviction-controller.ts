@@ -1,4 +1,4 @@
-/** Evicts pods from nodes with NoExecute taints that they don't tolerate, or no longer. Keys are node names. */
+/** Evicts pods that do not tolerate a node's NoExecute taints, or whose toleration has expired. Keys are node names. */
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
@@ -25,9 +25,9 @@ export class TaintEvictionController implements Controller {
   readonly name = 'taint-eviction-controller';
   readonly home = podsHome;
   readonly concurrency = 8;
-  /** Node → pods (uid → pod) that will go, for the event that says that they won't. */
+  /** Pods scheduled for eviction, by node and UID. Used to record an event if an eviction is cancelled. */
   readonly #condemned = new Map<string, ReadonlyMap<string, PodItem>>();
-  /** Node → its NoExecute taints, as last seen. */
+  /** Each node's NoExecute taints, as last observed. */
   readonly #taints = new Map<string, readonly DatedTaint[]>();
   #context!: ControllerContext;
   #nodes!: View<NodeItem>;
@@ -45,7 +45,7 @@ export class TaintEvictionController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const nowMs = this.#context.clock.now();
     const taints = this.#taintsOf(key, nowMs);
-    // While most nodes are silent at once nobody is evicted for it.
+    // While most nodes are silent at once, no pod is evicted from a silent node.
     if (this.silence.isSilent(key) && !this.silence.isBelieved(key)) return again(LOOK_AGAIN_MS);
     const due: PodItem[] = [];
     const later = new Map<string, PodItem>();

@@ -8,7 +8,10 @@ export const isExecuting = ({ effect }: Taint): boolean => effect === 'NoExecute
 
 export type DatedTaint = Taint & { readonly timeAdded: string };
 
-/** Those with the effect NoExecute. Where one has no time (kubectl gives none) it counts from when it was first seen: `known` are those of the last look. */
+/**
+ * Returns the NoExecute taints. One without `timeAdded`, as kubectl creates them, is dated from when it was first
+ * observed. `known` is the result of the previous call.
+ */
 export function executing(taints: readonly Taint[], known: readonly DatedTaint[], nowMs: number): DatedTaint[] {
   return taints.filter(isExecuting).map((taint) => {
     const before = known.find(({ key, value }) => key === taint.key && value === taint.value);
@@ -16,7 +19,10 @@ export function executing(taints: readonly Taint[], known: readonly DatedTaint[]
   });
 }
 
-/** When the pod must go, in milliseconds since the epoch: `nowMs` where a taint is not tolerated, undefined where it may stay. */
+/**
+ * Returns the eviction time in milliseconds since the epoch: `nowMs` if a taint is not tolerated, undefined if the pod
+ * may stay.
+ */
 export function evictionTime(
   taints: readonly DatedTaint[],
   { tolerations, boundMs }: PodItem,
@@ -27,7 +33,7 @@ export function evictionTime(
     const toleration = tolerations.find((each) => tolerates(each, taint));
     if (!toleration) return nowMs;
     if (toleration.tolerationSeconds === undefined) continue;
-    // A pod that came after the taint has its seconds too: else its successors would come and go without end.
+    // A pod bound after the taint gets its full toleration time. Otherwise replacements would be evicted in a loop.
     const since = Math.max(parseTime(taint.timeAdded), boundMs);
     const until = Math.max(nowMs, since + Math.max(0, toleration.tolerationSeconds) * 1000);
     soonest = Math.min(soonest ?? until, until);

@@ -1,4 +1,4 @@
-/** Keeps count of what the objects of a namespace take of its quotas: https://kubernetes.io/docs/concepts/policy/resource-quotas/. */
+/** Maintains the usage in the status of ResourceQuotas: https://kubernetes.io/docs/concepts/policy/resource-quotas/. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import {
@@ -21,11 +21,11 @@ import { keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { usageView } from './usage-views.js';
 
 const TYPE = 'resourcequotas';
-/** Everything is counted anew so often, also to undo what somebody wrote into a status. */
+/** Interval of full recounts, which also correct manual changes to a status. */
 const AGAIN_MS = 300_000;
-/** Objects mostly come and go together. */
+/** Debounce delay, because objects are usually created and deleted in bursts. */
 const PAUSE_MS = 100;
-/** So often, while writes are charged of which nothing is seen. */
+/** Recount interval while a quota has charges for writes that have not been observed yet. */
 const CHARGED_MS = 1_000;
 
 const quotasView: ViewSpec<ResourceQuota> = {
@@ -38,9 +38,9 @@ export class QuotaController implements Controller {
   readonly name = 'resourcequota-controller';
   readonly home = podsHome;
   readonly concurrency = 5;
-  /** Of the types that quotas have named so far: where there are no quotas, nothing is looked at. */
+  /** Views of the types that quotas have named so far. Without quotas, no view is opened. */
   readonly #usages = new Map<string, Promise<View<Usage>>>();
-  /** uids of objects that were deleted lately: a count may see neither them nor the end of their charges. */
+  /** UIDs of recently deleted objects. A recount could otherwise miss both the object and the end of its charge. */
   readonly #gone = new Map<string, true>();
   #context!: ControllerContext;
   #quotas!: View<ResourceQuota>;
@@ -108,7 +108,7 @@ export class QuotaController implements Controller {
     return view;
   }
 
-  /** Most changes of an object change nothing of what it takes. */
+  /** Enqueues the affected quotas, unless the object's usage is unchanged, as after most updates. */
   #wake(type: string, { before, after }: ViewChange<Usage>): readonly ObjectKey[] {
     const { namespace = '' } = after ?? before ?? {};
     if (before && !after) {

@@ -1,4 +1,4 @@
-/** Views of what objects take of quotas. Index: `namespace`. */
+/** Views of each object's quota usage, indexed by `namespace`. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { counted, measuredTypes, usageOf } from '../../../schemas/kinds/quota/object-usage.js';
 import type { Usage } from '../../../schemas/kinds/quota/usage.js';
@@ -13,7 +13,7 @@ const measured = new Map(
 
 export const usageView = (type: string): ViewSpec<Usage> => measured.get(type) ?? countView(type);
 
-/** The stored objects aren't parsed for it. */
+/** Counts objects without parsing them. */
 function countView(type: string): ViewSpec<Usage> {
   const usageOfOne = counted(type);
   return { type, project: ({ metadata }) => usageOfOne(metadata), ofTies: usageOfOne, indexes };

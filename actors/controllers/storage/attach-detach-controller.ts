@@ -1,6 +1,6 @@
 /**
- * Has volumes attached to the nodes whose pods use them, and detached when the last has gone: by VolumeAttachments, which the sidecar of the volume's driver acts on. Keys are names of
- * volumes.
+ * Attaches CSI volumes to the nodes whose pods use them, and detaches them after the last pod is gone. It does so
+ * through VolumeAttachments, which the driver's sidecar acts on. Keys are volume names.
  */
 import { ATTACHMENTS, attachmentName, DRIVERS, volumeInUse } from '../../../schemas/kinds/storage/attachments.js';
 import {
@@ -26,7 +26,7 @@ import { AttachmentEvents, type AttachmentState } from './attachment-events.js';
 import { type ClaimUser, usersView } from './storage-protection-controller.js';
 import { claimsView, volumesView } from './volume-views.js';
 
-/** A node says within a heartbeat that it has let go of a volume. */
+/** Poll interval. A node reports within one heartbeat that it has released a volume. */
 const LOOK_AGAIN_MS = 2_000;
 const SHARED: readonly string[] = ['ReadWriteMany', 'ReadOnlyMany'];
 
@@ -34,7 +34,7 @@ interface Known extends Attachment, AttachmentState {
   readonly volume: string;
 }
 
-/** Index: `volume` by name. */
+/** The `volume` index uses the volume's name. */
 const attachmentsView: ViewSpec<Known> = {
   type: ATTACHMENTS,
   project({ metadata, spec, status }: KubeObject) {
@@ -51,7 +51,7 @@ const attachmentsView: ViewSpec<Known> = {
   indexes: { volume: ({ volume }) => [volume] },
 };
 
-/** Only drivers whose volumes are not attached. */
+/** Contains only drivers with `attachRequired: false`. */
 const detachedDriversView: ViewSpec<true> = {
   type: DRIVERS,
   project: ({ spec }: KubeObject) =>
@@ -115,13 +115,13 @@ export class AttachDetachController implements Controller {
     return waiting.length > 0 || kept.includes(true) ? again(LOOK_AGAIN_MS) : done;
   }
 
-  /** Those with pods that have its claim. */
+  /** Returns the nodes that need the volume attached: those with pods that use its claim. */
   #nodesOf({ metadata, spec: { csi } }: CsiVolume): readonly string[] {
     if (this.#detached.get(csi.driver) || metadata.deletionTimestamp) return [];
     return [...new Set(this.#usersOf(metadata.name).map(({ node }) => node))];
   }
 
-  /** Pods that have the volume's claim, on one node or on all. */
+  /** Returns the unfinished pods that use the volume's claim, optionally only on the node `wanted`. */
   #usersOf(volume: string, wanted?: string): readonly ClaimUser[] {
     const { claimRef } = this.#volumes.get(volume)?.spec ?? {};
     if (!claimRef) return [];
@@ -141,7 +141,9 @@ export class AttachDetachController implements Controller {
     });
   }
 
-  /** Whether the node has to let go of it first. Attachments that others have made stay. */
+  /**
+   * Detaches the volume, or returns true if the node may still be using it. Third-party attachments are not deleted.
+   */
   async #isKept({ spec: { csi } }: CsiVolume, name: string, client: ResourceClient): Promise<boolean> {
     const node = (await client.read('nodes', name))?.object as Node | undefined;
     if (mayBeInUse(node, volumeInUse(csi.driver, csi.volumeHandle), this.#context.clock.now())) return true;

@@ -1,7 +1,7 @@
-/** To which nodes a volume should be attached, and from which it may be detached. Pure. */
+/** Decides to which nodes a volume should be attached and from which it may be detached. Pure. */
 import type { Node } from '../../../schemas/meta/object.js';
 
-/** Kubernetes' patience with a node that may still be writing, though nobody hears of it. */
+/** How long an unready node may still be writing before the volume is force-detached, as in Kubernetes. */
 const detachAnywayMs = 6 * 60_000;
 const OUT_OF_SERVICE = 'node.kubernetes.io/out-of-service';
 
@@ -12,13 +12,13 @@ export interface Attachment {
 
 export interface AttachmentSteps {
   readonly attach: readonly string[];
-  /** Nodes where nobody needs it any more: whether they have let it go has to be asked. */
+  /** Nodes that no longer need the volume. The caller must check that they have released it. */
   readonly detach: readonly string[];
-  /** Nodes that wait until another has let it go. */
+  /** Nodes that must wait until another node has released the volume. */
   readonly waiting: readonly string[];
 }
 
-/** `isShared`: several nodes may have it at once. */
+/** `isShared` means that the volume may be attached to several nodes at once. */
 export function attachmentSteps(
   wanted: readonly string[],
   attachments: readonly Attachment[],
@@ -34,7 +34,7 @@ export function attachmentSteps(
   return { attach, detach, waiting: missing.slice(attach.length) };
 }
 
-/** Whether the node may still be using the volume; `volume` as in its status. What is gone uses nothing. */
+/** Whether the node may still be using the volume. `volume` is its name in `volumesInUse`. False for a deleted node. */
 export function mayBeInUse(node: Node | undefined, volume: string, nowMs: number): boolean {
   if (!node) return false;
   const { spec, status } = node;

@@ -1,20 +1,20 @@
-/** Tells pods how it goes with attaching their volumes, in Kubernetes' words. */
+/** Records volume attachment events on pods, with Kubernetes' messages. */
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import type { ClaimUser } from './storage-protection-controller.js';
 
-/** What a driver has said of an attachment. */
+/** An attachment's status, as reported by the driver. */
 export interface AttachmentState {
   readonly isAttached: boolean;
   readonly error?: string | undefined;
 }
 
 export class AttachmentEvents {
-  /** The pods that were told, by volume, that others keep it: one event is enough. */
+  /** The waiting pods that already have an event, by volume, so that each gets only one. */
   readonly #told = new Map<string, ReadonlySet<string>>();
 
   constructor(private readonly events: Pick<ControllerEvents, 'record'>) {}
 
-  /** `users`: the pods that have the volume on that node. */
+  /** `users` are the pods that use the volume on the attachment's node. */
   changed(volume: string, before: AttachmentState, after: AttachmentState, users: readonly ClaimUser[]): void {
     if (after.isAttached && !before.isAttached)
       this.#tell(users, 'Normal', 'SuccessfulAttachVolume', `AttachVolume.Attach succeeded for volume "${volume}"`);
@@ -22,7 +22,7 @@ export class AttachmentEvents {
       this.#warn(users, `AttachVolume.Attach failed for volume "${volume}" : ${after.error}`);
   }
 
-  /** `holders`: pods on the node that has it, which are of one namespace, as the claim is. */
+  /** `holders` are the pods on the node that has the volume. They are all in the claim's namespace. */
   waiting(volume: string, waiting: readonly ClaimUser[], holders: readonly ClaimUser[]): void {
     const told = this.#told.get(volume);
     this.#told.delete(volume);

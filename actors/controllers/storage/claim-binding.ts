@@ -1,4 +1,4 @@
-/** What becomes of one claim: it gets a volume, waits for one, or has lost it. */
+/** Reconciles one claim: binds it to a volume, waits for one, or marks it Lost. */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
@@ -13,11 +13,14 @@ const NO_VOLUME_NAME = 'Bound claim has lost reference to PersistentVolume. Data
 const NO_VOLUME = 'Bound claim has lost its PersistentVolume. Data on the volume is lost!';
 const MISBOUND = 'Two claims are bound to the same volume, this one is bound incorrectly';
 
-/** As long as another claim may take to get the volume, or to fail. */
+/** Retry delay while another claim is binding the matching volume, long enough for that to succeed or fail. */
 const TAKEN_MS = 1_000;
 
 export class ClaimBinding {
-  /** Volumes that claims are getting at the moment, by name: while the view shows them as free, all other claims would choose the same ones. */
+  /**
+   * Names of the volumes that are being bound. The view still shows them as free, so all other claims would otherwise
+   * choose the same ones.
+   */
   readonly #taken = new Set<string>();
   readonly #provisioning: ClaimProvisioning;
 
@@ -45,7 +48,9 @@ export class ClaimBinding {
     await this.#bind(claim, volume, client);
   }
 
-  /** Where the view doesn't show the volume, or as another claim's, the volume itself is asked, before anybody is told that data is lost. */
+  /**
+   * If the view shows no volume, or another claim's, reads the volume from the store before data is reported as lost.
+   */
   async #ownVolume(claim: PersistentVolumeClaim, name: string, client: ResourceClient) {
     const seen = this.views.volumes.get(name);
     if (seen && isHeldFor(seen, claim)) return seen;
@@ -60,7 +65,7 @@ export class ClaimBinding {
     if (written) this.tell(claim, 'Warning', reason, message);
   }
 
-  /** A volume that isn't there yet names the claim when it comes. */
+  /** If the volume does not exist yet, its creation enqueues the claim again. */
   async #bindNamed(claim: PersistentVolumeClaim, client: ResourceClient): Promise<void> {
     const volume = this.views.volumes.get(claim.spec.volumeName ?? '');
     if (!volume) return;
@@ -89,7 +94,7 @@ export class ClaimBinding {
     return done;
   }
 
-  /** In an order in which whoever dies between two steps leaves what the next run goes on with. */
+  /** The steps are ordered so that the next run can resume after a crash between any two of them. */
   async #bind(claim: PersistentVolumeClaim, volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { name, uid } = volume.metadata;
     const [key, claimUid] = [keyOfObject(claim), claim.metadata.uid];

@@ -1,4 +1,4 @@
-/** What is done for a claim that no volume matches: its class may have somebody who makes one. */
+/** Handles a claim that no volume matches, by requesting a volume from the provisioner of its class. */
 import { namesClass, storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { defaultClassOf, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
@@ -8,9 +8,9 @@ import type { ResourceClient } from '../../../runtime/admission/resource-client.
 import { annotated } from './volume-bonds.js';
 import { CLAIMS, CLASSES, type StorageViews } from './volume-views.js';
 
-/** What provisioners look for: the name that it has now, and the one from before. */
+/** The annotations that provisioners watch: the current name and the deprecated one. */
 const CALLS = [PROVISIONER, 'volume.beta.kubernetes.io/storage-provisioner'];
-/** Of classes whose volumes people make. */
+/** The provisioner of classes whose volumes are created manually. */
 const NOBODY = 'kubernetes.io/no-provisioner';
 
 const NO_CLASS = 'no persistent volumes available for this claim and no storage class is set';
@@ -33,7 +33,7 @@ export class ClaimProvisioning {
     private readonly tell: TellOfClaim,
   ) {}
 
-  /** Where the view doesn't show the class, its address is asked: the class may want the scheduler to choose. */
+  /** Falls back to the store if the view lacks the class, because the class may require waiting for the scheduler. */
   async classOf(claim: PersistentVolumeClaim, client: ResourceClient): Promise<StorageClass | undefined> {
     const name = storageClassOf(claim);
     if (name === '') return undefined;
@@ -58,7 +58,7 @@ export class ClaimProvisioning {
     this.tell(claim, 'Warning', 'ProvisioningFailed', why);
   }
 
-  /** The default class may be younger than the claim. */
+  /** Assigns the default class, which may have been created after the claim. */
   async #giveClass(claim: PersistentVolumeClaim, client: ResourceClient): Promise<void> {
     const classes = Array.from(this.views.classes.all(), ([, storageClass]) => storageClass);
     const storageClass = namesClass(claim) ? undefined : defaultClassOf(classes);
@@ -72,7 +72,7 @@ export class ClaimProvisioning {
   async #callProvisioner(claim: PersistentVolumeClaim, provisioner: string, client: ResourceClient): Promise<void> {
     const annotations = Object.fromEntries(CALLS.map((name) => [name, provisioner]));
     await this.#update(claim, client, (stored) => annotated(stored, annotations));
-    if (provisioner === FOLDER_PROVISIONER) return; // It is no external one, and says itself what it does.
+    if (provisioner === FOLDER_PROVISIONER) return; // The built-in provisioner records its own events.
     this.tell(claim, 'Normal', 'ExternalProvisioning', waitingFor(provisioner));
   }
 

@@ -1,4 +1,4 @@
-/** Makes the StorageClass of the built-in provisioner at a cluster's first start. */
+/** Creates the built-in provisioner's StorageClass when a cluster first starts. */
 import { folderClass } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { isDefaultClass } from '../../../schemas/kinds/storage/storage-class.js';
 import type { StorageClass } from '../../../schemas/meta/object.js';

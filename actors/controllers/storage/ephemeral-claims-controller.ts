@@ -1,4 +1,7 @@
-/** Makes the claims of pods' ephemeral volumes; they go with their pod: https://kubernetes.io/docs/concepts/storage/ephemeral-volumes/#generic-ephemeral-volumes. */
+/**
+ * Creates the claims for generic ephemeral volumes. Each is owned by its pod and deleted with it:
+ * https://kubernetes.io/docs/concepts/storage/ephemeral-volumes/#generic-ephemeral-volumes.
+ */
 import { claimNameOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import {
   controllerOf,
@@ -22,7 +25,7 @@ const CLAIMS = 'persistentvolumeclaims';
 const ephemeralOf = ({ spec }: Pod): Volume[] => (spec.volumes ?? []).filter(({ ephemeral }) => ephemeral);
 const claimKeyOf = (pod: Pod, volume: Volume): ObjectKey => keyOf(pod.metadata.namespace, claimNameOf(pod, volume)!);
 
-/** The few pods that have such volumes. Index: `claim` by the key that each claim has, or is to have. */
+/** Only pods with ephemeral volumes. The `claim` index uses each claim's key, whether or not the claim exists yet. */
 const podsView: ViewSpec<Pod> = {
   type: 'pods',
   project(object) {
@@ -73,7 +76,7 @@ export class EphemeralClaimsController implements Controller {
       await client.create(CLAIMS, { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec });
     } catch (error) {
       if (isNamespaceTerminating(error)) return;
-      // One that exists comes into view, and then it is seen whose it is.
+      // An existing claim will appear in the view, and its owner is checked then.
       if (!isAlreadyExists(error)) this.#warn(pod, volume, `create PVC ${name}: ${messageOf(error)}`);
       throw error;
     }

@@ -1,4 +1,7 @@
-/** How a claim gets its folder: the node that was chosen for it makes one, which becomes the claim's volume. Whatever is repeated finds what was made before. */
+/**
+ * Provisions a claim: the selected node creates a directory, which becomes the claim's volume. Every step is
+ * idempotent.
+ */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
@@ -11,7 +14,7 @@ import type { TellOfClaim } from './claim-provisioning.js';
 import { folderOf, folderVolume, whyNoFolder } from './folder-volume.js';
 import { CLAIMS, type StorageViews, VOLUMES } from './volume-views.js';
 
-/** An agent that is only starting answers soon. */
+/** Retry delay for a ready node whose agent does not respond. It is probably starting. */
 const AGENT_STARTS_MS = 1_000;
 const CLASS_COMES_MS = 60_000;
 
@@ -25,9 +28,9 @@ export class FolderMaking {
   ) {}
 
   async make(claim: PersistentVolumeClaim, client: ResourceClient): Promise<Outcome> {
-    if (this.views.volumes.get(folderOf(claim).volume)) return done; // It is being bound.
+    if (this.views.volumes.get(folderOf(claim).volume)) return done; // The volume exists and is being bound.
     const storageClass = this.views.classes.get(storageClassOf(claim));
-    if (!storageClass) return again(CLASS_COMES_MS); // The binder says that it is gone.
+    if (!storageClass) return again(CLASS_COMES_MS); // The binder reports the missing class.
     const why = whyNoFolder(claim);
     if (why) return this.#fail(claim, why);
     const name = claim.metadata.annotations?.[SELECTED_NODE];
@@ -61,7 +64,7 @@ export class FolderMaking {
     return done;
   }
 
-  /** The scheduler takes that for a wish to try another node. */
+  /** Removes the selected-node annotation, which makes the scheduler choose a node again. */
   async #leaveNode(claim: PersistentVolumeClaim, client: ResourceClient, why: string): Promise<Outcome> {
     await client.update<PersistentVolumeClaim>(CLAIMS, keyOfObject(claim), claim.metadata.uid, (stored) => {
       const { [SELECTED_NODE]: _, ...annotations } = stored.metadata.annotations ?? {};

@@ -1,6 +1,6 @@
 /**
- * The built-in provisioner: a claim of its class gets a folder on the disk of the node that the scheduler has chosen. When the claim is gone the folder goes, too, unless
- * the volume's reclaim policy is Retain.
+ * The built-in provisioner. It gives each claim of its class a directory on the node that the scheduler selected, and
+ * deletes the directory after the claim, unless the volume's reclaim policy is Retain.
  */
 import { FOLDER_FINALIZER, folderOfVolume } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { keyOf, keyOfObject, type ObjectKey, type PersistentVolume } from '../../../schemas/meta/object.js';
@@ -20,7 +20,7 @@ import { claimsView, classesView, type StorageViews, VOLUMES, volumesView } from
 
 const LOOK_AGAIN_MS = 60_000;
 
-/** Keys are those of claims and of volumes: only the former have a namespace, so they never meet. */
+/** Keys are claim keys and volume names. They cannot collide, because only claims have a namespace. */
 export class FolderProvisioner implements Controller {
   readonly name = 'folder-provisioner';
   readonly concurrency = 10;
@@ -40,7 +40,7 @@ export class FolderProvisioner implements Controller {
     context.watch(claims, (claim) => (awaitsFolder(claim) ? [keyOfObject(claim)] : []));
     context.watch(volumes, (volume, key) => {
       const { claimRef } = volume.spec;
-      // A claim that waits gets another one when this is gone.
+      // A waiting claim needs a new volume if this one is deleted.
       return folderOfVolume(volume) ? [key, keyOf(claimRef?.namespace, claimRef?.name ?? '')] : [];
     });
   }
@@ -52,7 +52,9 @@ export class FolderProvisioner implements Controller {
     return volume && folderOfVolume(volume) && isOver(volume) ? this.#reclaim(volume, client) : done;
   }
 
-  /** The volume is deleted first, so that nobody claims it any more; its finalizer keeps it until the folder is gone. */
+  /**
+   * Deletes the volume first, so that it can no longer be claimed. Its finalizer keeps it until the directory is gone.
+   */
   async #reclaim(volume: PersistentVolume, client: ResourceClient): Promise<Outcome> {
     const { name, uid, resourceVersion, deletionTimestamp } = volume.metadata;
     if (!deletionTimestamp) {
@@ -69,7 +71,7 @@ export class FolderProvisioner implements Controller {
     return done;
   }
 
-  /** With a node that is gone for good, its disk is gone. */
+  /** Removes the directory, or returns an error message. A deleted node counts as success, as its disk is gone too. */
   async #whyNotRemoved(volume: PersistentVolume, client: ResourceClient): Promise<string | undefined> {
     const { nodes, ...folder } = folderOfVolume(volume)!;
     for (const node of nodes) {

@@ -1,4 +1,4 @@
-/** What the built-in provisioner can make, and the volumes that it makes. Pure. */
+/** Which claims the built-in provisioner supports, and the volumes that it creates. Pure. */
 import {
   FOLDER_FINALIZER,
   FOLDER_NODES,
@@ -23,7 +23,7 @@ export function awaitsFolder({ metadata, spec }: PersistentVolumeClaim): boolean
   return !spec.volumeName && !metadata.deletionTimestamp && metadata.annotations?.[PROVISIONER] === FOLDER_PROVISIONER;
 }
 
-/** Why a folder can't be what the claim asks for; undefined where it can. */
+/** Returns why a directory cannot satisfy the claim, or undefined if it can. */
 export function whyNoFolder({ spec }: PersistentVolumeClaim): string | undefined {
   const mode = spec.accessModes?.find((each) => !ONE_NODE.includes(each));
   if (mode)
@@ -34,12 +34,12 @@ export function whyNoFolder({ spec }: PersistentVolumeClaim): string | undefined
   return undefined;
 }
 
-/** By the claim's uid, so that making it twice makes one. */
+/** The volume is named after the claim's UID, which makes provisioning idempotent. */
 export function folderOf({ metadata }: PersistentVolumeClaim): VolumeFolder {
   return { volume: `pvc-${metadata.uid}`, namespace: metadata.namespace ?? '', claim: metadata.name };
 }
 
-/** Whether the provisioner has to act: nobody has the volume any more, and it isn't kept for somebody. */
+/** Whether the provisioner must reclaim the volume: it is unbound and terminating, or Released with policy Delete. */
 export function isOver({ metadata, spec, status }: PersistentVolume): boolean {
   if (metadata.deletionTimestamp) {
     return status?.phase !== 'Bound' && metadata.finalizers?.includes(FOLDER_FINALIZER) === true;
@@ -47,7 +47,7 @@ export function isOver({ metadata, spec, status }: PersistentVolume): boolean {
   return status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Delete';
 }
 
-/** The volume of a claim, whose folder is at `path` of the node. */
+/** Returns the volume for a claim whose directory is at `path` on the node. */
 export function folderVolume(claim: PersistentVolumeClaim, of: StorageClass, node: KubeObject, path: string): Draft {
   const { namespace, name, uid } = claim.metadata;
   const { [HOSTNAME]: host = node.metadata.name, [STANDS_IN_FOR]: machine } = node.metadata.labels ?? {};

@@ -1,5 +1,5 @@
 /**
- * Keeps claims that pods use, and volumes that claims have, until they are used no more, whoever deletes them before:
+ * Delays the deletion of claims that pods use, and of bound volumes, until they are no longer in use:
  * https://kubernetes.io/docs/concepts/storage/persistent-volumes/#storage-object-in-use-protection.
  */
 import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
@@ -14,21 +14,23 @@ import { objectsView } from '../object-view.js';
 import { unlessGone } from '../write-errors.js';
 import { CLAIMS, VOLUMES } from './volume-views.js';
 
-/** A pod that has claims. */
+/** A pod that uses claims. */
 export interface ClaimUser {
   readonly pod: { readonly namespace: string; readonly name: string; readonly uid: string };
-  /** Keys. */
   readonly claims: readonly ObjectKey[];
   readonly node: string;
-  /** Its containers run no more. */
+  /** The pod is Succeeded or Failed. */
   readonly hasEnded: boolean;
 }
 
-/** It has ended, and only the deletion of what it owns keeps it: its ephemeral claims, which must not wait for it in turn. */
+/**
+ * Whether the pod has stopped and only waits for its dependents to be deleted. Those include its ephemeral claims,
+ * which must not wait for the pod in turn.
+ */
 const isShutDown = ({ metadata }: KubeObject): boolean =>
   metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
 
-/** Pods that have a node: others don't start any more with a claim that is being deleted. Index: `claim` by key. */
+/** Only bound pods: an unbound pod cannot start with a terminating claim. The `claim` index uses the claim's key. */
 export const usersView: ViewSpec<ClaimUser> = {
   type: 'pods',
   concerns: (_, fields) => Boolean(fields['spec.nodeName']),
@@ -49,7 +51,7 @@ const boundVolumesView: ViewSpec<true> = {
   project: ({ status }: KubeObject) => (status?.phase === 'Bound' ? true : undefined),
 };
 
-/** Keeps the objects of one type by a finalizer of its own. */
+/** Protects the objects of one type with a finalizer. */
 abstract class ProtectionController implements Controller {
   abstract readonly name: string;
   readonly concurrency = 10;
@@ -66,9 +68,9 @@ abstract class ProtectionController implements Controller {
     context.watch(this.#objects, (_, key) => [key]);
   }
 
-  /** Opens the view of users, whose changes name the objects that they use. */
+  /** Opens the view of users, and enqueues the objects that a changed user refers to. */
   protected abstract follow(context: ControllerContext): Promise<void>;
-  /** By everything that was committed before the call. */
+  /** Must take into account everything that was committed before the call. */
   protected abstract isUsed(key: ObjectKey): Promise<boolean>;
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {

@@ -1,6 +1,7 @@
 /**
- * Binds claims to volumes, and says of volumes whether they are free: https://kubernetes.io/docs/concepts/storage/persistent-volumes/. It makes and deletes no storage:
- * that is for provisioners, which it calls by annotations and phases.
+ * Binds claims to volumes and maintains the volumes' phases:
+ * https://kubernetes.io/docs/concepts/storage/persistent-volumes/. It neither creates nor deletes storage. Provisioners
+ * do that, in response to annotations and phases.
  */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { isDefaultClass, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
@@ -22,7 +23,7 @@ import { CLAIMS, claimsView, classesView, isFree, type StorageViews, VOLUMES, vo
 
 type Phase = NonNullable<NonNullable<PersistentVolume['status']>['phase']>;
 
-/** Keys are those of claims and of volumes: only the former have a namespace, so they never meet. */
+/** Keys are claim keys and volume names. They cannot collide, because only claims have a namespace. */
 export class VolumeBindingController implements Controller {
   readonly name = 'persistent-volume-binder';
   readonly component = 'persistentvolume-controller';
@@ -58,7 +59,7 @@ export class VolumeBindingController implements Controller {
     return done;
   }
 
-  /** Whom it concerns that the volume has changed, or is gone. */
+  /** Returns the claims affected by a change to the volume, or by its deletion. */
   #claimsOf(name: string, volume: PersistentVolume | undefined): ObjectKey[] {
     const { claims, classes } = this.#views;
     const keys = [...claims.by('volume', name)].map(keyOfObject);
@@ -78,7 +79,7 @@ export class VolumeBindingController implements Controller {
     if (volumeName) await this.#dismiss(volume, client);
   }
 
-  /** What the view doesn't show may be there all the same: the claim's address is asked. */
+  /** Falls back to the store, because the view may not have the claim yet. */
   async #claimOf({ spec }: PersistentVolume, client: ResourceClient): Promise<PersistentVolumeClaim | undefined> {
     const { namespace, name = '', uid } = spec.claimRef!;
     const key = keyOf(namespace, name);
@@ -89,15 +90,15 @@ export class VolumeBindingController implements Controller {
   }
 
   /**
-   * The claim is gone. A volume becomes Bound before its claim knows of it: one that is still Available has nobody's data. One that is Pending may come out of a backup,
-   * with all that was written into it.
+   * Handles a volume whose claim is gone. A volume becomes Bound before its claim refers to it, so one that is still
+   * Available holds no data. A Pending one may have been restored from a backup, together with its data.
    */
   async #release(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const isUnused = volume.status?.phase === 'Available' && isBoundByController(volume);
     await (isUnused ? this.#letGo(volume, client) : this.#giveUp(volume, client));
   }
 
-  /** The claim has got another volume. */
+  /** Handles a volume whose claim was bound to another volume. */
   async #dismiss(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     const { metadata, spec } = volume;
     const isMade = metadata.annotations?.[PROVISIONED_BY] !== undefined;
@@ -105,7 +106,7 @@ export class VolumeBindingController implements Controller {
     await (isDeleted ? this.#giveUp(volume, client) : this.#letGo(volume, client));
   }
 
-  /** Provisioners delete what is Released. A volume that Failed was so before. */
+  /** Marks the volume Released, so that its provisioner can delete it. A Failed volume has been Released before. */
   async #giveUp(volume: PersistentVolume, client: ResourceClient): Promise<void> {
     if (volume.status?.phase !== 'Failed') await this.#enter('Released', volume, client);
   }
@@ -125,6 +126,6 @@ export class VolumeBindingController implements Controller {
   }
 }
 
-/** Nobody has claimed or bound it since it was looked at. */
+/** Whether the volume's claim and phase are unchanged since it was observed. */
 const isAsJudged = (stored: PersistentVolume, seen: PersistentVolume): boolean =>
   stored.spec.claimRef?.uid === seen.spec.claimRef?.uid && stored.status?.phase === seen.status?.phase;

@@ -1,4 +1,7 @@
-/** How a volume and its claim name each other: the objects as they are after each step. Pure; undefined where nothing is left to be done, so that each step may be repeated. */
+/**
+ * The steps of binding a volume and a claim. Each returns the updated object, or undefined if the step is already done,
+ * so that it can be repeated. Pure.
+ */
 import { ConflictError } from '../../../schemas/errors.js';
 import { BIND_COMPLETED, BOUND_BY_CONTROLLER } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -7,21 +10,21 @@ import { isHeldFor } from './volume-match.js';
 
 type ClaimStatus = NonNullable<PersistentVolumeClaim['status']>;
 
-/** Whether the claim has, or had, its volume: it never gets another one. */
+/** Whether the claim is or was bound. It is never bound to another volume. */
 export const isCompleted = ({ metadata }: PersistentVolumeClaim): boolean =>
   metadata.annotations?.[BIND_COMPLETED] !== undefined;
 
 export const isBoundByController = ({ metadata }: KubeObject): boolean =>
   metadata.annotations?.[BOUND_BY_CONTROLLER] !== undefined;
 
-/** Undefined where it has them all. */
+/** Adds the annotations. Returns undefined if the object already has them all. */
 export function annotated<T extends KubeObject>(object: T, wanted: Readonly<Record<string, string>>): T | undefined {
   const { metadata } = object;
   if (Object.entries(wanted).every(([name, value]) => metadata.annotations?.[name] === value)) return undefined;
   return { ...object, metadata: { ...metadata, annotations: { ...metadata.annotations, ...wanted } } };
 }
 
-/** Throws ConflictError where another claim was faster. */
+/** Sets the volume's `claimRef`. Throws ConflictError if another claim got the volume first. */
 export function heldVolume(volume: PersistentVolume, claim: PersistentVolumeClaim): PersistentVolume | undefined {
   const { claimRef } = volume.spec;
   const { namespace, name, uid } = claim.metadata;
@@ -35,7 +38,7 @@ export function heldVolume(volume: PersistentVolume, claim: PersistentVolumeClai
   return claimRef ? held : (annotated(held, { [BOUND_BY_CONTROLLER]: 'yes' }) ?? held);
 }
 
-/** Takes back what the binder did: a volume that its user keeps for a claim of some name stays so. */
+/** Undoes the binder's changes. A volume that the user pre-bound to a claim name stays pre-bound. */
 export function letGo(volume: PersistentVolume): PersistentVolume {
   const { metadata, spec } = volume;
   const { claimRef, ...others } = spec;
@@ -47,7 +50,7 @@ export function letGo(volume: PersistentVolume): PersistentVolume {
   return { ...volume, metadata: { ...metadata, annotations }, spec: others };
 }
 
-/** Throws ConflictError where the claim has got another volume. */
+/** Sets the claim's `volumeName`. Throws ConflictError if the claim is bound to another volume. */
 export function boundClaim(claim: PersistentVolumeClaim, volumeName: string): PersistentVolumeClaim | undefined {
   const { metadata, spec } = claim;
   if (spec.volumeName === volumeName) return annotated(claim, { [BIND_COMPLETED]: 'yes' });
@@ -59,7 +62,7 @@ export function boundClaim(claim: PersistentVolumeClaim, volumeName: string): Pe
   return annotated(bound, { [BIND_COMPLETED]: 'yes', [BOUND_BY_CONTROLLER]: 'yes' }) ?? bound;
 }
 
-/** The size is told once: later it is that of the file system, which may be behind its volume's. */
+/** Sets the capacity only once. Afterwards it is the file system's size, which may lag behind the volume's. */
 export function boundStatus(status: ClaimStatus = {}, { spec }: PersistentVolume): ClaimStatus | undefined {
   const { accessModes, capacity, volumeAttributesClassName: attributes } = spec;
   if (status.phase === 'Bound') {

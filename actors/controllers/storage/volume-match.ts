@@ -1,4 +1,4 @@
-/** Which volumes would do for a claim, and which is the best of them. Pure. */
+/** Finds the volumes that match a claim, and the best among them. Pure. */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { matchesSelector } from '../../../schemas/meta/label-selector.js';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../schemas/meta/object.js';
@@ -9,13 +9,13 @@ const FILE_SYSTEM = 'Filesystem';
 type Sizes = Readonly<Record<string, string | number>> | undefined;
 const sizeOf = (sizes: Sizes): string | number => sizes?.['storage'] ?? '0';
 
-/** Whether the volume is the claim's already, or is kept for it. */
+/** Whether the volume is bound or pre-bound to the claim. */
 export function isHeldFor({ spec: { claimRef } }: PersistentVolume, { metadata }: PersistentVolumeClaim): boolean {
   if (!claimRef || claimRef.name !== metadata.name || claimRef.namespace !== metadata.namespace) return false;
   return !claimRef.uid || claimRef.uid === metadata.uid;
 }
 
-/** In Kubernetes' words; undefined: the volume can do what the claim needs, whatever class they are of. */
+/** Returns Kubernetes' message for why the volume cannot satisfy the claim, or undefined. Ignores the class. */
 export function whyUnable({ metadata, spec }: PersistentVolume, { spec: wanted }: PersistentVolumeClaim) {
   if (metadata.deletionTimestamp) return `the volume is marked for deletion ${JSON.stringify(metadata.name)}`;
   if (compareQuantities(sizeOf(spec.capacity), sizeOf(wanted.resources?.requests)) < 0)
@@ -28,7 +28,7 @@ export function whyUnable({ metadata, spec }: PersistentVolume, { spec: wanted }
   return undefined;
 }
 
-/** The same for a volume that isn't held for the claim: it must be of the claim's class, too. */
+/** Like `whyUnable`, for a volume that is not pre-bound to the claim: the class must match too. */
 export function whyUnlike(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   if (storageClassOf(volume) !== storageClassOf(claim)) return 'storageClassName does not match';
   return whyUnable(volume, claim);
@@ -41,13 +41,13 @@ export function isMatch(volume: PersistentVolume, claim: PersistentVolumeClaim):
   return whyUnlike(volume, claim) === undefined;
 }
 
-/** What can do less goes first, then what is smaller: others may need the rest. */
+/** Prefers fewer access modes, then smaller capacity, to leave the more capable volumes for other claims. */
 function compare({ spec: a }: PersistentVolume, { spec: b }: PersistentVolume): number {
   const modes = (a.accessModes?.length ?? 0) - (b.accessModes?.length ?? 0);
   return modes || compareQuantities(sizeOf(a.capacity), sizeOf(b.capacity));
 }
 
-/** Of volumes that match. */
+/** Returns the best of the given matching volumes. */
 export const nearest = (volumes: readonly PersistentVolume[]): PersistentVolume | undefined =>
   volumes.reduce<PersistentVolume | undefined>(
     (best, volume) => (best && compare(best, volume) <= 0 ? best : volume),

@@ -1,4 +1,4 @@
-/** What the binder of volumes looks at: volumes, claims and storage classes, whole, since most of their fields count. */
+/** The volume binder's views. They hold complete volumes, claims and StorageClasses, because most fields matter. */
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import {
   keyOf,
@@ -13,10 +13,10 @@ export const VOLUMES = 'persistentvolumes';
 export const CLAIMS = 'persistentvolumeclaims';
 export const CLASSES = 'storageclasses.storage.k8s.io';
 
-/** Nobody has it, and whoever asks for one like it may. */
+/** Whether the volume is unclaimed and available to any matching claim. */
 export const isFree = ({ spec, status }: PersistentVolume): boolean => !spec.claimRef && status?.phase === 'Available';
 
-/** Indexes: `claim` by the key of the claim that a volume names; `free` by class. */
+/** The `claim` index uses the key in `claimRef`. The `free` index lists available volumes by class. */
 export const volumesView: ViewSpec<PersistentVolume> = {
   type: VOLUMES,
   project: (object) => object as PersistentVolume,
@@ -26,7 +26,7 @@ export const volumesView: ViewSpec<PersistentVolume> = {
   },
 };
 
-/** Indexes: `volume` by the volume that a claim names; `open` by class, for claims that take any. */
+/** The `volume` index uses `volumeName`. The `open` index lists claims that accept any volume, by class. */
 export const claimsView: ViewSpec<PersistentVolumeClaim> = {
   type: CLAIMS,
   project: (object) => object as PersistentVolumeClaim,

@@ -1,4 +1,7 @@
-/** Carries out rollouts: https://kubernetes.io/docs/concepts/workloads/controllers/deployment/. What to do next is decided in next-rollout.ts. */
+/**
+ * Rolls out Deployments: https://kubernetes.io/docs/concepts/workloads/controllers/deployment/. The decisions are made
+ * in next-rollout.ts.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -44,7 +47,7 @@ export class DeploymentController implements Controller {
     context.watch(this.#pods, (pod) => this.#keysOf(pod));
   }
 
-  /** Only Recreate waits for pods themselves: everything else is in the statuses of ReplicaSets. */
+  /** Only the Recreate strategy depends on pods directly. Everything else uses the ReplicaSets' statuses. */
   #keysOf({ controller, namespace }: PodItem): readonly ObjectKey[] {
     const set = controller?.kind === 'ReplicaSet' && this.#replicaSets.get(keyOf(namespace, controller.name));
     const owner = set ? controllerOf(set) : undefined;

@@ -1,4 +1,4 @@
-/** Whether a rollout gets on, is complete, or has run out of time, and the conditions that say so. Pure. */
+/** Determines whether a rollout is progressing, complete or timed out, and sets the conditions for that. Pure. */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 import { conditionOf, removeCondition } from '../../../schemas/meta/conditions.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -15,7 +15,7 @@ import { replicasOf } from './rollout-math.js';
 const count = (status: DeploymentStatus | undefined, field: keyof DeploymentStatus): number =>
   (status?.[field] as number | undefined) ?? 0;
 
-/** Everything asked for runs, is new, and is available. */
+/** Whether all desired replicas are updated and available, and no old ones remain. */
 export function isComplete(deployment: Deployment, status: DeploymentStatus | undefined): boolean {
   const replicas = replicasOf(deployment);
   return (
@@ -47,7 +47,7 @@ function isTimedOut(deployment: Deployment, condition: DeploymentCondition | und
   return condition.reason === 'ProgressDeadlineExceeded' || deadlineMs(deployment, condition) < nowMs;
 }
 
-/** The condition Progressing after this step of a rollout. */
+/** Returns the conditions with Progressing updated for this step of the rollout. */
 export function progressConditions(
   deployment: Deployment,
   status: DeploymentStatus,
@@ -75,7 +75,7 @@ export function progressConditions(
   return replaceCondition(conditions, say('False', 'ProgressDeadlineExceeded', 'has timed out progressing.'));
 }
 
-/** A ReplicaSet's failure to make pods is its Deployment's. */
+/** Copies a ReplicaSet's ReplicaFailure condition to its Deployment. */
 export function failureConditions(
   conditions: readonly DeploymentCondition[],
   all: readonly ReplicaSet[],
@@ -88,7 +88,7 @@ export function failureConditions(
   return removeCondition(conditions, 'ReplicaFailure');
 }
 
-/** Milliseconds until a stuck rollout would time out; undefined where none can. */
+/** Returns the milliseconds until a stuck rollout times out, or undefined if it cannot time out. */
 export function msUntilDeadline(deployment: Deployment, status: DeploymentStatus, nowMs: number): number | undefined {
   const current = conditionOf(status.conditions, 'Progressing');
   if (!hasProgressDeadline(deployment) || !current) return undefined;

@@ -11,7 +11,10 @@ export type Truth = 'True' | 'False' | 'Unknown';
 
 const DEADLINE_NONE = 2_147_483_647;
 
-/** Unlike `setCondition`, as Kubernetes does it for Deployments: a condition of the same status and reason stays as it was, whatever it says, and a changed one goes to the end. */
+/**
+ * Sets a condition as Kubernetes does for Deployments. Unlike in `setCondition`, a condition with the same status and
+ * reason is left unchanged even if its message differs, and a changed one moves to the end.
+ */
 export function replaceCondition(
   conditions: readonly DeploymentCondition[],
   next: DeploymentCondition,
@@ -52,7 +55,7 @@ function terminatingOf(sets: readonly ReplicaSet[]): number | undefined {
   return total;
 }
 
-/** Counts, and the condition Available; the other conditions are `conditions`. */
+/** Computes the replica counts and the Available condition. The other conditions are taken from `conditions`. */
 export function countStatus(
   deployment: Deployment,
   all: readonly ReplicaSet[],
@@ -91,7 +94,7 @@ export function countStatus(
   });
 }
 
-/** Without what JSON would not show: Kubernetes omits zeros, but for terminatingReplicas and collisionCount. */
+/** Omits undefined fields and zeros, as Kubernetes does. `terminatingReplicas` and `collisionCount` keep a zero. */
 function statusOf(fields: Record<string, unknown>): DeploymentStatus {
   const shown = Object.entries(fields).filter(
     ([name, value]) =>

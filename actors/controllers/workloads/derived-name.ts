@@ -1,13 +1,14 @@
 /**
- * Names and ask ids of what a controller creates, derived from its owner's uid and revision, the place that it is for ('' where an owner's objects are alike) and the number
- * of the attempt. So two runs from one view make one object.
+ * Deterministic names and ask IDs for the objects that a controller creates, so that two runs on the same view create
+ * one object. They derive from the owner's UID and resourceVersion, the place (node, ordinal or index; '' if the
+ * objects are interchangeable) and the attempt number.
  */
 import type { ObjectMeta } from '../../../schemas/meta/object.js';
 
 const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
 const LENGTH = 5;
 const NAMES = ALPHABET.length ** LENGTH;
-/** Prime, and no divisor of NAMES: consecutive attempts never meet within one run, and don't look alike. */
+/** A prime that does not divide NAMES, so that the attempts of one run neither collide nor look alike. */
 const STRIDE = 5_915_587;
 
 type Owner = Pick<ObjectMeta, 'name' | 'uid' | 'resourceVersion'>;
@@ -22,7 +23,7 @@ function hashOf(text: string): number {
 const basisOf = ({ uid, resourceVersion }: Owner, place: string): string =>
   place ? `${uid}/${resourceVersion}/${place}` : `${uid}/${resourceVersion}`;
 
-/** As generateName does it: the prefix, cut to leave room for five characters in 63. */
+/** Returns a name like `generateName` does: the prefix plus five characters, truncated to fit in 63. */
 export function derivedName(owner: Owner, attempt: number, place = '', prefix = `${owner.name}-`): string {
   let rest = (hashOf(basisOf(owner, place)) + attempt * STRIDE) % NAMES;
   let suffix = '';

@@ -1,23 +1,29 @@
-/** How long a failed pod keeps its place before another is tried there: what a node refuses fails at once, and would be made and deleted as fast as the control plane can. */
+/**
+ * Back-off for replacing failed pods. A pod that its node rejects fails at once, and would otherwise be created and
+ * deleted as fast as the control plane allows.
+ */
 
 const FIRST_MS = 1_000;
 const PLACES_MAX = 50_000;
 
 interface Failures {
-  /** The uids of the pods that failed last. */
+  /** UIDs of the most recently failed pods. */
   readonly pods: readonly string[];
   readonly count: number;
   readonly overAtMs: number;
 }
 
-/** Lives in memory: a controller that starts anew tries each place once too early. */
+/** Held in memory only, so a restarted controller retries each place once without waiting. */
 export class FailureBackOff {
-  /** The latest failure last. */
+  /** Ordered by last failure, oldest first. */
   readonly #places = new Map<string, Failures>();
 
   constructor(private readonly maxMs: number) {}
 
-  /** When the failed pods of a place may make room: at once the first time, then after 1 s, 2 s, 4 s and so on. Those that are there together go together. */
+  /**
+   * Returns when the failed pods of a place may be deleted: at once the first time, then after 1 s, 2 s, 4 s and so on.
+   * Pods that have failed together share one deadline.
+   */
   overAtMs(place: string, pods: readonly string[], nowMs: number): number {
     const last = this.#places.get(place);
     if (last?.pods.some((pod) => pods.includes(pod))) return last.overAtMs;

@@ -1,4 +1,4 @@
-/** The ReplicaSet that a Deployment has for each pod template. Pure. */
+/** Builds the ReplicaSet for a Deployment's pod template. Pure. */
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import { controllerRef, type Deployment, type PodTemplateSpec, type ReplicaSet } from '../../../schemas/meta/object.js';
 import { newestAnnotations, withSizes } from './revision-annotations.js';
@@ -6,7 +6,7 @@ import { maxSurgeOf, replicasOf } from './rollout-math.js';
 
 const HASH_LABEL = 'pod-template-hash';
 
-/** The same but for the hash that we put into a ReplicaSet's template. */
+/** Compares two templates, ignoring the `pod-template-hash` label. */
 export function sameTemplate(a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean {
   return deepEqual(withoutHash(a), withoutHash(b));
 }
@@ -17,7 +17,7 @@ function withoutHash(template: PodTemplateSpec | undefined): unknown {
   return { ...template, metadata: { ...template.metadata, labels } };
 }
 
-/** Today's ReplicaSet, of size 0. */
+/** Returns a ReplicaSet for the current template, with 0 replicas. */
 export function newReplicaSet(deployment: Deployment, hash: string, revision: bigint): ReplicaSet {
   const { template = {} } = deployment.spec ?? {};
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash };

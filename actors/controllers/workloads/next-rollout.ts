@@ -1,4 +1,4 @@
-/** What a Deployment needs next. Pure: `nextRollout(input) → plan`; the controller carries it out. */
+/** Plans a Deployment's next rollout step, which the controller then applies. Pure. */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { failureConditions, isComplete, msUntilDeadline, progressConditions } from './deployment-progress.js';
@@ -22,13 +22,13 @@ import {
 import { REVISION } from './revision-annotations.js';
 
 export interface RolloutPlan {
-  /** A draft: its uid and resourceVersion are not there yet. */
+  /** A draft, without UID or resourceVersion. */
   readonly create: ReplicaSet | undefined;
   readonly updates: readonly ReplicaSet[];
   readonly removals: readonly ReplicaSet[];
-  /** By name of ReplicaSet: the message of its ScalingReplicaSet event, once written. */
+  /** The ScalingReplicaSet event message to record after each write, by ReplicaSet name. */
   readonly scalings: ReadonlyMap<string, string>;
-  /** With the revision annotation and the status as they shall be. */
+  /** The Deployment with its desired revision annotation and status. */
   readonly deployment: Deployment;
   readonly againAfterMs: number | undefined;
 }
@@ -75,7 +75,7 @@ function recreate(rollout: Rollout): void {
   if (isComplete(rollout.deployment, rollout.deployment.status)) forgetHistory(rollout);
 }
 
-/** The status of a Deployment that is only counted: paused, being scaled, being deleted. */
+/** Updates the status without evaluating progress, for a Deployment that is paused, scaling or terminating. */
 function counted(rollout: Rollout): RolloutPlan {
   const { deployment, all, newSet, conditions, nowMs } = rollout;
   return planOf(rollout, countStatus(deployment, all, newSet, conditions, nowMs));

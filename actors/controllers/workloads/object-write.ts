@@ -1,10 +1,10 @@
-/** Writes of a workload that aren't the creation or deletion of a pod: revisions, claims, labels and finalizers of pods. */
+/** A workload's writes other than creating and deleting pods: revisions, claims, and pod labels and finalizers. */
 import type { Draft, ResourceClient } from '../../../runtime/admission/resource-client.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { inBatches } from '../in-batches.js';
 import { unlessGone } from '../write-errors.js';
 
-/** An object as views know it. */
+/** Identifies an object from a view. */
 export interface Identity {
   readonly key: ObjectKey;
   readonly uid: string;
@@ -12,13 +12,16 @@ export interface Identity {
 
 export type ObjectWrite =
   | { readonly type: string; readonly create: Draft }
-  /** Refused if the object has changed since it was seen. */
+  /** Rejected if the object has changed since it was observed. */
   | { readonly type: string; readonly replace: KubeObject }
-  /** `by` is a strategic merge patch. With a `resourceVersion` it is refused if the object has changed since then. */
+  /** `by` is a strategic merge patch. If `resourceVersion` is given, it is a precondition. */
   | { readonly type: string; readonly patch: Identity; readonly by: object; readonly resourceVersion?: string }
   | { readonly type: string; readonly remove: KubeObject };
 
-/** Repeatable: what was removed meanwhile is no error, and what exists already is seen by the next look. */
+/**
+ * Safe to repeat. Patching or deleting a missing object is no error. Creating an existing one rejects, and the next
+ * reconcile observes it.
+ */
 export function writeObjects(client: ResourceClient, writes: readonly ObjectWrite[]): Promise<void> {
   return inBatches(writes, (write) => {
     if ('create' in write) return client.create(write.type, write.create);

@@ -1,4 +1,4 @@
-/** Which objects an owner controls by its selector, and the writes that adopt and release them. */
+/** Determines which objects an owner controls through its selector, and adopts and releases them. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 import { NotFoundError, StatusError } from '../../../schemas/errors.js';
@@ -29,34 +29,35 @@ interface Ownership<T> {
   readonly release: T[];
 }
 
-/** An owner, and what it would own. */
+/** An owner and the criteria for what it owns. */
 export interface Claimant {
-  /** Its resource type: `replicasets.apps`. */
+  /** The owner's resource type, such as `replicasets.apps`. */
   readonly type: string;
   readonly object: KubeObject;
   readonly selector: LabelSelector | undefined;
-  /** What an item must fulfil beside the selector. */
+  /** An additional condition besides the selector. */
   readonly isMember?: ((item: Ownable) => boolean) | undefined;
-  /** Given to what is adopted, and taken from what is released. */
+  /** Added on adoption and removed on release. */
   readonly finalizer?: string | undefined;
 }
 
 const NOBODY: readonly ObjectKey[] = [];
 
-/** An object as something that can be owned, with itself. */
+/** Wraps an object as an `Ownable`. */
 export function ownable<T extends KubeObject>(object: T): Ownable & { readonly object: T } {
   const { name, namespace = '', uid, labels, deletionTimestamp } = object.metadata;
   const controller = controllerOf(object);
   return { name, namespace, uid, labels, controller, terminating: deletionTimestamp !== undefined, object };
 }
 
-/** The keys of the owners that an item concerns: its controller, or else everyone who would adopt it. */
+/** Returns the keys of the owners that an item affects: its controller, or else all owners that could adopt it. */
 export function ownersOf<O extends KubeObject>(
   owners: View<O>,
   { controller, namespace, labels }: Pick<Ownable, 'controller' | 'namespace' | 'labels'>,
   selectorOf: (owner: O) => LabelSelector | undefined,
 ): readonly ObjectKey[] {
-  if (owners.size === 0) return NOBODY; // Asked for every change of a pod, by kinds that most clusters don't use.
+  // Fast path: this runs for every pod change, even for kinds that most clusters do not use.
+  if (owners.size === 0) return NOBODY;
   if (controller) {
     const key = keyOf(namespace, controller.name);
     return owners.get(key)?.metadata.uid === controller.uid ? [key] : NOBODY;
@@ -65,15 +66,15 @@ export function ownersOf<O extends KubeObject>(
   return sameNamespace.filter((owner) => matchesSelector(selectorOf(owner), labels)).map(keyOfObject);
 }
 
-/** What an owner may have. */
+/** The objects that an owner may own. */
 export interface Candidates<T extends Ownable> {
-  /** Those that name its uid as their controller's. */
+  /** Objects whose controller reference has the owner's UID. */
   readonly controlled: Iterable<T>;
-  /** Those of its namespace that nobody controls. */
+  /** Objects in the owner's namespace that have no controller. */
   readonly orphans: Iterable<Ownable>;
 }
 
-/** Looks in a view of whole objects. */
+/** Finds the candidates in a view of complete objects. */
 export function candidatesIn<T extends KubeObject>(view: View<T>, { metadata }: KubeObject) {
   const { uid, namespace = '' } = metadata;
   return {
@@ -99,8 +100,8 @@ function ownershipOf<T extends Ownable>(claimant: Claimant, { controlled, orphan
 }
 
 /**
- * The candidates of this type that the owner controls. Undefined where some had to be adopted or released first: the views have these writes before the key runs again. Throws
- * where an owner that has gone would adopt.
+ * Returns the candidates that the owner controls. Returns undefined if it first had to adopt or release some; the views
+ * include those writes before the key runs again. Throws if a deleted owner would adopt.
  */
 export async function ownedBy<T extends Ownable>(
   client: ResourceClient,
@@ -125,7 +126,7 @@ export async function ownedBy<T extends Ownable>(
   return written.some(Boolean) ? undefined : owned;
 }
 
-/** By a fenced read: the owner is still there with its uid, and isn't being deleted. */
+/** Verifies with a fenced read that the owner still exists with the same UID and is not terminating. */
 async function assertLiving(
   client: ResourceClient,
   { type, object }: Pick<Claimant, 'type' | 'object'>,
@@ -140,7 +141,7 @@ async function assertLiving(
     throw new StatusError(409, 'Conflict', `${namespace}/${name} has just been deleted`);
 }
 
-/** An object that another owner has adopted meanwhile refuses a second controller as invalid. */
+/** Includes 422: if another owner has adopted the object in the meantime, a second controller is invalid. */
 const CHANGED = [404, 409, 422];
 
 function patchMeta(client: ResourceClient, type: string, item: Ownable, change: object): Promise<boolean> {

@@ -1,13 +1,16 @@
-/** Where pods of a template belong if each node is to have one. Room, ports and cordons are not asked: the scheduler and the agent do that. Pure. */
+/**
+ * Determines whether a node should run a DaemonSet-style pod. Capacity, ports and cordons are left to the scheduler and
+ * the agent. Pure.
+ */
 import { matchesTerm } from '../../../schemas/meta/node-terms.js';
 import type { PodTemplateSpec } from '../../../schemas/meta/object.js';
 import { isTolerated } from '../../../schemas/meta/tolerations.js';
 import type { NodeItem } from '../nodes/node-view.js';
 
 export interface Placement {
-  /** A pod may begin on the node. */
+  /** A new pod may be created for the node. */
   readonly starts: boolean;
-  /** A pod that is on the node may stay there. */
+  /** An existing pod may remain on the node. */
   readonly stays: boolean;
 }
 

@@ -1,4 +1,4 @@
-/** Where others reach a pod: what endpoints of Services are made of. */
+/** A pod's IPs, DNS names and named ports, from which Service endpoints are built. */
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { Pod, PodSpec } from '../../../schemas/meta/object.js';
 
@@ -12,7 +12,7 @@ export interface PodAddress {
   readonly ips: readonly string[];
   readonly hostname: string;
   readonly subdomain: string;
-  /** Those that a Service can ask for by name. */
+  /** The ports that a Service can target by name. */
   readonly ports: readonly NamedPort[];
 }
 
@@ -28,7 +28,7 @@ function namedPorts({ containers, initContainers = [] }: PodSpec): readonly Name
   return ports.length === 0 ? NO_PORTS : ports;
 }
 
-/** Undefined before the pod has an address, and after its end. */
+/** Returns undefined if the pod has no IP yet or has finished. */
 export function podAddressOf({ spec, status }: Pod): PodAddress | undefined {
   if (!status || isTerminalPhase(status.phase)) return undefined;
   const ips = (status.podIPs ?? []).flatMap(({ ip }) => ip || []);

@@ -1,4 +1,4 @@
-/** Creates and deletes the pods of a workload's owners, with the events that tell of it. */
+/** Creates and deletes a workload's pods, and records the events for that. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
@@ -10,28 +10,34 @@ import type { PodItem } from './pod-view.js';
 import { type PodWords, podWords } from './pod-words.js';
 import { slowStart } from './slow-start.js';
 
-/** A creation was answered from the record of asks, and its pod has gone since: the next attempt is another one. */
+/** A create was answered from the record of earlier asks, but its pod has since been deleted. Use the next attempt. */
 class SpentAttemptError extends Error {
   override readonly name = 'SpentAttemptError';
 }
 
-/** Attempts used up by this process under one revision of an owner. A new process begins at 0 and finds the same objects. */
+/**
+ * The attempts that this process has used for one resourceVersion of an owner. A new process starts at 0 and finds the
+ * same objects.
+ */
 interface Attempts {
   readonly uid: string;
   readonly revision: string;
-  /** By place. */
+  /** The next attempt number, by place. */
   readonly next: Map<string, number>;
 }
 
-/** A selector by what is absent also matches a pod without labels, which nobody could find again. */
+/** A selector with only negative requirements also matches a pod without labels, which could not be found again. */
 const hasLabels = ({ labels, template }: PodDraft): boolean =>
   Object.keys({ ...template.metadata?.labels, ...labels }).length > 0;
 
-/** What a plan was made from. Another host may have taken over since and made the same pods, which the view has by now. */
+/**
+ * The observation on which a plan is based. Another host may since have taken over and created the same pods, which the
+ * view may already contain.
+ */
 export interface Look {
   readonly owner: KubeObject;
   readonly pods: readonly PodItem[];
-  /** The revision that the view of pods had at that time. */
+  /** The revision of the pod view at that time. */
   readonly revision: number;
 }
 
@@ -52,7 +58,7 @@ export class PodControl {
     this.#attempts.delete(owner);
   }
 
-  /** Answers the first error, undefined if all were made, or if the namespace is being deleted. */
+  /** Returns the first error, or undefined if all pods were created or the namespace is terminating. */
   async create(client: ResourceClient, look: Look, drafts: readonly PodDraft[]): Promise<unknown> {
     const taken = new Set(look.pods.map(({ name }) => name));
     const making = { ...look, attempts: this.#attemptsOf(look.owner), taken };
@@ -84,14 +90,14 @@ export class PodControl {
       this.#tell(owner, 'create', name);
     } catch (error) {
       if (error instanceof SpentAttemptError) throw error;
-      // What was refused may succeed later as the same attempt; a name that is taken never will.
+      // A rejected attempt may succeed later and is reused. One whose name is taken never will.
       if (!isAlreadyExists(error)) attempts.next.set(place, Math.min(attempts.next.get(place)!, attempt));
       if (!isNamespaceTerminating(error)) this.#tell(owner, 'create', name, error);
       throw error;
     }
   }
 
-  /** Answers the first error. A pod that has gone meanwhile is none. */
+  /** Returns the first error. A pod that is already gone is not an error. */
   async remove(client: ResourceClient, owner: KubeObject, pods: readonly PodItem[]): Promise<unknown> {
     const errors = await Promise.all(pods.map((pod) => this.#removeOne(client, owner, pod)));
     return errors.find((error) => error !== undefined);
@@ -113,7 +119,7 @@ export class PodControl {
   }
 }
 
-/** Uses up the next attempt whose name no pod of the look has; a name that is given stays. */
+/** Consumes the next attempt whose name no observed pod has. An explicit name is used as it is. */
 function nextAttempt({ place = '', name, prefix }: PodDraft, { owner, attempts: { next }, taken }: Making) {
   const { metadata } = owner;
   let attempt = next.get(place) ?? 0;

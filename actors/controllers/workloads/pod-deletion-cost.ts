@@ -1,4 +1,4 @@
-/** The annotation by which a pod says how dear its deletion is. */
+/** Reads the pod deletion cost annotation. */
 import { parseDeletionCost } from '../../../schemas/kinds/pod/deletion-cost.js';
 
 const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';

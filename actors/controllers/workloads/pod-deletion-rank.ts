@@ -1,10 +1,10 @@
-/** Which pods a ReplicaSet deletes first when it has too many: Kubernetes' order. Pure. */
+/** Ranks pods for deletion when a ReplicaSet scales down, in Kubernetes' order. Pure. */
 import type { PodItem } from './pod-view.js';
 import { isActive } from './pod-view.js';
 
 const PHASE_ORDER: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 
-/** Ages are compared by their order of magnitude, so that which of many pods goes is nearly random (KEP-2185). */
+/** Compares ages on a logarithmic scale, so that the choice among pods of similar age is nearly random (KEP-2185). */
 function byAge(a: number, b: number, nowMs: number, uidA: string, uidB: string): number {
   const rank = (ms: number) => (nowMs > ms ? Math.floor(Math.log2((nowMs - ms) * 1e6)) : -1);
   return rank(a) - rank(b) || (uidA < uidB ? -1 : 1);
@@ -28,7 +28,10 @@ function compare(a: PodItem, b: PodItem, colocated: ReadonlyMap<string, number>,
   return a.uid < b.uid ? -1 : 1;
 }
 
-/** The `count` pods to delete. `related` are all pods of the same Deployment: where more of them share a node, one goes first. */
+/**
+ * Returns the `count` pods to delete. `related` are all pods of the same Deployment: pods on nodes that run more of
+ * them are deleted first.
+ */
 export function podsToDelete(
   pods: readonly PodItem[],
   related: Iterable<PodItem>,

@@ -1,20 +1,23 @@
-/** A pod as a workload wants it, and the object that is created for it. Pure. */
+/** Describes a pod that a workload wants, and builds the object to create for it. Pure. */
 import type { Draft } from '../../../runtime/admission/resource-client.js';
 import { controllerRef, type KubeObject, type PodSpec, type PodTemplateSpec } from '../../../schemas/meta/object.js';
 
 export interface PodDraft {
   readonly template: PodTemplateSpec;
-  /** What the pod is for, where an owner's pods differ: a node, an ordinal, an index. Repeated creations for one place make one pod. */
+  /**
+   * What distinguishes the pod from its siblings: a node, an ordinal or an index. Repeated creates for one place result
+   * in one pod.
+   */
   readonly place?: string;
-  /** A name of its own; else one is made of `prefix` and five characters. */
+  /** An explicit name. If absent, the name is `prefix` plus five characters. */
   readonly name?: string;
-  /** The owner's name and a hyphen where absent. */
+  /** Defaults to the owner's name and a hyphen. */
   readonly prefix?: string;
-  /** The only node that it may run on. The scheduler still binds it. */
+  /** The only node that the pod may run on. The scheduler still binds it. */
   readonly node?: string;
-  /** Beside the template's. */
+  /** Added to the template's labels. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** By name of volume, the PersistentVolumeClaim that it is. A volume of the template with that name is replaced. */
+  /** PersistentVolumeClaim names by volume name. Each replaces a template volume of the same name. */
   readonly claims?: Readonly<Record<string, string>>;
 }
 
@@ -42,7 +45,10 @@ function specOf({ template: { spec = { containers: [] } }, node, claims }: PodDr
   return claims ? { ...placed, volumes: withClaims(spec.volumes, claims) } : placed;
 }
 
-/** Preferences stay, and so does the nodeSelector; what the template requires has been looked at by whoever chose the node. */
+/**
+ * Replaces the required node affinity, which the caller has already evaluated in choosing the node. Preferences and the
+ * nodeSelector are kept.
+ */
 function onlyOn(node: string, affinity: PodSpec['affinity']): PodSpec['affinity'] {
   const matchFields = [{ key: 'metadata.name', operator: 'In' as const, values: [node] }];
   const requiredDuringSchedulingIgnoredDuringExecution = { nodeSelectorTerms: [{ matchFields }] };

@@ -1,4 +1,4 @@
-/** What the controllers keep of a pod: one small projection, shared by most of them. */
+/** A small projection of pods that most controllers share. */
 import { type PodAddress, podAddressOf } from './pod-address.js';
 import { deletionCostOf } from './pod-deletion-cost.js';
 import type { KubeObject, ObjectKey, OwnerReference, Pod, PodSpec, Toleration } from '../../../schemas/meta/object.js';
@@ -19,26 +19,26 @@ export interface PodItem {
   readonly labels: Readonly<Record<string, string>> | undefined;
   readonly controller: OwnerReference | undefined;
   readonly phase: PodPhase;
-  /** Its node failed it before anything of it ran. */
+  /** The node failed the pod before any container ran. */
   readonly refused: boolean;
-  /** It had to make room on its node. */
+  /** The pod failed with reason Evicted. */
   readonly evicted: boolean;
   /** '' while unbound. */
   readonly nodeName: string;
-  /** The same, or the only node that an unbound pod may get; '' where the scheduler chooses. */
+  /** `nodeName`, or the only node that an unbound pod may run on. '' if the scheduler chooses. */
   readonly targetNode: string;
   readonly createdMs: number;
-  /** When it was given its node; its creation where nobody said when. */
+  /** When the pod was bound. Falls back to its creation time. */
   readonly boundMs: number;
   readonly terminating: boolean;
   readonly ready: boolean;
-  /** When Ready last changed; 0 where it never was. */
+  /** When the Ready condition last changed, or 0 if unknown. */
   readonly readySinceMs: number;
   readonly deletionCost: number;
   readonly restarts: number;
   readonly sidecarRestarts: number;
   readonly tolerations: readonly Toleration[];
-  /** Undefined before it has one, and after its end. */
+  /** Undefined if the pod has no IP yet or has finished. */
   readonly address?: PodAddress | undefined;
 }
 
@@ -60,7 +60,7 @@ function maxRestarts(pod: Pod): { restarts: number; sidecarRestarts: number } {
   return { restarts, sidecarRestarts };
 }
 
-/** What `PodDraft.node` makes: one term that names one node. */
+/** Recognizes the affinity that `PodDraft.node` produces: one term that names one node. */
 function onlyNodeOf({ affinity }: PodSpec): string {
   const terms = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
   const field = terms?.length === 1 ? terms[0]?.matchFields?.[0] : undefined;
@@ -109,7 +109,10 @@ const indexes = {
   node: (pod: PodItem) => (pod.nodeName ? [pod.nodeName] : []),
 };
 
-/** Indexes: `owner` by the controlling owner's uid, `orphans` by namespace (pods that nobody controls), `namespace`, `node` by node name. */
+/**
+ * Indexes: `owner` by the controlling owner's UID, `orphans` (pods without a controller) by namespace, `namespace`, and
+ * `node` by node name.
+ */
 export const podsView: ViewSpec<PodItem> = {
   type: 'pods',
   project: projectPod,
@@ -117,8 +120,8 @@ export const podsView: ViewSpec<PodItem> = {
 };
 
 /**
- * The pods whose controller is of a kind, with `more` than others need to know, and those that have lost it and concern the kind all the same. The same indexes. Pods that may
- * be adopted are in `podsView`, once for all kinds.
+ * A view of the pods controlled by one kind, with the additional fields from `more`. It also includes pods without a
+ * controller for which `isLeft` is true. The indexes are those of `podsView`, where all kinds look for pods to adopt.
  */
 export function podsViewOf<M extends object>(
   kind: string,
@@ -157,7 +160,7 @@ export function isAvailable(pod: PodItem, minReadySeconds: number, nowMs: number
   return minReadySeconds === 0 || (pod.readySinceMs > 0 && pod.readySinceMs + minReadySeconds * 1000 <= nowMs);
 }
 
-/** With minReadySeconds, readiness becomes availability by time alone: when that is next. Undefined where no pod waits for it. */
+/** Returns when the next ready pod becomes available through `minReadySeconds`, or undefined if none is waiting. */
 export function nextAvailableMs(pods: Iterable<PodItem>, minReadySeconds = 0, nowMs: number): number | undefined {
   if (minReadySeconds === 0) return undefined;
   let soonest = Number.POSITIVE_INFINITY;

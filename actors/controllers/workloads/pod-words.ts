@@ -1,17 +1,17 @@
-/** The events by which owners tell what became of their pods. */
+/** The events that workloads record when they create or delete pods. */
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
-/** An event, but for the object that it is about. */
+/** An event without its involved object. */
 export interface Told {
   readonly type: 'Normal' | 'Warning';
   readonly reason: string;
   readonly message: string;
 }
 
-/** `error`: why it was not done. */
+/** `error` is the message if the operation failed. */
 export type PodWords = (owner: KubeObject, does: 'create' | 'delete', pod: string, error?: string) => Told;
 
-/** What most kinds say. */
+/** The default messages, used by most kinds. */
 export const podWords: PodWords = (_owner, does, pod, error) => {
   const [reason, done, failed] =
     does === 'create' ? ['Create', 'Created pod', 'Error creating'] : ['Delete', 'Deleted pod', 'Error deleting'];

@@ -1,12 +1,18 @@
-/** When the next pod is made after nodes have refused some: each would fail at once, and thousands a second of them would keep the whole control plane busy. */
+/**
+ * Back-off for creating pods after nodes have rejected some. Each would fail at once, and thousands per second would
+ * saturate the control plane.
+ */
 import type { PodItem } from './pod-view.js';
 
 const WINDOW_MS = 600_000;
-/** So many say nothing yet: room that was just taken is refused as well. */
+/** Rejections tolerated without back-off. A node also rejects a pod whose capacity was just taken by another. */
 const REFUSALS_FREE = 10;
 const WAIT_MAX_MS = 60_000;
 
-/** Milliseconds from now; 0 for at once. Counted from the pods themselves, so that it also holds where another process goes on. Pure. */
+/**
+ * Returns the delay in milliseconds, or 0. It is computed from the pods themselves, so it survives a failover to
+ * another process. Pure.
+ */
 export function refusalWaitMs(owned: Iterable<PodItem>, replicas: number, nowMs: number): number {
   let refusals = 0;
   let newestMs = 0;

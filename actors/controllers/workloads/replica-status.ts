@@ -1,4 +1,4 @@
-/** The status that the pods of a ReplicaSet or ReplicationController give it. Pure. */
+/** Computes the status of a ReplicaSet or ReplicationController from its pods. Pure. */
 import { conditionOf, removeCondition, setCondition } from '../../../schemas/meta/conditions.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { ReplicaSet, ReplicationController } from '../../../schemas/meta/object.js';
@@ -14,7 +14,7 @@ export function replicaStatus({ owner, pods, nowMs }: Seen<ReplicaOwner>, failur
   const { template, minReadySeconds = 0 } = owner.spec ?? {};
   const conditions = conditionsOf(owner, failure, nowMs);
   let [replicas, ready, available, labeled, terminating] = [0, 0, 0, 0, 0];
-  // Counted in one go, since a large owner is looked at with every turn in which one of its pods changes.
+  // Count in a single pass, because a large owner is reconciled in every turn in which one of its pods changes.
   for (const pod of pods) {
     if (isTerminating(pod)) terminating++;
     if (!isActive(pod)) continue;
@@ -37,7 +37,7 @@ export function replicaStatus({ owner, pods, nowMs }: Seen<ReplicaOwner>, failur
 /** Kubernetes omits some counts where they are 0. */
 export const shown = (field: string, count: number) => (count > 0 ? { [field]: count } : {});
 
-/** The first failure stays until a look goes well. */
+/** Keeps the first ReplicaFailure condition until a reconcile succeeds. */
 function conditionsOf({ status }: ReplicaOwner, failure: Failure | undefined, nowMs: number) {
   const old = status?.conditions ?? [];
   if (!failure) return removeCondition(old, FAILURE);

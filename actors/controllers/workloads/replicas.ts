@@ -1,4 +1,4 @@
-/** As many pods as an owner asks for: what ReplicaSets and ReplicationControllers decide. Pure but for `openRelated`. */
+/** Keeps the desired number of pods, for ReplicaSets and ReplicationControllers. Pure except for `openRelated`. */
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
 import { controllerOf } from '../../../schemas/meta/object.js';
@@ -8,17 +8,23 @@ import { refusalWaitMs } from './refusal-back-off.js';
 import { type ReplicaOwner, replicaStatus } from './replica-status.js';
 import type { Failure, Seen, Step } from './workload.js';
 
-/** So many pods are created or deleted in one look: the status of a large owner tells of them meanwhile. */
+/** Pods created or deleted per reconcile, so that a large owner's status is updated in between. */
 const BURST_MAX = 500;
-/** A look costs as much as the owner has pods, so a large one grows by half in each: else a pod would cost more the more there are. */
+/**
+ * A reconcile's cost grows with the number of pods, so a large owner grows by half in each, up to this limit. Otherwise
+ * the cost per pod would grow with the owner's size.
+ */
 const LARGE_BURST_MAX = 5_000;
-/** What is left to do doesn't wait until changes have been gathered. A burst takes longer than this, unless a namespace that is going refuses it without an error. */
+/**
+ * Delay before the next burst, which does not wait for the debounce. A burst takes longer than this, unless a
+ * terminating namespace rejects it without an error.
+ */
 const NEXT_BURST_MS = 100;
 
 const createsMax = (active: number): number => Math.min(LARGE_BURST_MAX, Math.max(BURST_MAX, active >> 1));
 
 export interface Related {
-  /** All pods of the owners that have the same controller, which is mostly a Deployment. */
+  /** Returns the pods of all owners with the same controller, usually a Deployment. */
   readonly related: (owner: ReplicaOwner) => Iterable<PodItem>;
 }
 

@@ -1,4 +1,7 @@
-/** ReplicationControllers, which are ReplicaSets with a plain selector: https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller/. */
+/**
+ * ReplicationControllers, which are ReplicaSets with an equality-only selector:
+ * https://kubernetes.io/docs/concepts/workloads/controllers/replicationcontroller/.
+ */
 import type { ReplicationController } from '../../../schemas/meta/object.js';
 import { briefGatheringMs } from '../gathered-changes.js';
 import { podsView } from './pod-view.js';

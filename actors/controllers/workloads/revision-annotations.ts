@@ -1,4 +1,4 @@
-/** The annotations by which `kubectl rollout history` and `undo` know a Deployment's past. Pure. */
+/** The annotations from which `kubectl rollout history` and `undo` read a Deployment's revisions. Pure. */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 
 export const REVISION = 'deployment.kubernetes.io/revision';
@@ -7,7 +7,7 @@ const DESIRED_REPLICAS = 'deployment.kubernetes.io/desired-replicas';
 const MAX_REPLICAS = 'deployment.kubernetes.io/max-replicas';
 const HISTORY_CHARACTERS_MAX = 2000;
 
-/** Everything else (kubernetes.io/change-cause, …) goes from the Deployment to its ReplicaSets. */
+/** All other annotations, such as kubernetes.io/change-cause, are copied from a Deployment to its ReplicaSets. */
 const NOT_COPIED = new Set([
   'kubectl.kubernetes.io/last-applied-configuration',
   REVISION,
@@ -24,14 +24,14 @@ function numberIn(annotations: Annotations | undefined, name: string): number | 
   return text !== undefined && /^-?\d+$/.test(text) ? Number(text) : undefined;
 }
 
-/** An int64, of which a double would lose digits; 0 where absent or malformed. */
+/** Parses an int64 as a bigint, because a double would lose digits. Returns 0 if it is absent or malformed. */
 const revisionIn = (text = ''): bigint => (/^\d{1,18}$|^[1-8]\d{18}$/.test(text) ? BigInt(text) : 0n);
 
 export const revisionOf = ({ metadata }: ReplicaSet): bigint => revisionIn(metadata.annotations?.[REVISION]);
 export const desiredReplicasOf = (set: ReplicaSet) => numberIn(set.metadata.annotations, DESIRED_REPLICAS);
 export const maxReplicasOf = (set: ReplicaSet) => numberIn(set.metadata.annotations, MAX_REPLICAS);
 
-/** The same record if all is there already. */
+/** Returns the same object if it already has all the annotations. */
 function withAnnotations(annotations: Annotations | undefined, more: Annotations): Annotations {
   const old = annotations ?? {};
   return Object.entries(more).every(([name, value]) => old[name] === value) ? old : { ...old, ...more };
@@ -47,7 +47,10 @@ function historyWith(history: string | undefined, revision: string): string {
   return revisions.join(',');
 }
 
-/** Annotations of the newest ReplicaSet: the Deployment's, its revision, and those that it had before. The same record if nothing changes. */
+/**
+ * Returns the newest ReplicaSet's annotations: the Deployment's, its revision and its earlier revisions. Returns the
+ * same object if nothing changes.
+ */
 export function newestAnnotations(deployment: Deployment, old: Annotations | undefined, revision: bigint): Annotations {
   const copied = Object.entries(deployment.metadata.annotations ?? {}).filter(([name]) => !NOT_COPIED.has(name));
   const annotations = withAnnotations(old, Object.fromEntries(copied));

@@ -1,6 +1,7 @@
 /**
- * The data of a ControllerRevision: a strategic merge patch that brings its pod template back, as `kubectl rollout undo` sends it. Clients compare its bytes with those that Go
- * makes of the template, so the fields are in Go's order, and those are there that Go always writes. Pure.
+ * Builds a ControllerRevision's data: a strategic merge patch that restores its pod template, as `kubectl rollout undo`
+ * sends it. Clients compare its bytes with Go's serialization of the template, so it has Go's field order and includes
+ * the fields that Go always writes. Pure.
  */
 import { cloneJson } from '../../../schemas/meta/clone.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -9,7 +10,9 @@ import type { ControllerRevision, PodTemplateSpec } from '../../../schemas/meta/
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** By the field that holds them: what Go writes of structs also where nothing was said. Everything else of that kind is among the defaults. */
+/**
+ * The fields that Go serializes even when unset, keyed by their parent field. Defaulting adds all other such fields.
+ */
 const alwaysWritten: Readonly<Record<string, Json>> = {
   httpHeaders: { value: '' },
   iscsi: { lun: 0 },
@@ -17,7 +20,7 @@ const alwaysWritten: Readonly<Record<string, Json>> = {
   volumeClaimTemplate: { metadata: {} },
 };
 
-/** `template` as it is stored. */
+/** `template` must be in its stored form. */
 export function revisionData(template: PodTemplateSpec): Json {
   return { spec: { template: asGoWrites({ ...template, $patch: 'replace' }) } };
 }
@@ -35,7 +38,10 @@ export function templateOf({ data }: Pick<ControllerRevision, 'data'>): PodTempl
   return template;
 }
 
-/** Whether both mean the same with today's defaults: a new default of ours must not make a new revision, which would restart all pods. */
+/**
+ * Whether two templates are equal after applying the current defaults. A newly added default must not create a
+ * revision, which would restart all pods.
+ */
 export function sameMeaning(a: PodTemplateSpec, b: PodTemplateSpec): boolean {
   return deepEqual(revisionData(defaulted(a)), revisionData(defaulted(b)));
 }

@@ -1,4 +1,7 @@
-/** Which ControllerRevisions a DaemonSet or StatefulSet has: one for each pod template that it had lately, the newest with the highest number. Pure. */
+/**
+ * Maintains the ControllerRevisions of a DaemonSet or StatefulSet: one per recent pod template, with the highest number
+ * for the current one. Pure.
+ */
 import type { Draft } from '../../../runtime/admission/resource-client.js';
 import { podTemplateHash } from '../../../schemas/kinds/apps/pod-template-hash.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
@@ -22,17 +25,17 @@ type Revised = KubeObject & {
 };
 
 export interface KnownRevisions extends OwnedRevisions {
-  /** Whether a pod is of this revision: then it stays. */
+  /** Whether a pod uses the revision, in which case it is not deleted. */
   readonly isLive: (revision: ControllerRevision) => boolean;
 }
 
-/** In which DaemonSets and StatefulSets differ. */
+/** The differences between DaemonSets and StatefulSets. */
 export interface HistoryRules {
-  /** The revision's own label with its hash. */
+  /** The label that holds the revision's hash. */
   readonly hashLabel: string;
-  /** Revisions that pods have count towards revisionHistoryLimit. */
+  /** Whether revisions in use count towards `revisionHistoryLimit`. */
   readonly countsLive: boolean;
-  /** Several revisions of today's template become one. */
+  /** Whether duplicate revisions of the current template are merged. */
   readonly merges: boolean;
 }
 
@@ -48,16 +51,16 @@ export const statefulSetHistory: HistoryRules = {
 };
 
 export interface History {
-  /** The name of the revision that today's template has. */
+  /** The name of the current template's revision. */
   readonly current: string;
   readonly hash: string;
   /** For the status. */
   readonly collisionCount: number | undefined;
-  /** To be made before a pod gets the current revision: it is created, or becomes the newest again. */
+  /** Writes that create the current revision or make it the newest again. They must precede any pod that uses it. */
   readonly writes: readonly ObjectWrite[];
-  /** Others with the same data as the current one, which somebody else has made. They go once no pod names them. */
+  /** Revisions with the same data as the current one, created by others. Deleted once no pod refers to them. */
   readonly duplicates: readonly ControllerRevision[];
-  /** To be made when nothing else is left to do. */
+  /** Deletions of old revisions, to be applied last. */
   readonly removals: readonly ObjectWrite[];
 }
 
@@ -70,7 +73,7 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   const removals = obsolete(owner, others, known, rules);
   if (!found) return { ...created(owner, (newest?.revision ?? 0) + 1, known, rules), duplicates, removals };
   const { name, labels } = found.metadata;
-  // One that somebody made by hand may lack the label by which pods are told apart.
+  // A manually created revision may lack the hash label that distinguishes pods.
   const hash = labels?.[rules.hashLabel] ?? name;
   const metadata = { ...found.metadata, labels: { ...labels, [rules.hashLabel]: hash } };
   const revision = found === newest ? found.revision : newest!.revision + 1;
@@ -85,7 +88,7 @@ export function historyOf(owner: Revised, known: KnownRevisions, rules: HistoryR
   };
 }
 
-/** By what is written; the newest also by what it means, since defaults may have come since. */
+/** Finds a revision by equal data. The newest one also matches after defaulting, as defaults may have been added. */
 function revisionOf(template: PodTemplateSpec, revisions: readonly ControllerRevision[]) {
   const data = revisionData(template);
   const newest = revisions.at(-1);
@@ -118,7 +121,7 @@ function created(owner: Revised, revision: number, { isTaken }: KnownRevisions, 
   return { current: `${name}-${hash}`, hash, collisionCount, writes: [{ type, create: draft }] };
 }
 
-/** The oldest beyond revisionHistoryLimit; a negative one keeps all. */
+/** Deletes the oldest unused revisions beyond `revisionHistoryLimit`. A negative limit keeps all. */
 function obsolete(owner: Revised, others: readonly ControllerRevision[], known: KnownRevisions, rules: HistoryRules) {
   const limit = owner.spec.revisionHistoryLimit ?? KEPT;
   const unused = others.filter((revision) => !known.isLive(revision));

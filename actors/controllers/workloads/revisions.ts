@@ -1,4 +1,4 @@
-/** The ControllerRevisions that are there, and which of them an owner has. */
+/** The view of ControllerRevisions, and the lookup of an owner's revisions. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { View, ViewChange } from '../../../runtime/views/view.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';
@@ -9,13 +9,16 @@ import { workloadsView } from './workload-view.js';
 export const revisionsView = workloadsView<ControllerRevision>('controllerrevisions.apps', 'ControllerRevision');
 
 export interface OwnedRevisions {
-  /** Those that the owner controls. */
+  /** The revisions that the owner controls. */
   readonly owned: readonly ControllerRevision[];
-  /** Whether anybody's revision has the name. */
+  /** Whether any revision in the namespace has the name. */
   readonly isTaken: (name: string) => boolean;
 }
 
-/** Adopts those that lost their owner, when it was deleted alone and made anew. Undefined where some had to be adopted first. */
+/**
+ * Returns the owner's revisions. Adopts those that were orphaned when the owner was deleted and recreated, and returns
+ * undefined in that case.
+ */
 export async function revisionsOf(
   view: View<ControllerRevision>,
   claimant: Claimant,
@@ -27,7 +30,10 @@ export async function revisionsOf(
   return owned && { owned: owned.map(({ object }) => object), isTaken };
 }
 
-/** The owners that a change of a revision concerns. A new one that has its owner concerns nobody: it is the owner's own, or somebody's who would see it merged at once. */
+/**
+ * Returns the owners that a revision change affects. A new revision that has a controller affects none: either the
+ * owner created it, or another client did and would see it merged at once.
+ */
 export function revisedBy<O extends KubeObject>(
   owners: View<O>,
   { before, after }: ViewChange<ControllerRevision>,

@@ -1,4 +1,6 @@
-/** How many pods a rolling update may have, and how sizes are shared out. Pure; the arithmetic of Kubernetes' deployment controller. */
+/**
+ * Computes the limits of a rolling update and proportional scaling, as Kubernetes' deployment controller does. Pure.
+ */
 import type { Deployment, ReplicaSet } from '../../../schemas/meta/object.js';
 import { desiredReplicasOf, maxReplicasOf } from './revision-annotations.js';
 
@@ -13,7 +15,7 @@ export function totalReplicas(sets: Iterable<ReplicaSet>): number {
   return total;
 }
 
-/** A number or a percentage of `of`. */
+/** Resolves a number, or a percentage of `of`. */
 export function scaled(value: number | string | undefined, of: number, roundUp: boolean): number {
   if (value === undefined) return 0;
   if (typeof value === 'number') return value;
@@ -23,7 +25,7 @@ export function scaled(value: number | string | undefined, of: number, roundUp: 
 
 export const isRollingUpdate = (deployment: Deployment): boolean => deployment.spec?.strategy?.type !== 'Recreate';
 
-/** Both percentages resolved; both 0 would stand still, so then one pod may be unavailable. */
+/** Resolves maxSurge and maxUnavailable. If both are 0 the rollout would stall, so one pod may be unavailable. */
 function fenceposts(deployment: Deployment): { surge: number; unavailable: number } {
   const { maxSurge, maxUnavailable } = deployment.spec?.strategy?.rollingUpdate ?? {};
   const replicas = replicasOf(deployment);
@@ -42,7 +44,7 @@ export function maxUnavailableOf(deployment: Deployment): number {
   return Math.min(fenceposts(deployment).unavailable, replicas);
 }
 
-/** What the new ReplicaSet may grow to now. */
+/** Returns the size to which the new ReplicaSet may grow now. */
 export function newReplicaSetSize(deployment: Deployment, all: Iterable<ReplicaSet>, newSetReplicas: number): number {
   const replicas = replicasOf(deployment);
   if (!isRollingUpdate(deployment)) return replicas;
@@ -50,7 +52,7 @@ export function newReplicaSetSize(deployment: Deployment, all: Iterable<ReplicaS
   return room <= 0 ? newSetReplicas : newSetReplicas + Math.min(room, replicas - newSetReplicas);
 }
 
-/** As Go's math.Round: halves away from zero. */
+/** Rounds half away from zero, like Go's math.Round. */
 const round = (value: number): number => Math.sign(value) * Math.round(Math.abs(value));
 
 function fractionOf(set: ReplicaSet, deployment: Deployment): number {
@@ -61,14 +63,14 @@ function fractionOf(set: ReplicaSet, deployment: Deployment): number {
   return round((replicasOf(set) * (replicas + maxSurgeOf(deployment))) / before) - replicasOf(set);
 }
 
-/** This set's share of `toAdd` (which may be negative), where `added` have been shared out. */
+/** Returns this set's share of `toAdd`, which may be negative. `added` has already been distributed. */
 export function proportionOf(set: ReplicaSet, deployment: Deployment, toAdd: number, added: number): number {
   if (replicasOf(set) === 0 || toAdd === 0 || toAdd === added) return 0;
   const fraction = fractionOf(set, deployment);
   return toAdd > 0 ? Math.min(fraction, toAdd - added) : Math.max(fraction, toAdd - added);
 }
 
-/** The new set alone carries the whole Deployment, and all of it is available. */
+/** Whether the set has all of the Deployment's replicas, and all are available. */
 export function isSaturated(deployment: Deployment, set: ReplicaSet | undefined): boolean {
   const replicas = replicasOf(deployment);
   return (

@@ -1,4 +1,7 @@
-/** The steps of the two strategies, and of scaling. Each changes the working copy, and answers whether it scaled anything. Pure. */
+/**
+ * The steps of the RollingUpdate and Recreate strategies, and of scaling. Each changes the `Rollout` working copy, and
+ * the strategy steps return whether they scaled anything. Pure.
+ */
 import type { ReplicaSet } from '../../../schemas/meta/object.js';
 import { byAge, type Rollout } from './rollout.js';
 import { desiredReplicasOf, revisionOf } from './revision-annotations.js';
@@ -33,13 +36,13 @@ export function shrinkOldSets(rollout: Rollout): boolean {
   const removable = totalReplicas(rollout.all) - minAvailable - newUnavailable;
   if (removable <= 0) return false;
   const unhealthy = shrink(rollout, removable, (set) => replicasOf(set) - availableOf(set));
-  // A set that was made smaller may still count pods that are on their way out.
+  // A set that was scaled down may still count pods that are about to be deleted.
   const available = rollout.all.reduce((total, set) => total + Math.min(availableOf(set), replicasOf(set)), 0);
   const healthy = shrink(rollout, available - minAvailable, replicasOf);
   return unhealthy + healthy > 0;
 }
 
-/** Scales old sets down by at most `most` together, the oldest first, each by at most what `by` allows. */
+/** Scales old sets down by at most `most` in total, oldest first, and each by at most `by(set)`. */
 function shrink(rollout: Rollout, most: number, by: (set: ReplicaSet) => number): number {
   let removed = 0;
   for (const set of rollout.old) {
@@ -61,7 +64,7 @@ export function hasOldPods(rollout: Rollout): boolean {
   return rollout.old.some((set) => (set.status?.replicas ?? 0) > 0 || rollout.input.hasRunningPods(set.metadata.uid));
 }
 
-/** Has the Deployment been scaled since its ReplicaSets were sized? */
+/** Whether the Deployment's replica count has changed since its ReplicaSets were sized. */
 export function isScaling(rollout: Rollout): boolean {
   return rollout.all.some((set) => {
     const desired = desiredReplicasOf(set);
@@ -69,14 +72,14 @@ export function isScaling(rollout: Rollout): boolean {
   });
 }
 
-/** The one set that is active, or the newest of none; undefined where several are. */
+/** Returns the only active set, the newest set if none is active, or undefined if several are. */
 function activeOrLatest(rollout: Rollout): ReplicaSet | undefined {
   const active = rollout.all.filter((set) => replicasOf(set) > 0);
   if (active.length === 0) return rollout.newSet ?? rollout.old.at(-1);
   return active.length === 1 ? active[0] : undefined;
 }
 
-/** In the middle of a rollout all active sets share what is added or taken, in proportion to their sizes. */
+/** Scales the Deployment. During a rollout, the change is split among the active sets in proportion to their sizes. */
 export function scaleInProportion(rollout: Rollout): void {
   const { deployment } = rollout;
   const replicas = replicasOf(deployment);

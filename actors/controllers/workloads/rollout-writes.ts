@@ -1,4 +1,4 @@
-/** Carries out what was decided for one Deployment, with Kubernetes' events. */
+/** Applies one Deployment's rollout plan and records Kubernetes' events. */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
@@ -27,7 +27,10 @@ export class RolloutWrites {
     private readonly clock: Clock,
   ) {}
 
-  /** Answers false where the plan could not go on. First what is new, then sizes and history, then one write for status and revision. */
+  /**
+   * Creates the new ReplicaSet, updates and deletes others, then writes the status and revision together. Returns false
+   * if the plan had to be abandoned.
+   */
   async carryOut(plan: RolloutPlan): Promise<boolean> {
     if (plan.create && !(await this.#create(plan, plan.create))) return false;
     await Promise.all(plan.updates.map((set) => this.#update(plan, set)));
@@ -46,7 +49,7 @@ export class RolloutWrites {
       await this.#changeStatus({ observedGeneration });
   }
 
-  /** False where the plan can't go on as it is: the next look will differ. */
+  /** Returns false if the plan cannot continue. The next reconcile computes a different one. */
   async #create(plan: RolloutPlan, set: ReplicaSet): Promise<boolean> {
     try {
       await this.client.create(SETS, set, { askId: derivedAskId(this.deployment.metadata, 0, set.metadata.name) });
@@ -60,7 +63,9 @@ export class RolloutWrites {
     }
   }
 
-  /** The name is taken: by our own set (a repeat, or a view that lags), or by another template with the same hash. */
+  /**
+   * Handles a name collision: with our own set (a retry or a stale view), or with another template of the same hash.
+   */
   async #collided(set: ReplicaSet): Promise<false> {
     const taken = (await this.client.read(SETS, keyOfObject(set)))?.object;
     if (!taken) return false;
@@ -86,7 +91,7 @@ export class RolloutWrites {
     this.#recordScaling(plan, set);
   }
 
-  /** Only as it was seen: without pods. */
+  /** Deletes the set only if it is unchanged, and so still has no pods. */
   #remove(set: ReplicaSet): Promise<boolean> {
     const { uid, resourceVersion } = set.metadata;
     return unlessGone(this.client.delete(SETS, keyOfObject(set), { preconditions: { uid, resourceVersion } }));

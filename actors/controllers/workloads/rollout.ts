@@ -1,4 +1,7 @@
-/** The working copy of one look at a Deployment: steps of a rollout change it, and the plan is what came out. Pure: nothing is written here. */
+/**
+ * The working copy for one reconcile of a Deployment. Rollout steps change it, and the plan is derived from the result.
+ * Pure.
+ */
 import type { Deployment, PodTemplateSpec, ReplicaSet } from '../../../schemas/meta/object.js';
 import { conditionOf } from '../../../schemas/meta/conditions.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -16,9 +19,9 @@ import { maxSurgeOf, newReplicaSetSize, replicasOf } from './rollout-math.js';
 
 export interface RolloutInput {
   readonly deployment: Deployment;
-  /** Those that it controls. */
+  /** The ReplicaSets that the Deployment controls. */
   readonly replicaSets: readonly ReplicaSet[];
-  /** Whether a pod of the ReplicaSet with this uid still runs or may run. Only Recreate asks. */
+  /** Whether the ReplicaSet with this UID has an unfinished pod. Used only by the Recreate strategy. */
   hasRunningPods(replicaSetUid: string): boolean;
   readonly nowMs: number;
   readonly hash: (template: PodTemplateSpec, collisionCount: number | undefined) => string;
@@ -33,12 +36,12 @@ export function byAge(a: ReplicaSet, b: ReplicaSet): number {
 export class Rollout {
   readonly deployment: Deployment;
   readonly nowMs: number;
-  /** The ReplicaSet of today's template, once it is there or planned. */
+  /** The current template's ReplicaSet, once it exists or is planned. */
   newSet: ReplicaSet | undefined;
-  /** True where `newSet` is to be created. */
+  /** Whether `newSet` has yet to be created. */
   isNew = false;
   readonly removals: ReplicaSet[] = [];
-  /** Words of the event ScalingReplicaSet, by name of ReplicaSet. */
+  /** ScalingReplicaSet event messages, by ReplicaSet name. */
   readonly scalings = new Map<string, string>();
   conditions: readonly DeploymentCondition[];
   revision: string | undefined;
@@ -56,7 +59,7 @@ export class Rollout {
     if (this.newSet) this.#refreshNewSet(this.newSet);
   }
 
-  /** All but the newest, oldest first, as scaled so far. */
+  /** All sets except `newSet`, oldest first, including the changes made so far. */
   get old(): readonly ReplicaSet[] {
     return this.#old;
   }
@@ -69,7 +72,7 @@ export class Rollout {
     return this.newSet ? [...this.#old, this.newSet] : this.#old;
   }
 
-  /** Changed ones, as they shall be. */
+  /** The existing sets that were changed, in their desired state. */
   get updates(): ReplicaSet[] {
     return this.all.filter(
       (set) => !(this.isNew && set === this.newSet) && this.#before.get(set.metadata.name) !== set,
@@ -101,7 +104,7 @@ export class Rollout {
     this.conditions = replaceCondition(this.conditions, deploymentCondition(type, status, reason, message, this.nowMs));
   }
 
-  /** Plans today's ReplicaSet unless it is there. */
+  /** Plans a ReplicaSet for the current template, unless one exists. */
   ensureNewSet(): ReplicaSet {
     if (this.newSet) return this.newSet;
     const revision = this.#nextRevision;
@@ -120,14 +123,14 @@ export class Rollout {
     return this.newSet;
   }
 
-  /** Answers whether the size changes. The sizes that the Deployment had in mind are written with it. */
+  /** Returns whether the size changes. If so, also updates the desired-replicas and max-replicas annotations. */
   scale(set: ReplicaSet, size: number): boolean {
     if (replicasOf(set) === size) return false;
     this.scaleAnnotated(set, size);
     return true;
   }
 
-  /** As `scale`, but writes the annotations also where the size stays. */
+  /** Like `scale`, but updates the annotations even if the size is unchanged. */
   scaleAnnotated(set: ReplicaSet, size: number): void {
     const { deployment } = this;
     const desired = replicasOf(deployment);

@@ -1,11 +1,14 @@
-/** Slow start: batches of 1, 2, 4, …, so that a refusal (quota, webhook) costs one call and not a thousand. */
+/** Slow start: batches of 1, 2, 4, …, so that a rejection by a quota or webhook costs one call, not a thousand. */
 
-/** What one commit holds. A larger batch would keep everybody else waiting for its turn, and its garbage would outlive the young collections. */
+/**
+ * The capacity of one commit. A larger batch would delay other writers, and its garbage would outlive the young
+ * generation.
+ */
 const BATCH_MAX = 128;
 
 /**
- * Calls `make` for 0…count-1, each batch in parallel and twice as large as the last, up to 128. Stops after the first batch with a failure.
- * Answers how many succeeded, and the first error.
+ * Calls `make` for 0 to count-1 in parallel batches that double in size, up to 128. Stops after the first batch with a
+ * failure. Returns the number of successes and the first error.
  */
 export async function slowStart(
   count: number,
@@ -14,7 +17,7 @@ export async function slowStart(
   let made = 0;
   let next = 0;
   let size = 1;
-  const whole = Math.floor(count); // A part of a call would never be made, and waited for without end.
+  const whole = Math.floor(count); // A fractional count would make the loop endless.
   while (next < whole) {
     const batch = Array.from({ length: Math.min(size, whole - next) }, () => make(next++));
     const results = await Promise.allSettled(batch);

@@ -1,4 +1,7 @@
-/** Runs a `Workload`: finds the pods of an owner, adopts and releases, lets it decide, carries out what was decided, and writes the status. */
+/**
+ * Runs a `Workload`: finds an owner's pods, adopts and releases pods, calls `decide`, applies the plan and writes the
+ * status.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -29,14 +32,14 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
   readonly concurrency = 16;
   #context!: ControllerContext;
   #owners!: View<O>;
-  /** Those that owners of this kind control. */
+  /** The pods controlled by owners of this kind. */
   #pods!: View<P>;
-  /** All pods, of which those are looked at that may be adopted. */
+  /** All pods. Used only to find orphans to adopt. */
   #strays!: View<PodItem>;
   #control!: PodControl;
   #gather!: Gather<O, M, P>;
   readonly #selectorOf: (owner: O) => LabelSelector | undefined;
-  /** How many pods an owner had at the last look, where changes are gathered. */
+  /** Each owner's pod count at its last reconcile, if the workload debounces changes. */
   readonly #sizes = new Map<ObjectKey, number>();
 
   constructor(private readonly workload: Workload<O, M, P>) {
@@ -65,7 +68,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     this.#tellOfUntouched();
   }
 
-  /** Those of which no more changes are waited for. */
+  /** Returns the keys to reconcile now, and enqueues the others after their debounce delay. */
   #inTime(keys: readonly ObjectKey[]): readonly ObjectKey[] {
     const { gatheringMs } = this.workload;
     if (!gatheringMs) return keys;
@@ -82,7 +85,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     return pod.controller || !isMember ? keys : keys.filter((key) => isMember(this.#owners.get(key)!, pod));
   }
 
-  /** After an update that made a kind work which was only stored before, pods appear that nobody has just asked for. */
+  /** Logs the owners that an earlier release stored without running, because their pods appear unexpectedly. */
   #tellOfUntouched(): void {
     const { isUntouched = () => false, isLeftAlone = () => false } = this.workload;
     const isNew = (owner: O) => isUntouched(owner) && !isLeftAlone(owner);
@@ -119,7 +122,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     return againAtMs === undefined ? done : again(againAtMs - clock.now());
   }
 
-  /** Undefined where some had to be adopted or released first. */
+  /** Returns undefined if pods had to be adopted or released first. */
   #podsOf(owner: O, client: ResourceClient): Promise<readonly P[] | undefined> {
     const { isMember, finalizer } = this.workload;
     const claimant = {
@@ -161,7 +164,7 @@ export class WorkloadController<O extends KubeObject, M extends object, P extend
     this.#context.events.record(owner, type, reason, message);
   }
 
-  /** Refused if the owner has changed since it was seen: then the key runs again anyway. */
+  /** Rejected if the owner has changed since it was observed, in which case the key runs again anyway. */
   async #writeStatus(owner: O, status: O['status'], client: ResourceClient): Promise<void> {
     if (deepEqual(owner['status'], status)) return;
     await client.replace(this.#owners.type, { ...owner, status }, { target: 'status' });

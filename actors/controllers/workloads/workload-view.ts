@@ -1,8 +1,11 @@
-/** The view of a kind that owns others: whole objects, as their controller needs the template. */
+/** A view of a workload kind. It holds complete objects, because the controller needs their templates. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { controllerOf, type KubeObject } from '../../../schemas/meta/object.js';
 
-/** Indexes: `owner` by the uid of the controlling owner, `orphans` by namespace (those that nobody controls), `namespace`. */
+/**
+ * Indexes: `owner` by the controlling owner's UID, `orphans` (objects without a controller) by namespace, and
+ * `namespace`.
+ */
 export function workloadsView<O extends KubeObject>(type: string, kind: O['kind']): ViewSpec<O> {
   const isOfKind = (object: KubeObject): object is O => object.kind === kind;
   return {

@@ -1,4 +1,7 @@
-/** What a controller of pods is made of: a few facts about its kind, and one pure decision. `WorkloadController` does the rest. */
+/**
+ * The definition of a pod controller: a few properties of its kind and one pure decision function. `WorkloadController`
+ * does the rest.
+ */
 import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
@@ -10,52 +13,57 @@ import type { PodDraft } from './pod-draft.js';
 import type { PodWords, Told } from './pod-words.js';
 import type { PodItem } from './pod-view.js';
 
-/** `O` is the kind of the owners of pods; `M` is what is gathered beside an owner and its pods; `P` is what is kept of a pod. */
+/** `O` is the owner kind, `M` the additional data gathered for `decide`, and `P` the projection of a pod. */
 export interface Workload<O extends KubeObject, M extends object = object, P extends PodItem = PodItem> {
-  /** As in Kubernetes: `replicaset-controller`. */
+  /** The controller's name in Kubernetes, such as `replicaset-controller`. */
   readonly name: string;
-  /** What its events are recorded as, where that isn't its name. */
+  /** The source component of its events, if that differs from `name`. */
   readonly component?: string;
-  /** Made by `workloadsView`. */
+  /** Created by `workloadsView`. */
   readonly owners: ViewSpec<O>;
-  /** `podsView`, or one by `podsViewOf` that keeps more of the pods of this kind alone. */
+  /** `podsView`, or a view from `podsViewOf` with additional fields for this kind's pods. */
   readonly pods: ViewSpec<P>;
-  /** Where the kind has another selector than `spec.selector` of apps/v1. */
+  /** Needed if the kind's selector is not an apps/v1-style `spec.selector`. */
   readonly selectorOf?: (owner: O) => LabelSelector | undefined;
-  /** What a pod must fulfil beside the selector to belong to the owner. */
+  /** An additional condition, besides the selector, for a pod to belong to the owner. */
   readonly isMember?: (owner: O, pod: Ownable) => boolean;
   /**
-   * Whether some pods' ends are about to be counted. The controller that ran before on another host may have counted them a moment ago, and the owner tells of that before the pods do: so
-   * these are looked at once more when the view holds whatever came before the owner.
+   * Whether finished pods are about to be counted. A previous controller on another host may have just counted them,
+   * and the owner's view can show that before the pods' view does. If true, the pod view is brought up to date and the
+   * pods are read again.
    */
   readonly countsEnds?: (owner: O, pods: readonly P[]) => boolean;
-  /** How long changes are gathered before the next look at an owner of so many pods; not at all where absent. What changes its spec acts at once. */
+  /** The debounce delay for an owner with this many pods. No delay if absent. Spec changes are never delayed. */
   readonly gatheringMs?: (pods: number) => number;
-  /** Its pods have it from their creation or adoption until they are released, so that none goes unseen. */
+  /** A finalizer that pods have from creation or adoption until release, so that none is deleted unobserved. */
   readonly finalizer?: string;
-  /** How its events tell of pods, where other words than a ReplicaSet's are usual. */
+  /** Messages for pod events, if they differ from a ReplicaSet's. */
   readonly words?: PodWords;
-  /** Whether nothing is done for the owner, nor to its pods: it is finished, or somebody else looks after it. */
+  /** Whether to skip the owner and its pods, because it is finished or managed by another controller. */
   readonly isLeftAlone?: (owner: O) => boolean;
-  /** Whether no controller has looked at the owner yet, for a kind that earlier versions only stored: the log tells of those that are there at start. */
+  /**
+   * Whether no controller has reconciled the owner yet. For kinds that earlier releases stored without running: such
+   * owners are logged at startup.
+   */
   readonly isUntouched?: (owner: O) => boolean;
-  /** Opens the views that `decide` needs beside the owner and its pods, and watches those whose changes concern owners. */
+  /** Opens the additional views that `decide` needs, and watches those whose changes affect owners. */
   open(context: ControllerContext, owners: View<O>): Promise<Gather<O, M, P>>;
-  /** Pure. */
+  /** Must be pure. */
   decide(seen: Seen<O, P> & M): Plan<O>;
 }
 
 export interface Seen<O, P extends PodItem = PodItem> {
   readonly owner: O;
-  /** Those that the owner controls, also finished ones and those that are being deleted. */
+  /** The pods that the owner controls, including finished and terminating ones. */
   readonly pods: readonly P[];
-  /** Since 1970, as all times here. */
+  /** Milliseconds since the epoch, like all times here. */
   readonly nowMs: number;
 }
 
 /**
- * Looks up what else `decide` needs for one owner: in views, or by a fenced read (`client.read`) where something seems absent and that is acted on. Undefined if it had to write
- * first: then the owner is looked at again as soon as the views have it.
+ * Collects the additional data that `decide` needs for one owner. It uses views, and a fenced read (`client.read`)
+ * before acting on an object's absence. Returns undefined if it had to write first. The owner is then reconciled again
+ * once the views have that write.
  */
 export type Gather<O, M, P extends PodItem = PodItem> = (
   seen: Seen<O, P>,
@@ -63,27 +71,30 @@ export type Gather<O, M, P extends PodItem = PodItem> = (
 ) => M | undefined | Promise<M | undefined>;
 
 export interface Plan<O extends KubeObject> {
-  /** Carried out in this order. The first that fails ends them, and the owner is looked at again after a while. */
+  /** Applied in order. The first failure stops the rest, and the owner is retried after a delay. */
   readonly steps?: readonly Step[];
-  /** As what is seen makes it; with the failure, if a step failed. It is written after the steps, and only if it differs. */
+  /**
+   * Computes the status from the observed state and the failure of a step, if any. It is written after the steps, and
+   * only if it has changed.
+   */
   readonly status: (failure?: Failure) => O['status'];
-  /** When time alone will change the decision. */
+  /** When the decision will change through the passage of time alone. */
   readonly againAtMs?: number | undefined;
 }
 
-/** The first of the times at which something changes, for `againAtMs`. */
+/** Returns the earliest of the defined times, for `againAtMs`. */
 export function soonest(timesMs: readonly (number | undefined)[]): number | undefined {
   const known = timesMs.filter((ms) => ms !== undefined);
   return known.length > 0 ? Math.min(...known) : undefined;
 }
 
 export type Step =
-  /** One after the other at first, then ever more at once. */
+  /** Creates pods with slow start. */
   | { readonly create: readonly PodDraft[] }
   | { readonly remove: readonly PodItem[] }
-  /** Patches of pods, too. `failed`: the event that tells why it went wrong. */
+  /** Other writes, including pod patches. `failed` builds the event to record if one fails. */
   | { readonly write: readonly ObjectWrite[]; readonly failed?: (why: string) => Told }
-  /** An event about the owner. */
+  /** Records an event on the owner. */
   | { readonly tell: Told };
 
 export interface Failure {

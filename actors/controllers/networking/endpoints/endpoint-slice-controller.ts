@@ -1,4 +1,7 @@
-/** Writes down where each Service with a selector leads, in slices that stay small: https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/. */
+/**
+ * Maintains size-limited EndpointSlices for each Service with a selector:
+ * https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/.
+ */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   type Controller,
@@ -28,7 +31,7 @@ const ENDPOINTS_MAX = 100;
 
 const slicesView = slicesViewOf(MANAGER);
 
-/** Those of the Service, and what clients find slices by. */
+/** Returns the Service's labels plus those by which clients select slices. */
 function labelsOf(service: Service): Readonly<Record<string, string>> {
   const { [HEADLESS]: _, ...labels } = service.metadata.labels ?? {};
   const own = { [SERVICE_NAME]: service.metadata.name, [MANAGED_BY]: MANAGER };
@@ -57,7 +60,7 @@ export class EndpointSliceController implements Controller {
     });
   }
 
-  /** Pods are in a zone by their node. */
+  /** A pod's zone comes from its node, and zone hints depend on the node's readiness and CPU. */
   #followNode({ key, before, after }: ViewChange<NodeItem>): readonly ObjectKey[] {
     const isMoved = !before || !after || before.labels[ZONE] !== after.labels[ZONE];
     if (isMoved) this.#pods.wakeServicesOn(key);
@@ -68,7 +71,7 @@ export class EndpointSliceController implements Controller {
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const service = this.#pods.services.get(key);
-    // The slices of a Service that is gone are the garbage collector's.
+    // The garbage collector deletes the slices of a deleted Service.
     if (!service) this.#pods.forget(key);
     else if (selectsPods(service)) await this.#write(service, [...this.#slices.by('service', key)], client);
     return done;
@@ -99,7 +102,7 @@ export class EndpointSliceController implements Controller {
     }
   }
 
-  /** Each family on its own. */
+  /** Computes zone hints separately for each IP family. */
   #balance(service: Service, own: readonly EndpointSlice[], pods: readonly PodItem[]): readonly SliceGroup[] {
     const groups = serviceGroups(service, pods, (node) => this.#zoneOf(node));
     const shares = () => cpuShares([...this.#nodes.all()].map(([, node]) => node));

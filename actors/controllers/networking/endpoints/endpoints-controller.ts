@@ -1,4 +1,4 @@
-/** Writes down where each Service with a selector leads for clients that know no EndpointSlices yet: an object of the Service's name. */
+/** Maintains an Endpoints object for each Service with a selector, for clients that do not use EndpointSlices. */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   type Controller,
@@ -21,7 +21,7 @@ import { noting, shownByEndpoints, triggerTime } from './trigger-time.js';
 
 const ADDRESSES_MAX = 1_000;
 const OVER_CAPACITY = 'endpoints.kubernetes.io/over-capacity';
-/** Whoever serves the API says where it is. */
+/** The API server maintains these Endpoints itself. */
 const API = 'default/kubernetes';
 
 function labelsOf(service: Service): Record<string, string> {
@@ -43,7 +43,8 @@ export class EndpointsController implements Controller {
     this.#endpoints = await context.views.of(endpointsView);
     this.#pods = await ServicePods.open(context);
     const { services } = this.#pods;
-    // Those of a Service that was deleted when no controller ran. Later ones without a Service are left alone: it may be on its way.
+    // Clean up the Endpoints of Services that were deleted while no controller ran. Endpoints that appear later without
+    // a Service are left alone, because the Service may be about to be created.
     for (const [key, endpoints] of this.#endpoints.all())
       if (!services.get(key) && !isElection(endpoints)) context.enqueue(key);
     context.watchChanges(this.#endpoints, ({ key }) => {
@@ -63,7 +64,7 @@ export class EndpointsController implements Controller {
     return done;
   }
 
-  /** The view of Services may not have a new one yet. */
+  /** Checks the store first, because the view may not have a new Service yet. */
   async #remove(key: ObjectKey, { metadata: { uid } }: Endpoints, client: ResourceClient): Promise<void> {
     if (await client.read('services', key)) return;
     await unlessGone(client.delete(ENDPOINTS, key, { preconditions: { uid } }));

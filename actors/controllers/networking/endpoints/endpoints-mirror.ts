@@ -1,4 +1,4 @@
-/** Endpoints that somebody wrote by hand, as groups for EndpointSlices. Pure. */
+/** Converts manually managed Endpoints into groups for EndpointSlices. Pure. */
 import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
 import { ipText, parseIp } from '../../../../schemas/meta/ip-address.js';
 import type { SliceGroup } from './next-slices.js';
@@ -9,9 +9,9 @@ export const MIRRORED_MAX = 1_000;
 
 export interface Mirrored {
   readonly groups: readonly SliceGroup[];
-  /** Addresses that are none. */
+  /** Number of invalid IP addresses. */
   readonly invalid: number;
-  /** Addresses beyond what is mirrored of a subset. */
+  /** Number of addresses beyond the limit per subset. */
   readonly tooMany: number;
 }
 

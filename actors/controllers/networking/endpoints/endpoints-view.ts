@@ -1,4 +1,4 @@
-/** Endpoints, whole: what their controllers write is compared with what is there. */
+/** A view of complete Endpoints, so that controllers can compare the desired content with the stored one. */
 import type { IEndpoints } from 'kubernetes-models/v1';
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
@@ -9,6 +9,6 @@ export type Endpoints = Omit<IEndpoints, 'metadata'> & KubeObject;
 
 export const endpointsView: ViewSpec<Endpoints> = { type: ENDPOINTS, project: (object) => object as Endpoints };
 
-/** Old programs elect their leader in Endpoints that are of no Service. */
+/** Older clients use Endpoints without a Service as leader election locks. */
 export const isElection = ({ metadata }: Endpoints): boolean =>
   metadata.annotations?.['control-plane.alpha.kubernetes.io/leader'] !== undefined;

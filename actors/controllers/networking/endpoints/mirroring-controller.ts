@@ -1,4 +1,7 @@
-/** Copies Endpoints that somebody wrote by hand for a Service without a selector into EndpointSlices, since proxies and DNS read only those. */
+/**
+ * Mirrors the manually managed Endpoints of selectorless Services into EndpointSlices, because proxies and DNS read
+ * only EndpointSlices.
+ */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   type Controller,
@@ -37,7 +40,7 @@ function textsOf({ metadata }: Endpoints) {
 export class MirroringController implements Controller {
   readonly name = 'endpointslicemirroring-controller';
   readonly component = 'endpoint-slice-mirroring-controller';
-  /** It looks at no pods, but reads what the other controllers of endpoints there have read anyway. */
+  /** It reads no pods, but shares views with the other endpoint controllers that run there. */
   readonly home = podsHome;
   readonly concurrency = 5;
   #context!: ControllerContext;
@@ -58,7 +61,7 @@ export class MirroringController implements Controller {
     context.watch(this.#slices, (slice) => [serviceOf(slice)]);
   }
 
-  /** Most Endpoints are made by a controller, for Services that have their slices already. */
+  /** Skips Services that are missing or have a selector, as most do, unless mirrored slices remain to be deleted. */
   #concerned(key: ObjectKey): readonly ObjectKey[] {
     const service = this.#services.get(key);
     const isByHand = service !== undefined && !hasSelector(service);

@@ -1,20 +1,20 @@
-/** From the slices that are there to those that should be: what to write, and what to remove. Pure. */
+/** Compares existing EndpointSlices with the desired endpoints and returns the slices to write and delete. Pure. */
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
 import { type Filled, fillSlices } from './slice-group.js';
 import type { Endpoint } from './slice-view.js';
 import { portsKey, type TargetPort } from './target-ports.js';
 
-/** Endpoints that share their ports and their kind of address. */
+/** Endpoints with the same ports and address type. */
 export interface SliceGroup {
   readonly addressType: IpFamily;
   readonly ports: readonly TargetPort[];
-  /** Where there are none, the group has one empty slice. */
+  /** A group without endpoints gets one empty slice. */
   readonly endpoints: readonly Endpoint[];
 }
 
 export interface SliceContent extends SliceGroup {
-  /** The slice that is to say so; undefined for a new one. */
+  /** The existing slice to update, or undefined to create one. */
   readonly slice: EndpointSlice | undefined;
 }
 
@@ -32,7 +32,7 @@ function filledOf({ endpoints }: SliceGroup, slices: readonly EndpointSlice[], m
   return [{ slice, endpoints: [], isChanged: !slice || (slice.endpoints ?? []).length > 0 }];
 }
 
-/** A slice that would go becomes one that would come: nodes then hear of one change instead of two. */
+/** Reuses a slice that would be deleted instead of creating one, so that nodes receive one change rather than two. */
 function reuse(written: readonly SliceContent[], spare: EndpointSlice[]): SliceContent[] {
   return written.map((content) => {
     const index = content.slice ? -1 : spare.findIndex(({ addressType }) => addressType === content.addressType);
@@ -40,7 +40,7 @@ function reuse(written: readonly SliceContent[], spare: EndpointSlice[]): SliceC
   });
 }
 
-/** `isRight`: does a slice have the metadata that it should have? `max`: how many endpoints one slice may have. */
+/** `isRight` checks whether a slice has the desired metadata. `max` is the limit of endpoints per slice. */
 export function nextSlices(
   existing: readonly EndpointSlice[],
   groups: readonly SliceGroup[],

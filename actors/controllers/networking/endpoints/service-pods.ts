@@ -1,4 +1,4 @@
-/** Follows Services and the pods behind them, for controllers that write down where a Service leads. */
+/** Tracks Services and the pods that they select, for the Endpoints and EndpointSlice controllers. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View, ViewChange } from '../../../../runtime/views/view.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
@@ -8,7 +8,7 @@ import { gatheringMs } from '../../gathered-changes.js';
 import { type PodItem, podsView } from '../../workloads/pod-view.js';
 import { servicesOf, servicesView } from './service-view.js';
 
-/** Most changes of a pod concern no Service: those of its containers, say, or any before it has an address. */
+/** Whether a pod change affects endpoints. Most do not, such as container status changes or any before it has an IP. */
 function isConcerned({ before, after }: ViewChange<PodItem>): boolean {
   if (!before?.address || !after?.address) return Boolean(before?.address ?? after?.address);
   return !(
@@ -21,7 +21,7 @@ function isConcerned({ before, after }: ViewChange<PodItem>): boolean {
 }
 
 export class ServicePods {
-  /** How many pods a Service had when it was last looked at. */
+  /** Each Service's pod count at its last reconcile. */
   readonly #sizes = new Map<ObjectKey, number>();
 
   private constructor(
@@ -30,7 +30,7 @@ export class ServicePods {
     private readonly pods: View<PodItem>,
   ) {}
 
-  /** Each Service is named at start, and whenever it or what others see of its pods changes. */
+  /** Enqueues each Service at startup, and whenever the Service or the endpoint data of its pods changes. */
   static async open(context: ControllerContext): Promise<ServicePods> {
     const { views } = context;
     const [services, pods] = await Promise.all([views.of(servicesView), views.of(podsView)]);
@@ -58,7 +58,7 @@ export class ServicePods {
     this.context.enqueue(service, gatheringMs(this.#sizes.get(service) ?? 0));
   }
 
-  /** The pods that can be reached, ready or not. */
+  /** Returns the selected pods that have an address, ready or not. */
   of(service: Service): readonly PodItem[] {
     const { namespace = '' } = service.metadata;
     const pods: PodItem[] = [];

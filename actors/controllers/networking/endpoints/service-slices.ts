@@ -1,4 +1,7 @@
-/** Where a Service leads, as groups of endpoints: https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/. Pure. */
+/**
+ * Computes a Service's endpoints, grouped for EndpointSlices:
+ * https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/. Pure.
+ */
 import type { IpFamily } from '../../../../schemas/meta/ip-address.js';
 import { ipText, parseIp } from '../../../../schemas/meta/ip-address.js';
 import type { Service } from '../../../../schemas/meta/object.js';
@@ -11,7 +14,7 @@ import type { Endpoint } from './slice-view.js';
 import { portsKey, targetPorts } from './target-ports.js';
 import { isBalanced } from './zone-balance.js';
 
-/** The zone of a node, '' where it has none; undefined if there is no such node. */
+/** Returns a node's zone: '' if it has none, undefined if the node does not exist. */
 export type ZoneOf = (node: string) => string | undefined;
 
 export function familiesOf(service: Service): readonly IpFamily[] {
@@ -20,7 +23,7 @@ export function familiesOf(service: Service): readonly IpFamily[] {
   return isHeadless(service) ? ['IPv4', 'IPv6'] : [familyOf(clusterIP)];
 }
 
-/** In the one way of writing them. */
+/** Returns the pod's IPs of one family, in canonical form. */
 export function ipsOf({ ips }: PodAddress, family: IpFamily): string[] {
   return ips.flatMap((text) => {
     const ip = parseIp(text);
@@ -28,7 +31,7 @@ export function ipsOf({ ips }: PodAddress, family: IpFamily): string[] {
   });
 }
 
-/** A pod has a name of its own in the domain of the Service that its subdomain names. */
+/** Returns the pod's hostname if its subdomain names this Service, which gives the pod its own DNS record. */
 export const hostnameIn = ({ metadata }: Service, { hostname, subdomain }: PodAddress): string | undefined =>
   subdomain === metadata.name ? hostname || undefined : undefined;
 
@@ -65,7 +68,7 @@ function groupsOf(service: Service, pods: readonly PodItem[], zoneOf: ZoneOf, ad
   for (const pod of pods) {
     const addresses = ipsOf(pod.address!, addressType);
     const zone = zoneOf(pod.nodeName);
-    // What says that it is on a node that is gone won't be there for long, unless somebody wants to see everything.
+    // A pod on a deleted node will soon be gone. Skip it unless the Service publishes unready addresses.
     const isLost = zone === undefined && !service.spec?.publishNotReadyAddresses;
     if (addresses.length === 0 || isLost) continue;
     const ports = targetPorts(service, pod.address!);
@@ -77,6 +80,6 @@ function groupsOf(service: Service, pods: readonly PodItem[], zoneOf: ZoneOf, ad
   return groups.size > 0 ? [...groups.values()] : [{ addressType, ports: [], endpoints: [] }];
 }
 
-/** `pods`: those that the Service selects and that have an address. */
+/** `pods` are the selected pods that have an address. */
 export const serviceGroups = (service: Service, pods: readonly PodItem[], zoneOf: ZoneOf): readonly SliceGroup[] =>
   familiesOf(service).flatMap((family) => groupsOf(service, pods, zoneOf, family));

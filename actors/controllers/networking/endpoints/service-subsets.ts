@@ -1,4 +1,4 @@
-/** Where a Service leads, as Endpoints say it. Pure. */
+/** Computes the subsets of a Service's Endpoints object. Pure. */
 import type { Service } from '../../../../schemas/meta/object.js';
 import type { PodItem } from '../../workloads/pod-view.js';
 import { familiesOf, hostnameIn, ipsOf } from './service-slices.js';
@@ -6,7 +6,7 @@ import { isHeadless } from './service-view.js';
 import { packed, type Port, type Reached, type Subset } from './subsets.js';
 import { targetPorts } from './target-ports.js';
 
-/** Those of its first family only. */
+/** Returns the pod's IP of the Service's primary family. Endpoints hold only one family. */
 function ipOf(service: Service, pod: PodItem): string | undefined {
   const ofPod = pod.address!.ips[0]!.includes(':') ? 'IPv6' : 'IPv4';
   const families = familiesOf(service);
@@ -14,7 +14,7 @@ function ipOf(service: Service, pod: PodItem): string | undefined {
 }
 
 function* portsOf(service: Service, pod: PodItem): Iterable<Port | undefined> {
-  // A headless Service needs no ports: its pods are reached at any.
+  // A headless Service needs no ports: its pods are reachable on any port.
   if (!service.spec?.ports?.length && isHeadless(service)) yield undefined;
   for (const { name, ...port } of targetPorts(service, pod.address!)) yield { ...(name && { name }), ...port };
 }
@@ -32,10 +32,10 @@ function* reachedIn(service: Service, pods: readonly PodItem[]): Iterable<Reache
   }
 }
 
-/** Pods that end are out, unless the Service wants to see everything. */
+/** Excludes terminating pods, unless the Service publishes unready addresses. */
 export const listedPods = ({ spec }: Service, pods: readonly PodItem[]): readonly PodItem[] =>
   spec?.publishNotReadyAddresses ? pods : pods.filter(({ terminating }) => !terminating);
 
-/** `pods`: those that are listed. */
+/** `pods` is the result of `listedPods`. */
 export const serviceSubsets = (service: Service, pods: readonly PodItem[]): Subset[] =>
   packed(reachedIn(service, pods));

@@ -1,21 +1,24 @@
-/** Services, and which of them select a pod. */
+/** A view of Services, and a lookup of the Services that select a pod. */
 import type { View, ViewSpec } from '../../../../runtime/views/view.js';
 import { containsLabels, type Labels } from '../../../../schemas/meta/label-selector.js';
 import type { Service } from '../../../../schemas/meta/object.js';
 import { isBalanced } from './zone-balance.js';
 
-/** Without a selector, whoever made the Service says where it leads. */
+/** The endpoints of a Service without a selector are managed by the user. */
 export function hasSelector({ spec }: Service): boolean {
   for (const _ in spec?.selector) return true;
   return false;
 }
 
-/** Whether its endpoints are made of pods. */
+/** Whether the Service's endpoints are derived from pods. */
 export const selectsPods = (service: Service): boolean => service.spec?.type !== 'ExternalName' && hasSelector(service);
 
 const placeOf = (namespace: string, key: string, value: string): string => `${namespace}/${key}=${value}`;
 
-/** Indexes: `label` by one label that the pods of a Service have, so that a pod finds its Services without a look at all others; `balanced` by '' for those whose endpoints are spread by zone. */
+/**
+ * The `label` index uses one label of the selector, so that a pod's Services are found without a scan. The `balanced`
+ * index lists Services with topology-aware routing under the key ''.
+ */
 export const servicesView: ViewSpec<Service> = {
   type: 'services',
   project: (object) => object as Service,
@@ -36,5 +39,5 @@ export function* servicesOf(services: View<Service>, namespace: string, labels: 
   }
 }
 
-/** Whether it has an address of its own. If not, DNS answers those of its pods. */
+/** Whether the Service has no cluster IP. DNS then returns the addresses of its pods. */
 export const isHeadless = ({ spec }: Service): boolean => !spec?.clusterIP || spec.clusterIP === 'None';

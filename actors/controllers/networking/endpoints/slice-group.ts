@@ -1,4 +1,7 @@
-/** Puts endpoints of the same ports and kind of address into slices, with as few writes as can be: each write is sent to every node. */
+/**
+ * Distributes a group's endpoints over slices with as few writes as possible, because every write is sent to every
+ * node.
+ */
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { type Endpoint, identityOf } from './slice-view.js';
@@ -10,7 +13,7 @@ export interface Filled {
   readonly isChanged: boolean;
 }
 
-/** What is left of a slice: its endpoints stay in their place, as they are now. Takes them out of `wanted`. */
+/** Keeps and updates the endpoints of a slice that are still wanted, and removes them from `wanted`. */
 function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): Filled {
   const before = slice.endpoints ?? [];
   const endpoints: Endpoint[] = [];
@@ -25,11 +28,11 @@ function keep(slice: EndpointSlice, wanted: Map<string, Endpoint>): Filled {
 
 const byFullest = (a: Filled, b: Filled) => b.endpoints.length - a.endpoints.length;
 
-/** One that is left as it is, and has room for all: the fullest of them. */
+/** Returns the fullest unchanged slice that has room for `count` more endpoints. */
 const roomiest = (filled: readonly Filled[], count: number, max: number): Filled | undefined =>
   filled.filter(({ isChanged, endpoints }) => !isChanged && endpoints.length + count <= max).sort(byFullest)[0];
 
-/** First slices that are written anyway, then one that has room for all that is left, else new ones. */
+/** Fills slices that are being written anyway, then one that has room for all remaining endpoints, then new ones. */
 function place(filled: Filled[], left: Endpoint[], max: number): void {
   const written = filled.filter(({ isChanged, endpoints }) => isChanged && endpoints.length > 0);
   for (const { endpoints } of written.sort(byFullest)) endpoints.push(...left.splice(0, max - endpoints.length));
@@ -42,7 +45,7 @@ function place(filled: Filled[], left: Endpoint[], max: number): void {
   }
 }
 
-/** Slices that end up without an endpoint are in the answer, too. */
+/** The result includes slices that end up empty. */
 export function fillSlices(
   slices: readonly EndpointSlice[],
   endpoints: readonly Endpoint[],

@@ -1,4 +1,4 @@
-/** The EndpointSlices that one controller keeps, and what they have in common. */
+/** Views, labels and helpers for the EndpointSlices that a controller manages. */
 import type { ViewSpec } from '../../../../runtime/views/view.js';
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import { keyOf, type ObjectKey } from '../../../../schemas/meta/object.js';
@@ -11,11 +11,11 @@ export const HEADLESS = 'service.kubernetes.io/headless';
 export type Endpoint = NonNullable<EndpointSlice['endpoints']>[number];
 export type SlicePort = NonNullable<EndpointSlice['ports']>[number];
 
-/** The Service that a slice is of. */
+/** Returns the key of the slice's Service. */
 export const serviceOf = ({ metadata }: EndpointSlice): ObjectKey =>
   keyOf(metadata.namespace, metadata.labels?.[SERVICE_NAME] ?? '');
 
-/** Slices that `manager` keeps. Those that are being deleted are as good as gone. Index: `service` by its key. */
+/** The slices managed by `manager`, except terminating ones. The `service` index uses the Service's key. */
 export const slicesViewOf = (manager: string): ViewSpec<EndpointSlice> => ({
   type: SLICES,
   project(object) {
@@ -25,6 +25,6 @@ export const slicesViewOf = (manager: string): ViewSpec<EndpointSlice> => ({
   indexes: { service: (slice) => [serviceOf(slice)] },
 });
 
-/** An endpoint keeps its place in a slice as long as this stays the same. */
+/** An endpoint stays in its slice as long as its identity is unchanged. */
 export const identityOf = ({ addresses, hostname, targetRef }: Endpoint): string =>
   JSON.stringify([addresses, hostname, targetRef?.namespace, targetRef?.name]);

@@ -1,4 +1,4 @@
-/** Carries out changes of EndpointSlices: new ones first, so that no endpoint is missing for a moment. */
+/** Applies EndpointSlice changes. Creates come first, so that no endpoint is briefly missing. */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import { controllerRef, type KubeObject, keyOfObject } from '../../../../schemas/meta/object.js';
@@ -11,7 +11,7 @@ type Texts = Readonly<Record<string, string>>;
 
 export interface SliceMetadata {
   readonly labels: Texts;
-  /** From those that a slice has to those that it is to have. */
+  /** Maps a slice's current annotations to the desired ones. */
   readonly annotations: (before: Texts | undefined) => Texts;
 }
 
@@ -43,7 +43,7 @@ function replacementOf(owner: KubeObject, slice: EndpointSlice, content: SliceCo
   return { ...slice, metadata, ...contentOf(content) };
 }
 
-/** Where the owner or its namespace is being deleted, no slices are created any more. */
+/** Creates no slices if the owner or its namespace is terminating. */
 export async function writeSlices(
   client: ResourceClient,
   owner: KubeObject,

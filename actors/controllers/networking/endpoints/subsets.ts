@@ -1,4 +1,7 @@
-/** The subsets of Endpoints in their one shape: addresses with the same ports are together, each list is sorted, and nothing is said twice. Pure. */
+/**
+ * Normalizes Endpoints subsets: addresses with the same ports are grouped, lists are sorted and duplicates are removed.
+ * Pure.
+ */
 import type { IEndpoints } from 'kubernetes-models/v1';
 import { portsKey } from './target-ports.js';
 
@@ -6,7 +9,7 @@ export type Subset = NonNullable<IEndpoints['subsets']>[number];
 export type Address = NonNullable<Subset['addresses']>[number];
 export type Port = NonNullable<Subset['ports']>[number];
 
-/** An address at one port; without a port, at all of them. */
+/** An address and one of its ports. No port means all ports. */
 export interface Reached {
   readonly address: Address;
   readonly ready: boolean;
@@ -15,7 +18,7 @@ export interface Reached {
 
 type Addresses = Map<string, Reached>;
 
-/** Pods may share the address of their node. */
+/** Includes the UID, because pods may share their node's IP. */
 const idOf = ({ ip, targetRef }: Address): string => `${ip} ${targetRef?.uid ?? ''}`;
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
@@ -26,7 +29,7 @@ function byPort(all: Iterable<Reached>): Iterable<{ port: Port | undefined; addr
     const entry = ports.get(key) ?? { port: one.port, addresses: new Map() };
     ports.set(key, entry);
     const id = idOf(one.address);
-    // Who is said to be ready and not ready isn't.
+    // An address listed as both ready and not ready counts as not ready.
     if (entry.addresses.get(id)?.ready !== false) entry.addresses.set(id, one);
   }
   return ports.values();
@@ -70,7 +73,7 @@ export function* reachedBy(subsets: readonly Subset[] = []): Iterable<Reached> {
 const countOf = (subsets: readonly Subset[], list: 'addresses' | 'notReadyAddresses'): number =>
   subsets.reduce((sum, subset) => sum + (subset[list]?.length ?? 0), 0);
 
-/** Each subset keeps its part of `max`, rounded up as long as there is room. */
+/** Gives each subset a proportional share of `max`, rounded up while room remains. */
 function shortened(subsets: readonly Subset[], list: 'addresses' | 'notReadyAddresses', max: number): Subset[] {
   const total = countOf(subsets, list);
   let room = max;
@@ -81,7 +84,7 @@ function shortened(subsets: readonly Subset[], list: 'addresses' | 'notReadyAddr
   });
 }
 
-/** At most `max` addresses, ready ones first; the same subsets where there are no more. */
+/** Truncates to `max` addresses, preferring ready ones. Returns the same array if it is within the limit. */
 export function truncated(subsets: Subset[], max: number): Subset[] {
   const ready = countOf(subsets, 'addresses');
   if (ready + countOf(subsets, 'notReadyAddresses') <= max) return subsets;

@@ -1,10 +1,10 @@
-/** Which ports of a pod a Service leads to: named ones may differ by pod. */
+/** Resolves a Service's target ports for a pod. A named port may differ between pods. */
 import type { Service } from '../../../../schemas/meta/object.js';
 import type { PodAddress } from '../../workloads/pod-address.js';
 
 type ServicePort = NonNullable<NonNullable<Service['spec']>['ports']>[number];
 
-/** As Endpoints and EndpointSlices have it. */
+/** A port as it appears in Endpoints and EndpointSlices. */
 export interface TargetPort {
   readonly name: string;
   readonly protocol: 'TCP' | 'UDP' | 'SCTP';
@@ -17,7 +17,7 @@ function numberOf({ targetPort, port, protocol }: ServicePort, address: PodAddre
   return address.ports.find((named) => named.name === targetPort && named.protocol === (protocol ?? 'TCP'))?.port;
 }
 
-/** Leaves out those that the pod doesn't have. */
+/** Omits named ports that the pod does not have. */
 export function targetPorts({ spec }: Service, address: PodAddress): readonly TargetPort[] {
   return (spec?.ports ?? []).flatMap((servicePort) => {
     const port = numberOf(servicePort, address);
@@ -26,7 +26,7 @@ export function targetPorts({ spec }: Service, address: PodAddress): readonly Ta
   });
 }
 
-/** The same text for the same ports in any order. */
+/** Returns a key that does not depend on the order of the ports. */
 export function portsKey(ports: readonly Partial<TargetPort>[]): string {
   return ports
     .map(({ name = '', protocol, port, appProtocol }) => JSON.stringify([name, protocol, port, appProtocol]))

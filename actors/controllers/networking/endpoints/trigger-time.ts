@@ -1,4 +1,6 @@
-/** When what a slice newly shows had happened: clients measure by it how long the news takes to reach the nodes. */
+/**
+ * Computes the time of the change that triggered an endpoints update. Clients use it to measure propagation latency.
+ */
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import type { Service } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
@@ -14,7 +16,7 @@ export function withoutTriggerTime(annotations: Annotations = {}): Annotations {
   return others;
 }
 
-/** Without a time, that of earlier news is taken away. */
+/** Returns a function that sets the trigger time annotation, or removes the old one if `time` is undefined. */
 export const noting =
   (time: string | undefined) =>
   (annotations: Annotations | undefined): Annotations => ({
@@ -22,7 +24,10 @@ export const noting =
     ...(time && { [TRIGGER_TIME]: time }),
   });
 
-/** Pods whose readiness is as it is shown are no news. `shown`: name of a pod → is it serving? */
+/**
+ * Returns the earliest readiness change that is not published yet, or the Service's creation time if nothing is
+ * published. `shown` maps a pod's name to whether it is published as serving.
+ */
 export function triggerTime(
   { metadata }: Service,
   pods: readonly PodItem[],
@@ -34,7 +39,7 @@ export function triggerTime(
   return Number.isFinite(earliestMs) ? formatTime(earliestMs) : undefined;
 }
 
-/** Undefined where there are no slices yet. */
+/** Returns undefined if there are no slices yet. */
 export function shownBySlices(slices: readonly EndpointSlice[]): ReadonlyMap<string, boolean> | undefined {
   if (slices.length === 0) return undefined;
   const endpoints = slices.flatMap(({ endpoints = [] }) => endpoints);

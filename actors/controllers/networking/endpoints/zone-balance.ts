@@ -1,6 +1,7 @@
 /**
- * For Services that ask for `service.kubernetes.io/topology-mode: Auto`: gives each zone as large a share of the endpoints as it has of the CPUs, and says so in hints, by which
- * the nodes of a zone keep to its own endpoints: https://kubernetes.io/docs/concepts/services-networking/topology-aware-routing/. Pure.
+ * Implements `service.kubernetes.io/topology-mode: Auto`. Each zone gets a share of the endpoints proportional to its
+ * share of CPUs, published as hints that keep the zone's traffic on those endpoints:
+ * https://kubernetes.io/docs/concepts/services-networking/topology-aware-routing/. Pure.
  */
 import type { Service } from '../../../../schemas/meta/object.js';
 import type { NodeItem } from '../../nodes/node-view.js';
@@ -9,10 +10,10 @@ import { type Endpoint, identityOf } from './slice-view.js';
 
 export const ZONE = 'topology.kubernetes.io/zone';
 const CONTROL_PLANE = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
-/** An endpoint may get so much more than its fair share of requests. */
+/** The fraction by which an endpoint's load may exceed its fair share. */
 const OVERLOAD = 0.2;
 
-/** Zone → its part of all CPUs. */
+/** Each zone's fraction of all CPUs. */
 export type Shares = ReadonlyMap<string, number>;
 
 interface Room {
@@ -27,11 +28,11 @@ export function isBalanced({ metadata: { annotations = {} } }: Service): boolean
   return mode === 'Auto' || mode === 'auto';
 }
 
-/** A control plane's own machine. One that takes every pod, as Troupe's do, counts as any other. */
+/** Whether the node is a dedicated control-plane node. An untainted one, as in Troupe, counts like any other node. */
 const isSetApart = ({ labels, taints }: NodeItem): boolean =>
   CONTROL_PLANE.some((role) => labels[role] !== undefined && taints.some(({ key }) => key === role));
 
-/** Undefined where a node that is ready doesn't say enough, or all are in one zone. */
+/** Returns undefined if a ready node lacks a zone or allocatable CPU, or if there are fewer than two zones. */
 export function cpuShares(nodes: Iterable<NodeItem>): Shares | undefined {
   const cpus = new Map<string, number>();
   let total = 0;
@@ -46,7 +47,7 @@ export function cpuShares(nodes: Iterable<NodeItem>): Shares | undefined {
   return cpus.size < 2 ? undefined : new Map([...cpus].map(([zone, cpu]) => [zone, cpu / total]));
 }
 
-/** Answers why not where so many endpoints can't be spread fairly. */
+/** Returns each zone's fair, minimum and maximum endpoint count, or the reason why no fair allocation exists. */
 function roomOf(count: number, shares: Shares | undefined): ReadonlyMap<string, Room> | string {
   if (!shares) return 'Insufficient Node information: allocatable CPU or zone not specified on one or more nodes';
   const sizes = `(${count} endpoints, ${shares.size} zones)`;
@@ -69,7 +70,7 @@ function isFair(zones: readonly string[], room: ReadonlyMap<string, Room>): bool
   });
 }
 
-/** From the zones in which the endpoints are, as few as can be serve another zone. */
+/** Assigns each endpoint a zone to serve, moving as few as possible away from their own zone. */
 function spread(zones: readonly string[], room: ReadonlyMap<string, Room>): string[] {
   const surplus = new Map([...room].map(([zone, { fair }]) => [zone, -fair]));
   for (const zone of zones) surplus.set(zone, (surplus.get(zone) ?? 0) + 1);
@@ -88,7 +89,10 @@ function spread(zones: readonly string[], room: ReadonlyMap<string, Room>): stri
 const hintOf = ({ hints }: Endpoint): string | undefined => hints?.forZones?.[0]?.name;
 const isReady = ({ conditions }: Endpoint): boolean => conditions?.ready === true;
 
-/** Which zone each ready endpoint serves, by its identity, or why none does. What was hinted `before` stays as long as it is fair. */
+/**
+ * Maps each ready endpoint's identity to the zone that it serves, or returns the reason why hints are disabled. The
+ * hints in `before` are kept as long as they remain fair.
+ */
 function zonesServed(
   groups: readonly SliceGroup[],
   before: readonly Endpoint[],
@@ -117,11 +121,11 @@ function withHints(group: SliceGroup, served: ReadonlyMap<string, string>): Slic
 
 export interface Balanced {
   readonly groups: readonly SliceGroup[];
-  /** What the Service is told. */
+  /** An event to record on the Service. */
   readonly news?: { readonly type: 'Normal' | 'Warning'; readonly reason: string; readonly message: string };
 }
 
-/** `groups` and `before` are of one family. */
+/** `groups` and `before` must have the same IP family. */
 export function balance(
   service: Service,
   groups: readonly SliceGroup[],

@@ -1,4 +1,4 @@
-/** What a CronJob does next: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/. Pure. */
+/** Decides a CronJob's next actions: https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/. Pure. */
 import { type Schedule, storedScheduleOf } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import { whyNoStoredTimeZone } from '../../../../schemas/kinds/batch/time-zone.js';
 import type { Job } from '../../../../schemas/meta/object.js';
@@ -9,7 +9,7 @@ import { type CronBooks, cronBooks, cronStatus } from './cron-status.js';
 import { dueTime } from './due-time.js';
 import { scheduledJob } from './scheduled-job.js';
 
-/** What follows from the time. */
+/** The part of the plan that depends on the schedule. */
 interface Turn extends Pick<CronPlan, 'create' | 'againAtMs'> {
   readonly events?: readonly CronEvent[];
   readonly replaced?: readonly Job[];
@@ -18,7 +18,7 @@ interface Turn extends Pick<CronPlan, 'create' | 'againAtMs'> {
 export function decideCronJob(seen: CronSeen): CronPlan {
   const { cronJob, jobs } = seen;
   const books = cronBooks(seen);
-  // A new run is noted before its Job can go: nothing else would tell that it was made.
+  // Record a new run in the status before its Job can be deleted. The Job is the only other evidence of the run.
   if (cronJob.metadata.deletionTimestamp !== undefined || books.hasNewRun)
     return { events: books.events, remove: [], status: cronStatus(books, []) };
   const { events = [], replaced = [], ...turn } = turnOf(seen, books);
@@ -26,7 +26,7 @@ export function decideCronJob(seen: CronSeen): CronPlan {
   return { ...turn, events: [...books.events, ...events], remove, status: cronStatus(books, remove) };
 }
 
-/** Nothing, where something keeps it from running at all. */
+/** Starts nothing if the CronJob is suspended or has an invalid schedule or time zone. */
 function turnOf(seen: CronSeen, books: CronBooks): Turn {
   const { schedule: text, timeZone, suspend } = seen.cronJob.spec;
   const whyNoZone = timeZone === undefined ? undefined : whyNoStoredTimeZone(timeZone);
@@ -64,7 +64,7 @@ function dueTurn(seen: CronSeen, books: CronBooks, schedule: Schedule): Turn {
 function runAt({ cronJob, jobs }: CronSeen, { active }: CronBooks, dueMs: number): Turn {
   const { concurrencyPolicy } = cronJob.spec;
   const create = scheduledJob(cronJob, dueMs);
-  // Jobs are named by the minute, so `@every 10s` makes no more than one in each.
+  // Job names have minute resolution, so `@every 10s` creates at most one Job per minute.
   if (jobs.some(({ metadata }) => metadata.name === create.metadata.name)) return { events: [] };
   if (concurrencyPolicy === 'Forbid' && active.length > 0) {
     const message = 'Not starting job because prior execution is running and concurrency policy is Forbid';

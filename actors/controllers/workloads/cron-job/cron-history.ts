@@ -1,4 +1,7 @@
-/** Which finished Jobs of a CronJob are beyond its history: successes and failures count apart, and the oldest go first. Pure. */
+/**
+ * Selects the finished Jobs beyond a CronJob's history limits, oldest first. Successes and failures are counted
+ * separately. Pure.
+ */
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { finishOf, type JobFinish } from '../job/job-finish.js';

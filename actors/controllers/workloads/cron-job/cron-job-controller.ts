@@ -1,4 +1,4 @@
-/** Makes the Jobs of CronJobs when they are due. What a CronJob does next is decided in cron-decision.ts. */
+/** Creates the Jobs of CronJobs when they are due. The decisions are made in cron-decision.ts. */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -26,23 +26,23 @@ import type { CronEvent, CronPlan } from './cron-plan.js';
 import { FirstStart } from './first-start.js';
 import { cronJobsView } from './scheduled-job.js';
 
-/** No object has an empty key. */
+/** The key of the periodic clock check. No object has an empty key. */
 const CLOCK = '';
 const CLOCK_LOOK_MS = 60_000;
 const CLOCK_JUMP_MS = 1_000;
 
 export class CronJobController implements Controller {
   readonly name = 'cronjob-controller';
-  /** That of the Job controller, which has the same view of Jobs. */
+  /** Runs with the Job controller, to share its view of Jobs. */
   readonly home = podsHome;
   readonly concurrency = 16;
-  /** What was told of each CronJob at the last look. */
+  /** The events of each CronJob's previous reconcile, which are not recorded again. */
   readonly #told = new Map<ObjectKey, ReadonlySet<string>>();
   readonly #firstStart = new FirstStart(this.name);
   #context!: ControllerContext;
   #cronJobs!: View<CronJob>;
   #jobs!: View<Job>;
-  /** How far the clock is ahead of the time since the machine's start. */
+  /** The offset between the wall clock and the monotonic clock. */
   #aheadMs = 0;
 
   async start(context: ControllerContext): Promise<void> {
@@ -74,7 +74,7 @@ export class CronJobController implements Controller {
     return plan.againAtMs === undefined ? done : again(Math.max(1, plan.againAtMs - clock.now()));
   }
 
-  /** Timers know nothing of a clock that was set, nor of a machine that slept. */
+  /** Enqueues all CronJobs after a clock jump. Timers notice neither a clock change nor a suspended machine. */
   #lookAtClock(): Outcome {
     const { clock, enqueue } = this.#context;
     const aheadMs = clock.now() - clock.monotonic();
@@ -83,7 +83,9 @@ export class CronJobController implements Controller {
     return again(CLOCK_LOOK_MS);
   }
 
-  /** Absence is never concluded from a view. */
+  /**
+   * Returns the UIDs of active Jobs that no longer exist. Absence is confirmed in the store, as a view can be stale.
+   */
   async #missingOf({ status, metadata }: CronJob, client: ResourceClient): Promise<ReadonlySet<string>> {
     const missing = new Set<string>();
     for (const { name = '', uid = '' } of status?.active ?? []) {
@@ -94,7 +96,7 @@ export class CronJobController implements Controller {
     return missing;
   }
 
-  /** The status is written also where the new Job can't be made. */
+  /** Writes the status even if the new Job cannot be created. */
   async #carryOut(cronJob: CronJob, plan: CronPlan, client: ResourceClient): Promise<void> {
     this.#tellOnce(cronJob, plan.events);
     for (const job of plan.remove) await this.#remove(cronJob, job, client);
@@ -117,7 +119,7 @@ export class CronJobController implements Controller {
     this.#context.events.record(cronJob, type, reason, message);
   }
 
-  /** With its pods: without a word, the API leaves those of a Job. */
+  /** Deletes the Job with its pods. Without a propagation policy, the API would orphan them. */
   async #remove(cronJob: CronJob, job: Job, client: ResourceClient): Promise<void> {
     const { uid, name } = job.metadata;
     const message = { preconditions: { uid }, propagationPolicy: 'Background' } as const;
@@ -130,7 +132,7 @@ export class CronJobController implements Controller {
     }
   }
 
-  /** Answers why it could not be made. */
+  /** Returns the error if the creation failed and should be retried. */
   async #create(cronJob: CronJob, draft: NonNullable<CronPlan['create']>, client: ResourceClient): Promise<unknown> {
     try {
       await client.create(jobsView.type, draft);
@@ -139,7 +141,7 @@ export class CronJobController implements Controller {
       return undefined;
     } catch (error) {
       if (isNamespaceTerminating(error)) return undefined;
-      // The name is somebody else's: the next time has another one.
+      // If another Job has the name, do not retry: the next run has a different name.
       const event = { type: 'Warning', reason: 'FailedCreate', message: `Error creating job: ${messageOf(error)}` };
       this.#tell(cronJob, event as Told);
       return isAlreadyExists(error) ? undefined : error;

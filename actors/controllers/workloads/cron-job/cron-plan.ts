@@ -1,22 +1,22 @@
-/** What is seen of a CronJob, and what follows from it. */
+/** The input and output of a CronJob's decision. */
 import type { Draft } from '../../../../runtime/admission/resource-client.js';
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import type { Told } from '../pod-words.js';
 
 export interface CronSeen {
   readonly cronJob: CronJob;
-  /** Those that it controls. */
+  /** The Jobs that the CronJob controls. */
   readonly jobs: readonly Job[];
-  /** The uids of active Jobs that are gone for sure. */
+  /** UIDs of active Jobs that are confirmed to be gone. */
   readonly missing: ReadonlySet<string>;
-  /** Since when CronJobs run in this cluster: what was due before isn't made up for. */
+  /** When CronJobs first ran in this cluster. Runs that were due earlier are not started. */
   readonly firstStartMs: number;
   readonly nowMs: number;
 }
 
-/** It is told once for what it is about, however often the same is seen. */
+/** An event that is recorded once per subject, however often it is observed. */
 export interface CronEvent extends Told {
-  /** The uid of a Job, or a scheduled time. */
+  /** The subject: a Job's UID, a scheduled time or the schedule. */
   readonly about: string;
 }
 
@@ -33,12 +33,12 @@ export const warning = (reason: string, message: string, about: string): CronEve
   about,
 });
 
-/** Carried out in this order. */
+/** The actions are applied in field order. */
 export interface CronPlan {
   readonly events: readonly CronEvent[];
   readonly remove: readonly Job[];
   readonly create?: Draft;
   readonly status: NonNullable<CronJob['status']>;
-  /** When time alone will change the decision. */
+  /** When the decision will change through the passage of time alone. */
   readonly againAtMs?: number | undefined;
 }

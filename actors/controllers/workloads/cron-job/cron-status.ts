@@ -1,4 +1,4 @@
-/** What a CronJob's status says of its Jobs, and what is told of those that ended, went missing or came unasked. Pure. */
+/** Computes a CronJob's status, and the events for Jobs that finished, went missing or are unexpected. Pure. */
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../../schemas/meta/time.js';
 import { finishOf } from '../job/job-finish.js';
@@ -11,15 +11,18 @@ type Active = NonNullable<Status['active']>;
 
 export interface CronBooks {
   readonly active: Active;
-  /** One that the status doesn't tell of yet. */
+  /** Whether a Job was created that the status does not record yet. */
   readonly hasNewRun: boolean;
-  /** The newest time for which a Job was made. */
+  /** The latest scheduled time for which a Job was created. */
   readonly lastMs: number | undefined;
   readonly lastSuccessMs: number | undefined;
   readonly events: readonly CronEvent[];
 }
 
-/** Beside the Jobs that were active, those count that have been made since: a controller that was killed leaves nothing else. */
+/**
+ * Counts the Jobs in `status.active` and those created since. A controller that crashed before its status write leaves
+ * no other record of them.
+ */
 export function cronBooks({ cronJob, jobs, missing, nowMs }: CronSeen): CronBooks {
   const { active: before = [], lastScheduleTime, lastSuccessfulTime } = cronJob.status ?? {};
   const plausible = (timeMs: number | undefined) => plausibleTime(timeMs, nowMs);
@@ -66,7 +69,7 @@ function eventOf(job: Job, isOwn: boolean): CronEvent[] {
   return [warning('UnexpectedJob', `Saw a job that the controller did not create or forgot: ${name}`, uid)];
 }
 
-/** `removed`: Jobs that make room in the same look. */
+/** `removed` are the Jobs that this reconcile deletes. */
 export function cronStatus({ active, lastMs, lastSuccessMs }: CronBooks, removed: readonly Job[]): Status {
   const gone = new Set(removed.map(({ metadata }) => metadata.uid));
   const left = active.filter(({ uid = '' }) => !gone.has(uid));

@@ -1,14 +1,14 @@
-/** Which of a CronJob's times is due. Pure. */
+/** Determines which scheduled time of a CronJob is due. Pure. */
 import { SCHEDULED_SINCE } from '../../../../schemas/kinds/batch/scheduled-since.js';
 import type { Schedule } from '../../../../schemas/kinds/batch/cron-schedule.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import { type CronEvent, type CronSeen, normal, warning } from './cron-plan.js';
 
 export interface DueTime {
-  /** Only the newest of those that were missed is made up for. */
+  /** If several times were missed, only the latest one runs. */
   readonly dueMs: number | undefined;
   readonly nextMs: number | undefined;
-  /** What is unusual about the time that is due. */
+  /** Events about clock changes or too many missed times. */
   readonly events: readonly CronEvent[];
 }
 
@@ -39,7 +39,7 @@ const CHANGES = {
 };
 const TOO_MANY = 'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew';
 
-/** A schedule that was changed counts from then on. */
+/** Returns the time after which runs are due. A changed schedule applies only from the time of the change. */
 function countedFromMs({ cronJob, firstStartMs, nowMs }: CronSeen, lastMs: number | undefined): number {
   const { creationTimestamp, annotations } = cronJob.metadata;
   const sinceMs = parseTime(annotations?.[SCHEDULED_SINCE] ?? '') || 0;

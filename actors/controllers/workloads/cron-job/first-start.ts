@@ -1,6 +1,7 @@
 /**
- * Since when CronJobs run in a cluster. An older version only stored them, and years of missed runs would begin with an update. The controller's own ServiceAccount, which Kubernetes has
- * as well, is made at its first start, and keeps the time of it.
+ * Determines since when CronJobs run in this cluster. An earlier release stored them without running them, so an
+ * upgrade would otherwise start missed runs. The time is the creation time of the controller's ServiceAccount, which
+ * also exists in Kubernetes and is created at the controller's first start.
  */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
@@ -16,7 +17,7 @@ export class FirstStart {
 
   constructor(private readonly account: string) {}
 
-  /** Milliseconds since 1970. The log tells at the first start whose runs begin. */
+  /** Returns milliseconds since the epoch. At the first start, logs the existing CronJobs that now begin to run. */
   atMs(client: ResourceClient, { logger }: ControllerContext, cronJobs: View<CronJob>): Promise<number> {
     this.#atMs ??= this.#find(client, () => {
       const keys = [...cronJobs.all()].map(([key]) => key);

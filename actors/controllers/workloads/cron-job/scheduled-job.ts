@@ -1,4 +1,4 @@
-/** The Job of one scheduled time. Its name is the lock by which it is made only once. Pure. */
+/** Builds the Job for one scheduled time. Its deterministic name ensures that it is created only once. Pure. */
 import type { Draft } from '../../../../runtime/admission/resource-client.js';
 import { offsetAt } from '../../../../schemas/go/zone-offset.js';
 import { controllerRef, type CronJob, type Job } from '../../../../schemas/meta/object.js';
@@ -12,7 +12,7 @@ const SCHEDULED = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
 const nameAt = ({ metadata }: CronJob, scheduledMs: number): string =>
   `${metadata.name}-${Math.floor(scheduledMs / 60_000)}`;
 
-/** As Go writes RFC 3339 in a zone: `2026-03-01T03:00:00+01:00`. */
+/** Formats a time in a zone as Go's RFC 3339 does: `2026-03-01T03:00:00+01:00`. */
 function timeIn(zone: string | undefined, atMs: number): string {
   const offsetMinutes = Math.round(offsetAt(atMs, zone) / 60_000);
   const wall = new Date(atMs + offsetMinutes * 60_000).toISOString().slice(0, 19);
@@ -39,12 +39,12 @@ export function scheduledJob(cronJob: CronJob, scheduledMs: number): Draft {
   };
 }
 
-/** The time that a Job was made for; undefined for those that others made, by `kubectl create job --from` for one. */
+/** Returns the Job's scheduled time, or undefined for a Job created otherwise, as by `kubectl create job --from`. */
 export function scheduledMsOf({ metadata }: Job, cronJob: CronJob): number | undefined {
   const scheduledMs = parseTime(metadata.annotations?.[SCHEDULED] ?? '');
   return metadata.name === nameAt(cronJob, scheduledMs) ? scheduledMs : undefined;
 }
 
-/** Made after what the status tells: should it go now, the CronJob would make it once more. */
+/** Whether the Job is newer than the status records. If it were deleted now, the CronJob would create it again. */
 export const isUnnoted = (job: Job, cronJob: CronJob): boolean =>
   (scheduledMsOf(job, cronJob) ?? 0) > (parseTime(cronJob.status?.lastScheduleTime ?? '') || 0);

@@ -1,4 +1,4 @@
-/** What a DaemonSet does next. Pure. */
+/** Decides a DaemonSet's next actions. Pure. */
 import type { LabelSelector } from '../../../../schemas/meta/label-selector.js';
 import type { ControllerRevision, DaemonSet } from '../../../../schemas/meta/object.js';
 import type { NodeItem } from '../../nodes/node-view.js';
@@ -12,19 +12,19 @@ import { daemonSetHistory, type History, historyOf } from '../revision-history.j
 import { type OwnedRevisions, revisionsView } from '../revisions.js';
 import { type Plan, type Seen, soonest, type Step } from '../workload.js';
 
-/** So many pods are created, and as many deleted, in one look. */
+/** Maximum number of pods created, and of pods deleted, per reconcile. */
 const BURST_MAX = 250;
 
 export interface DaemonFacts {
   readonly nodes: readonly NodeItem[];
-  /** Names of those for which pods wait in vain. */
+  /** Names of deleted nodes that unbound pods are still waiting for. */
   readonly goneNodes: ReadonlySet<string>;
   readonly revisions: OwnedRevisions;
-  /** By uid, when a failed pod may make room for another. */
+  /** When each failed pod's back-off ends and it may be replaced, by UID. */
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
-/** Selects nothing where everything would be selected. */
+/** Returns undefined for an empty selector, which would select all pods. */
 export function selectorOf({ spec: { selector } }: DaemonSet): LabelSelector | undefined {
   const { matchLabels = {}, matchExpressions = [] } = selector;
   return Object.keys(matchLabels).length + matchExpressions.length === 0 ? undefined : selector;
@@ -33,14 +33,14 @@ export function selectorOf({ spec: { selector } }: DaemonSet): LabelSelector | u
 export function decideDaemons(seen: Seen<DaemonSet> & DaemonFacts): Plan<DaemonSet> {
   const { owner, pods, nodes, goneNodes } = seen;
   const asItWas = () => owner.status;
-  // Its revisions may be gone already, and without them nothing can be said of its pods.
+  // Its revisions may already be deleted, and the status cannot be computed without them.
   if (owner.metadata.deletionTimestamp !== undefined) return { status: asItWas };
   if (!selectorOf(owner)) return { steps: [{ tell: SELECTS_ALL }], status: asItWas };
   const history = historyFor(seen);
   const rules = rulesOf(seen, history);
   const places = placesOf(daemonTemplate(owner), nodes, pods);
   const upkeep = upkeepOf(places, rules);
-  // Nobody else would ever delete pods that wait for a node which is gone.
+  // Nothing else deletes pods that are waiting for a deleted node.
   upkeep.remove.push(...waitingPods(pods).filter(({ targetNode }) => goneNodes.has(targetNode)));
   return {
     steps: [
@@ -100,7 +100,7 @@ function stepsOf(owner: DaemonSet, { hash }: History, { create, remove }: PodCha
   return [{ create: drafts }, { remove: remove.slice(0, BURST_MAX) }];
 }
 
-/** Pods are relabelled before the duplicates go, so that a controller that is killed in between can go on. */
+/** Relabels pods before deleting duplicate revisions, so that the controller can resume after a crash in between. */
 function mergerOf(history: History, pods: readonly PodItem[]): Step[] {
   const { duplicates, hash } = history;
   if (duplicates.length === 0) return [];

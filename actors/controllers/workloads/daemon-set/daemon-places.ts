@@ -1,4 +1,4 @@
-/** A DaemonSet node by node: which nodes it wants, and the pods that it has there. Pure. */
+/** Groups a DaemonSet's pods by node, and determines which nodes should run one. Pure. */
 import type { PodTemplateSpec } from '../../../../schemas/meta/object.js';
 import type { NodeItem } from '../../nodes/node-view.js';
 import { type Placement, placementOf } from '../placement.js';
@@ -6,7 +6,7 @@ import { isFinished, type PodItem } from '../pod-view.js';
 
 export interface Place extends Placement {
   readonly node: NodeItem;
-  /** Bound ones before others, then the oldest first. A finished one that is being deleted is left out: it makes room already. */
+  /** Sorted with bound pods first, then oldest first. Excludes finished pods that are already being deleted. */
   readonly pods: readonly PodItem[];
 }
 
@@ -32,6 +32,6 @@ function bySeniority(a: PodItem, b: PodItem): number {
   return a.createdMs - b.createdMs || (a.name < b.name ? -1 : 1);
 }
 
-/** Pods that no node has taken yet. */
+/** Returns the pods that target a node but are not bound yet. */
 export const waitingPods = (pods: readonly PodItem[]): readonly PodItem[] =>
   pods.filter(({ nodeName, targetNode, terminating }) => !nodeName && targetNode && !terminating);

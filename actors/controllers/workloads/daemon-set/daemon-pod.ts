@@ -1,11 +1,11 @@
-/** What a DaemonSet's pods have beside its template, and which of them are of today's. Pure. */
+/** The tolerations and labels added to DaemonSet pods, and the check whether a pod is up to date. Pure. */
 import type { DaemonSet, PodTemplateSpec, Toleration } from '../../../../schemas/meta/object.js';
 import type { PodItem } from '../pod-view.js';
 
-/** The label with the hash of the revision that a pod is made from. The revision has it, too. */
+/** The label with the hash of a pod's revision. The ControllerRevision has the same label. */
 export const HASH = 'controller-revision-hash';
 const GENERATION = 'pod-template-generation';
-/** The same on the DaemonSet, which counts the changes of its template. */
+/** The DaemonSet's annotation that counts changes of its template. `GENERATION` copies it to pods. */
 const GENERATION_OF_SET = 'deprecated.daemonset.template.generation';
 
 const tolerate = (name: string, effect: 'NoExecute' | 'NoSchedule'): Toleration => ({
@@ -21,10 +21,10 @@ const always = [
   tolerate('pid-pressure', 'NoSchedule'),
   tolerate('unschedulable', 'NoSchedule'),
 ];
-/** Such pods may be what gives the node its network. */
+/** A host-network pod may be the one that provides the node's network. */
 const onHostNetwork = [...always, tolerate('network-unavailable', 'NoSchedule')];
 
-/** The template as pods get it: on a node with troubles of its own they stay, without a limit in time. */
+/** Returns the template with the tolerations that keep pods on an unhealthy node indefinitely. */
 export function daemonTemplate({ spec: { template } }: Pick<DaemonSet, 'spec'>): PodTemplateSpec {
   const { spec = { containers: [] } } = template;
   const added = spec.hostNetwork ? onHostNetwork : always;
@@ -34,7 +34,7 @@ export function daemonTemplate({ spec: { template } }: Pick<DaemonSet, 'spec'>):
   return { ...template, spec: { ...spec, tolerations: [...own, ...added] } };
 }
 
-/** The labels of pods that are made from today's template, whose revision has the hash. */
+/** Returns the labels for pods of the current template, whose revision has the given hash. */
 export function revisionLabels({ metadata }: DaemonSet, hash: string): Readonly<Record<string, string>> {
   const generation = metadata.annotations?.[GENERATION_OF_SET];
   return { [HASH]: hash, ...(generation !== undefined && { [GENERATION]: generation }) };
@@ -43,8 +43,10 @@ export function revisionLabels({ metadata }: DaemonSet, hash: string): Readonly<
 export const hashOf = ({ labels }: { labels?: PodItem['labels'] }): string | undefined => labels?.[HASH];
 
 /**
- * A pod is of the revision that it names. Where that is gone its generation tells, or else pods would start anew when somebody replaces the revision object. Pods of an earlier
- * DaemonSet may have the same generation with another template. `others`: the hashes of the revisions that aren't today's.
+ * Whether the pod has the current template. Its revision hash decides. If that revision no longer exists, its
+ * generation decides, so that replacing a revision object does not restart pods. The generation alone is not enough:
+ * pods of an earlier DaemonSet may have the same one with another template. `others` are the hashes of all non-current
+ * revisions.
  */
 export function isOfToday(
   pod: PodItem,

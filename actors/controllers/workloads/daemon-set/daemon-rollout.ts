@@ -1,4 +1,7 @@
-/** Which pods of an older template a DaemonSet replaces next. Pure; looked at only when no node lacks a pod or has too many. */
+/**
+ * Selects the old pods that a DaemonSet's rolling update replaces next. Used only when no node lacks a pod or has too
+ * many. Pure.
+ */
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import type { Place } from './daemon-places.js';
 import type { DaemonRules, PodChanges } from './daemon-upkeep.js';
@@ -10,7 +13,7 @@ export interface RolloutLimits {
   readonly unavailable: number;
 }
 
-/** `desired` nodes are to have a pod. Both percentages are rounded up. */
+/** `desired` is the number of nodes that should run a pod. Both percentages are rounded up. */
 export function rolloutLimits({ spec: { updateStrategy } }: Pick<DaemonSet, 'spec'>, desired: number): RolloutLimits {
   const { maxSurge, maxUnavailable } = updateStrategy?.rollingUpdate ?? {};
   const surge = scaled(maxSurge, desired, true);
@@ -42,15 +45,18 @@ export function nextReplacements(
 }
 
 /**
- * A node that was silent before its pod was replaced: it gets the new pod when it is back, and doesn't hold up the others. One that fell silent after that counts, since
- * the new pod may be the reason.
+ * Skips a node that became unreachable before its pod was replaced, so that it does not block the rollout. It is
+ * updated when it returns. A node that became unreachable afterwards counts, because the new pod may be the cause.
  */
 const isLeftOut = ({ place, newOne, oldOne }: Pair) =>
   oldOne !== undefined && !newOne && place.node.taints.some(({ key }) => key === 'node.kubernetes.io/unreachable');
 
 type IsUp = (pod: PodItem | undefined) => boolean;
 
-/** Old pods go where they are of no use, and others while the limit allows; the nodes then lack a pod, and get one of today's. */
+/**
+ * Without surge: deletes all unavailable old pods, and available ones as far as the limit allows. The nodes then lack a
+ * pod and get a new one.
+ */
 function replaced(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const olds = pairs.flatMap(({ newOne, oldOne }) => (oldOne && !newOne ? [oldOne] : []));
   const down = pairs.filter(({ newOne, oldOne }) => (oldOne === undefined ? !isUp(newOne) : newOne !== undefined));
@@ -58,7 +64,7 @@ function replaced(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges
   return { create: [], remove: [...olds.filter((pod) => !isUp(pod)), ...olds.filter(isUp).slice(0, room)] };
 }
 
-/** New pods come beside old ones, which go once the new ones are available. */
+/** With surge: creates new pods beside the old ones, and deletes an old pod once its replacement is available. */
 function surged(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const alone = pairs.filter(({ newOne, oldOne }) => oldOne && !newOne);
   const [staying, leaving] = [alone.filter(({ place }) => place.starts), alone.filter(({ place }) => !place.starts)];
@@ -73,7 +79,7 @@ function surged(pairs: readonly Pair[], limit: number, isUp: IsUp): PodChanges {
   const gone = [
     ...both.filter(({ newOne }) => isUp(newOne)),
     ...leaving.filter(({ oldOne }) => !isUp(oldOne)),
-    // On nodes that don't fit any more, a pod goes when another node has one in its place.
+    // On a node that no longer qualifies, an available pod is deleted only when another node has taken its place.
     ...leaving.filter(({ oldOne }) => isUp(oldOne)).slice(0, Math.max(0, available - desired)),
   ];
   return {

@@ -44,7 +44,7 @@ async function openDaemons(
     if (!known) return undefined;
     const failed = pods.filter(({ phase, terminating }) => phase === 'Failed' && !terminating);
     const overAtMs = new Map<string, number>();
-    // With surge a node may have two.
+    // With surge, a node may have two failed pods.
     for (const [node, there] of Map.groupBy(failed, ({ targetNode }) => targetNode)) {
       const uids = there.map((pod) => pod.uid);
       const atMs = backOff.overAtMs(`${uid}/${generation}/${node}/${pressuresOf(nodes.get(node))}`, uids, nowMs);
@@ -55,11 +55,17 @@ async function openDaemons(
   };
 }
 
-/** A node under pressure refuses pods. Their failures are counted apart, so that it gets its daemons at once when the pressure is over. */
+/**
+ * Part of the back-off key. A node under pressure rejects pods, and counting those failures separately lets it get its
+ * pods as soon as the pressure ends.
+ */
 const pressuresOf = (node: NodeItem | undefined): string =>
   (node?.taints ?? []).flatMap(({ key }) => (key.endsWith('-pressure') ? [key] : [])).join();
 
-/** The view may not have a new node yet, for which an earlier controller made a pod: absence is asked for. */
+/**
+ * Returns the deleted nodes that pods are waiting for. Absence is confirmed in the store, because the view may not yet
+ * have a new node for which a previous controller created a pod.
+ */
 async function goneFor(
   pods: readonly PodItem[],
   nodes: View<NodeItem>,
@@ -70,7 +76,7 @@ async function goneFor(
   return new Set(unseen.filter((_, i) => !found[i]));
 }
 
-/** The DaemonSets for which something follows from a change of a node. Nodes report every few seconds, and mostly nothing does. */
+/** Returns the DaemonSets that a node change affects. Most of the nodes' periodic status updates affect none. */
 function* movedBy(owners: View<DaemonSet>, { before, after }: ViewChange<NodeItem>): Iterable<string> {
   if (before && after && deepEqual([before.labels, before.taints], [after.labels, after.taints])) return;
   for (const [key, owner] of owners.all()) {

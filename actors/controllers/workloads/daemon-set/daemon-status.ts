@@ -1,11 +1,11 @@
-/** The status of a DaemonSet. Pure. */
+/** Computes a DaemonSet's status. Pure. */
 import type { DaemonSet } from '../../../../schemas/meta/object.js';
 import type { Place } from './daemon-places.js';
 import type { DaemonRules } from './daemon-upkeep.js';
 import { isAvailable } from '../pod-view.js';
 import { shown } from '../replica-status.js';
 
-/** A node counts by its oldest pod: where a new one runs beside an old one, the node isn't updated yet. */
+/** Each node is counted by its oldest pod, so a node that runs both an old and a new pod is not updated yet. */
 export function daemonStatus(
   { metadata, status }: DaemonSet,
   places: readonly Place[],

@@ -1,28 +1,28 @@
-/** What a DaemonSet's nodes lack and have too much, whatever is being rolled out. Pure. */
+/** Finds missing and surplus DaemonSet pods on each node, independently of any rollout. Pure. */
 import { isActive, isAvailable, isFinished, type PodItem } from '../pod-view.js';
 import type { Told } from '../pod-words.js';
 import type { Place } from './daemon-places.js';
 
 export interface PodChanges {
-  /** Names of nodes that get a pod. */
+  /** Names of the nodes on which to create a pod. */
   readonly create: string[];
   readonly remove: PodItem[];
 }
 
 export interface Upkeep extends PodChanges {
   readonly tell: Told[];
-  /** Until when failed pods stay for now. */
+  /** When the back-offs of the retained failed pods end. */
   readonly waitsUntilMs: number[];
 }
 
 export interface DaemonRules {
   readonly nowMs: number;
   readonly minReadySeconds: number;
-  /** A new pod may run beside the old one of its node. */
+  /** Whether a new pod may run beside the old one on a node. */
   readonly hasSurge: boolean;
-  /** Whether the pod is of today's template. */
+  /** Whether the pod has the current template. */
   readonly isNew: (pod: PodItem) => boolean;
-  /** By uid, when a failed pod may make room. */
+  /** When each failed pod may be deleted, by UID. */
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
@@ -42,12 +42,12 @@ function keepOne({ node, pods, starts }: Place, upkeep: Upkeep, rules: DaemonRul
   const living = pods.filter(isActive);
   const finished = pods.filter((pod) => !pod.terminating && isFinished(pod));
   const waiting = finished.filter((pod) => !clearAway(pod, upkeep, rules));
-  // With surge the successor comes while the old pod still ends.
+  // With surge, the replacement is created while the old pod is still terminating.
   if (rules.hasSurge && starts && living.length + waiting.length === 0) upkeep.create.push(node.name);
   if (living.length > 1) upkeep.remove.push(...(rules.hasSurge ? beyondPair(living, rules) : living.slice(1)));
 }
 
-/** False where a failed pod stays for a while. */
+/** Schedules a finished pod for deletion. Returns false if it failed and is still in back-off. */
 function clearAway(pod: PodItem, { remove, tell, waitsUntilMs }: Upkeep, { nowMs, overAtMs }: DaemonRules): boolean {
   const hasFailed = pod.phase === 'Failed';
   const atMs = hasFailed ? (overAtMs.get(pod.uid) ?? nowMs) : nowMs;
@@ -65,11 +65,11 @@ function clearAway(pod: PodItem, { remove, tell, waitsUntilMs }: Upkeep, { nowMs
   return true;
 }
 
-/** An old pod and a new one may be there for as long as the old one is ready and the new one isn't available yet. */
+/** Returns the surplus pods. One old and one new pod may coexist while the old is ready and the new is unavailable. */
 function beyondPair(living: readonly PodItem[], { isNew, minReadySeconds, nowMs }: DaemonRules): readonly PodItem[] {
   const olds = living.filter((pod) => !isNew(pod));
   const newOne = living.find(isNew);
-  // After two changes of the template the second pod is old, too, and may be the one that never served.
+  // After two template changes both pods are old, and the second may never have become ready.
   const oldOne = olds.find(({ ready }) => ready) ?? olds[0];
   const isOver = newOne && oldOne && (!oldOne.ready || isAvailable(newOne, minReadySeconds, nowMs));
   return living.filter((pod) => pod !== newOne && (pod !== oldOne || isOver));

@@ -1,4 +1,4 @@
-/** Indexes of an Indexed Job, as intervals: a status lists up to 100,000 of them as `0-99,101`. Immutable. */
+/** An immutable set of Job indexes, stored as intervals. A status lists up to 100,000 of them, as in `0-99,101`. */
 interface Interval {
   readonly first: number;
   readonly last: number;
@@ -7,7 +7,7 @@ interface Interval {
 export class IndexSet {
   private constructor(private readonly intervals: readonly Interval[]) {}
 
-  /** As a status or a policy has it, without what is at or beyond `end`. What can't be read is passed over. */
+  /** Parses the format of statuses and policies. Drops malformed parts and indexes at or above `end`. */
   static parse(text: string | undefined, end: number): IndexSet {
     const intervals = (text ?? '').split(',').flatMap((part) => {
       const [first = Number.NaN, last = first] = part === '' ? [] : part.split('-').map(Number);
@@ -39,7 +39,7 @@ export class IndexSet {
     return new IndexSet(joined([...this.intervals, ...other.intervals]));
   }
 
-  /** How many of them `other` has, too. */
+  /** Returns the size of the intersection with `other`. */
   sharedWith(other: IndexSet): number {
     let count = 0;
     for (let i = 0, k = 0; i < this.intervals.length && k < other.intervals.length; ) {
@@ -51,7 +51,7 @@ export class IndexSet {
     return count;
   }
 
-  /** The lowest indexes below `end` that it lacks. */
+  /** Returns the lowest indexes below `end` that are not in the set, at most `countMax`. */
   missing(end: number, countMax: number): number[] {
     const found: number[] = [];
     let next = 0;
@@ -62,7 +62,7 @@ export class IndexSet {
     return found;
   }
 
-  /** As Kubernetes writes it: two neighbours are listed, three and more are an interval. */
+  /** Formats the set as Kubernetes does: two consecutive indexes are listed, three or more become a range. */
   get text(): string {
     return this.intervals
       .map(({ first, last }) => (first === last ? `${first}` : `${first}${last === first + 1 ? ',' : '-'}${last}`))
@@ -70,7 +70,7 @@ export class IndexSet {
   }
 }
 
-/** In order, and with neighbours as one. */
+/** Sorts the intervals and merges those that overlap or are adjacent. */
 function joined(intervals: readonly Interval[]): readonly Interval[] {
   const result: Interval[] = [];
   for (const next of intervals.toSorted((a, b) => a.first - b.first)) {

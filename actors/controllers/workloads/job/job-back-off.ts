@@ -1,4 +1,4 @@
-/** How long a Job waits after failures: 10 s after the first since its last success, then ever longer. */
+/** A Job's back-off: 10 s after the first failure since its last success, doubling up to 10 minutes. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View } from '../../../../runtime/views/view.js';
 import { type Job, keyOfObject } from '../../../../schemas/meta/object.js';
@@ -9,34 +9,35 @@ import type { JobPod } from './job-pod.js';
 
 const FIRST_MS = 10_000;
 const MAX_MS = 600_000;
-/** With more failures the wait grows no longer. */
+/** Further failures do not lengthen the back-off. */
 const COUNTED_MAX = 7;
 
 export const waitMs = (failures: number): number =>
   failures === 0 ? 0 : Math.min(MAX_MS, FIRST_MS * 2 ** (Math.min(failures, COUNTED_MAX) - 1));
 
-/** How pods of a Job have ended so far. */
+/** The successes and failures of a Job's pods that determine its back-off. */
 export interface PastEnds {
-  /** When the last one succeeded. */
+  /** Time of the last success. */
   readonly successMs: number;
-  /** When others have failed since, by uid: the newest. */
+  /** Times of the most recent failures since then, by pod UID. */
   readonly failures: ReadonlyMap<string, number>;
 }
 
 export interface JobSeen extends Seen<Job, JobPod> {
-  /** Absent where nothing is known but what the pods tell. */
+  /** If absent, the back-off is computed from the existing pods alone. */
   readonly past?: PastEnds;
 }
 
 const NOTHING: PastEnds = { successMs: 0, failures: new Map() };
 
-/** A pod that was let go and then deleted wasn't wanted any more, or `before` has it. */
+/** An untracked terminating pod does not count: either it was surplus, or `before` already has its failure. */
 const isFailure = (pod: JobPod, job: Job): boolean =>
   pod.isTracked ? hasFailed(pod, job) : pod.phase === 'Failed' && !pod.terminating;
 
 /**
- * By the pods that are there, so that a restart of the controller forgets none of them, and by those of `before` that are gone. A node whose clock is ahead tells of an end that is yet
- * to come: that counts from when it was first seen, or the next pod would come as much later.
+ * Merges the existing pods, which survive a controller restart, with the deleted ones remembered in `before`. A node
+ * whose clock is ahead reports failure times in the future. Such a failure is dated from when it was first observed, or
+ * the next pod would be delayed by the skew.
  */
 function pastEnds({ owner, pods, nowMs }: Seen<Job, JobPod>, before = NOTHING): PastEnds {
   const successMs = pods
@@ -51,13 +52,16 @@ function pastEnds({ owner, pods, nowMs }: Seen<Job, JobPod>, before = NOTHING): 
   return { successMs, failures: new Map(newest) };
 }
 
-/** When the next pod may come. */
+/** Returns when the next pod may be created. */
 export function backOffOverMs(seen: JobSeen): number {
   const { failures } = seen.past ?? pastEnds(seen);
   return Math.max(0, ...failures.values()) + waitMs(failures.size);
 }
 
-/** Remembers pods that are gone, for as long as this process lives: whoever evicts one as soon as it comes would use up the limit of failures in seconds. */
+/**
+ * Remembers the failures of deleted pods for the lifetime of this process. Otherwise repeatedly evicting new pods would
+ * exhaust the backoff limit in seconds.
+ */
 export async function openPast(
   { watchChanges }: ControllerContext,
   jobs: View<Job>,

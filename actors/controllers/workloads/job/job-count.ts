@@ -1,6 +1,7 @@
 /**
- * Counts the ends of a Job's pods, each exactly once, also if the controller is killed in between: their uids are written into the status, then they lose their finalizer, and only then
- * the counters grow. Successes of an Indexed Job need no uids, since the status says which indexes are done. Pure.
+ * Counts each finished pod of a Job exactly once, even if the controller crashes midway. The pod's UID is first written
+ * to the status, then its finalizer is removed, and only then is the counter incremented. Successes of an Indexed Job
+ * need no UIDs, because the status lists the completed indexes. Pure.
  */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { isFinished } from '../pod-view.js';
@@ -9,14 +10,14 @@ import { IndexSet } from './index-set.js';
 import type { JobPod } from './job-pod.js';
 import { verdictOn } from './job-policies.js';
 
-/** So many uids stand in a status at once. */
+/** Maximum number of UIDs in `uncountedTerminatedPods`. */
 const UNCOUNTED_MAX = 500;
 
 export const isIndexed = ({ spec }: Job): boolean => spec.completionMode === 'Indexed';
-/** Do pods that are being deleted keep their place until they have failed? */
+/** Whether a terminating pod is replaced only after it has failed. */
 export const replacesOnlyFailed = ({ spec }: Job): boolean => spec.podReplacementPolicy === 'Failed';
 
-/** One that is being deleted will never say that it has failed, if its node is gone. */
+/** By default a terminating pod counts as failed, because it would never report failure if its node is gone. */
 export const hasFailed = (pod: JobPod, job: Job): boolean =>
   pod.phase === 'Failed' || (!replacesOnlyFailed(job) && pod.terminating && pod.phase !== 'Succeeded');
 
@@ -33,17 +34,17 @@ const uidsIn = ({ status }: Job): Uids => {
   return { succeeded, failed };
 };
 
-/** All that is known of the ends so far, counted or not. */
+/** All successes and failures so far, whether or not the status counts them yet. */
 export interface Ends {
   readonly succeeded: number;
   readonly failed: number;
-  /** Undefined for other Jobs than Indexed ones. */
+  /** Undefined unless the Job is Indexed. */
   readonly completed: IndexSet | undefined;
-  /** Undefined where failures are not limited for each index. */
+  /** Undefined without `backoffLimitPerIndex`. */
   readonly failedIndexes: IndexSet | undefined;
 }
 
-/** Those whose ends aren't counted yet, if they have ended. */
+/** Returns the tracked pods that are not yet listed in `uncountedTerminatedPods`, finished or not. */
 function uncountedOf(owner: Job, pods: readonly JobPod[]): readonly JobPod[] {
   const { succeeded, failed } = uidsIn(owner);
   const listed = new Set([...succeeded, ...failed]);
@@ -81,22 +82,22 @@ export interface Books {
   readonly succeeded: number;
   readonly failed: number;
   readonly uncounted: Uids;
-  /** Nothing more of them is to be counted. */
+  /** Pods that need no further counting, so that their finalizer can be removed. */
   readonly done: readonly JobPod[];
 }
 
 export interface Closing {
-  /** The Job fails, so all that runs counts as failed. */
+  /** The Job is failing, so all running pods count as failed. */
   readonly isFailed: boolean;
-  /** Nothing that runs will count any more, and the status says so. */
+  /** The Job's result is already in its status, or the Job is being deleted. Running pods will not be counted. */
   readonly isOver: boolean;
-  /** Their finalizer stays until another pod has taken over how often their index has failed. */
+  /** Pods that keep their finalizer until a replacement has taken over the failure count of their index. */
   readonly kept: ReadonlySet<JobPod>;
 }
 
 const NOBODY: ReadonlySet<JobPod> = new Set();
 
-/** `released`: those whose finalizer has been removed since they were seen. */
+/** `released` are the pods whose finalizer has been removed since they were observed. */
 export function booksOf({ owner, pods }: Seen<Job, JobPod>, closing: Closing, released = NOBODY): Books {
   const { status = {}, spec } = owner;
   const uids = uidsIn(owner);
@@ -122,12 +123,12 @@ export function booksOf({ owner, pods }: Seen<Job, JobPod>, closing: Closing, re
   };
 }
 
-/** As what a pod is to be counted now. `none`: it has been, or never will be. */
+/** Returns how to count a pod now. `none` means that it has been counted or never will be. */
 function endOf(pod: JobPod, job: Job, closing: Closing, counted: IndexSet): keyof Uids | 'later' | 'none' {
   if (!hasPlace(pod, job)) return isFinished(pod) || pod.terminating || closing.isOver ? 'none' : 'later';
   if (pod.phase === 'Succeeded') {
     if (!isIndexed(job)) return 'succeeded';
-    return counted.has(pod.index) ? 'none' : 'later'; // The status names its index first.
+    return counted.has(pod.index) ? 'none' : 'later'; // Its index must be in the status first.
   }
   if (!hasFailed(pod, job) && !closing.isFailed) return closing.isOver ? 'none' : 'later';
   if (closing.kept.has(pod)) return 'later';

@@ -1,4 +1,4 @@
-/** What a Job does next. Pure. */
+/** Decides a Job's next actions. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { isActive, isFinished } from '../pod-view.js';
 import { type Plan, type Seen, soonest } from '../workload.js';
@@ -16,7 +16,7 @@ export function decideJob(seen: JobSeen): Plan<Job> {
   const { owner, pods, nowMs } = seen;
   const { ends, ending, isSaid, isClosed, closing, sizing } = prospectOf(seen);
   const books = booksOf(seen, closing);
-  // What goes because it isn't needed must not count as failed, so it is let go first.
+  // Surplus pods must not count as failed, so their finalizer is removed before they are deleted.
   const released = new Set([...books.done, ...sizing.remove.filter(({ isTracked }) => isTracked)]);
   const isSettled = ending !== undefined && isSettledBy(seen, closing, released);
   const events = eventsOf(seen, { ends, ending, isSaid, isSettled }, books);
@@ -36,12 +36,15 @@ export function decideJob(seen: JobSeen): Plan<Job> {
   };
 }
 
-/** A controller that was killed had let them go and not deleted them yet. Now they are wanted again, and nobody would count them. */
+/**
+ * Returns active pods whose finalizer a crashed controller removed without deleting them. They are needed again, and
+ * would not be counted without it.
+ */
 const lapsed = (pods: readonly JobPod[], remove: readonly JobPod[]) =>
   pods.filter((pod) => isActive(pod) && !pod.isTracked && !remove.includes(pod));
 
 interface Prospect extends Omit<Course, 'isSettled'> {
-  /** No pod comes or stays for it any more. */
+  /** The Job is finishing or being deleted, so no pods are created or retained for it. */
   readonly isClosed: boolean;
   readonly closing: Closing;
   readonly sizing: Sizing;
@@ -50,7 +53,7 @@ interface Prospect extends Omit<Course, 'isSettled'> {
 function prospectOf(seen: JobSeen): Prospect {
   const { owner } = seen;
   const ends = endsOf(seen);
-  // Why it ends is written down before any pod goes for it: what is left of them may not tell it again.
+  // The result is recorded before any pod is deleted because of it. The remaining pods may not reproduce it.
   const said = endingSaid(owner);
   const ending = said ?? endingOf(seen, ends);
   const isSaid = said !== undefined;
@@ -63,7 +66,7 @@ function prospectOf(seen: JobSeen): Prospect {
   return { ends, ending, isSaid, isClosed, closing, sizing };
 }
 
-/** Nothing runs any more, and everything is counted. */
+/** Whether all pods have finished and been counted. */
 function isSettledBy(seen: Seen<Job, JobPod>, closing: Closing, released: ReadonlySet<JobPod>): boolean {
   const { succeeded, failed } = booksOf(seen, closing, released).uncounted;
   const isDone = (pod: JobPod) => isFinished(pod) && (!pod.isTracked || released.has(pod));

@@ -1,4 +1,4 @@
-/** Whether a Job is to end, and why: the first reason that holds, in Kubernetes' order. Pure. */
+/** Determines whether and why a Job finishes. The first reason that applies wins, in Kubernetes' order. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
@@ -21,7 +21,7 @@ export function endingOf(seen: Seen<Job, JobPod>, ends: Ends): Ending | undefine
   return failureOf(seen, ends) ?? successOf(seen, ends);
 }
 
-/** What the status says of it. It holds whatever is seen later. */
+/** Returns the result already recorded in the status. Later observations do not change it. */
 export function endingSaid({ status }: Job): Ending | undefined {
   for (const [type, ending] of [
     ['SuccessCriteriaMet', success],
@@ -46,7 +46,7 @@ function failureOf(seen: Seen<Job, JobPod>, ends: Ends): Ending | undefined {
   return failureOfIndexes(owner, ends);
 }
 
-/** Where containers are started again in place, no pod fails, and their restarts count. */
+/** With `restartPolicy: OnFailure` pods do not fail, so container restarts count against the backoff limit. */
 function restartsTooOften({ owner: { spec }, pods }: Seen<Job, JobPod>): boolean {
   if (spec.template.spec?.restartPolicy !== 'OnFailure') return false;
   const living = pods.filter(({ phase }) => phase === 'Running' || phase === 'Pending');
@@ -54,7 +54,7 @@ function restartsTooOften({ owner: { spec }, pods }: Seen<Job, JobPod>): boolean
   return restarts >= Math.max(1, spec.backoffLimit ?? 6);
 }
 
-/** Undefined where it has none, and while it is suspended. */
+/** Returns undefined if the Job has no deadline or is suspended. */
 export function deadlineMs({ spec, status }: Job, nowMs: number): number | undefined {
   if (spec.activeDeadlineSeconds === undefined || spec.suspend) return undefined;
   return (parseTime(status?.startTime ?? '') || nowMs) + spec.activeDeadlineSeconds * 1000;
@@ -72,7 +72,7 @@ function failureOfIndexes({ spec }: Job, { failedIndexes, completed }: Ends): En
 function successOf({ owner, pods }: Seen<Job, JobPod>, { succeeded, completed }: Ends): Ending | undefined {
   const rule = completed && enoughSuccesses(owner, completed);
   if (rule !== undefined) return success('SuccessPolicy', rule);
-  // Without a number of completions one success is enough, and the other pods know themselves when they are done.
+  // Without `completions`, one success is enough, and the other pods are expected to exit by themselves.
   const { completions = 1 } = owner.spec;
   if (succeeded < completions || pods.some(isActive)) return undefined;
   return success('CompletionsReached', 'Reached expected number of succeeded pods');

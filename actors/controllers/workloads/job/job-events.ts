@@ -1,4 +1,4 @@
-/** What the events of a Job tell. Pure. */
+/** Computes a Job's events. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import type { Told } from '../pod-words.js';
 import type { Seen } from '../workload.js';
@@ -7,7 +7,7 @@ import type { JobPod } from './job-pod.js';
 import { isSuspended, type Outlook } from './job-status.js';
 
 const DISRUPTED = 'DisruptionTarget=True';
-/** Without a name in it, repeats are counted, and so `kubectl describe` says how many there were. */
+/** Contains no pod name, so that repeats are aggregated and `kubectl describe` shows their count. */
 const DISRUPTION_COUNTED =
   'A pod was evicted or lost its node, which counts as a failure. A podFailurePolicy can ignore its condition DisruptionTarget';
 
@@ -15,7 +15,7 @@ const normal = (reason: string, message: string): Told => ({ type: 'Normal', rea
 const warning = (reason: string, message: string): Told => ({ type: 'Warning', reason, message });
 
 export interface Course extends Outlook {
-  /** The status says already that it ends. */
+  /** The status already records the Job's result. */
   readonly isSaid: boolean;
 }
 
@@ -38,7 +38,7 @@ function endOf({ spec }: Job, { ending, ends }: Course): readonly Told[] {
   return [...(isTooMany ? [tooMany] : []), normal('Completed', 'Job completed')];
 }
 
-/** Drains use up the limit of failures, and nobody looks for that there. */
+/** Warns when a disruption counts as a failure. Users do not expect a drain to use up the backoff limit. */
 function disruptionsIn({ owner: { spec, status }, pods }: Seen<Job, JobPod>, { uncounted }: Books): readonly Told[] {
   if (spec.podFailurePolicy) return [];
   const before = new Set(status?.uncountedTerminatedPods?.failed);
@@ -48,7 +48,7 @@ function disruptionsIn({ owner: { spec, status }, pods }: Seen<Job, JobPod>, { u
     .map(() => warning('DisruptionCounted', DISRUPTION_COUNTED));
 }
 
-/** Where containers are started again in place, the pod goes with its logs when there were too many starts. */
+/** Reports the last container error of an OnFailure Job at its backoff limit, as the pod and its logs are deleted. */
 function lastWords({ owner: { spec }, pods }: Seen<Job, JobPod>, reason: string): readonly Told[] {
   if (reason !== 'BackoffLimitExceeded' || spec.template.spec?.restartPolicy !== 'OnFailure') return [];
   const failing = pods.find(({ lastError }) => lastError !== undefined);

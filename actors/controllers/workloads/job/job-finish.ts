@@ -1,15 +1,15 @@
-/** How and when a Job ended. */
+/** Reads how and when a Job finished from its conditions. */
 import { conditionOf } from '../../../../schemas/meta/conditions.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 
 export interface JobFinish {
   readonly condition: 'Complete' | 'Failed';
-  /** NaN where nobody said when. */
+  /** NaN if the condition has no time. */
   readonly atMs: number;
 }
 
-/** Undefined while it has not ended. */
+/** Returns undefined if the Job has not finished. */
 export function finishOf({ status }: Job): JobFinish | undefined {
   for (const condition of ['Complete', 'Failed'] as const) {
     const said = conditionOf(status?.conditions, condition);

@@ -1,4 +1,7 @@
-/** Lets pods go whose Job is gone or finished: nobody else knows their finalizer, and they would never end, nor would their namespace. */
+/**
+ * Removes the tracking finalizer from pods whose Job is deleted or finished. Nothing else removes it, so these pods and
+ * their namespace could otherwise never be deleted.
+ */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   type Controller,
@@ -14,7 +17,7 @@ import { finishOf } from './job-finish.js';
 import { type JobPod, jobPodsView, RELEASE } from './job-pod.js';
 import { isForeign, jobsView } from './job-workload.js';
 
-/** `job`: the one of the name that the pod's controller has. */
+/** Whether the pod's finalizer is orphaned. `job` is the Job with the name in the pod's controller reference. */
 function isLeftBy(job: Job | undefined, { isTracked, controller }: JobPod): boolean {
   if (!isTracked) return false;
   if (!controller || job?.metadata.uid !== controller.uid) return true;
@@ -49,7 +52,7 @@ export class JobOrphansController implements Controller {
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {
     const pod = this.#pods.get(key);
     if (!pod || !this.#isOrphan(pod) || !isLeftBy(await jobOf(pod, client), pod)) return done;
-    // Should a Job adopt it meanwhile, the finalizer is wanted again.
+    // If a Job adopts the pod in the meantime, the finalizer must stay.
     const { uid, resourceVersion } = pod;
     const preconditions = { uid, resourceVersion };
     const message = { patchType: 'strategic', patch: RELEASE, target: '', preconditions } as const;
@@ -58,7 +61,7 @@ export class JobOrphansController implements Controller {
   }
 }
 
-/** By a fenced read, since absence is never concluded from a view. */
+/** Uses a fenced read, because a view cannot prove absence. */
 async function jobOf({ controller, namespace }: JobPod, client: ResourceClient): Promise<Job | undefined> {
   if (!controller) return undefined;
   const key = keyOf(namespace, controller.name);

@@ -1,15 +1,18 @@
-/** What a Job's pods are: each is tracked by a finalizer until it has been counted, and those of an Indexed Job have an index. Pure. */
+/**
+ * The view and drafts of a Job's pods. Each pod has a finalizer until it is counted, and the pods of an Indexed Job
+ * have an index. Pure.
+ */
 import type { ContainerStatus, Job, Pod, PodSpec, PodTemplateSpec } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
 import { isActive, type PodItem, podsViewOf } from '../pod-view.js';
 
-/** Keeps a pod until it has been counted. */
+/** The finalizer that keeps a pod until it has been counted. */
 export const TRACKING = 'batch.kubernetes.io/job-tracking';
-/** An annotation, and a label. */
+/** Used as both an annotation and a label. */
 const INDEX = 'batch.kubernetes.io/job-completion-index';
-/** How often pods of the same index have failed before this one. */
+/** The number of earlier failures of the same index. */
 const FAILURES = 'batch.kubernetes.io/job-index-failure-count';
 const IGNORED = 'batch.kubernetes.io/job-index-ignored-failure-count';
 const INDEX_VARIABLE = 'JOB_COMPLETION_INDEX';
@@ -17,20 +20,20 @@ const NAME_LENGTH_MAX = 58;
 
 export interface JobPod extends PodItem {
   readonly isTracked: boolean;
-  /** -1 where it has none. */
+  /** -1 if the pod has no index. */
   readonly index: number;
-  /** Those of earlier pods with its index: counted ones, and those that the failure policy ignored. */
+  /** Earlier failures of this index that counted. `ignoredFailures` are those that the failure policy ignored. */
   readonly failures: number;
   readonly ignoredFailures: number;
-  /** The sum over all of its containers. */
+  /** Total restarts of all containers. */
   readonly allRestarts: number;
-  /** When it ended, or began to. */
+  /** When the pod finished or began to terminate. */
   readonly endedMs: number;
-  /** Containers that ended with an error, init containers last. */
+  /** Containers that exited with a non-zero code, init containers last. */
   readonly errors: readonly { readonly container: string; readonly exitCode: number }[];
-  /** `DisruptionTarget=True` and so on. */
+  /** Conditions in the form `DisruptionTarget=True`. */
   readonly conditions: readonly string[];
-  /** How a container ended that was started again: `main ended with exit code 3`. */
+  /** Describes a container's last non-zero exit, even after a restart: `main ended with exit code 3`. */
   readonly lastError: string | undefined;
 }
 
@@ -52,10 +55,10 @@ function jobFactsOf(pod: Pod): Omit<JobPod, keyof PodItem> {
   };
 }
 
-/** Those that have lost their Job keep the finalizer until somebody takes it from them. */
+/** Includes pods without a controller that still have the finalizer. */
 export const jobPodsView = podsViewOf('Job', jobFactsOf, isTracked);
 
-/** Anybody may have written the annotation. */
+/** Parses defensively, because any client can write the annotation. */
 const countIn = (text: string | undefined, otherwise: number): number =>
   text !== undefined && /^\d{1,9}$/.test(text) ? Number(text) : otherwise;
 
@@ -69,7 +72,10 @@ function lastErrorOf({ name, state, lastState }: ContainerStatus): string | unde
   return exitCode === 0 ? undefined : `${name} ended with exit code ${exitCode}`;
 }
 
-/** When its last container or sidecar ended; else when it stopped to be ready; else when its deletion was asked for. */
+/**
+ * When the last container or sidecar exited. Falls back to when the pod became unready, then to when its deletion was
+ * requested, then to its creation.
+ */
 function endedMs({ metadata, spec, status }: Pod): number {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const isSidecar = ({ name }: ContainerStatus) => sidecars.some((sidecar) => sidecar.name === name);
@@ -84,9 +90,9 @@ function endedMs({ metadata, spec, status }: Pod): number {
 }
 
 const HOLD = { metadata: { finalizers: [TRACKING] } };
-/** A strategic merge patch that lets a pod go, once its deletion is wanted and its node has ended it. */
+/** A strategic merge patch that removes the tracking finalizer. */
 export const RELEASE = { metadata: { '$deleteFromPrimitiveList/finalizers': [TRACKING] } };
-/** One that ran when it was seen may have succeeded since: then it must be counted first. */
+/** Removes the finalizer. An active pod needs a precondition: it may have succeeded since, and must then be counted. */
 export const untracked = (pod: JobPod): ObjectWrite => ({
   type: 'pods',
   patch: pod,
@@ -101,7 +107,7 @@ export function jobDraft({ spec: { template } }: Job): PodDraft {
   return { template: { ...template, metadata: { ...metadata, finalizers } } };
 }
 
-/** `failed`: the last pod with this index, where failures are counted for each, and whether that one counts. */
+/** `failed` is given with per-index limits: the index's last failed pod, and whether its failure counts. */
 export function indexedDraft(
   job: Job,
   index: number,

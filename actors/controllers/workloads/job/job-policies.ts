@@ -1,17 +1,17 @@
-/** What a Job's policies say of failures and successes. Pure. */
+/** Evaluates a Job's pod failure policy and success policy. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import { IndexSet } from './index-set.js';
 import type { JobPod } from './job-pod.js';
 
 export interface Verdict {
   readonly action: 'Count' | 'FailIndex' | 'FailJob' | 'Ignore';
-  /** Of `FailJob`. */
+  /** The message, if the action is `FailJob`. */
   readonly why?: string;
 }
 
 const COUNT: Verdict = { action: 'Count' };
 
-/** On a pod that has failed. The first rule that matches decides. */
+/** Returns the action for a failed pod. The first matching rule decides. */
 export function verdictOn(pod: JobPod, { spec: { podFailurePolicy } }: Job): Verdict {
   for (const [i, { action, onExitCodes, onPodConditions = [] }] of (podFailurePolicy?.rules ?? []).entries()) {
     const what = onExitCodes ? matchingExit(pod, onExitCodes) : matchingCondition(pod, onPodConditions);
@@ -39,7 +39,7 @@ function matchingCondition(pod: JobPod, patterns: NonNullable<Rule['onPodConditi
   return found && `Pod ${pod.key} has condition ${found.split('=')[0]}`;
 }
 
-/** Which rule says that the successes so far are enough; undefined for none. */
+/** Returns a message naming the first success policy rule that is met, or undefined. */
 export function enoughSuccesses({ spec }: Job, completed: IndexSet): string | undefined {
   if (completed.size === 0) return undefined;
   const at = (spec.successPolicy?.rules ?? []).findIndex(({ succeededIndexes, succeededCount }) => {

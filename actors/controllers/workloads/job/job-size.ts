@@ -1,4 +1,4 @@
-/** How many pods a Job runs at once, and which come or go for it. Pure. */
+/** Computes how many pods a Job should run, and which to create or delete. Pure. */
 import type { Job } from '../../../../schemas/meta/object.js';
 import type { PodDraft } from '../pod-draft.js';
 import { podsToDelete } from '../pod-deletion-rank.js';
@@ -10,7 +10,7 @@ import { type Ends, hasFailed, isIndexed, replacesOnlyFailed } from './job-count
 import { indexedDraft, jobDraft, type JobPod } from './job-pod.js';
 import { verdictOn } from './job-policies.js';
 
-/** So many pods are created or deleted in one look. */
+/** Maximum number of pods created or deleted per reconcile. */
 const BURST_MAX = 500;
 
 export interface Sizing {
@@ -19,7 +19,7 @@ export interface Sizing {
   readonly againAtMs?: number | undefined;
 }
 
-/** Those that still run when it is known how the Job ends. */
+/** Returns the pods to delete because they are still active after the Job's result is known. */
 export const leftAtEnd = (pods: readonly JobPod[]): readonly JobPod[] => pods.filter(isActive).slice(0, BURST_MAX);
 
 export function sizingOf(seen: JobSeen, ends: Ends, lastFailures: ReadonlyMap<number, JobPod>): Sizing {
@@ -37,14 +37,14 @@ export function sizingOf(seen: JobSeen, ends: Ends, lastFailures: ReadonlyMap<nu
   return { create: Array.from({ length: missing }, () => jobDraft(owner)), remove };
 }
 
-/** Never more than there are completions left. Without a number of them, no pod comes after the first success. */
+/** At most the remaining completions. Without `completions`, no pod is created after the first success. */
 function wantedOf({ spec }: Job, { succeeded }: Ends, active: number): number {
   const { parallelism = 1, completions } = spec;
   if (completions === undefined) return succeeded > 0 ? active : parallelism;
   return Math.max(0, Math.min(parallelism, completions - succeeded));
 }
 
-/** Those that have another's index, or none that is wanted, go first. */
+/** Returns the pods to delete, starting with those whose index is duplicate or out of range. */
 function surplusOf({ owner, nowMs }: Seen<Job, JobPod>, active: readonly JobPod[], wanted: number): readonly JobPod[] {
   const chosen = (among: readonly JobPod[], count: number) => {
     const uids = new Set(podsToDelete(among, [], count, nowMs).map(({ uid }) => uid));
@@ -59,7 +59,7 @@ function surplusOf({ owner, nowMs }: Seen<Job, JobPod>, active: readonly JobPod[
   return left.length > wanted ? [...surplus, ...chosen(left, left.length - wanted)] : surplus;
 }
 
-/** Where failures are limited for each index, one that waits after a failure holds up no other. */
+/** Creates pods for the lowest free indexes. With per-index limits, an index in back-off does not block others. */
 function newIndexes(
   { owner, nowMs }: Seen<Job, JobPod>,
   { completed, failedIndexes }: Ends,
@@ -89,7 +89,10 @@ function newIndexes(
 
 const indexOverMs = (failed: JobPod): number => failed.endedMs + waitMs(triesOf(failed) + 1);
 
-/** Where failures are limited for each index: the last failed pod of each that is to be tried again. Only it knows how often that was. */
+/**
+ * With per-index limits, returns the last failed pod of each index that will be retried. That pod holds the only record
+ * of the index's failure count.
+ */
 export function lastFailuresOf({ owner, pods }: Seen<Job, JobPod>, ends: Ends): ReadonlyMap<number, JobPod> {
   const last = new Map<number, JobPod>();
   const { completions = 0, backoffLimitPerIndex } = owner.spec;

@@ -1,4 +1,4 @@
-/** The status of a Job. Pure. */
+/** Computes a Job's status. Pure. */
 import { conditionOf, setCondition } from '../../../../schemas/meta/conditions.js';
 import type { Job } from '../../../../schemas/meta/object.js';
 import { formatTime } from '../../../../schemas/meta/time.js';
@@ -15,7 +15,7 @@ type Conditions = readonly NonNullable<Status['conditions']>[number][];
 export interface Outlook {
   readonly ends: Ends;
   readonly ending: Ending | undefined;
-  /** All of its pods have ended and are counted. */
+  /** All pods have finished and been counted. */
   readonly isSettled: boolean;
 }
 
@@ -36,7 +36,7 @@ export function jobStatus(seen: Seen<Job, JobPod>, { ends, ending, isSettled }: 
     ...(ends.completed && ends.completed.size > 0 && { completedIndexes: ends.completed.text }),
     ...(ends.failedIndexes && { failedIndexes: ends.failedIndexes.text }),
     ...(conditions.length > 0 && { conditions: [...conditions] }),
-    // The clock may have been set back since.
+    // Never before the start time, even if the clock was set back.
     ...(ending?.isSuccess && isSettled && { completionTime: startTime && startTime > now ? startTime : now }),
   };
 }
@@ -48,7 +48,7 @@ function uncountedOf({ uncounted: { succeeded, failed } }: Books): Status['uncou
   };
 }
 
-/** The time for its deadline begins anew when it is resumed. A Job that has ended must have begun. */
+/** Resuming a Job resets its start time, and so its deadline. A finishing Job always has a start time. */
 function startOf({ spec, status }: Job, isEnding: boolean, now: string): string | undefined {
   if (spec.suspend && !isEnding) return undefined;
   return isSuspended(status) && !isEnding ? now : (status?.startTime ?? now);
@@ -67,7 +67,7 @@ function withSuspension({ spec, status }: Job, now: string): Conditions {
   return setCondition(conditions, { type: 'Suspended', status: is, reason, message, lastProbeTime: now }, now);
 }
 
-/** First that it will end, and once everything is counted, that it has. */
+/** Sets the interim condition first, and the terminal condition once all pods are counted. */
 function withEnd({ status }: Job, ending: Ending, isSettled: boolean, now: string): Conditions {
   const { isSuccess, reason, message } = ending;
   const types = isSuccess ? ['SuccessCriteriaMet', 'Complete'] : ['FailureTarget', 'Failed'];

@@ -11,10 +11,10 @@ import { type JobPod, jobPodsView, TRACKING } from './job-pod.js';
 
 export const jobsView = workloadsView<Job>('jobs.batch', 'Job');
 
-/** Itself, as `managedBy` names it. */
+/** This controller's name in `spec.managedBy`. */
 const MANAGER = 'kubernetes.io/job-controller';
 
-/** Somebody else's controller runs it. */
+/** Whether an external controller manages the Job. */
 export const isForeign = ({ spec }: Job): boolean => (spec.managedBy ?? MANAGER) !== MANAGER;
 
 export const jobWorkload: Workload<Job, Pick<JobSeen, 'past'>, JobPod> = {

@@ -1,4 +1,7 @@
-/** Deletes finished Jobs when their `ttlSecondsAfterFinished` are over: https://kubernetes.io/docs/concepts/workloads/controllers/ttlafterfinished/. */
+/**
+ * Deletes finished Jobs once their `ttlSecondsAfterFinished` has elapsed:
+ * https://kubernetes.io/docs/concepts/workloads/controllers/ttlafterfinished/.
+ */
 import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
 import {
   again,
@@ -17,7 +20,7 @@ import { jobsView } from './job-workload.js';
 
 const NOTE_MS = 1_000;
 
-/** When its time is over; undefined for a Job that stays, runs, or is being deleted. */
+/** Returns when the TTL expires, or undefined if the Job has no TTL, is unfinished or is terminating. */
 function expiryMs(job: Job): number | undefined {
   const { ttlSecondsAfterFinished: seconds } = job.spec;
   if (seconds === undefined || job.metadata.deletionTimestamp !== undefined) return undefined;
@@ -27,7 +30,7 @@ function expiryMs(job: Job): number | undefined {
 
 export class TtlAfterFinishedController implements Controller {
   readonly name = 'ttl-after-finished-controller';
-  /** That of the Job controller, which has the same view. */
+  /** Runs with the Job controller, to share its view of Jobs. */
   readonly home = podsHome;
   readonly concurrency = 16;
   #context!: ControllerContext;
@@ -46,7 +49,7 @@ export class TtlAfterFinishedController implements Controller {
     if (!job || leftMs === undefined) return done;
     if (leftMs > 0) return again(leftMs);
     if (this.#isAwaited(job)) return again(NOTE_MS);
-    // Somebody may have given it more time just now.
+    // Read the Job again, because its TTL may have just been extended.
     const read = await client.read(jobsView.type, key);
     const stored = read && jobsView.project(read.object, key);
     if (!stored || (this.#leftMs(stored) ?? 1) > 0) return done;
@@ -55,7 +58,7 @@ export class TtlAfterFinishedController implements Controller {
     return (await unlessGone(client.delete(jobsView.type, key, message))) ? done : again(0);
   }
 
-  /** Its CronJob has yet to note that it was made. */
+  /** Whether the Job's CronJob has yet to record this run in its status. */
   #isAwaited(job: Job): boolean {
     const owner = controllerOf(job);
     const cronJob = owner && this.#cronJobs.get(keyOf(job.metadata.namespace, owner.name));

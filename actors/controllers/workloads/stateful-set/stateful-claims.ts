@@ -1,4 +1,7 @@
-/** The PersistentVolumeClaims of a StatefulSet's pods: they stay when their pod goes, unless the set's retention policy says otherwise. Pure. */
+/**
+ * Manages the PersistentVolumeClaims of a StatefulSet's pods. Claims outlive their pod unless the retention policy
+ * specifies otherwise. Pure.
+ */
 import type { Draft } from '../../../../runtime/admission/resource-client.js';
 import {
   controllerRef,
@@ -15,26 +18,26 @@ import type { PodItem } from '../pod-view.js';
 
 const type = 'persistentvolumeclaims';
 
-/** The claims that are there, by key. */
+/** The existing claims, by key. */
 export interface KnownClaims {
   get(key: ObjectKey): Ties | undefined;
 }
 
 const claimName = (set: KubeObject, template: string, ordinal: number) => `${template}-${set.metadata.name}-${ordinal}`;
 
-/** By name of volume. */
+/** Returns an ordinal's claim names, by volume name. */
 export function claimNamesOf(set: StatefulSet, ordinal: number): Readonly<Record<string, string>> {
   const names = (set.spec.volumeClaimTemplates ?? []).map(({ metadata }) => metadata?.name ?? '');
   return Object.fromEntries(names.map((name) => [name, claimName(set, name, ordinal)]));
 }
 
-/** Those of an ordinal that are there. */
+/** Returns an ordinal's existing claims. */
 function claimsOf(set: StatefulSet, ordinal: number, known: KnownClaims): Ties[] {
   const names = Object.values(claimNamesOf(set, ordinal));
   return names.flatMap((name) => known.get(keyOf(set.metadata.namespace, name)) ?? []);
 }
 
-/** Whoever owns the claims from the beginning needs no second write, before which a controller might be killed. */
+/** Claims are created with their owner reference, because the controller could crash before a second write. */
 export function missingClaims(
   set: StatefulSet,
   ordinal: number,
@@ -57,7 +60,7 @@ export function missingClaims(
   });
 }
 
-/** The name of a claim that is going, so that no new pod may begin with it: it is being deleted, or its owner was a pod that is gone. */
+/** Returns the name of a claim that a new pod must not use: it is terminating, or its owner was the previous pod. */
 export function goingClaim(set: StatefulSet, ordinal: number, known: KnownClaims): string | undefined {
   const isOfPod = ({ kind, name }: OwnerReference) => kind === 'Pod' && name === `${set.metadata.name}-${ordinal}`;
   const going = claimsOf(set, ordinal, known).find(
@@ -70,7 +73,10 @@ type Policy = NonNullable<StatefulSet['spec']['persistentVolumeClaimRetentionPol
 
 const policyOf = ({ spec }: StatefulSet): Partial<Policy> => spec.persistentVolumeClaimRetentionPolicy ?? {};
 
-/** Brings the owner references of a pod's claims in line with the retention policy. Whoever owns a claim takes it along. */
+/**
+ * Returns the writes that make the owner references of a pod's claims match the retention policy. A claim is garbage
+ * collected with its owner.
+ */
 export function retentionWrites(
   set: StatefulSet,
   pod: PodItem,
@@ -88,7 +94,7 @@ export function retentionWrites(
   });
 }
 
-/** The name of a claim that somebody else controls, so that the retention policy has no say. */
+/** Returns the name of a claim that has another controller, so that the retention policy cannot apply to it. */
 export function foreignClaim(set: StatefulSet, pod: string, ordinal: number, known: KnownClaims): string | undefined {
   const { whenDeleted, whenScaled } = policyOf(set);
   if (whenDeleted !== 'Delete' && whenScaled !== 'Delete') return undefined;
@@ -99,7 +105,10 @@ export function foreignClaim(set: StatefulSet, pod: string, ordinal: number, kno
   return foreign && splitKey(foreign.key).name;
 }
 
-/** Undefined where nothing is to change. A claim that somebody else controls, a namesake of ours that is gone included, is left alone. */
+/**
+ * Returns the ownerReferences patch, or undefined if none is needed. A claim with another controller is left alone,
+ * even if that is a deleted object with the same name as ours.
+ */
 function referencePatch(
   { ownerReferences = [] }: Ties,
   wanted: OwnerReference | undefined,

@@ -1,4 +1,7 @@
-/** What a StatefulSet does next: first the pods that it wants, then those beyond them, then the next one to update. Pure. */
+/**
+ * Decides a StatefulSet's next actions: create the desired pods, then delete surplus ones, then update the next one.
+ * Pure.
+ */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { nextAvailableMs } from '../pod-view.js';
 import {
@@ -15,7 +18,7 @@ import { statefulStatus } from './stateful-status.js';
 import { alignClaims, awaitEnd, conflictOf, keepPod, makePod, type Work } from './stateful-upkeep.js';
 import { type Plan, soonest, type Step } from '../workload.js';
 
-/** So many pods are created in one look: the status of a large set tells of them meanwhile. */
+/** Maximum number of pods created per reconcile, so that a large set's status is updated in between. */
 const BURST_MAX = 500;
 
 export function decideStateful(seen: StatefulSeen): Plan<StatefulSet> {
@@ -47,7 +50,7 @@ function stepsOf(owner: StatefulSet, { history }: Versions, { tell, write, claim
 
 const isOrdered = ({ spec }: StatefulSet) => spec.podManagementPolicy !== 'Parallel';
 
-/** False where the set waits: an ordered one goes on when every pod up to here serves. */
+/** Maintains the desired pods. Returns false if an ordered set has to wait for a pod to become available. */
 function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions, work: Work): boolean {
   const partition = partitionOf(seen.owner);
   for (const [place, { ordinal, pod }] of wanted.entries()) {
@@ -61,7 +64,10 @@ function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions,
   return true;
 }
 
-/** An old pod that can't start would hold up the revision that mends it: https://github.com/kubernetes/kubernetes/issues/67250. */
+/**
+ * Deletes an outdated pod that cannot start, which would otherwise block the revision that fixes it:
+ * https://github.com/kubernetes/kubernetes/issues/67250.
+ */
 function replaceHopeless(pod: StatefulPod, { owner }: StatefulSeen, { update }: Versions, work: Work): void {
   const isOld = revisionOf(pod) !== update.name && owner.spec.updateStrategy?.type !== 'OnDelete';
   if (!isOld || !pod.trouble || pod.terminating || work.remove.includes(pod)) return;
@@ -70,12 +76,13 @@ function replaceHopeless(pod: StatefulPod, { owner }: StatefulSeen, { update }: 
   work.remove.push(pod);
 }
 
-/** Deletes pods beyond the wanted ones, ordered sets one at a time. False where the set waits for them. */
+/** Deletes surplus pods, one at a time in an ordered set. Returns false if the set has to wait for them. */
 function shrink({ condemned }: Members, seen: StatefulSeen, work: Work): boolean {
   for (const { pod } of condemned) if (pod.terminating) awaitEnd(pod, seen.nowMs, work);
   const [highest] = condemned;
   if (!highest) return true;
-  // One that runs and doesn't serve waits while a lower one doesn't serve either: it may be needed to mend that. One that can't start would hold up all others for ever.
+  // An unavailable pod is kept while a lower one is unavailable too, because it may be needed for that one's recovery.
+  // A pod that cannot start is deleted regardless, or it would block the others forever.
   const lowestDown = condemned.findLast(({ pod }) => !isServing(pod, seen));
   const isNext = isServing(highest.pod, seen) || highest.pod.trouble !== '' || highest === lowestDown;
   const next = isOrdered(seen.owner) ? (isNext ? [highest] : []) : condemned;
@@ -86,7 +93,7 @@ function shrink({ condemned }: Members, seen: StatefulSeen, work: Work): boolean
   return !isOrdered(seen.owner);
 }
 
-/** One after the other from the highest down to the partition, whatever the pod management policy. */
+/** Updates one pod at a time, from the highest ordinal down to the partition, under any pod management policy. */
 function updateNext({ wanted }: Members, seen: StatefulSeen, { update }: Versions, work: Work): void {
   const { owner } = seen;
   if (owner.spec.updateStrategy?.type === 'OnDelete') return;

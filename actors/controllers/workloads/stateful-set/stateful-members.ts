@@ -1,4 +1,4 @@
-/** A StatefulSet ordinal by ordinal: which pods it wants, which of them are there, and which it has beyond. Pure. */
+/** Maps a StatefulSet's pods to ordinals, as desired or surplus, and resolves its revisions. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { isAvailable } from '../pod-view.js';
 import { templateOf } from '../revision-data.js';
@@ -11,7 +11,7 @@ import type { Seen } from '../workload.js';
 export interface StatefulFacts {
   readonly revisions: OwnedRevisions;
   readonly claims: KnownClaims;
-  /** By uid, when a failed pod may make room for its successor. */
+  /** When each failed pod may be replaced, by UID. */
   readonly overAtMs: ReadonlyMap<string, number>;
 }
 
@@ -23,9 +23,9 @@ export interface Member {
 }
 
 export interface Members {
-  /** From the first ordinal on. */
+  /** In ascending order, from the start ordinal. */
   readonly wanted: readonly { readonly ordinal: number; readonly pod: StatefulPod | undefined }[];
-  /** Beyond the wanted ordinals, the highest first. */
+  /** Pods outside the desired ordinals, highest first. */
   readonly condemned: readonly Member[];
 }
 
@@ -43,7 +43,7 @@ export function membersOf({ owner, pods }: StatefulSeen): Members {
   };
 }
 
-/** Running, ready for long enough, and not on its way out. */
+/** Whether the pod is running, available and not terminating. */
 export const isServing = (pod: StatefulPod | undefined, { owner, nowMs }: StatefulSeen): boolean =>
   pod !== undefined && !pod.terminating && isRunning(pod) && isAvailable(pod, owner.spec.minReadySeconds ?? 0, nowMs);
 
@@ -51,7 +51,7 @@ export const isRunning = ({ phase, ready }: StatefulPod): boolean => phase === '
 
 export interface Versions {
   readonly history: History;
-  /** What pods below the partition have. */
+  /** The version for pods below the partition. */
   readonly current: Version;
   readonly update: Version;
 }
@@ -67,6 +67,6 @@ export function versionsOf({ owner, pods, revisions }: StatefulSeen): Versions {
   return { history, update, current: { name: current.metadata.name, template: templateOf(current) } };
 }
 
-/** Pods whose place, counted from the first ordinal, is below it keep the current revision. */
+/** Pods whose position, counted from the start ordinal, is below the partition keep the current revision. */
 export const partitionOf = ({ spec: { updateStrategy } }: StatefulSet): number =>
   updateStrategy?.type === 'OnDelete' ? 0 : (updateStrategy?.rollingUpdate?.partition ?? 0);

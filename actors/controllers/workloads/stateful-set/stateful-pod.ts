@@ -1,4 +1,4 @@
-/** What a StatefulSet's pods are: each has an ordinal, and a name by it that its successors inherit. Pure. */
+/** The view and drafts of a StatefulSet's pods. Each has an ordinal and a stable name derived from it. Pure. */
 import type { KubeObject, Pod, PodTemplateSpec, StatefulSet } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';
 import type { PodDraft } from '../pod-draft.js';
@@ -7,15 +7,14 @@ import type { PodWords } from '../pod-words.js';
 import { claimNamesOf } from './stateful-claims.js';
 
 export interface StatefulPod extends PodItem {
-  /** Why it won't start by itself; '' where nothing says so. */
+  /** The reason why the pod cannot start without intervention, or '' if none is known. */
   readonly trouble: string;
-  /** When its deletion should be over; 0 where it isn't being deleted. */
+  /** When its deletion grace period ends, or 0 if it is not terminating. */
   readonly goneByMs: number;
-  /** The pod goes only when each of these has been removed. */
   readonly finalizers: readonly string[];
 }
 
-/** A template, and the name of its revision, which is a label of the pods that are made from it. */
+/** A template and the name of its revision, which its pods carry as a label. */
 export interface Version {
   readonly name: string;
   readonly template: PodTemplateSpec;
@@ -48,7 +47,7 @@ function troubleOf({ status }: Pod): string {
 
 export const revisionOf = ({ labels }: Pick<PodItem, 'labels'>): string | undefined => labels?.[REVISION];
 
-/** Undefined where the pod isn't named as the set's pods are. */
+/** Returns undefined if the name is not that of one of the set's pods. */
 export function ordinalOf({ metadata }: KubeObject, pod: string): number | undefined {
   const digits = pod.startsWith(`${metadata.name}-`) ? pod.slice(metadata.name.length + 1) : '';
   return /^(0|[1-9]\d{0,9})$/.test(digits) ? Number(digits) : undefined;
@@ -59,7 +58,7 @@ const identityOf = (name: string, ordinal: number) => ({
   'apps.kubernetes.io/pod-index': String(ordinal),
 });
 
-/** The labels by which others find the pod that it lacks. */
+/** Returns the identity labels if the pod lacks any of them. */
 export function lostIdentity({ name, labels }: PodItem, ordinal: number): Readonly<Record<string, string>> | undefined {
   const identity = identityOf(name, ordinal);
   return Object.entries(identity).every(([label, value]) => labels?.[label] === value) ? undefined : identity;

@@ -12,7 +12,7 @@ import { ordinalOf, type StatefulPod, statefulPodsView, statefulWords } from './
 import type { Gather, Workload } from '../workload.js';
 import { workloadsView } from '../workload-view.js';
 
-/** Short: the port or the room that a node lacks may be free again soon. */
+/** Short, because the port or capacity that a node lacks may soon be free again. */
 const BACK_OFF_MAX_MS = 10_000;
 
 export const statefulSetWorkload: Workload<StatefulSet, StatefulFacts, StatefulPod> = {
@@ -48,7 +48,7 @@ async function openStateful(
   };
 }
 
-/** The sets that may wait for the end of a claim, or lack it now. */
+/** Returns the sets that may have been waiting for this claim's deletion, or that now lack it. */
 function claimedBy(owners: View<StatefulSet>, { key, namespace = '' }: Ties): ObjectKey[] {
   const isOf = ({ metadata, spec }: StatefulSet) =>
     (spec.volumeClaimTemplates ?? []).some((template) =>

@@ -1,11 +1,11 @@
-/** The status of a StatefulSet. Pure. */
+/** Computes a StatefulSet's status. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { isAvailable } from '../pod-view.js';
 import { shown } from '../replica-status.js';
 import { isRunning, type StatefulSeen, type Versions } from './stateful-members.js';
 import { revisionOf } from './stateful-pod.js';
 
-/** Pods that are being deleted count as replicas, and as ready while they are, but not as pods of a revision. */
+/** Terminating pods count as replicas, and as ready while they are, but not towards any revision. */
 export function statefulStatus(seen: StatefulSeen, { current, update, history }: Versions): StatefulSet['status'] {
   const { owner, pods, nowMs } = seen;
   const { replicas = 1, minReadySeconds = 0 } = owner.spec;

@@ -1,4 +1,4 @@
-/** What each ordinal of a StatefulSet needs by itself: its claims, its pod, and who owns the claims. Pure. */
+/** Maintains each ordinal of a StatefulSet: its claims, its pod and the claims' owners. Pure. */
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import type { ObjectWrite } from '../object-write.js';
 import type { PodDraft } from '../pod-draft.js';
@@ -8,10 +8,10 @@ import { foreignClaim, goingClaim, missingClaims, retentionWrites } from './stat
 import type { Members, StatefulSeen } from './stateful-members.js';
 import { lostIdentity, statefulDraft, type StatefulPod, statefulWords, type Version } from './stateful-pod.js';
 
-/** What one look does, in this order. */
+/** The actions of one reconcile, applied in field order. */
 export interface Work {
   readonly tell: Told[];
-  /** Claims before pods, and their owners before any pod goes. */
+  /** Claims are created before pods, and their owners are updated before any pod is deleted. */
   readonly write: ObjectWrite[];
   readonly claimed: Told[];
   readonly create: PodDraft[];
@@ -19,7 +19,7 @@ export interface Work {
   readonly againAtMs: number[];
 }
 
-/** A node that doesn't end a pod for so long beyond its grace is no longer expected to. */
+/** A pod that is still terminating this long after its grace period is reported as stuck. */
 const STUCK_MS = 60_000;
 
 export function makePod(ordinal: number, version: Version, seen: StatefulSeen, work: Work): void {
@@ -44,7 +44,7 @@ const claimCreated = ({ metadata }: StatefulSet, claim: string, pod: string): To
   message: `Create Claim ${claim} Pod ${pod} in StatefulSet ${metadata.name} success`,
 });
 
-/** What a wanted pod that is there needs, whether it serves or not. */
+/** Maintains an existing desired pod, whether or not it is available. */
 export function keepPod(pod: StatefulPod, ordinal: number, seen: StatefulSeen, work: Work): void {
   const { owner, claims, nowMs, overAtMs } = seen;
   if (pod.terminating) return awaitEnd(pod, nowMs, work);
@@ -59,7 +59,7 @@ export function keepPod(pod: StatefulPod, ordinal: number, seen: StatefulSeen, w
   if (labels) work.write.push({ type: 'pods', patch: pod, by: { metadata: { labels } } });
 }
 
-/** The name is free only when the old pod is gone for certain; a silent node keeps it for ever. */
+/** Waits for a terminating pod, whose name is free only once it is gone. On an unreachable node that may be never. */
 export function awaitEnd(pod: StatefulPod, nowMs: number, { tell, againAtMs }: Work): void {
   const stuckAtMs = pod.goneByMs + STUCK_MS;
   if (stuckAtMs > nowMs) againAtMs.push(stuckAtMs);
@@ -75,7 +75,10 @@ function whyNotGone(pod: StatefulPod): string {
   return `Pod ${name} is being deleted, but node ${nodeName} doesn't say that it has ended. ${WAYS_OUT}`;
 }
 
-/** Pods beyond the wanted ones may take their claims along. If one is wanted again while it ends, its claims must stay. */
+/**
+ * Updates the claims' owners. A surplus pod's claims may be deleted with it, but must be retained if its ordinal is
+ * needed again while it terminates.
+ */
 export function alignClaims({ wanted, condemned }: Members, { owner, claims }: StatefulSeen, { write }: Work): void {
   for (const { pod, ordinal } of wanted) if (pod) write.push(...retentionWrites(owner, pod, ordinal, true, claims));
   for (const { pod, ordinal } of condemned) write.push(...retentionWrites(owner, pod, ordinal, false, claims));
