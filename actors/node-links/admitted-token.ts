@@ -1,4 +1,4 @@
-/** A token that an agent asks for passes admission as the TokenRequest that a kubelet would send. */
+/** Runs an agent's token request through admission, as the TokenRequest that a kubelet would send. */
 import type { ResourceClient } from '../../runtime/admission/resource-client.js';
 import { serviceAccount } from '../../schemas/kinds/access/service-account.js';
 import type { NodeUpProtocol } from '../../schemas/messages/node-link.js';
@@ -6,7 +6,7 @@ import { keyOf } from '../../schemas/meta/object.js';
 
 type Asked = Parameters<NodeUpProtocol['serviceAccountToken']>[0];
 
-/** Plug-ins may change whom it is for and how long it lasts. Throws the StatusError of whichever refuses. */
+/** Admission plugins may change the audiences and lifetime. Throws the StatusError of a plugin that denies it. */
 export async function admittedToken(client: ResourceClient, asked: Asked): Promise<Asked> {
   const { namespace, serviceAccount: name, pod, audiences, expirationSeconds } = asked;
   const object = {

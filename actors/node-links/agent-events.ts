@@ -1,10 +1,10 @@
-/** Records the Events that an agent reports of its own node and its pods. */
+/** Records the Events that an agent reports about its own node and pods. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { NodeEvent } from '../../schemas/messages/node-link.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { PodFeed } from './pod-feed.js';
 
-/** Does nothing for what is not the agent's to speak of. */
+/** Ignores events about any other object. */
 export function recordAgentEvent(self: ActorContext, pods: PodFeed, event: NodeEvent): void {
   const { namespace, involved, type, reason, message } = event;
   const { kind, name, uid, fieldPath } = involved;

@@ -1,4 +1,7 @@
-/** Notifies node-links when a ConfigMap or Secret that their pods mention has changed, with one subscription per type and process. */
+/**
+ * Notifies node-links when a ConfigMap or Secret that their pods reference changes. Uses one subscription per type and
+ * process.
+ */
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 
 export type ConfigKind = 'ConfigMap' | 'Secret';
@@ -8,7 +11,7 @@ const typeOf: Record<ConfigKind, string> = { ConfigMap: 'configmaps', Secret: 's
 type Listener = (kind: ConfigKind, namespace: string, name: string) => void;
 
 export class ConfigWatch {
-  /** `<kind>/<namespace>/<name>` → the node-links whose pods mention it. */
+  /** The listeners for each `<kind>/<namespace>/<name>`. */
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #watched = new Set<ConfigKind>();
 
@@ -39,7 +42,8 @@ export class ConfigWatch {
         }
       });
     } catch {
-      this.#watched.delete(kind); // The next pod that mentions one tries again; agents ask anew after a minute anyway.
+      // The next pod that references one retries. Agents also fetch config again after a minute.
+      this.#watched.delete(kind);
     }
   }
 }

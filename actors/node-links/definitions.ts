@@ -1,4 +1,4 @@
-/** The actor types of this folder, for whoever hosts actors. */
+/** The actor definitions of this directory, for the process that hosts them. */
 import type { ActorContext, ActorDefinition } from '../../runtime/actor/actor.js';
 import { LiveViews } from '../../runtime/views/live-views.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -17,13 +17,13 @@ import type { TokenIssuer } from './token-issuer.js';
 export interface NodeLinkDependencies {
   readonly caches: ResourceCaches;
   readonly heartbeats: Heartbeats;
-  /** Without it volumes with service account tokens can't be made. */
+  /** Required for volumes with service account tokens. */
   readonly tokens?: TokenIssuer;
-  /** The usual one where absent. */
+  /** Defaults to `USUAL_SERVICE_RANGE`. */
   readonly serviceRange?: string | undefined;
 }
 
-/** `node-link` (one per node) and its keeper, which is resident. Serve them in this order. */
+/** Returns `node-link` (one per node) and the resident `node-link-keeper`. Serve them in this order. */
 export function nodeLinkDefinitions(dependencies: NodeLinkDependencies): ActorDefinition[] {
   const { caches, heartbeats, tokens, serviceRange = USUAL_SERVICE_RANGE } = dependencies;
   let shared: SharedFeeds | undefined;

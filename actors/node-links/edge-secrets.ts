@@ -1,6 +1,6 @@
 /**
- * The Secrets and ConfigMaps that Ingresses and Gateways name: every node that serves may have their certificates, authorities and the hashes of their users' passwords, and nothing
- * else of them.
+ * Authorizes ingress proxy nodes to read the Secrets and ConfigMaps that Ingresses and Gateways reference. They get
+ * only certificates with their keys, CAs and password hashes, and no other entries.
  */
 import type { Views, ViewSpec } from '../../runtime/views/view.js';
 import { mentionedSecrets } from '../../schemas/edge/ingress/mentioned-secrets.js';
@@ -39,13 +39,13 @@ const authoritiesOfGateways = [namedIn(gatewayFeed, gatewayAuthorities), namedIn
 export class EdgeSecrets {
   constructor(private readonly views: Views) {}
 
-  /** Where some nodes are labelled to serve, others may read nothing. */
+  /** Whether the node may read the Secret. If some nodes are labelled as proxy nodes, all others may read none. */
   async isNamedFor(node: string, key: ObjectKey): Promise<boolean> {
     const labelled = await this.views.of<true>(edgeNodeFeed);
     return isEdgeNode(new Map(labelled.all()), node) && this.#isNamed(key);
   }
 
-  /** The same for authorities in a ConfigMap. */
+  /** Like `isNamedFor`, for a ConfigMap with CA certificates. */
   async isTrustedFor(node: string, key: ObjectKey): Promise<boolean> {
     const labelled = await this.views.of<true>(edgeNodeFeed);
     return isEdgeNode(new Map(labelled.all()), node) && this.#isIn(authoritiesOfGateways, key);
@@ -53,7 +53,7 @@ export class EdgeSecrets {
 
   async #isIn(specs: readonly ViewSpec<readonly ObjectKey[]>[], key: ObjectKey): Promise<boolean> {
     for (const spec of specs) {
-      const view = await this.views.of(spec).catch(() => undefined); // Nobody has defined them.
+      const view = await this.views.of(spec).catch(() => undefined); // The type may not be defined.
       if (view && !view.by('secret', key).next().done) return true;
     }
     return false;
@@ -64,7 +64,7 @@ export class EdgeSecrets {
     const view = await this.views.of(namedSecrets);
     const isThere = () => !view.by('secret', key).next().done;
     if (isThere()) return true;
-    await view.fresh(); // The node may have heard of the Ingress first.
+    await view.fresh(); // The node may have received the Ingress before this view did.
     return isThere();
   }
 }

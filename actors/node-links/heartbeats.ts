@@ -1,4 +1,4 @@
-/** The one record of heartbeats of a process: node-links write it, the node lifecycle controller reads it. */
+/** A process's record of heartbeats. Node-links write it, and the node lifecycle controller reads it. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { NodeHeartbeats } from '../../runtime/reconcile/node-heartbeats.js';
 
@@ -27,7 +27,7 @@ export class Heartbeats extends NodeHeartbeats {
     this.#seen.delete(node);
   }
 
-  /** The bus or the store came back, or shards were claimed: nodes may have spoken meanwhile without being heard. */
+  /** Called when the bus or store is available again, or shards were claimed. Heartbeats may have been missed. */
   backInTouch(): void {
     this.#inTouchSinceMs = this.clock.monotonic();
   }

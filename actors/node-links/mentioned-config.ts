@@ -1,8 +1,11 @@
-/** The ConfigMaps and Secrets that the pods of one node mention: its agent may read these and no others, and is notified when one of them changes. */
+/**
+ * The ConfigMaps and Secrets that one node's pods reference. The agent may read these, and is notified when one of them
+ * changes.
+ */
 import type { ConfigKind, ConfigWatch } from './config-watch.js';
 
 export class MentionedConfig {
-  /** `ConfigMap/ns/name` → how many pods mention it. */
+  /** The number of pods that reference each `<kind>/<namespace>/<name>`. */
   readonly #counts = new Map<string, number>();
   readonly #followed = new Set<string>();
 
@@ -31,7 +34,7 @@ export class MentionedConfig {
     }
   }
 
-  /** Changes are told although no pod mentions it. Repeatable. */
+  /** Notifies the agent of changes even though no pod references the object. Idempotent. */
   follow(mention: string): void {
     this.#followed.add(mention);
     this.watch.add(mention, this.onChange);

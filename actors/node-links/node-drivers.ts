@@ -1,4 +1,7 @@
-/** Says in the API which storage drivers a node has: in its CSINode, by which scheduler and provisioners go, and in the node's labels and annotation. */
+/**
+ * Publishes a node's CSI drivers in its CSINode, which the scheduler and provisioners use, and in the Node's labels and
+ * annotation.
+ */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { ConflictError } from '../../schemas/errors.js';
 import type { NodeDriver } from '../../schemas/messages/csi-volumes.js';
@@ -17,7 +20,7 @@ const driverOf = ({ name, nodeID, topologyKeys, volumesMax }: NodeDriver) => ({
   ...(volumesMax === undefined ? {} : { allocatable: { count: volumesMax } }),
 });
 
-/** Repeatable. Throws ConflictError where a label of the node says otherwise than its drivers. */
+/** Idempotent. Throws ConflictError if a node label contradicts a driver's topology. */
 export async function keepDrivers(
   { client, name }: Pick<ActorContext, 'client' | 'name'>,
   { drivers: told, topology }: Parameters<NodeUpProtocol['storageDrivers']>[0],
@@ -42,7 +45,7 @@ export async function keepDrivers(
   }
 }
 
-/** Undefined where nothing is new. Labels stay when a driver goes: volumes are where they are. */
+/** Returns undefined if nothing changes. Topology labels outlive their driver, because its volumes stay in place. */
 function markedNode(node: Node, drivers: readonly NodeDriver[], topology: Record<string, string>): Node | undefined {
   const { labels = {}, annotations = {}, name } = node.metadata;
   for (const [key, value] of Object.entries(topology)) {

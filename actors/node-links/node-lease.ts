@@ -1,4 +1,4 @@
-/** The node's Lease in kube-node-lease: renewed every 5 minutes, and it says 600 s, so that what is published is true. */
+/** Maintains the node's Lease in kube-node-lease. It is renewed every 5 minutes, so it declares a duration of 600 s. */
 import type { ResourceClient } from '../../runtime/admission/resource-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { StatusError } from '../../schemas/errors.js';
@@ -10,7 +10,7 @@ const TYPE = 'leases.coordination.k8s.io';
 const DURATION_SECONDS = 600;
 export const leaseRenewMs = 300_000;
 
-/** Creates or renews. Throws StatusError. */
+/** Creates or renews the Lease. Throws StatusError. */
 export async function renewLease(client: ResourceClient, clock: Clock, node: Node): Promise<void> {
   const { name, uid } = node.metadata;
   const key = `${NAMESPACE}/${name}`;

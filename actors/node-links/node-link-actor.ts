@@ -1,6 +1,7 @@
 /**
- * One node's link to the control plane: hands the agent its pods and exactly the config that these mention, and commits what the agent reports.
- * The subject says which agent speaks: an agent reaches nothing that isn't bound to its node. Address: `node-link/<node>`.
+ * One node's link to the control plane. It sends the agent its pods and the config that they reference, and commits
+ * what the agent reports. The bus subject identifies the agent, which cannot access other nodes' objects. Address:
+ * `node-link/<node>`.
  */
 import type { Subscription } from '../../bus/bus.js';
 import { apiCallsSubject, nodeUpSubject } from '../../bus/subjects.js';
@@ -41,7 +42,7 @@ type Message<M extends keyof NodeLinkProtocol> = Parameters<NodeLinkProtocol[M]>
 
 const GREET_MS = 2_000;
 const API_CALL_MS = 5_000;
-/** What agents say for each pod. Those of this process say it in the form that the check would give it. */
+/** Per-pod messages. Those from an in-process agent skip validation, because they already have the validated form. */
 const frequent: ReadonlySet<string> = new Set(['report', 'events']);
 
 export class NodeLinkActor implements Actor, NodeLinkProtocol {
@@ -77,7 +78,10 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     void this.#greet();
   }
 
-  /** An agent that knows only an earlier generation gets its pods at once, not after its next heartbeat: awards wait for what it runs. */
+  /**
+   * If the agent is on an earlier store generation, sends its pods at once instead of after its next heartbeat, because
+   * awards wait for its report of what it runs.
+   */
   async #greet(): Promise<void> {
     const pong = await ping(this.self.bus, this.self.name, GREET_MS);
     if (!pong || this.#stopped) return;
@@ -170,7 +174,7 @@ export class NodeLinkActor implements Actor, NodeLinkProtocol {
     await keepDrivers(this.self, message);
   }
 
-  /** Few nodes have storage drivers. */
+  /** Loaded lazily, because few nodes have CSI drivers. */
   async #storage(): Promise<StorageReads> {
     const { StorageReads: Reads } = await import('./storage-reads.js');
     return new Reads(this.self, this.#reads);

@@ -1,6 +1,6 @@
 /**
- * Keeps the node-links of existing nodes awake, wakes those of nodes that say hello, and tells all agents what changes in shared feeds, since a cluster has one of it.
- * Address: `node-link-keeper/main`.
+ * Keeps the node-links of existing nodes active, and wakes the link of a node that sends a hello. As a cluster-wide
+ * singleton, it also broadcasts the changes of shared feeds. Address: `node-link-keeper/main`.
  */
 import type { Subscription } from '../../bus/bus.js';
 import { everyNodeHelloSubject, nodeHelloSubject } from '../../bus/subjects.js';
@@ -45,13 +45,13 @@ export class NodeLinkKeeper implements Actor {
     this.#unpublish?.();
   }
 
-  /** The subject says which node speaks. */
+  /** The subject authenticates the node, so the name in the message must match it. */
   #hello(message: Partial<NodeHello>, subject: string): void {
     const { kind, node } = message ?? {};
     if (kind === 'hello' && typeof node === 'string' && nodeHelloSubject(node) === subject) this.#wake(node);
   }
 
-  /** Failures are repeated by the agent's next hello. */
+  /** After a failure, the agent's next hello retries. */
   #wake(node: string): void {
     if (this.#stopped) return;
     this.self.directory

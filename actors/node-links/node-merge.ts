@@ -1,10 +1,13 @@
-/** What an agent registers and what the API has → the Node to keep. Pure. */
+/** Merges the Node that an agent registers into the stored one. Pure. */
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 
 type Resources = NonNullable<Node['status']>['capacity'];
 
-/** Labels and annotations of the agent replace their namesakes; everything else that users set stays, taints and unschedulable too. Undefined: no change. */
+/**
+ * The agent's labels and annotations overwrite those with the same key. Everything else that users set is kept,
+ * including taints and `unschedulable`. Returns undefined if nothing changes.
+ */
 export function mergedNode(existing: Node, registered: Node): Node | undefined {
   const labels = { ...existing.metadata.labels, ...registered.metadata.labels };
   const annotations = { ...existing.metadata.annotations, ...registered.metadata.annotations };
@@ -14,9 +17,9 @@ export function mergedNode(existing: Node, registered: Node): Node | undefined {
   return { ...existing, metadata };
 }
 
-/** The agent's conditions replace their namesakes, keeping the time of the last transition where the status is the same. */
+/** The agent's conditions replace those of the same type. The transition time is kept if the status is unchanged. */
 export function mergedNodeStatus(existing: Node, reported: Node['status']): Node['status'] {
-  // An empty list of them is none on the way here.
+  // Drop the stored list, because an empty `volumesInUse` arrives as an absent field.
   const { volumesInUse: _, ...status } = existing.status ?? {};
   const current = (status.conditions ?? []) as Condition[];
   const own = ((reported?.conditions ?? []) as Condition[]).map((condition) => {
@@ -29,7 +32,10 @@ export function mergedNodeStatus(existing: Node, reported: Node['status']): Node
   return { ...status, ...reported, conditions, ...resourcesOf(existing.status, reported) } as Node['status'];
 }
 
-/** What the agent has, and the extended resources that clients have added to the machine's capacity, which may all be used. Another machine of that name has none of them. */
+/**
+ * Returns the agent's resources plus the extended resources that clients added to the capacity, all of which are
+ * allocatable. Those are dropped if a different machine takes over the node's name.
+ */
 function resourcesOf(existing: Node['status'], { capacity, allocatable, nodeInfo }: NonNullable<Node['status']> = {}) {
   if (!capacity || existing?.nodeInfo?.machineID !== nodeInfo?.machineID) return undefined;
   const others = Object.entries(existing?.capacity ?? {}).filter(([name]) => capacity[name] === undefined);
@@ -37,7 +43,10 @@ function resourcesOf(existing: Node['status'], { capacity, allocatable, nodeInfo
   return { capacity: { ...capacity, ...added }, allocatable: { ...(allocatable ?? capacity), ...added } };
 }
 
-/** True if another component has set a condition to Unknown, or changed an extended resource in the capacity alone, so that the agent's status must be committed again. */
+/**
+ * Whether the agent's status must be committed again: another component has set a condition to Unknown, or an extended
+ * resource differs between capacity and allocatable.
+ */
 export function isDoubted({ status }: Node): boolean {
   const { conditions, capacity = {}, allocatable = {} } = status ?? {};
   if (((conditions ?? []) as Condition[]).some((condition) => condition.status === 'Unknown')) return true;

@@ -1,4 +1,4 @@
-/** The Node object and the Lease of one node, as its agent reports them. */
+/** Maintains one node's Node object and Lease from its agent's reports. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { StatusError } from '../../schemas/errors.js';
@@ -7,9 +7,9 @@ import { leaseRenewMs, renewLease } from './node-lease.js';
 import { isDoubted, mergedNode, mergedNodeStatus } from './node-merge.js';
 
 export class NodeObject {
-  /** The newest that the agent has reported. */
+  /** The latest status that the agent reported. */
   #status: Node['status'] | undefined;
-  /** The revision of the Node at the last look. */
+  /** The Node's revision when it was last read. */
   #seenRevision = -1;
   #leaseMs = Number.NEGATIVE_INFINITY;
 
@@ -25,7 +25,7 @@ export class NodeObject {
     await this.#renew(stored);
   }
 
-  /** Commits what is new. Answers whether the agent's next heartbeat should carry its status. */
+  /** Commits any changes. Returns whether the agent's next heartbeat should include its status. */
   async beat(status: Node['status'] | undefined): Promise<boolean> {
     const isLeaseDue = this.self.clock.monotonic() - this.#leaseMs >= leaseRenewMs;
     const node = await this.#cached(status !== undefined || isLeaseDue);
@@ -74,7 +74,10 @@ export class NodeObject {
     );
   }
 
-  /** The node as it is; undefined where it is gone, or nothing has changed since the last look: most heartbeats parse nothing. */
+  /**
+   * Returns the cached Node. Returns undefined if it is gone or, unless `anyway` is set, unchanged since the last call,
+   * so that most heartbeats parse nothing.
+   */
   async #cached(anyway: boolean): Promise<Node | undefined> {
     const entry = (await this.caches.of('nodes')).get(this.self.name);
     if (!entry || (!anyway && entry.revision === this.#seenRevision)) return undefined;
@@ -82,7 +85,7 @@ export class NodeObject {
     return entry.object as Node;
   }
 
-  /** Never fails: a heartbeat must not fail because of it. */
+  /** Ignores StatusErrors, because a failed renewal must not fail the heartbeat. */
   async #renew(node: Node): Promise<void> {
     try {
       await renewLease(this.self.client, this.self.clock, node);

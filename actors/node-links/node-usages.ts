@@ -1,4 +1,7 @@
-/** What a node and its pods use on average, from two samples of its agent. Nothing is measured while nobody asks, and nothing is committed. */
+/**
+ * Computes the average resource usage of a node and its pods from two samples of its agent. It measures only on request
+ * and commits nothing.
+ */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { nodeAskSubject } from '../../bus/subjects.js';
@@ -40,7 +43,7 @@ export class NodeUsages {
     return usage;
   }
 
-  /** The beginning of a window that ends soon. */
+  /** Takes a first sample and waits for the minimum window. */
   async #first(): Promise<UsageSample> {
     const { sample } = await this.#sample();
     await sleep(this.self.clock, limits.windowMinMs);

@@ -1,6 +1,6 @@
 /**
- * The feed of one node's pods: all of them at one revision, then what changes. Its position is the revision of pods that the agent was last sent, and an agent that
- * names another one with its heartbeat gets everything again.
+ * The feed of one node's pods: a snapshot at one revision, then changes. Its position is the pod revision last sent to
+ * the agent. An agent whose heartbeat reports another position gets a new snapshot.
  */
 import { nodeDownSubject } from '../../bus/subjects.js';
 import type { ActorContext } from '../../runtime/actor/actor.js';
@@ -19,18 +19,18 @@ import type { ReportOrder } from './report-order.js';
 
 interface SentPod {
   readonly uid: string;
-  /** What the agent was last sent of the pod. */
+  /** The parts of the pod that concern the agent, as last sent. */
   readonly concern: string;
   readonly mentions: ReadonlySet<string>;
 }
 
-/** Pods that have left the node a moment ago: the agent may still speak of them. */
+/** How many recently removed pods are remembered, because the agent may still report events for them. */
 const LATELY_MAX = 512;
 
 export class PodFeed {
   readonly config: MentionedConfig;
   readonly #position: FeedPosition<number>;
-  /** The generation of the store when the agent was last sent something. */
+  /** The store generation of the last message sent to the agent. */
   #generation = 0;
   /** By pod key. */
   readonly #sent = new Map<string, SentPod>();
@@ -60,22 +60,22 @@ export class PodFeed {
     this.config.stop();
   }
 
-  /** This instance has sent the agent its pods. */
+  /** Whether this instance has sent the agent a snapshot. */
   get hasBegun(): boolean {
     return this.#position.current !== undefined;
   }
 
-  /** An agent at this revision has missed something. */
+  /** Whether an agent at this revision has missed a message. */
   isMissedBy(revision: number, storeGeneration: number): boolean {
     return !this.hasBegun || this.#generation !== storeGeneration || this.#position.isMissedBy(revision);
   }
 
-  /** A pod of this node, or one that was until a moment ago. */
+  /** Whether the pod is on this node, or was until recently. */
   has(key: string, uid: string): boolean {
     return this.#sent.get(key)?.uid === uid || this.#lately.has(uid);
   }
 
-  /** All pods as the cache has them now, for the agent: what follows are the changes since. */
+  /** Returns a snapshot of the node's pods for the agent. Later changes are sent relative to it. */
   snapshot(cache: ResourceCache): DesiredPods {
     const pods = this.pods.entries(cache, this.self.name).map((entry) => entry.object as Pod);
     const keys = new Set(pods.map((pod) => keyOf(pod.metadata.namespace, pod.metadata.name)));
@@ -99,7 +99,8 @@ export class PodFeed {
 
   #onChanges(changes: readonly ChangeEvent[]): void {
     const after = this.#position.current;
-    if (after === undefined || this.#stopped) return; // The agent gets everything with its next register or heartbeat.
+    // The agent gets a snapshot with its next registration or heartbeat.
+    if (after === undefined || this.#stopped) return;
     const { storeGeneration, revision } = changes.at(-1)!;
     if (storeGeneration !== this.#generation) return void this.resend();
     const { pods, removed } = this.#differences(changes);
@@ -122,7 +123,7 @@ export class PodFeed {
     return { pods: [...pods.values()], removed: [...removed.values()] };
   }
 
-  /** True where the agent has to be sent the pod. */
+  /** Records the pod. Returns true if it must be sent to the agent. */
   #remember(pod: Pod): boolean {
     const key = keyOf(pod.metadata.namespace, pod.metadata.name);
     const concern = agentsConcern(pod, this.order.foreignReadiness(pod));

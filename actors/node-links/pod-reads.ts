@@ -1,4 +1,7 @@
-/** What an agent may read for the pods of its node: the ConfigMaps and Secrets that they mention, their volumes, their runtime's handler, tokens of their service accounts. */
+/**
+ * Serves what an agent may read for its node's pods: the ConfigMaps and Secrets that they reference, their volumes,
+ * their runtime handler and their service account tokens.
+ */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { ForbiddenError, NotFoundError, ServiceUnavailableError } from '../../schemas/errors.js';
@@ -77,9 +80,9 @@ export class PodReads {
       throw new ForbiddenError(about, `it was not created for pod ${pod.name}`);
     const name = claimed?.spec.volumeName;
     const volume = name ? await this.#read<PersistentVolume>('persistentvolumes', name) : undefined;
-    // Two may name the same volume, but it has one of them only.
+    // Two claims may name the same volume, but it is bound to only one of them.
     if (!volume || volume.spec.claimRef?.uid !== claimed?.metadata.uid) return undefined;
-    // Whoever bound the pod may not have looked: a path of that name may be another volume here.
+    // The pod may have been bound without checking node affinity. On this node, the same path may be another volume.
     const { labels = {} } = (await this.parts.caches.of('nodes')).get(this.self.name) ?? {};
     const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms as readonly NodeTerm[] | undefined;
     if (!isReachable(terms, { labels }))
@@ -106,7 +109,7 @@ export class PodReads {
     return (await this.self.client.read(type, key))?.object as T | undefined;
   }
 
-  /** Throws NotFoundError, and ForbiddenError for another node's. */
+  /** Throws NotFoundError, or ForbiddenError for another node's pod. */
   async ownPod(namespace: string, { name, uid }: { readonly name: string; readonly uid: string }): Promise<Pod> {
     const pod = (await this.parts.pods.cache()).get(keyOf(namespace, name))?.object as Pod | undefined;
     if (!pod || pod.metadata.uid !== uid) throw new NotFoundError(aboutObject('pods', name));

@@ -1,4 +1,4 @@
-/** Commits what an agent reports of its pods: their status, and that nothing of one is left. */
+/** Commits an agent's reports about its pods: their status, and that a pod has been fully removed. */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import {
   ForbiddenError,
@@ -15,7 +15,7 @@ import { aboutObject, checkBound } from './agent-bounds.js';
 import type { PodsByNode } from './pods-by-node.js';
 import type { ReportOrder } from './report-order.js';
 
-/** Less than what an agent waits for its report. */
+/** Shorter than the agent's timeout for a report. */
 const TAKE_BACK_MS = 8_000;
 
 export class PodReports {
@@ -41,7 +41,10 @@ export class PodReports {
     return { outcomes: await Promise.all(reports.map((report) => this.#commit(report, isNewest))) };
   }
 
-  /** A view from before the store lost its tail still shows binds and statuses that are gone: by it nothing would be missing. */
+  /**
+   * Waits for the cache to reach the agent's store generation. A cache from before the store lost writes still shows
+   * the lost binds and statuses, so nothing would be restored.
+   */
   async #reach(storeGeneration: number): Promise<void> {
     const cache = await this.pods.cache();
     if (cache.storeGeneration < storeGeneration) await cache.fresh();
@@ -75,14 +78,17 @@ export class PodReports {
     if (isNewest()) await this.#takeBack(key, uid);
     await write().catch(async (error: unknown) => {
       if (!isUnbound || !isNewest()) throw error;
-      // Our view still showed the bind that the store has lost, and a refusal would make the agent stop the pod.
+      // The cache still showed a bind that the store has lost. Retry, since a refusal makes the agent stop the pod.
       await (await this.pods.cache()).fresh();
       await this.#takeBack(key, uid);
       await write();
     });
   }
 
-  /** A pod that the agent runs and the store shows unbound has lost its bind with the store's tail: it is bound here again. Throws StatusError where that can't be. */
+  /**
+   * Restores a lost bind. If the agent runs a pod that the store shows as unbound, the store has lost its latest
+   * writes, and the pod is bound to this node again. Throws StatusError if that is not possible.
+   */
   async #takeBack(key: ObjectKey, uid: string): Promise<void> {
     const cache = await this.pods.cache();
     const entry = cache.get(key);
@@ -94,13 +100,13 @@ export class PodReports {
     if (outcome.kind === 'bound') await cache.fresh();
   }
 
-  /** Nothing of the pod is left on the machine: it leaves the API. Repeatable. */
+  /** Deletes a pod from the API once nothing of it remains on the machine. Idempotent. */
   async gone({ namespace, name, uid }: Parameters<NodeUpProtocol['podGone']>[0]): Promise<void> {
     const key = keyOf(namespace, name);
     const cache = await this.pods.cache();
     if (cache.get(key)?.uid !== uid) await cache.fresh();
     const entry = cache.get(key);
-    if (entry?.uid !== uid) return; // Gone already, or another pod of that name by now.
+    if (entry?.uid !== uid) return; // Already deleted, or replaced by a pod with the same name.
     checkBound(entry.fields?.['spec.nodeName'], this.self.name, name);
     try {
       await this.self.client.delete('pods', key, { gracePeriodSeconds: 0, preconditions: { uid } });

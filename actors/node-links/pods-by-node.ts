@@ -1,12 +1,12 @@
-/** Which pods are bound to which node, for all node-links of a process: one subscription to the pods' cache, keys only. */
+/** Indexes pod keys by node for all node-links of a process, with a single subscription to the pod cache. */
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { CacheEntry, ResourceCache, ResourceCaches } from '../../runtime/views/resource-cache.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 
 export interface NodeListener {
-  /** This turn's changes of the node's pods, in revision order. */
+  /** Receives this turn's changes to the node's pods, in revision order. */
   changed(changes: readonly ChangeEvent[]): void;
-  /** All pods were loaded anew: the store may have lost binds, which shows in no change of the node's pods. */
+  /** All pods were reloaded. The store may have lost binds, which produces no change event for the node. */
   reloaded(): void;
 }
 
@@ -19,16 +19,16 @@ export class PodsByNode {
 
   constructor(private readonly caches: ResourceCaches) {}
 
-  /** The pods' cache, indexed; loads it on first use. */
+  /** Returns the pod cache, loading and indexing it on first use. */
   cache(): Promise<ResourceCache> {
     this.#cache ??= this.#load().catch((error: unknown) => {
-      this.#cache = undefined; // The store was away: whoever asks next tries again.
+      this.#cache = undefined; // The store was unavailable. The next call retries.
       throw error;
     });
     return this.#cache;
   }
 
-  /** Entries bound to the node, as the cache has them now. Call after `cache()`. */
+  /** Returns the cache's current entries for the node's pods. Call after `cache()`. */
   entries(cache: ResourceCache, node: string): CacheEntry[] {
     const entries: CacheEntry[] = [];
     for (const key of this.#keys.get(node) ?? []) {

@@ -1,22 +1,23 @@
 /**
- * What an agent has said, and which of its reports is the newest: one that comes late, or is still being committed when the next one comes, must not undo what the next
- * one says. Of each pod it keeps whether it was ready, so that it is seen when somebody else has said otherwise.
+ * Tracks which of an agent's reports is the newest. A report that arrives late, or is still being committed when the
+ * next arrives, must not overwrite the newer one. It also remembers each pod's reported readiness, to detect when
+ * another writer has changed it.
  */
 import type { PodReport, ReportSerial } from '../../schemas/messages/node-link.js';
 import { conditionOf } from '../../schemas/meta/conditions.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 
-/** Lives of an agent that are remembered: what they said may still be on its way. */
+/** Number of agent incarnations to remember, because their reports may still be in flight. */
 const LIVES_MAX = 8;
 
 export class ReportOrder {
-  /** Incarnation of the agent → the highest serial that was heard. */
+  /** The highest serial number received from each agent incarnation. */
   readonly #newest = new Map<string, number>();
   #speaking: string | undefined;
-  /** Uid → the status of the condition Ready that was reported last. */
+  /** The last reported status of each pod's Ready condition, by UID. */
   readonly #ready = new Map<string, string | undefined>();
 
-  /** A report has come. Answers whether it is the newest, to be asked again before each of its commits. */
+  /** Registers a report. Returns a function that checks whether it is still the newest. Call it before each commit. */
   begin(serial: ReportSerial | undefined, reports: readonly PodReport[] = []): () => boolean {
     const isNewest = this.#begin(serial);
     if (isNewest()) for (const { uid, status } of reports) this.#ready.set(uid, readinessOf(status));
@@ -27,12 +28,12 @@ export class ReportOrder {
     if (!serial) return () => true;
     const { incarnation, number } = serial;
     const highest = this.#newest.get(incarnation) ?? 0;
-    // A copy of what a life said before the one that speaks now says nothing new.
+    // A duplicate from an earlier incarnation must not displace the current one.
     if (number > highest || (number === highest && incarnation === this.#speaking)) this.#note(incarnation, number);
     return () => this.#speaking === incarnation && this.#newest.get(incarnation) === number;
   }
 
-  /** The stored status of the condition Ready, where it isn't what the agent said. */
+  /** Returns the stored status of the Ready condition if it differs from what the agent reported. */
   foreignReadiness({ metadata, status }: Pod): string | undefined {
     const stored = readinessOf(status);
     return stored === this.#ready.get(metadata.uid) ? undefined : stored;

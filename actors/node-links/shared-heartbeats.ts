@@ -1,6 +1,7 @@
 /**
- * Heartbeats of nodes whose links live on other hosts: each host tells once a second which nodes it heard, so that the one host that judges silence knows all.
- * Nothing of it is committed; what is lost is made good a second later.
+ * Shares heartbeats between hosts. Once a second, each host publishes the nodes that it heard from, so that the host
+ * running the node lifecycle controller knows of all of them. Nothing is committed; later messages make up for a lost
+ * one.
  */
 import type { Bus, Subscription } from '../../bus/bus.js';
 import { heartbeatsSubject } from '../../bus/subjects.js';
@@ -10,10 +11,10 @@ import { Heartbeats } from './heartbeats.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 
 const TELL_EVERY_MS = 1_000;
-/** 253 bytes each at most: a message stays below 256 kB. */
+/** Names have at most 253 bytes, so a message stays below 256 kB. */
 const NODES_PER_MESSAGE = 1_000;
 const ECHO_MS = 2_000;
-/** Twice, because a single message may be lost. */
+/** Pings per node, because a single message may be lost. */
 const ASKS = 2;
 const PING_MS = 1_000;
 const PINGS_AT_ONCE = 1_000;
@@ -55,7 +56,9 @@ export class SharedHeartbeats extends Heartbeats {
     this.#heard.delete(node);
   }
 
-  /** Their node-links may be on a host that is cut off, while they and we are not. */
+  /**
+   * Pings the nodes directly. Their node-links may be on a partitioned host while the nodes are reachable from here.
+   */
   override async stillSilent(nodes: readonly string[]): Promise<ReadonlySet<string>> {
     const silent = new Set<string>();
     if (!(await this.#hearsItself())) return silent;
@@ -64,11 +67,11 @@ export class SharedHeartbeats extends Heartbeats {
       for (let ask = 0; ask < ASKS && left.length > 0; ask++) left = await this.#askThem(left);
       for (const node of left) silent.add(node);
     }
-    // Whoever lost touch meanwhile has asked nobody.
+    // If this host lost its connection in the meantime, the pings prove nothing.
     return (await this.#hearsItself()) ? silent : new Set();
   }
 
-  /** Answers those who don't. */
+  /** Pings the nodes and returns those that do not respond. */
   async #askThem(nodes: readonly string[]): Promise<string[]> {
     const pongs = await Promise.all(nodes.map((node) => ping(this.bus, node, PING_MS)));
     for (const [i, node] of nodes.entries()) if (pongs[i]) this.seen(node);
@@ -80,7 +83,7 @@ export class SharedHeartbeats extends Heartbeats {
       await this.bus.roundTrip(ECHO_MS);
       return true;
     } catch {
-      this.backInTouch(); // It is we who can't be reached: the nodes' grace begins anew.
+      this.backInTouch(); // This host is the unreachable one, so the nodes' grace period restarts.
       return false;
     }
   }

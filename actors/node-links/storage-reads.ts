@@ -1,4 +1,7 @@
-/** What an agent may know of volumes for their storage drivers: of its own pods' volumes alone, and of Secrets only those that these name. */
+/**
+ * Serves the volume data that an agent's CSI drivers need: only for its own pods' volumes, and only the Secrets that
+ * those reference.
+ */
 import type { ActorContext } from '../../runtime/actor/actor.js';
 import { NotFoundError } from '../../schemas/errors.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
@@ -27,7 +30,7 @@ type Attachment = KubeObject & {
 };
 
 const CLAIMS = 'persistentvolumeclaims';
-/** Conditions and states of a claim that end when its file system has grown. */
+/** The claim conditions to remove once the file system has been expanded. */
 const GROWING: readonly string[] = ['Resizing', 'FileSystemResizePending'];
 
 export class StorageReads {
@@ -36,7 +39,7 @@ export class StorageReads {
     private readonly reads: Pick<PodReads, 'ownPod' | 'claimedVolume'>,
   ) {}
 
-  /** Throws NotFoundError, and ForbiddenError for what isn't the node's. */
+  /** Throws NotFoundError, or ForbiddenError if the volume does not belong to this node. */
   async facts(message: PodVolume): Promise<CsiFacts> {
     const { inline, claim, persistent } = await this.#find(message);
     if (inline) {
@@ -99,7 +102,7 @@ export class StorageReads {
     };
   }
 
-  /** Throws NotFoundError: a driver that gets nothing would say less. */
+  /** Throws NotFoundError for a missing Secret, which is clearer than the error of a driver that received none. */
   async #secret({ namespace, name }: SecretName = {}): Promise<Readonly<Record<string, string>> | undefined> {
     if (!name) return undefined;
     const secret = await this.#read<Secret>('secrets', keyOf(namespace, name));

@@ -1,10 +1,10 @@
-/** Signs tokens for service accounts. A node-link asks it only for pods of its own node. */
+/** Signs service account tokens. A node-link requests them only for pods on its own node. */
 export interface TokenIssuer {
   issue(request: {
     readonly namespace: string;
     readonly serviceAccount: string;
     readonly pod: { readonly name: string; readonly uid: string };
-    /** The pod's. */
+    /** The pod's node. */
     readonly nodeName: string;
     readonly audiences: readonly string[];
     readonly expirationSeconds: number;

@@ -1,4 +1,4 @@
-/** From what was used until each of two times to what was used in between. Pure. */
+/** Computes average usage from two samples of cumulative counters. Pure. */
 import type {
   ContainerTotals,
   NodeUsage,
@@ -14,7 +14,7 @@ interface Average {
   readonly windowMs: number;
 }
 
-/** What began after the first time is averaged since its start. Undefined for what is too young to say anything. */
+/** A container started after the first sample is averaged since its start. Undefined if the window is too short. */
 function averageOf(
   before: UsageTotals | undefined,
   now: UsageTotals,

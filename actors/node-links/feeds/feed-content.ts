@@ -1,6 +1,7 @@
 /**
- * What a feed has in it at present, in one process: the projections of all objects of its type. Its position is a digest of the content, so that all hosts agree on it,
- * whatever they have seen on the way, and a host that has just come finds no agent behind that isn't.
+ * A feed's current content in one process: the projections of all objects of its type. Its position is a digest of the
+ * content, so all hosts agree on it regardless of the changes they observed, and a newly started host does not mistake
+ * an up-to-date agent for a stale one.
  */
 import { createHash } from 'node:crypto';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -29,7 +30,7 @@ export class FeedContent {
     this.#position = new FeedPosition(clock);
   }
 
-  /** Loads the type on first use. Rejects while the store is away; the next call tries again. */
+  /** Loads the type on first use. Rejects while the store is unavailable; the next call retries. */
   load(): Promise<void> {
     this.#loading ??= this.#load().catch((error: unknown) => {
       this.#loading = undefined;
@@ -50,7 +51,7 @@ export class FeedContent {
     return pages.map((items, page) => ({ ...about, page, pages: pages.length, items }));
   }
 
-  /** Called at most once per turn and page of changes. */
+  /** The listener is called at most once per turn and page of changes. */
   onDifference(listener: (difference: FeedDifference) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -64,7 +65,7 @@ export class FeedContent {
     cache.subscribe((changes) => this.#fold(changes));
   }
 
-  /** Nothing is in it while the type isn't defined. */
+  /** The feed is empty until its custom type is defined. */
   async #awaitDefinition(): Promise<void> {
     const definitions = await this.caches.of(customResourceDefinition.type);
     this.#position.begin(this.#text());
@@ -74,7 +75,7 @@ export class FeedContent {
     if (definitions.get(this.feed.type)) await this.#followDefined();
   }
 
-  /** Tried with each change of the definition, which is served a moment after it was made. */
+  /** Retried on each change of the definition, because the type is served only shortly after it is created. */
   async #followDefined(): Promise<void> {
     const cache = await this.caches.of(this.feed.type).catch(() => undefined);
     if (!cache || cache === this.#cache) return;
@@ -118,7 +119,7 @@ export class FeedContent {
 
 const textOf = (item: unknown): string | undefined => JSON.stringify(item);
 
-/** A sum of these is the same in whatever order the items came. */
+/** The feed's digest is the sum of these, so it does not depend on the order of the items. */
 function digestOf(key: string, item: unknown): bigint {
   if (item === undefined) return 0n;
   return createHash('sha256')

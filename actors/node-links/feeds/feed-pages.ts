@@ -1,11 +1,11 @@
-/** Items in pages that fit into a message of the bus, whatever their number. */
+/** Splits any number of items into pages that each fit into a bus message. */
 
-/** Far below what NATS carries by default (1 MB): JSON is only an estimate of the message's size. */
+/** Far below NATS' default limit of 1 MB, because the JSON length only estimates the message size. */
 const PAGE_CHARS_MAX = 256 * 1_024;
 
 export type FeedPage = readonly (readonly [key: string, item: unknown])[];
 
-/** At least one page, which may be empty. */
+/** Returns at least one page, which may be empty. */
 export function pagesOf(items: ReadonlyMap<string, unknown>): FeedPage[] {
   let page: [string, unknown][] = [];
   let chars = 0;

@@ -1,7 +1,10 @@
-/** Where the readers of a feed should be. A reader that says otherwise has missed something, unless its word has crossed what was sent a moment ago. */
+/**
+ * Tracks the position that a feed's readers should have. A reader that reports another position has missed a message,
+ * unless its report crossed a difference that was just sent.
+ */
 import type { Clock } from '../../../runtime/process/clock.js';
 
-/** How long a difference may be on its way, while a heartbeat still names the position before it. */
+/** How long a difference may be in flight while heartbeats still report the previous position. */
 const ON_ITS_WAY_MS = 1_000;
 
 export class FeedPosition<Position extends string | number> {
@@ -11,17 +14,17 @@ export class FeedPosition<Position extends string | number> {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Undefined before anything was sent. */
+  /** Undefined until something has been sent. */
   get current(): Position | undefined {
     return this.#current;
   }
 
-  /** A snapshot was sent. */
+  /** Records that a snapshot was sent. */
   begin(position: Position): void {
     this.#current = position;
   }
 
-  /** A difference was sent, which leads from the current position to this one. */
+  /** Records that a difference from the current position to this one was sent. */
   move(position: Position): void {
     this.#former = this.#current;
     this.#formerUntilMs = this.clock.monotonic() + ON_ITS_WAY_MS;

@@ -1,4 +1,7 @@
-/** Tells the changes of a feed to single nodes, whose rights on the bus are of a release that had no subject for all. It costs nothing while there are none. */
+/**
+ * Relays a feed's changes to individual nodes whose bus permissions predate the shared subject. It costs nothing while
+ * there are no such nodes.
+ */
 import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject } from '../../../bus/subjects.js';
 import type { FeedContent } from './feed-content.js';
@@ -12,7 +15,7 @@ export class FeedRelay {
     private readonly bus: Bus,
   ) {}
 
-  /** Repeatable. */
+  /** Idempotent. */
   add(node: string): void {
     this.#nodes.add(node);
     this.#end ??= this.content.onDifference((difference) => {
@@ -21,7 +24,7 @@ export class FeedRelay {
     });
   }
 
-  /** Repeatable. */
+  /** Idempotent. */
   remove(node: string): void {
     if (!this.#nodes.delete(node) || this.#nodes.size > 0) return;
     this.#end?.();

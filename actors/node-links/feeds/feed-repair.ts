@@ -1,6 +1,7 @@
 /**
- * Sends a feed anew to agents that have missed something. Many at once, as after a break of the bus, cost one snapshot on the subject that all hear; whoever is still
- * behind after it, since it may not hear that subject, gets one of its own. A process sends a few a second, however many ask.
+ * Resends a feed to agents that have missed messages. If many are behind at once, as after a bus outage, one snapshot
+ * is broadcast on the shared subject. An agent that is still behind afterwards, for example because it may not
+ * subscribe to that subject, gets its own. A process sends only a few per second, however many agents need one.
  */
 import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject, nodesSubject } from '../../../bus/subjects.js';
@@ -8,19 +9,19 @@ import type { Clock } from '../../../runtime/process/clock.js';
 import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
 import type { FeedContent } from './feed-content.js';
 
-/** So long agents are collected, and what is on its way to them may arrive. */
+/** How long stale agents are collected, which also lets in-flight messages arrive. */
 const GATHER_MS = 1_000;
-/** Snapshots for single nodes in that time. */
+/** Maximum number of per-node snapshots in that time. */
 const OWN_MAX = 8;
-/** Positions that one snapshot replaces: agents that are elsewhere get one of their own. */
+/** Maximum number of positions that one broadcast snapshot replaces. Agents at other positions get their own. */
 const POSITIONS_MAX = 256;
-/** Nodes that are gone say nothing more: the oldest are forgotten. */
+/** Bounds `#helped`. Deleted nodes never report again, so the oldest entries are dropped. */
 const HELPED_MAX = 10_000;
 
 export class FeedRepair {
-  /** Node → the position of its copy. */
+  /** The position that each stale node reported. */
   readonly #behind = new Map<string, string>();
-  /** Nodes that a snapshot for all was meant for, until they say that they have it. */
+  /** Nodes that a broadcast snapshot was meant for, until they report being up to date. */
   readonly #helped = new Set<string>();
   #isGathering = false;
 
@@ -30,10 +31,11 @@ export class FeedRepair {
     private readonly clock: Clock,
   ) {}
 
-  /** A node's heartbeat has named the position of its copy. */
+  /** Handles the position that a node reported in its heartbeat. */
   heard(node: string, position: string): void {
     if (position === NOTHING_YET && !this.#isGathering) {
-      this.#send(node, position); // A new agent: nothing can be on its way to it. Others in the same second are collected.
+      // A new agent has nothing in flight, so it is served at once. Others in the same second are collected.
+      this.#send(node, position);
       this.#gather();
     } else if (this.content.isMissedBy(position)) {
       this.#behind.set(node, position);

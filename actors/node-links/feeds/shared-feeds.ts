@@ -1,4 +1,7 @@
-/** The feeds of a process, for its node-links and for the one actor of the cluster that tells agents of changes. A feed costs nothing here before it is used. */
+/**
+ * A process's shared feeds, used by its node-links and by the one actor in the cluster that broadcasts changes. Each
+ * feed is loaded on first use.
+ */
 import type { Bus } from '../../../bus/bus.js';
 import { nodesSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -31,7 +34,10 @@ export class SharedFeeds {
     this.#feeds = new Map(feeds);
   }
 
-  /** Tells all agents of each change, until ended. One process of a cluster does. Rejects while the store is away. */
+  /**
+   * Broadcasts every change to all agents until the returned function is called. Only one process in a cluster does
+   * this. Rejects while the store is unavailable.
+   */
   async publish(): Promise<() => void> {
     const contents = [...this.#feeds.values()].map(({ content }) => content);
     await Promise.all(contents.map((content) => content.load()));
@@ -44,9 +50,9 @@ export class SharedFeeds {
   }
 
   /**
-   * A node's heartbeat has named the positions of its copies (`[feed, position]`). Answers the feeds that are followed here; others are those of a newer agent.
-   * `refused`: the feeds whose subjects it may not hear.
-   * Never rejects: while the store is away nothing is found, and the next heartbeat tries again.
+   * Handles the feed positions in a node's heartbeat. Returns the feeds that this process tracks; unknown ones come
+   * from a newer agent. `refused` lists the feeds whose subjects the node may not subscribe to. Never rejects: while
+   * the store is unavailable the feed is skipped, and the next heartbeat retries.
    */
   async heard(
     node: string,
@@ -70,7 +76,7 @@ export class SharedFeeds {
     return followed;
   }
 
-  /** The node's link has left this process. */
+  /** Called when the node's link stops in this process. */
   forget(node: string): void {
     for (const { relay } of this.#feeds.values()) relay.remove(node);
   }

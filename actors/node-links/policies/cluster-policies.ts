@@ -1,4 +1,7 @@
-/** What this process knows of the cluster's network policies and of the pods that they speak of. Opened when there is a first policy: it looks into every pod. */
+/**
+ * This process's view of the cluster's NetworkPolicies and the pods that they select. It reads every pod, so it is
+ * opened only once a policy exists.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
@@ -25,7 +28,7 @@ const namespaceSpec: ViewSpec<Labels> = { type: 'namespaces', project: ({ metada
 export class ClusterPolicies {
   readonly #members = new Map<string, SetMembers>();
   readonly #ends: readonly (() => void)[];
-  /** Those whose pods have changed since the last round. */
+  /** Nodes whose pods have changed since the last round. */
   readonly #changed = new Set<string>();
   #isAllChanged = true;
 
@@ -44,7 +47,7 @@ export class ClusterPolicies {
     ];
   }
 
-  /** `wake` is called with each change that may concern a node. */
+  /** `wake` is called for each change that may affect a node. */
   static async open(views: Views, wake: () => void): Promise<ClusterPolicies> {
     const opened = await Promise.all([views.of(policySpec), views.of(podSpec), views.of(namespaceSpec)]);
     return new ClusterPolicies(...opened, wake);
@@ -54,7 +57,7 @@ export class ClusterPolicies {
     for (const end of this.#ends) end();
   }
 
-  /** Undefined where they are as in the last round. */
+  /** Returns the node's rules, or undefined if they are unchanged since the last round. */
   rulesOf(node: string, isNew: boolean): NodeRules | undefined {
     if (!isNew && !this.#isAllChanged && !this.#changed.has(node)) return undefined;
     return nodeRules(this.pods.by('node', node), new Map(this.policies.all()));
@@ -67,7 +70,7 @@ export class ClusterPolicies {
     return members;
   }
 
-  /** All nodes have been told. `used`: the sets that they know. */
+  /** Ends a round, after all nodes have been updated. Sets that are not in `used` are dropped. */
   settle(used: ReadonlySet<string>): void {
     this.#changed.clear();
     this.#isAllChanged = false;

@@ -1,4 +1,4 @@
-/** What one node has been told of network policies, and where its agent's copy should be. */
+/** One node's NetworkPolicy feed: what has been sent to it, and the position that its agent should have. */
 import type { Bus } from '../../../bus/bus.js';
 import { nodeDownSubject } from '../../../bus/subjects.js';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -9,10 +9,10 @@ import { type FeedPage, pagesOf } from '../feeds/feed-pages.js';
 import { FeedPosition } from '../feeds/feed-position.js';
 import type { SetMembers } from './set-members.js';
 
-/** By the names of the sets that its rules mention. */
+/** The pod sets that a node's rules refer to, by name. */
 export type NodeSets = ReadonlyMap<string, SetMembers>;
 
-/** The same for all hosts, so that a node isn't told anew of nothing when another host speaks to it. */
+/** The position without policies. It is the same on all hosts, so that a change of host resends no empty snapshot. */
 const NOTHING = 'none';
 const NO_ITEMS: ReadonlyMap<string, PolicyItem> = new Map();
 const NO_SETS: NodeSets = new Map();
@@ -23,7 +23,7 @@ export class NodePolicyFeed {
   #sets = NO_SETS;
   #serial = 0;
 
-  /** `reader`: where the agent's copy is. `life`: no other feed of this node, here or elsewhere, has the same. */
+  /** `reader` is the agent's current position. `life` must be unique among all feeds of this node, on any host. */
   constructor(
     private readonly node: string,
     private readonly bus: Bus,
@@ -42,14 +42,14 @@ export class NodePolicyFeed {
     return this.#position.current !== undefined;
   }
 
-  /** A heartbeat has named the position of the agent's copy. */
+  /** Handles the position that the agent reported in a heartbeat. */
   heard(position: string): void {
     if (this.hasBegun && !this.#position.isMissedBy(position)) return;
     this.reader = position;
     if (this.hasBegun) this.#resend();
   }
 
-  /** `rules`: absent where they are as before; members of sets may have changed all the same. */
+  /** Sends what has changed. `rules` is undefined if they are unchanged; set members may still have changed. */
   tell(rules: NodeRules | undefined, sets: NodeSets = this.#sets): void {
     const items = rules ? ruleItems(rules) : this.#rules;
     if (!this.hasBegun) {
@@ -63,12 +63,12 @@ export class NodePolicyFeed {
     if (changes.size > 0) for (const page of pagesOf(changes)) this.#send(page);
   }
 
-  /** The cluster has its first policy. Until their rules follow, the node starts no new pods. */
+  /** Announces the cluster's first policy. The node starts no new pods until their rules follow. */
   announce(): void {
     if (this.#position.current === NOTHING) this.tell({ pods: new Map(), policies: new Map(), sets: new Map() });
   }
 
-  /** There are no policies any more. */
+  /** Called when no policies remain. */
   clear(): void {
     if (this.#position.current === NOTHING) return;
     const isNew = !this.hasBegun;

@@ -1,6 +1,6 @@
 /**
- * Tells nodes of the network policies of their pods. Each node has a feed of its own here, since only those whose pods a policy concerns need to know who may reach them. Until
- * there is a policy nothing but their number is followed.
+ * Sends each node the NetworkPolicies of its pods. Every node has its own feed, because only nodes with selected pods
+ * need to know their allowed peers. Until a policy exists, only the number of policies is watched.
  */
 import type { Bus } from '../../../bus/bus.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
@@ -9,7 +9,7 @@ import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import type { ClusterPolicies } from './cluster-policies.js';
 import type { NodePolicyFeed, NodeSets } from './node-policy-feed.js';
 
-/** Changes are collected for so long: a pod's sandbox takes longer, and a rollout changes many pods. */
+/** Debounce delay. Creating a pod's sandbox takes longer than this, and a rollout changes many pods. */
 const COLLECT_MS = 20;
 const RETRY_MS = 1_000;
 
@@ -31,7 +31,7 @@ export class PolicyFeeds {
 
   constructor(private readonly parts: PolicyFeedsParts) {}
 
-  /** A node's heartbeat has named the position of its copy. Rejects while the store is away. */
+  /** Handles the position that a node reported in its heartbeat. Rejects while the store is unavailable. */
   async heard(node: string, position: string): Promise<void> {
     await this.#counted();
     const known = this.#nodes.get(node);
@@ -43,7 +43,7 @@ export class PolicyFeeds {
     this.#wake();
   }
 
-  /** Its node-link has ended here. */
+  /** Called when the node's link stops in this process. */
   forget(node: string): void {
     this.#nodes.delete(node);
   }
@@ -72,7 +72,7 @@ export class PolicyFeeds {
       this.#soon = undefined;
       if (this.#working) return this.#wake();
       this.#working = this.#round()
-        .catch(() => this.#roundAfter(RETRY_MS)) // The store is away.
+        .catch(() => this.#roundAfter(RETRY_MS)) // The store is unavailable.
         .finally(() => (this.#working = undefined));
     });
   }

@@ -1,11 +1,11 @@
-/** The members of one set that policies speak of, kept up to date pod by pod. */
+/** The members of one pod set that policies refer to, updated incrementally as pods change. */
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import { elementsOf, type PodSet, type PolicyPod } from '../../../schemas/network/policies/pod-sets.js';
 
 export type NamespaceLabels = (namespace: string) => Labels | undefined;
 
 export class SetMembers {
-  /** How many pods have an element: an address may have gone from one to another before the first is forgotten. */
+  /** Pods per element. An address may move to a new pod before the old pod's removal is observed. */
   #counts: Map<string, number>;
   #before = new Map<string, boolean>();
 
@@ -21,7 +21,7 @@ export class SetMembers {
     return this.#counts.keys();
   }
 
-  /** What differs since the last `settle`. */
+  /** Returns the changes since the last `settle`. */
   changes(): { readonly added: readonly string[]; readonly gone: readonly string[] } {
     const different = [...this.#before].filter(([element, was]) => was !== this.#counts.has(element));
     return {
@@ -39,7 +39,7 @@ export class SetMembers {
     for (const element of before ? this.#elementsOf(before) : []) this.#count(element, -1);
   }
 
-  /** Labels of a namespace are others now. */
+  /** Recomputes the set after a namespace's labels have changed. */
   recount(pods: Iterable<PolicyPod>): void {
     const counts = this.#counted(pods);
     for (const element of [...counts.keys(), ...this.#counts.keys()]) this.#note(element);
