@@ -1,4 +1,4 @@
-/** What originators allocate for an object beforehand, because its actor asks nobody. */
+/** Applies the allocations that an originator makes before a write, because a resource actor sends no requests. */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Allocation, Guard } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -7,7 +7,10 @@ const PREFIX = 'closed/reservation/';
 
 export const RESERVATION_LOST = 'what was reserved for it has been given back since; please try again';
 
-/** Takes over, in place, what was allocated for this very change. False where something must be allocated and was not. */
+/**
+ * Applies the allocation to `next` in place, if it was made for this exact change. Returns false if a required
+ * allocation is missing.
+ */
 export function isAllocated(
   next: KubeObject,
   previous: KubeObject | undefined,
@@ -20,7 +23,10 @@ export function isAllocated(
   return true;
 }
 
-/** `guards`, and one for each reservation: whoever takes one away closes its uid first, so nothing can be committed that counts on it. */
+/**
+ * Returns `guards` plus one guard per reservation. Releasing a reservation closes its guard first, so that no write
+ * that relies on it can commit.
+ */
 export function withReservations(
   allocation: Allocation | undefined,
   guards?: readonly Guard[],

@@ -1,4 +1,4 @@
-/** An object after something was applied to it (server-side apply). */
+/** Computes the result of a server-side apply. */
 import { applyObject } from '../../schemas/apply/apply-object.js';
 import { resetFieldsOf, valuesOf } from '../../schemas/apply/kind-fields.js';
 import { managedOfText, textOfManaged } from '../../schemas/apply/managed-fields.js';
@@ -13,7 +13,7 @@ import { formatTime } from '../../schemas/meta/time.js';
 import { writerOf } from '../../schemas/apply/managers.js';
 import { type Change, changeTo } from './update.js';
 
-/** `managers` is the list as it is. Throws ApplyConflictError, and as `patchedObject` does. */
+/** `managers` is the current managedFields list. Throws ApplyConflictError and the errors of `patchedObject`. */
 export function appliedObject(
   message: Patch,
   previous: KubeObject,
@@ -44,5 +44,5 @@ export function appliedObject(
   return { ...change, managers: textOfManaged(isScale ? withReplicasThere(entries, definition) : entries) };
 }
 
-/** What a Scale was made of has become a part of the object by now. */
+/** An applied Scale has already been merged into the object, so the write now targets the main resource. */
 const targetOf = ({ target }: Patch): Patch['target'] => (target === 'scale' ? '' : target);

@@ -1,4 +1,7 @@
-/** A new object as it will be stored: the server's own fields, defaults, validation. Pure but for working in place on the draft, which the caller gives away. */
+/**
+ * Prepares a new object for storage: server-set fields, defaults and validation. Pure, except that it modifies the
+ * draft in place, so the caller must not use the draft afterwards.
+ */
 import { InvalidError } from '../../schemas/errors.js';
 import type { KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
 import type { Allocation } from '../../schemas/messages/resource.js';
@@ -26,7 +29,10 @@ export function newObject(
   return { object, warnings: definition.warningsOf?.(object) ?? [] };
 }
 
-/** In the order in which clients see the fields; what only the server sets is not taken from the draft. */
+/**
+ * Builds the metadata in the field order that clients see. Server-set fields are not taken from the draft, except for a
+ * preassigned UID.
+ */
 function newMetadata(draft: ObjectMeta, definition: KindDefinition, rules: RuleContext): ObjectMeta {
   const metadata: ObjectMeta = { name: draft.name } as ObjectMeta;
   if (draft.generateName) metadata.generateName = draft.generateName;

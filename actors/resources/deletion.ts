@@ -1,4 +1,7 @@
-/** What a delete does to an object: at once, later (grace, finalizers), or nothing new. After Kubernetes' rest.BeforeDelete. */
+/**
+ * Decides the effect of a delete: immediate removal, deferred removal (grace period or finalizers), or no change.
+ * Follows Kubernetes' rest.BeforeDelete.
+ */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Delete } from '../../schemas/messages/resource.js';
 import type { KubeObject, ObjectMeta } from '../../schemas/meta/object.js';
@@ -11,9 +14,9 @@ export type Deletion =
 
 const orphanFinalizer = 'orphan';
 const foregroundFinalizer = 'foregroundDeletion';
-/** Kubernetes deletes them in a way of their own, which notes the time and nothing else. */
+/** Kubernetes deletes these types with special code that sets neither a grace period nor a new generation. */
 const PLAIN = new Set(['namespaces', 'customresourcedefinitions.apiextensions.k8s.io']);
-/** Three centuries: the end must be a date that clients can read. */
+/** About three centuries, so that the deletion timestamp remains a date that clients can parse. */
 const GRACE_SECONDS_MAX = 1e10;
 
 export function deletionOf(stored: KubeObject, message: Delete, definition: KindDefinition, nowMs: number): Deletion {

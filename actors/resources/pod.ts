@@ -1,11 +1,14 @@
-/** The messages that only pods take: bind and evict. */
+/** The operations that only pods support: bind and evict. */
 import { type About, ConflictError } from '../../schemas/errors.js';
 import type { Bind, Evict } from '../../schemas/messages/resource.js';
 import { setCondition } from '../../schemas/meta/conditions.js';
 import type { Condition, KubeObject } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 
-/** The pod on its node; the same object if it is there already. Throws ConflictError for another pod, another node, a pod that is going. */
+/**
+ * Returns the pod bound to the node, or the same object if it already is. Throws ConflictError if the UID differs or
+ * the pod is bound elsewhere, terminating or has scheduling gates.
+ */
 export function boundPod(
   pod: KubeObject,
   { uid, node, labels, annotations }: Bind,
@@ -34,14 +37,14 @@ export function boundPod(
   return { ...pod, metadata, spec: { ...spec, nodeName: node }, status: { ...withoutNomination(pod), conditions } };
 }
 
-/** What was kept for the pod is its own now. */
+/** A bound pod no longer needs its nomination. */
 function withoutNomination({ status }: KubeObject): Record<string, unknown> {
   if (status?.nominatedNodeName === undefined) return status;
   const { nominatedNodeName: _, ...rest } = status;
   return rest;
 }
 
-/** The pod with the condition that says why it is going. */
+/** Returns the pod with a DisruptionTarget condition that gives the reason for the eviction. */
 export function evictedPod(pod: KubeObject, { reason, message }: Evict, nowMs: number): KubeObject {
   const target: Condition = {
     type: 'DisruptionTarget',

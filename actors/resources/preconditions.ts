@@ -1,4 +1,4 @@
-/** What a caller requires of the object that it wants to change. */
+/** Checks a write's UID and resourceVersion preconditions. */
 import { type About, ConflictError } from '../../schemas/errors.js';
 import type { Preconditions } from '../../schemas/messages/resource.js';
 import type { SeenObject } from '../../runtime/host/resource-host.js';
@@ -18,7 +18,7 @@ export function checkPreconditions(
   return undefined;
 }
 
-/** The same for a deletion, which Kubernetes refuses in words of its own. */
+/** Like `checkPreconditions`, with the different messages that Kubernetes uses for a delete. */
 export function checkDeletePreconditions(
   { uid, resourceVersion }: Preconditions,
   current: Pick<SeenObject, 'uid' | 'resourceVersion'>,

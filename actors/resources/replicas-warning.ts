@@ -1,14 +1,17 @@
-/** Tells whoever sets the size of something that an autoscaler sets: applied again and again, a manifest with `replicas` undoes the autoscaler's work. Pure. */
+/**
+ * Warns a client that changes `spec.replicas` of an autoscaled object. Repeatedly applying a manifest with `replicas`
+ * undoes the autoscaler's work. Pure.
+ */
 import { managedOfText } from '../../schemas/apply/managed-fields.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 
-/** As which an autoscaler writes. No other controller writes through `scale`. */
+/** The autoscaler's field manager. No other controller writes through the scale subresource. */
 const AUTOSCALER = 'kube-controller-manager';
 const WARNING =
   'spec.replicas: an autoscaler sets this field; leave it out of what you apply, or each undoes what the other did';
 const NONE: readonly string[] = [];
 
-/** `managers`: those of the object as it was. */
+/** `managers` is the previous object's managedFields. */
 export function replicasWarnings(
   next: KubeObject,
   previous: KubeObject,

@@ -1,4 +1,7 @@
-/** The actor of one API object, for all kinds: `<type>/<key>`. It asks nobody: it decides purely, commits, and answers. */
+/**
+ * The actor of one API object, for all kinds. Address: `<type>/<key>`. It decides with pure functions, commits and
+ * replies, and sends no requests to other actors.
+ */
 import {
   AlreadyExistsError,
   type About,
@@ -102,7 +105,9 @@ export class ResourceActor implements ResourceBehaviour {
     );
   }
 
-  /** Warnings are not kept: they were about the message, which its sender still has. */
+  /**
+   * Rebuilds the reply to a repeated request. Warnings are not stored: they concern the message, which the sender has.
+   */
   repeated(method: string, { kind, previousRevision, bytes, ...version }: RepeatedCommit): Written {
     const resourceVersion = encodeResourceVersion(version);
     const stored = new StoredObject(splice(bytes, spliceOffsetIn(bytes), resourceVersion), resourceVersion);
@@ -115,7 +120,7 @@ export class ResourceActor implements ResourceBehaviour {
   async #create(message: Create, context: ResourceContext): Promise<Written> {
     const { current, definition } = context;
     const sentManagers = message.object.metadata['managedFields'];
-    // Judged before the name is looked up, as Kubernetes does: an invalid object that exists is Invalid.
+    // Validate before checking the name, as Kubernetes does: an invalid duplicate is Invalid, not AlreadyExists.
     const { object, warnings, isUnallocated } = message.isJudged
       ? { object: message.object, warnings: [], isUnallocated: undefined }
       : newObject(message.object, definition, this.#rules(context), message.settled);
@@ -278,7 +283,7 @@ export class ResourceActor implements ResourceBehaviour {
     return written('updated', await context.put(object, managers, withReservations(settled)), warnings, message);
   }
 
-  /** Also what writes nothing rests on our being the owner. */
+  /** Even a reply that writes nothing is valid only if this host still owns the object. */
   async #dryRun(
     context: ResourceContext,
     object: KubeObject,
@@ -299,7 +304,7 @@ export class ResourceActor implements ResourceBehaviour {
   }
 }
 
-/** What must not be closed: the namespace, and the definition of a custom type. */
+/** Returns the guards that must be open for a create: the namespace's, and the definition's for a custom type. */
 function guardsOf({ namespaceUid, definitionUid }: Create): Guard[] | undefined {
   if (!namespaceUid && !definitionUid) return undefined;
   const guards = namespaceUid ? [{ name: `closed/${namespaceUid}`, value: null }] : [];
@@ -308,7 +313,7 @@ function guardsOf({ namespaceUid, definitionUid }: Create): Guard[] | undefined 
 }
 
 function storedOf(entry: SeenObject): StoredObject {
-  return new StoredObject(entry.bytes, entry.resourceVersion, () => entry.object); // Most callers want the bytes alone.
+  return new StoredObject(entry.bytes, entry.resourceVersion, () => entry.object); // Most callers need only the bytes.
 }
 
 function written(
@@ -320,12 +325,12 @@ function written(
   return { result, stored: isBrief ? new StoredObject(NOTHING, entry.resourceVersion) : storedOf(entry), warnings };
 }
 
-/** Rests on no ownership: whoever settles it names the state that it was made for, and that is checked. */
+/** Needs no ownership check: the originator's follow-up names the state that it allocated for, and that is checked. */
 function unsettled(object: KubeObject, resourceVersion: string): Written {
   return { ...dryRun(object, '', [], resourceVersion), result: 'unsettled' };
 }
 
-/** What would have been stored. A create has no resourceVersion yet. */
+/** Returns what would have been stored. A create has no resourceVersion yet. */
 function dryRun(object: KubeObject, managers: string, warnings: readonly string[], resourceVersion = ''): Written {
   const bytes = encodeCanonical(object, managers);
   if (!resourceVersion) return { result: 'dry-run', stored: new StoredObject(bytes, '', object), warnings };

@@ -1,4 +1,7 @@
-/** An object after an update or a patch: carried-over metadata, defaults, validation, generation. Answers the old object itself when nothing would change. */
+/**
+ * Computes the result of an update or patch: carried-over metadata, defaults, validation and generation. Returns the
+ * previous object itself if nothing changes.
+ */
 import { type About, BadRequestError, type FieldError, InvalidError } from '../../schemas/errors.js';
 import { applyScaleOfKind, scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import type { CustomStructure, KindDefinition, RuleContext } from '../../schemas/kinds/kind.js';
@@ -19,11 +22,11 @@ import { isAllocated } from './allocation.js';
 export interface Change {
   readonly object: KubeObject;
   readonly warnings: readonly string[];
-  /** metadata.managedFields as the writer has sent it. */
+  /** `metadata.managedFields` as the client sent it. */
   readonly sentManagers?: unknown;
-  /** After an apply: the list as it has become (schemas/apply/managers.ts). */
+  /** The resulting managedFields list, if it is already known, as after an apply (schemas/apply/managers.ts). */
   readonly managers?: string;
-  /** Not validated yet: its originator must settle something first. */
+  /** Not validated yet, because the originator must allocate something first. */
   readonly isUnallocated?: true;
 }
 
@@ -37,7 +40,7 @@ export function replacedObject(
     ? { object: deepEqual(message.object, previous) ? previous : message.object, warnings: [] }
     : judgedObject(message, previous, definition, rules);
   if (message.managers !== undefined) return { ...change, managers: message.managers };
-  // Those in the body of a subresource don't count.
+  // managedFields in a subresource's body are ignored.
   const sentManagers = message.target === '' ? message.object.metadata['managedFields'] : undefined;
   return sentManagers === undefined ? change : { ...change, sentManagers };
 }
@@ -49,7 +52,10 @@ function judgedObject(message: Replace, previous: KubeObject, definition: KindDe
   return finished(next, previous, message, definition, rules, []);
 }
 
-/** `managers` is the list as it is, which a patch may change too. Throws BadRequestError, InvalidError, ConflictError (a resourceVersion inside the patch). */
+/**
+ * `managers` is the current managedFields list, which a patch may also change. Throws BadRequestError, InvalidError, or
+ * ConflictError if the patch contains a stale resourceVersion.
+ */
 export function patchedObject(
   message: Patch & { patchType: PatchType },
   previous: KubeObject,
@@ -77,7 +83,7 @@ const withManagers = (object: KubeObject, managers: string): KubeObject => {
   return { ...object, metadata: { ...object.metadata, managedFields } };
 };
 
-/** What a patch has made of `base`, as the object that it stands for. Throws as `patchedObject` does. */
+/** Turns `merged`, the result of patching `base`, into a change of the stored object. Throws like `patchedObject`. */
 export function changeTo(
   merged: KubeObject,
   base: KubeObject,
@@ -101,7 +107,10 @@ export function changeTo(
   return finished(next, previous, message, definition, rules, [...warnings, ...droppedFieldWarnings(patched)]);
 }
 
-/** Nor to another type: a strategic patch is merged into the type at its URL, what the others make is decoded anew. Throws InvalidError. */
+/**
+ * Rejects a patch that changes the kind or apiVersion, with InvalidError. A strategic patch is exempt because it is
+ * merged into the type of its URL, whereas the results of other patches are decoded again.
+ */
 function checkType(patched: KubeObject, base: KubeObject, { patchType }: Patch): void {
   if (patchType === 'strategic' || (patched.kind === base.kind && patched.apiVersion === base.apiVersion)) return;
   const why =
@@ -113,7 +122,7 @@ function checkType(patched: KubeObject, base: KubeObject, { patchType }: Patch):
 
 const typeText = ({ apiVersion, kind }: KubeObject): string => `${apiVersion.split('/').at(-1)}.${kind}`;
 
-/** A patch can't lead to another object than the one at its URL. Throws BadRequestError. */
+/** Rejects a patch that changes the name or namespace given in its URL, with BadRequestError. */
 function checkIdentity({ name, namespace }: Partial<ObjectMeta> = {}, previous: ObjectMeta): void {
   if (name !== previous.name)
     throw new BadRequestError(
@@ -125,7 +134,7 @@ function checkIdentity({ name, namespace }: Partial<ObjectMeta> = {}, previous: 
     );
 }
 
-/** Does this update end the object? Its last finalizer is gone and no grace is left. */
+/** Whether the update completes a deletion: the last finalizer is gone and no grace period remains. */
 export function isOver(object: KubeObject, definition: KindDefinition): boolean {
   const { metadata } = object;
   if (!metadata.deletionTimestamp || metadata.finalizers?.length) return false;
@@ -133,7 +142,10 @@ export function isOver(object: KubeObject, definition: KindDefinition): boolean 
   return (metadata.deletionGracePeriodSeconds ?? 0) === 0;
 }
 
-/** Drops what the type does not know. Throws InvalidError about the field `patch`, as Kubernetes does for every patch whose result can't be read. */
+/**
+ * Drops unknown fields. Throws InvalidError on the field `patch`, as Kubernetes does for any patch whose result cannot
+ * be decoded.
+ */
 function pruned(
   merged: KubeObject,
   schema: string,
@@ -161,12 +173,12 @@ function finished(
 ): Change {
   const next: KubeObject = { ...draft, metadata: carriedOver(draft.metadata, previous.metadata) };
   prepare(next, previous, target, definition, context);
-  // The defaults put the new storage version into an empty list.
+  // Defaulting fills an empty list with the new storage version.
   if (isTakeover) next['status'] = { ...next['status'], storedVersions: [] };
   definition.applyDefaults(next);
   shareParts(next, previous);
   if (!isAllocated(next, previous, settled, definition)) return { object: next, warnings: [], isUnallocated: true };
-  // After the defaults: a body that leaves them out changes nothing.
+  // Compare after defaulting, so that omitting a default value is not a change.
   if (definition.hasGeneration && target !== 'status' && specChanged(next, previous, definition)) {
     next.metadata.generation = (previous.metadata.generation ?? 0) + 1;
   }
@@ -179,7 +191,10 @@ function finished(
   return { object: next, warnings };
 }
 
-/** An object that was sent again is compared five times from here on: rules, generation, owners of fields. Both are our own copies down to metadata. */
+/**
+ * Makes `next` share its unchanged parts with `previous`, because a resubmitted object is compared five times after
+ * this (rules, generation, field ownership). `next` and its metadata are our own copies, so they may be modified.
+ */
 function shareParts(next: KubeObject, previous: KubeObject): void {
   for (const name in next) if (name !== 'metadata') next[name] = withSharedParts(next[name], previous[name]);
   const metadata = next.metadata as unknown as Record<string, unknown>;
@@ -222,7 +237,7 @@ function allViolations(
   else if (rules) errors.push(...rules.validate(next, previous));
   else errors.push(...(definition.validateUpdate?.(next, previous) ?? []), ...definition.validate(next));
   if (errors.length < 2) return errors;
-  // What is wrong with the object as such is often found again by the rules about its change.
+  // Remove duplicates: object validation and update validation often report the same error.
   return [...new Map(errors.map((error) => [`${error.field}: ${error.message}`, error])).values()];
 }
 
@@ -240,19 +255,22 @@ function prepare(
   else definition.prepareForUpdate?.(next, previous, context);
 }
 
-/** Everything but metadata and status counts as the spec; of custom types the status too, where it can be changed with the rest. */
+/**
+ * Everything except metadata and status counts as spec. For custom types the status counts too, if it can be changed
+ * through the main resource.
+ */
 function specChanged(next: KubeObject, previous: KubeObject, { custom }: KindDefinition): boolean {
   const { metadata: _m, status, ...after } = next;
   const { metadata: _pm, status: before, ...earlier } = previous;
   return !deepEqual(after, earlier) || (custom !== undefined && !deepEqual(status, before));
 }
 
-/** The server's fields come from the stored object; labels, annotations, owners and finalizers from the caller. */
+/** Takes server-set fields from the stored object, and labels, annotations, owners and finalizers from the caller. */
 function carriedOver(draft: ObjectMeta, previous: ObjectMeta): ObjectMeta {
   const metadata: ObjectMeta = { ...previous };
   for (const field of ['labels', 'annotations', 'ownerReferences', 'finalizers'] as const) {
     const value = draft[field];
-    // As of nearly all writes of a status: taking away what isn't there costs as much as the rest.
+    // Fast path for nearly all status writes: deleting an absent property costs as much as the rest of this function.
     if (value === undefined && metadata[field] === undefined) continue;
     if (value === undefined || (Array.isArray(value) && value.length === 0)) delete metadata[field];
     else Object.assign(metadata, { [field]: value });
