@@ -1,5 +1,5 @@
 /**
- * `npm test`: brings what the tests need (a kubectl, nats-server, redis-server, strace, haproxy, a Docker Engine), runs ava over the compiled tests, and ends with the counts.
+ * `npm test`: brings what the tests need (a kubectl, nats-server, redis-server, strace, haproxy, nginx, a Docker Engine), runs ava over the compiled tests, and ends with the counts.
  * `npm test -- test/unit/schemas` runs a part.
  */
 import { spawn } from 'node:child_process';
@@ -59,6 +59,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
   const redis = await ensureServer('redis-server', path.join(buildFolder, 'redis-server'), progress);
   const strace = await ensureServer('strace', path.join(buildFolder, 'strace'), progress);
   const haproxy = await ensureServer('haproxy', path.join(buildFolder, 'haproxy'), progress);
+  const nginx = await ensureServer('nginx', path.join(buildFolder, 'nginx'), progress);
   const environment = {
     ...(await installForTests(files, root, progress)),
     ...(kubectl.kind === 'found'
@@ -68,8 +69,9 @@ async function testPrograms(files: readonly string[], progress: Progress) {
     ...serverVariable('TROUPE_TEST_REDIS_SERVER', redis),
     ...serverVariable('TROUPE_TEST_STRACE', strace),
     ...serverVariable('TROUPE_TEST_HAPROXY', haproxy),
+    ...serverVariable('TROUPE_TEST_NGINX', nginx),
   };
-  return { parts: [kubectl, nats, redis, strace, haproxy], environment };
+  return { parts: [kubectl, nats, redis, strace, haproxy, nginx], environment };
 }
 
 function serverVariable(name: string, server: TestServer): NodeJS.ProcessEnv {

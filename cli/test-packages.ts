@@ -4,7 +4,7 @@ import { installDebianPackages } from './debian-install.js';
 import { enginePackages, onPath } from './docker-engine.js';
 import type { Progress } from './progress.js';
 
-const packages = [...enginePackages, 'haproxy', 'nats-server', 'redis-server', 'postgresql', 'strace'];
+const packages = [...enginePackages, 'haproxy', 'nats-server', 'nginx', 'redis-server', 'postgresql', 'strace'];
 
 /** Only as root on Debian; elsewhere nothing happens. Rejects when apt-get fails. */
 export async function installTestPackages(progress: Progress): Promise<void> {

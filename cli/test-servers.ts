@@ -1,4 +1,4 @@
-/** The servers that tests start (nats-server, redis-server, haproxy): the machine's own, else Debian's, unpacked into a folder. */
+/** The servers that tests start (nats-server, redis-server, haproxy, nginx): the machine's own, else Debian's, unpacked into a folder. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -36,7 +36,7 @@ export async function ensureServer(
     : { kind: 'absent', why: `${reason}, and Debian's doesn't run here` };
 }
 
-/** HAProxy knows the short flag alone. */
+/** HAProxy and nginx accept only the short flag. */
 const runs = (binary: string): boolean =>
   ['--version', '-v'].some((flag) => spawnSync(binary, [flag], { stdio: 'ignore' }).status === 0);
 

@@ -1,7 +1,7 @@
 /** Where the real servers are, as `npm test` found them (or fetched them: cli/test-servers.ts). */
 import { spawnSync } from 'node:child_process';
 
-export type ServerProgram = 'haproxy' | 'nats-server' | 'redis-server' | 'strace';
+export type ServerProgram = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';
 
 export type FoundBinary =
   | { readonly binary: string }
@@ -14,7 +14,9 @@ export function findServer(program: ServerProgram): FoundBinary {
   if (given) return { binary: given };
   if (why) return { binary: undefined, why };
   const binary = [program, `/usr/sbin/${program}`, `/usr/bin/${program}`].find(
-    (name) => spawnSync(name, [program === 'haproxy' ? '-v' : '--version'], { stdio: 'ignore' }).status === 0,
+    (name) =>
+      spawnSync(name, [program === 'haproxy' || program === 'nginx' ? '-v' : '--version'], { stdio: 'ignore' })
+        .status === 0,
   );
   if (binary) return { binary };
   if (process.env['CI']) throw new Error(`no ${program} was found, and on CI nothing is skipped`);
