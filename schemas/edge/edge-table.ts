@@ -137,7 +137,7 @@ export type EdgeAction =
 export type EdgeTarget = {
   readonly weight: number;
   /** For what goes there alone, after the rule's own. */
-  readonly filters?: Pick<EdgeFilters, 'requestHeaders' | 'responseHeaders'>;
+  readonly filters?: Pick<EdgeFilters, 'requestHeaders' | 'responseHeaders' | 'host' | 'path'>;
 } & ({ readonly pool: string } | { readonly answer: EdgeAnswer });
 
 /** From the edge itself. TCP has no answers: the connection is closed. */

@@ -8,7 +8,8 @@ export const isClosed = (action: EdgeAction): boolean => action.kind === 'answer
 
 /** Equal for rules that admit the same clients; undefined for a rule that admits everybody. */
 export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'action'>): string | undefined {
-  if (isClosed(action)) return 'closed';
+  // A route's filter that cannot be applied may be a login.
+  if (isClosed(action) || (action.kind === 'answer' && action.reason === 'invalid-filter')) return 'closed';
   const { allowedSources, deniedSources, users, forwardAuth, clientCertificate, satisfiesAny } = filters;
   const checks = [allowedSources, deniedSources, users, forwardAuth, clientCertificate];
   return checks.some(Boolean) ? JSON.stringify([checks, satisfiesAny]) : undefined;

@@ -99,10 +99,7 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, Predicate>> = {
     nginxRefuses(414, ({ target }) => target.length > 8_000),
     nginxRefuses(400, (request) => headBytes(request) > 8_192),
   ),
-  'a tab or DEL in the target is accepted': nginxRefuses(
-    400,
-    ({ target }) => target.includes('\t') || target.includes('\x7f'),
-  ),
+  'a tab before or after the target is read as a space': nginxRefuses(400, ({ target }) => /^\t|\t$/.test(target)),
   'TRACE and methods in lower case are routed': any(
     nginxRefuses(405, ({ method }) => method === 'TRACE'),
     nginxRefuses(400, ({ method }) => /[a-z]/.test(method)),

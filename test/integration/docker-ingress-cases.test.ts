@@ -106,6 +106,22 @@ const timeoutRule = (value: string, timeouts: object) => ({
   timeouts,
 });
 
+const rewritingBackend = (name: string) => ({
+  name: 'app',
+  port: 8_080,
+  filters: [
+    {
+      type: 'URLRewrite',
+      urlRewrite: { hostname: `${name}.test`, path: { type: 'ReplacePrefixMatch', replacePrefixMatch: `/${name}` } },
+    },
+  ],
+});
+const splitRule = { matches: [{ path: { value: '/split' } }], backendRefs: ['blue', 'green'].map(rewritingBackend) };
+const loginRule = {
+  ...timeoutRule('/admin', {}),
+  filters: [{ type: 'ExtensionRef', extensionRef: { group: 'traefik.io', kind: 'Middleware', name: 'login' } }],
+};
+
 const objects = [
   app,
   service,
@@ -127,7 +143,12 @@ const objects = [
     metadata: { name: 'web' },
     spec: {
       parentRefs: [{ name: 'web' }],
-      rules: [timeoutRule('/', { request: '0s' }), timeoutRule('/limited', { request: '0s', backendRequest: '500ms' })],
+      rules: [
+        timeoutRule('/', { request: '0s' }),
+        timeoutRule('/limited', { request: '0s', backendRequest: '500ms' }),
+        splitRule,
+        loginRule,
+      ],
     },
   },
   anIngress(['moved.test'], { annotations: nginx({ 'permanent-redirect': 'https://new.test$request_uri' }) }),
@@ -207,6 +228,18 @@ test.after.always(() => troupe && removeTroupe(troupe));
 check('a timeout of 0s in an HTTPRoute disables the timeout', async (t) => {
   t.is(await statusOf('slow.test', '/limited?wait=30'), 504);
   t.is(await statusOf('slow.test', `/?wait=${SLOW_SECONDS}`), 200);
+});
+
+check('each backend of an HTTPRoute has its own rewrite', async (t) => {
+  const { body } = await ask('slow.test', '/split/a%2Fb');
+  t.regex(body, /^GET \/(blue|green)\/a%2Fb .*^host: \1\.test$/ims);
+});
+
+check('an extension filter that cannot be applied closes its path in every spelling', async (t) => {
+  t.deepEqual(
+    await Promise.all(['/admin', '/%61dmin', '/ADMIN'].map((url) => statusOf('slow.test', url))),
+    [500, 500, 400],
+  );
 });
 
 check('variables and queries in annotations mean what they do in ingress-nginx', async (t) => {

@@ -125,7 +125,8 @@ export class BackendBook {
       return name;
     }
     const { lines, ...rest } = this.#backendOf(target.pool, pool);
-    return this.#own(`${source.id}.${index}`, source, { ...rest, lines: [...more, ...lines] });
+    const filters = { ...source.filters, ...(own?.host && { host: own.host }), ...(own?.path && { path: own.path }) };
+    return this.#own(`${source.id}.${index}`, { ...source, filters }, { ...rest, lines: [...more, ...lines] });
   }
 
   /** The proxy's own errors pass the rule's filters too: its checks come first, and its response headers are set. */

@@ -61,17 +61,17 @@ function compileRule(context: RouteContext, written: RouteRule, index: number): 
   return { rules, pools, unresolved, invalid, hasValidRule: !problem && rules.length > 0, ignored };
 }
 
-const modifiesHeaders = ({ requestHeaderModifier, responseHeaderModifier }: RouteFilter): boolean =>
-  Boolean(requestHeaderModifier ?? responseHeaderModifier);
+const appliesPerBackend = ({ requestHeaderModifier, responseHeaderModifier, urlRewrite }: RouteFilter): boolean =>
+  Boolean(requestHeaderModifier ?? responseHeaderModifier ?? urlRewrite);
 
-/** The proxy applies only header modifiers per backend. With a single backend, its other filters are the rule's. */
+/** The proxy applies redirects and CORS only to whole rules. With a single backend, that is the same. */
 function hoistBackendFilters(rule: RouteRule): RouteRule {
   const [only, ...others] = rule.backendRefs ?? [];
   if (!only?.filters || only.weight === 0 || others.length > 0) return rule;
   return {
     ...rule,
-    filters: [...(rule.filters ?? []), ...only.filters.filter((one) => !modifiesHeaders(one))],
-    backendRefs: [{ ...only, filters: only.filters.filter(modifiesHeaders) }],
+    filters: [...(rule.filters ?? []), ...only.filters.filter((one) => !appliesPerBackend(one))],
+    backendRefs: [{ ...only, filters: only.filters.filter(appliesPerBackend) }],
   };
 }
 
@@ -79,11 +79,11 @@ function validateRule({ filters = [], backendRefs = [], matches = [] }: RouteRul
   const ofBackends = backendRefs.map((one) => one.filters ?? []);
   const problem = [filters, ...ofBackends].map(validateFilters).find(Boolean);
   if (problem) return problem;
-  const perBackend = ofBackends.flat().find((one) => !modifiesHeaders(one));
+  const perBackend = ofBackends.flat().find((one) => !appliesPerBackend(one));
   if (perBackend) return `filter ${perBackend.type} is not supported on one of several backendRefs`;
-  const replacesPrefix = filters.some(
-    (one) => (one.urlRewrite ?? one.requestRedirect)?.path?.type === 'ReplacePrefixMatch',
-  );
+  const replacesPrefix = [filters, ...ofBackends]
+    .flat()
+    .some((one) => (one.urlRewrite ?? one.requestRedirect)?.path?.type === 'ReplacePrefixMatch');
   const hasOtherMatch = matches.some(({ path }) => (path?.type ?? 'PathPrefix') !== 'PathPrefix');
   return replacesPrefix && hasOtherMatch ? 'ReplacePrefixMatch requires a PathPrefix match' : undefined;
 }

@@ -70,7 +70,11 @@ test('requests for a rule with a filter that cannot be applied receive an error,
     '{ type: RequestRedirect, requestRedirect: { statusCode: 200 } }',
     `${toRoot}, { type: RequestRedirect, requestRedirect: {} }`,
   ].map((filter) => `filters: [${filter}], ${toWeb}`);
-  for (const rule of [...ofRule, onBackend(login), onBackend(toRoot, ', { name: next, port: 8080 }')]) {
+  for (const rule of [
+    ...ofRule,
+    onBackend(login),
+    onBackend('{ type: CORS, cors: {} }', ', { name: next, port: 8080 }'),
+  ]) {
     const world = withRules(`{ ${onAdmin}, ${rule} }, { ${toWeb} }`);
     const { outcome } = outcomesOf(world);
     t.deepEqual([outcome('a', '/admin/x'), outcome('a', '/')], ['500 invalid-filter', 'shop/web:8080'], rule);
@@ -89,10 +93,10 @@ test('a route without a valid rule is not accepted, and another route does not r
 });
 
 test('the filters of an only backend are applied', (t) => {
-  const filters = `${rewrite('{ type: ReplaceFullPath, replaceFullPath: /b }')}, ${modify('remove: [a]')}`;
+  const filters = `{ type: CORS, cors: { maxAge: 9 } }, ${rewrite('{ type: ReplaceFullPath, replaceFullPath: /b }')}`;
   t.like(compiled(`{ backendRefs: [{ name: web, port: 8080, filters: [${filters}] }] }`), {
-    filters: { path: { kind: 'full', value: '/b' } },
-    action: { targets: [{ filters: { requestHeaders: { remove: ['a'] } } }] },
+    filters: { cors: { maxAgeSeconds: 9 } },
+    action: { targets: [{ filters: { path: { kind: 'full', value: '/b' } } }] },
   });
 });
 
