@@ -34,7 +34,7 @@ export function generateRequest(seed: number, index: number): Request {
     version: random.chance(0.03) ? 'HTTP/1.0' : 'HTTP/1.1',
     headers: [
       ...hosts.map((host): Header => ['Host', host]),
-      ...(random.chance(hasPassword(site) ? 0.4 : 0.03) ? random.pick(AUTHORIZATIONS) : []),
+      ...(random.chance(hasPassword(site) ? 0.6 : 0.03) ? random.pick(AUTHORIZATIONS) : []),
       ...(random.chance(0.25) ? random.pick(EXTRA_HEADERS) : []),
       ...headers,
     ],
@@ -190,7 +190,7 @@ const basic = (text: string): Header => ['Authorization', `Basic ${Buffer.from(t
 const VALID: Header = ['Authorization', `Basic ${CREDENTIALS}`];
 
 const AUTHORIZATIONS: readonly (readonly Header[])[] = [
-  ...Array.from({ length: 4 }, () => [VALID]),
+  ...Array.from({ length: 13 }, () => [VALID]),
   ...['ann:wrong', 'ann:', 'ann', 'ANN:secret', 'bob:secret', ':', 'ann:secret ', 'ann:secret:'].map((text) => [
     basic(text),
   ]),
