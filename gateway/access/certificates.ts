@@ -1,4 +1,7 @@
-/** The cluster's CA and the certificates that it signs: kept in the store's records, made at the first start, renewed when they no longer fit. */
+/**
+ * The cluster CA and the certificates that it signs. They are persisted in the store's records, created on the first
+ * start, and renewed when they are due or lack a required name.
+ */
 import { X509Certificate } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
 import { isWildcardHost } from '../../schemas/network/listen-address.js';
@@ -18,7 +21,7 @@ import {
 } from './dated-certificate.js';
 import { firstPemOf, type KeptAuthority, signerOfClients } from './kept-authority.js';
 
-/** The records of a SnapshotStore. */
+/** The record methods of a SnapshotStore. */
 export type RecordStore = Pick<SnapshotStore, 'getRecord' | 'putRecord' | 'keepRecord'>;
 
 export interface ClusterCertificates {
@@ -39,12 +42,15 @@ const ADMIN = { commonName: 'kubernetes-admin', organizations: ['system:masters'
 interface Keeping {
   /** Which lifetime applies. */
   readonly kind: 'ca' | 'leaf';
-  /** Gets the one that is kept, if there is any. */
+  /** Receives the stored certificate, if there is one. */
   readonly make: (kept: CertificateAndKey | undefined) => CertificateAndKey;
   readonly fits?: (certificate: X509Certificate) => boolean;
 }
 
-/** Everything that a client may call this machine's server. `listen` is the address that it listens on; `serviceAddress` the first of the service range. */
+/**
+ * All names and addresses by which a client may reach this server. `listen` is the address that it listens on, and
+ * `serviceAddress` is the first address of the service range.
+ */
 export function serverNames(listen: string, serviceAddress: string | undefined): ServerNames {
   const cluster = [
     'kubernetes',
@@ -67,7 +73,7 @@ export function serverNames(listen: string, serviceAddress: string | undefined):
   return { dnsNames: [...new Set(dnsNames)], addresses: [...new Set(addresses)] };
 }
 
-/** One per process: `ensure` first, then `issue` as often as you like. */
+/** One per process. Call `ensure` before `issue`. */
 export class Certificates {
   #ca: KeptAuthority | undefined;
   readonly #days: Lifetimes;
@@ -99,7 +105,7 @@ export class Certificates {
     return { ca, server, admin, renewed: () => this.ensure(names) };
   }
 
-  /** Of an authority that signs nothing else: no other certificate may make its owner speak for any user. */
+  /** The front proxy has a CA that signs nothing else, because any certificate from it can act as any user. */
   async frontProxy(): Promise<FrontProxyCertificates> {
     const ca = await this.#authority('front-proxy-ca', 'front-proxy-ca');
     const client = await this.#kept('front-proxy-client', {
@@ -110,7 +116,7 @@ export class Certificates {
     return { caPem: ca.certificatePem, ...client };
   }
 
-  /** A certificate of the cluster's CA, after `ensure`. */
+  /** Issues a certificate from the cluster CA. Requires `ensure`. */
   issue(
     request: Pick<CertificateRequest, 'commonName' | 'organizations' | 'dnsNames' | 'addresses' | 'use'>,
   ): CertificateAndKey {
@@ -118,7 +124,7 @@ export class Certificates {
     return this.#make(request, this.#days.leaf, request.use === 'client' ? signerOfClients(this.#ca) : this.#ca);
   }
 
-  /** For a user (common name) in groups (organizations). */
+  /** The user becomes the common name, and the groups become the organizations. */
   issueClient(user: string, groups: readonly string[]): CertificateAndKey {
     return this.issue({ commonName: user, organizations: groups, use: 'client' });
   }
@@ -133,7 +139,7 @@ export class Certificates {
     return datedCertificate({ ...request, previousPem: previous?.certificatePem }, days, { clock, random }, issuer);
   }
 
-  /** Keeps its key when it is renewed, so that nobody who trusts it notices. */
+  /** A CA keeps its key on renewal, so that clients which trust it are unaffected. */
   #authority(name: string, commonName: string): Promise<KeptAuthority> {
     return this.#kept(name, {
       kind: 'ca',
@@ -156,7 +162,7 @@ export class Certificates {
     try {
       await this.records.putRecord(record, written(made));
     } catch (error) {
-      // The store is away, or this process only reads it and another one renews. The next look is early enough.
+      // The store is unavailable, or this process is read-only and another one renews. The next check is soon enough.
       if (isFitting && isValidAt(validity, this.clock.now())) return kept;
       throw error;
     }

@@ -4,7 +4,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { type CertificateAndKey, type CertificateRequest, makeCertificate } from './certificate.js';
 
-/** In days: how long certificates are good, and with how little left they are made anew. */
+/** In days: how long certificates are valid, and the remaining time at which they are renewed. */
 export interface Lifetimes {
   readonly leaf: number;
   readonly renewLeaf: number;
@@ -12,7 +12,10 @@ export interface Lifetimes {
   readonly renewAuthority: number;
 }
 
-/** `years` is what a user wants for all but authorities. Whoever copied a kubeconfig has a third of its time to do so again, and trusts an authority that outlives it. */
+/**
+ * `years` is the configured lifetime of leaf certificates. They are renewed with a third of it left, which gives users
+ * time to copy a new kubeconfig. The CA outlives them.
+ */
 export function lifetimesOf(years = 1): Lifetimes {
   const authority = Math.max(10, 2 * years) * 365;
   return { leaf: years * 365, renewLeaf: years * 120, authority, renewAuthority: authority / 2 };
@@ -60,7 +63,7 @@ export function datedCertificate(
   issuer?: CertificateAndKey,
 ): CertificateAndKey {
   const nowMs = clock.now();
-  // An hour ago: clocks of clients may be behind ours.
+  // Backdated by an hour, because clients' clocks may be behind.
   const fresh = { notBeforeMs: nowMs - HOUR_MS, notAfterMs: nowMs + days * DAY_MS };
   const previous = previousPem === undefined ? fresh : validityOf(previousPem);
   const dates =

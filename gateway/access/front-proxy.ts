@@ -1,10 +1,10 @@
-/** The certificates of the front proxy that every gateway is to other API servers, as the cluster's records have them. */
+/** Loads from the store the front proxy certificates, with which a gateway authenticates to aggregated API servers. */
 import type { FrontProxy, FrontProxyCertificates } from '../../runtime/aggregation/remote-servers.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { Certificates, type RecordStore } from './certificates.js';
 
-/** They are good for years; another process may have renewed them. */
+/** How long they are cached. They are valid for years, but another process may renew them. */
 const KEPT_MS = 24 * 3_600_000;
 
 export class KeptFrontProxy implements FrontProxy {
@@ -17,14 +17,14 @@ export class KeptFrontProxy implements FrontProxy {
     private readonly random: Random,
   ) {}
 
-  /** Made when somebody first asks. */
+  /** Creates the certificates on first use. */
   certificates(): Promise<FrontProxyCertificates> {
-    // By the wall clock, because setting it can invalidate them.
+    // Uses the wall clock, because setting it can invalidate the certificates.
     const now = this.clock.now();
     if (this.#looked && now >= this.#sinceMs && now - this.#sinceMs < KEPT_MS) return this.#looked;
     this.#sinceMs = now;
     this.#looked = new Certificates(this.records, this.clock, this.random).frontProxy();
-    this.#looked.catch(() => (this.#looked = undefined)); // The store was away: the next one looks again.
+    this.#looked.catch(() => (this.#looked = undefined)); // The store was unavailable, so the next call tries again.
     return this.#looked;
   }
 }
