@@ -157,8 +157,8 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a StatefulSet updates pods below its partition',
     module: 'actors/controllers/workloads/stateful-set/stateful-decision.js',
-    find: 'wanted.slice(partitionOf(owner))',
-    replace: 'wanted.slice(0)',
+    find: 'position >= partitionOf(owner)',
+    replace: 'true',
   },
   {
     name: 'a StatefulSet in order makes a pod before the last one serves',

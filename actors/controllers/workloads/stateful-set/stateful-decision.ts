@@ -5,6 +5,7 @@
 import type { StatefulSet } from '../../../../schemas/meta/object.js';
 import { nextAvailableMs } from '../pod-view.js';
 import {
+  BURST_MAX,
   isServing,
   type Members,
   membersOf,
@@ -17,9 +18,6 @@ import { revisionOf, type StatefulPod, statefulWords } from './stateful-pod.js';
 import { statefulStatus } from './stateful-status.js';
 import { alignClaims, awaitEnd, conflictOf, keepPod, makePod, type Work } from './stateful-upkeep.js';
 import { type Plan, soonest, type Step } from '../workload.js';
-
-/** Maximum number of pods created per reconcile, so that a large set's status is updated in between. */
-const BURST_MAX = 500;
 
 export function decideStateful(seen: StatefulSeen): Plan<StatefulSet> {
   const { owner, pods, nowMs } = seen;
@@ -53,12 +51,12 @@ const isOrdered = ({ spec }: StatefulSet) => spec.podManagementPolicy !== 'Paral
 /** Maintains the desired pods. Returns false if an ordered set has to wait for a pod to become available. */
 function keepWanted({ wanted }: Members, seen: StatefulSeen, versions: Versions, work: Work): boolean {
   const partition = partitionOf(seen.owner);
-  for (const [place, { ordinal, pod }] of wanted.entries()) {
+  for (const { ordinal, position, pod } of wanted) {
     if (pod) keepPod(pod, ordinal, seen, work);
     else if (work.create.length < BURST_MAX)
-      makePod(ordinal, place < partition ? versions.current : versions.update, seen, work);
+      makePod(ordinal, position < partition ? versions.current : versions.update, seen, work);
     if (isServing(pod, seen) || !isOrdered(seen.owner)) continue;
-    if (pod && place >= partition) replaceHopeless(pod, seen, versions, work);
+    if (pod && position >= partition) replaceHopeless(pod, seen, versions, work);
     return false;
   }
   return true;
@@ -97,7 +95,7 @@ function shrink({ condemned }: Members, seen: StatefulSeen, work: Work): boolean
 function updateNext({ wanted }: Members, seen: StatefulSeen, { update }: Versions, work: Work): void {
   const { owner } = seen;
   if (owner.spec.updateStrategy?.type === 'OnDelete') return;
-  for (const { pod } of wanted.slice(partitionOf(owner)).toReversed()) {
+  for (const { pod } of wanted.filter(({ position }) => position >= partitionOf(owner)).toReversed()) {
     if (!pod || pod.terminating || work.remove.includes(pod)) return;
     if (revisionOf(pod) !== update.name) {
       work.remove.push(pod);

@@ -23,19 +23,33 @@ export interface Member {
 }
 
 export interface Members {
-  /** In ascending order, from the start ordinal. */
-  readonly wanted: readonly { readonly ordinal: number; readonly pod: StatefulPod | undefined }[];
+  /**
+   * In ascending order; `position` counts from the start ordinal. Since `replicas` may be billions, the list has only
+   * the lowest ordinals without a pod, and the highest one of each gap.
+   */
+  readonly wanted: readonly {
+    readonly ordinal: number;
+    readonly position: number;
+    readonly pod: StatefulPod | undefined;
+  }[];
   /** Pods outside the desired ordinals, highest first. */
   readonly condemned: readonly Member[];
 }
+
+/** Maximum number of pods created per reconcile, so that a large set's status is updated in between. */
+export const BURST_MAX = 500;
 
 export function membersOf({ owner, pods }: StatefulSeen): Members {
   const { replicas = 1, ordinals } = owner.spec;
   const start = ordinals?.start ?? 0;
   const byOrdinal = new Map(pods.map((pod) => [ordinalOf(owner, pod.name) ?? -1, pod]));
   const isWanted = (ordinal: number) => ordinal >= start && ordinal < start + replicas;
+  const lowest = Array.from({ length: Math.min(replicas, pods.length + 2 * BURST_MAX) }, (_, i) => start + i);
+  const others = [...byOrdinal.keys(), start + replicas].flatMap((ordinal) => [ordinal - 1, ordinal]);
   return {
-    wanted: Array.from({ length: replicas }, (_, i) => ({ ordinal: start + i, pod: byOrdinal.get(start + i) })),
+    wanted: [...new Set([...lowest, ...others.filter(isWanted)])]
+      .sort((a, b) => a - b)
+      .map((ordinal) => ({ ordinal, position: ordinal - start, pod: byOrdinal.get(ordinal) })),
     condemned: [...byOrdinal]
       .filter(([ordinal]) => ordinal >= 0 && !isWanted(ordinal))
       .map(([ordinal, pod]) => ({ ordinal, pod }))

@@ -249,3 +249,14 @@ test('a claim that somebody else controls is told of when its pod is made, as th
   t.is(writesOf(retention('Retain', 'Delete'), stranger).text, 'ConflictingController; create db-0');
   t.is(writesOf(retention('Retain', 'Retain'), stranger).text, 'create db-0');
 });
+
+test('a set of two billion replicas creates one burst of pods, and updates none below a missing one', (t) => {
+  const replicas = 2_000_000_000;
+  const pods = ['0 old ready', '5000 old ready', `${replicas - 1} new ready`];
+  const steps = decided({ pods, spec: { ...parallel, replicas } }).steps as any[];
+  t.is(steps.flatMap((step) => step.create ?? []).length, 500);
+  t.deepEqual(
+    steps.flatMap((step) => step.remove ?? []),
+    [],
+  );
+});
