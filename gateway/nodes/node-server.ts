@@ -23,7 +23,7 @@ import type { GatewayParts } from '../resource-call.js';
 import { textResponse } from '../respond.js';
 import { accessTo, subresourcesOf } from './node-access.js';
 
-type NodeServerParts = Pick<GatewayParts, 'authorizer' | 'caches' | 'logger' | 'podStreams' | 'proxy'>;
+type NodeServerParts = Pick<GatewayParts, 'accessLease' | 'authorizer' | 'caches' | 'logger' | 'podStreams' | 'proxy'>;
 
 const STREAMS: Readonly<Record<string, UpgradeSubresource>> = {
   attach: 'attach',
@@ -71,6 +71,7 @@ export class NodeServer implements RequestHandler {
 
   /** Throws UnauthorizedError or ForbiddenError. */
   async #admit(request: ApiRequest, path: string): Promise<User> {
+    await this.parts.accessLease?.held();
     const user = await this.authenticator.authenticate(request);
     if (!user) throw new UnauthorizedError();
     const subresources = subresourcesOf(path);

@@ -19,14 +19,17 @@ export interface DeleteOptions {
 const SCHEMA = 'io.k8s.apimachinery.pkg.apis.meta.v1.DeleteOptions';
 const POLICIES: readonly string[] = ['Foreground', 'Background', 'Orphan'];
 
-function fromQuery({ query }: ResourceCall): DeleteOptions {
+function fromQuery({ query, path }: ResourceCall): DeleteOptions {
   const options: DeleteOptions = {};
   const grace = query.integer('gracePeriodSeconds');
   const orphan = query.boolean('orphanDependents');
   if (grace !== undefined) options.gracePeriodSeconds = grace;
   if (orphan !== undefined) options.orphanDependents = orphan;
   if (query.get('propagationPolicy') !== '') options.propagationPolicy = query.get('propagationPolicy');
-  if (query.get('dryRun') !== '') options.dryRun = query.all('dryRun');
+  if (query.has('dryRun')) options.dryRun = query.all('dryRun').filter(Boolean);
+  if (path.name === undefined) return options; // For a collection, resourceVersion is an option of the list.
+  for (const name of ['uid', 'resourceVersion'] as const)
+    if (query.get(name) !== '') options.preconditions = { ...options.preconditions, [name]: query.get(name) };
   return options;
 }
 

@@ -87,5 +87,5 @@ export function writeOptionsOf(query: Query, kind: string, isApply = false): Wri
     errors.push(notSupported('fieldValidation', validation, ['Ignore', 'Strict', 'Warn']));
   if (errors.length > 0) throw new InvalidError({ group: 'meta.k8s.io', kind, name: '' }, errors);
   const options = OPTIONS[(validation || 'Warn') as FieldValidation];
-  return query.get('dryRun') === 'All' ? { ...options, dryRun: true } : options;
+  return query.has('dryRun') && query.all('dryRun').includes('All') ? { ...options, dryRun: true } : options;
 }

@@ -8,7 +8,7 @@ import type { ProxyCall } from '../../../../gateway/proxy-port.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 
 /** The token `t` is that of a user who has the right to `may`, a subresource of nodes. */
-function aServer(may: string) {
+function aServer(may: string, accessLease?: { held(): Promise<void> }) {
   const passed: string[] = [];
   const asked: AccessAttributes[] = [];
   const streams: [string, PodStreamCall][] = [];
@@ -18,6 +18,7 @@ function aServer(may: string) {
   ]);
   const parts = {
     logger: silentLogger,
+    accessLease,
     authorizer: {
       authorize: (attributes: AccessAttributes) => {
         asked.push(attributes);
@@ -95,4 +96,14 @@ test('exec and port-forward lead to the node’s own pods, with the kubelet’s 
   await t.throwsAsync(aServer('metrics').open('/exec/n/here/main?command=ls'), {
     message: /cannot POST resource "nodes\/proxy"/,
   });
+});
+
+test('a request is authorized only once the cached roles are known to be current', async (t) => {
+  const renewal = Promise.withResolvers<void>();
+  const { get, asked } = aServer('metrics', { held: () => renewal.promise });
+  const status = get('/metrics', 't');
+  await new Promise(setImmediate);
+  t.is(asked.length, 0);
+  renewal.resolve();
+  t.is(await status, 200);
 });

@@ -11,7 +11,7 @@ test('a create is answered with the stored bytes themselves', async (t) => {
   const stage = new GatewayStage();
   const response = await stage.request(
     'POST',
-    `${PATH}?fieldValidation=Strict&dryRun=All`,
+    `${PATH}?fieldValidation=Strict&dryRun=&dryRun=All`,
     body({ metadata: { name: 'a' } }),
   );
   t.is(response.status, 201);
@@ -89,6 +89,8 @@ test('delete options come from the body, and contradictions in them are refused'
   t.deepEqual(seen, [
     { dryRun: false, preconditions: { uid: 'u' }, gracePeriodSeconds: 0, propagationPolicy: 'Orphan' },
   ]);
+  await stage.json('DELETE', `${PATH}/a?uid=u&resourceVersion=7&dryRun=&dryRun=All`);
+  t.deepEqual(seen[1], { dryRun: true, preconditions: { uid: 'u', resourceVersion: '7' } }, 'or from the query');
   const both = await stage.json('DELETE', `${PATH}/a?orphanDependents=true&propagationPolicy=Background`);
   t.is(both.status, 422);
 });
