@@ -31,7 +31,7 @@ export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
 }
 
 /** For flags without a policy. Throws one line. */
-export function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
+function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
   const place =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
   if (place) throw new Error(`${place} says where, but not what to log: add --audit-policy FILE (docs/access.md)`);

@@ -8,7 +8,7 @@ const dayMs = 86_400_000;
 /** From then on a start makes new ones. */
 const soonDays = 30;
 
-export function endOf(name: string, certificate: X509Certificate, nowMs: number, mend: string): Finding {
+function endOf(name: string, certificate: X509Certificate, nowMs: number, mend: string): Finding {
   const about = `certificate: ${name}`;
   if (certificate.validFromDate.getTime() > nowMs)
     return bad(

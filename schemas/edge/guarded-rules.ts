@@ -4,7 +4,7 @@ import type { EdgeAction, EdgePath, EdgeRule } from './edge-table.js';
 
 export const CLOSED: EdgeAction = { kind: 'answer', status: 503, reason: 'closed' };
 
-export const isClosed = (action: EdgeAction): boolean => action.kind === 'answer' && action.reason === 'closed';
+const isClosed = (action: EdgeAction): boolean => action.kind === 'answer' && action.reason === 'closed';
 
 /** Equal for rules that admit the same clients; undefined for a rule that admits everybody. */
 export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'action'>): string | undefined {

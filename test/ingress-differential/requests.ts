@@ -76,7 +76,7 @@ const SUFFIXES = [
   ],
 ];
 const CHARACTERS = [
-  ...'%+&=:@*$"\'<>[]{}|^`~ \t\x01\x7f\xff',
+  ...'%+&=:@*$"\'<>[]{}|^`~ \t\x01\x7f\xff'.split(''),
   '%2',
   '%zz',
   '%u0061',
@@ -250,8 +250,15 @@ const EXTRA_HEADERS: readonly (readonly Header[])[] = [
     ['Upgrade', 'h2c'],
     ['HTTP2-Settings', 'AAMAAABk'],
   ],
-  ...[filler(1, 8_000), filler(3, 7_000), filler(4, 7_500), filler(1, 9_000), filler(6, 7_000), filler(12, 7_000)],
-  ...[filler(90, 10), filler(150, 10), filler(500, 10)],
+  filler(1, 8_000),
+  filler(3, 7_000),
+  filler(4, 7_500),
+  filler(1, 9_000),
+  filler(6, 7_000),
+  filler(12, 7_000),
+  filler(90, 10),
+  filler(150, 10),
+  filler(500, 10),
 ];
 
 const BODY_SIZES = [0, 1, 1_023, 1_024, 1_025, 5_000, 40_000, 65_536, 65_537, 100_000];

@@ -9,7 +9,7 @@ import { echoOf, proxyTest, serveSite } from '../harness/ingress-site.js';
 async function listen(t: ExecutionContext, listener: http.RequestListener): Promise<number> {
   const server = http.createServer(listener);
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  t.teardown(() => void server.close().closeAllConnections());
+  t.teardown(() => server.close().closeAllConnections());
   return (server.address() as AddressInfo).port;
 }
 

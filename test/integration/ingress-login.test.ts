@@ -79,7 +79,7 @@ async function startAuthServer(t: ExecutionContext) {
     response.end('a body');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const stop = () => void server.close().closeAllConnections();
+  const stop = () => server.close().closeAllConnections();
   t.teardown(stop);
   return { port: (server.address() as AddressInfo).port, seen, stop };
 }
