@@ -9,7 +9,7 @@ export function addDoctor(program: Command): void {
     .description('Looks for what is open in a running cluster, and names what mends it; fails where something is bad.')
     .option(
       '--data <dir>',
-      "its data directory, or that of a gateway (default: ./.troupe, or this machine's fleet)",
+      `its data directory, or that of a gateway; without a cluster there, this machine's fleet (default: "./.troupe")`,
       folderName,
     )
     .addOption(new Option('--fleet <file>', 'the fleet file of this machine').conflicts('data'))

@@ -14,7 +14,7 @@ const RANGES_MAX = 100;
 const FLAGS = {
   edgePorts: {
     usage: '--edge-ports <http,https>',
-    help: 'ports for Ingresses and Gateways; without root e.g. 8080,8443 (default: 80,443)',
+    help: 'ports for Ingresses and Gateways; without root e.g. 8080,8443 (default: as at the last start; 80,443 in a new cluster)',
     parse: parsePorts,
   },
   edgeTrustedProxies: {

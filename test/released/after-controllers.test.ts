@@ -7,7 +7,7 @@ import { whyNoCluster } from '../harness/cluster-processes.js';
 import { startTroupe } from '../harness/troupe-process.js';
 import { rawApi } from '../harness/raw-api.js';
 import { allObjects } from './all-objects.js';
-import { allowedChanges, changesOf } from './changes.js';
+import { allowedChangesOf, changesOf } from './changes.js';
 import { objectsOf, releases, type Setting, unpack } from './release.js';
 import { startOn } from './running.js';
 
@@ -41,7 +41,7 @@ async function changesOnlyWhatItMay(t: ExecutionContext, release: string, settin
   const changes = changesOf(objectsOf(release, setting), await allObjects(rawApi(troupe.kubeconfig)));
   t.true(changes.length > 0, 'nodes have reported since');
   t.deepEqual(
-    changes.filter((line) => !allowedChanges.some(({ change }) => change.test(line))),
+    changes.filter((line) => !allowedChangesOf(release).some(({ change }) => change.test(line))),
     [],
   );
   const expected = BEGUN[release] ?? [];

@@ -14,7 +14,7 @@ const nightRun = {
  * What controllers and agents of today may change in what a release stored. Whoever writes a controller that acts on such objects adds its line here, as exact as it can be; everything
  * else is a fault.
  */
-export const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[] = [
+const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[] = [
   { by: 'the agent of a node renews its lease', change: /^Lease kube-node-lease\/\S+ spec\.renewTime$/ },
   { by: 'the agent of a node reports', change: /^Node \S+ status\.conditions\.\d\.lastHeartbeatTime$/ },
   {
@@ -24,7 +24,7 @@ export const allowedChanges: readonly { readonly by: string; readonly change: Re
   {
     by: 'the Service of the API and its endpoints follow the address and port at which it is served',
     change:
-      /^(Service default\/kubernetes spec\.ports\.0\.targetPort|Endpoints default\/kubernetes subsets|EndpointSlice default\/kubernetes (metadata\.generation|endpoints\.0|ports\.0\.port))$/,
+      /^(Service default\/kubernetes spec\.ports\.0\.targetPort|Endpoints default\/kubernetes subsets(\.0\.ports\.0\.port)?|EndpointSlice default\/kubernetes (metadata\.generation|endpoints\.0|ports\.0\.port))$/,
   },
   {
     by: 'other API servers are told of the authority that signs for front proxies alone',
@@ -46,7 +46,8 @@ export const allowedChanges: readonly { readonly by: string; readonly change: Re
   { by: 'both say how far they are', change: /^(DaemonSet shop\/logs|StatefulSet shop\/db) status\.\w+$/ },
   {
     by: 'an autoscaler that was only stored says how its target stands',
-    change: /^HorizontalPodAutoscaler shop\/web status\.(conditions|currentMetrics|currentReplicas|desiredReplicas)$/,
+    change:
+      /^HorizontalPodAutoscaler shop\/web status\.(conditions|currentMetrics(\.0\.resource\.current\.\w+)?|currentReplicas|desiredReplicas)$/,
   },
   { by: 'Services say where they lead', change: /^EndpointSlice shop\/(web|outside|db)-\w{5} created$/ },
   {
@@ -77,8 +78,17 @@ export const allowedChanges: readonly { readonly by: string; readonly change: Re
     by: 'what access rules would refuse is told before they act',
     change: /^ConfigMap kube-system\/troupe-access-report(-\S+)? created$/,
   },
-  ...(isNight ? [nightRun] : []),
+  { by: 'view, edit and admin may read pods/placement', change: /^ClusterRole system:aggregate-to-view rules\.12$/ },
+  { by: 'a Gateway has the condition ResolvedRefs', change: /^Gateway shop\/public status\.conditions\.2$/ },
+  {
+    by: 'a request is deleted an hour after its approval, as in Kubernetes',
+    change: /^CertificateSigningRequest troupe-user-\w{5} deleted$/,
+  },
 ];
+
+/** 531b6ce only stored CronJobs, so none of its missed runs is made up. A later release's last missed run is. */
+export const allowedChangesOf = (release: string) =>
+  isNight || release !== '531b6ce' ? [...allowedChanges, nightRun] : allowedChanges;
 
 export function changesOf(before: readonly StoredObject[], now: ReadonlyMap<string, StoredObject>): string[] {
   // By uid, since one object may be listed in several versions of its API. What has none is not stored.

@@ -18,7 +18,8 @@ export interface Promises {
 /** Each command with its arguments, and each of its options: `up --data <dir> (default: "./.troupe")`. */
 export function commandLines(command: readonly string[] = []): string[] {
   const help = execFileSync(process.execPath, [troupeProgram, ...command, '--help'], { encoding: 'utf8' });
-  const section = (title: string) => new RegExp(`^${title}:\\n((?: .*\\n)+)`, 'm').exec(help)?.[1] ?? '';
+  const section = (title: string) =>
+    Array.from(help.matchAll(new RegExp(`^${title}:\\n((?: .*\\n)+)`, 'gm')), ([, lines]) => lines).join('');
   // A description that is too long goes on further to the right.
   const entries = (title: string) =>
     section(title)
@@ -26,7 +27,7 @@ export function commandLines(command: readonly string[] = []): string[] {
       .split('\n')
       .filter(Boolean);
   const name = command.join(' ');
-  const options = entries('Options').map((entry) => {
+  const options = entries('(?:Options|.* settings)').map((entry) => {
     const [, flags = ''] = /^ {2}(\S.*?)(?: {2}|$)/.exec(entry) ?? [];
     return [name, flags, /\((?:default|choices):? .*\)/.exec(entry)?.[0].replace(/\s+/g, ' ')]
       .filter(Boolean)

@@ -80,7 +80,11 @@ test('once the types are defined there is a class, and Gateways and routes hear 
     status: { parents: [{ parentRef: { name: 'x' }, controllerName: 'other.example/x', conditions: [] }] },
   });
   await run();
-  t.deepEqual(saidOf('gateways', 'gw'), ['Accepted=True Accepted 3', 'Programmed=False AddressNotAssigned 3']);
+  t.deepEqual(saidOf('gateways', 'gw'), [
+    'Accepted=True Accepted 3',
+    'Programmed=False AddressNotAssigned 3',
+    'ResolvedRefs=True ResolvedRefs 3',
+  ]);
   const { parents } = stage.get(typeOf('httproutes'), 'shop', 'web').status;
   t.deepEqual(
     parents.map(({ controllerName }: { controllerName: string }) => controllerName),
