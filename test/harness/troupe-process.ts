@@ -1,6 +1,6 @@
 /** Troupe as a user starts it: a process of its own with a data folder of its own, ended and removed with the test. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -100,7 +100,8 @@ export class TroupeProcess {
   }
 
   log(): string {
-    return readFileSync(path.join(this.dataFolder, 'troupe.log'), 'utf8');
+    const file = path.join(this.dataFolder, 'troupe.log');
+    return existsSync(file) ? readFileSync(file, 'utf8') : ''; // It is created with its first line.
   }
 
   /** Resolves once it has printed that it is ready. Rejects, with what it printed, where it ends first. */
