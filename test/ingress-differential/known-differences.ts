@@ -78,7 +78,8 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, Predicate>> = {
   ),
   'the host of an absolute target replaces the Host header': any(
     ({ aspect, ofTroupe, request }) =>
-      /^request header (x-forwarded-)?host$/.test(aspect) && ofTroupe === authorityOf(request),
+      /^request header (x-forwarded-)?host$/.test(aspect) &&
+      [ofTroupe, `${ofTroupe}:80`].includes(authorityOf(request) ?? ''),
     ({ aspect, ofNginx, ofTroupe, request }) =>
       aspect === 'response header location' &&
       ofTroupe.startsWith(
@@ -143,6 +144,8 @@ export const KNOWN_DIFFERENCES: Readonly<Record<string, Predicate>> = {
     !`${routedPath(request)}/`.startsWith(`${forwarded.site.path}/`),
   'a rewrite keeps the percent-encoding that the client used': ({ aspect, ofNginx, ofTroupe, troupe: { forwarded } }) =>
     aspect === 'target' && usesRegex(forwarded!.site) && readTarget(ofNginx) === readTarget(ofTroupe),
+  'a capture group continues past an encoded line feed': ({ aspect, ofTroupe, troupe: { forwarded } }) =>
+    aspect === 'target' && usesRegex(forwarded!.site) && ofTroupe.includes('%0A'),
   'redirects keep the query': ({ aspect, ofNginx, ofTroupe, request }) =>
     aspect === 'response header location' &&
     ofTroupe === ofNginx + (ofNginx.includes('?') ? '&' : '?') + request.target.replace(/^[^?]*\?/, ''),

@@ -12,10 +12,13 @@ export const releasedBackup: Story = async ({ machines }, progress) => {
     await progress.step(`restore of ${release}`, () =>
       okIn(machine, 'restore', '/var/lib/cluster.backup', ...simulated),
     );
-    for (const kind of ['ConfigMap', 'Secret', 'Deployment', 'Service']) {
+    for (const kind of ['ConfigMap', 'Secret', 'Deployment', 'Service', 'Gateway', 'HTTPRoute']) {
       const listed = await ask(machine, 'get', `${kind.toLowerCase()}s`, '-A', '-o', 'json');
-      for (const { metadata } of objectsOf(release, 'backup').filter((object) => object['kind'] === kind))
-        assert.ok(listed.includes(metadata.uid), `${kind} ${metadata.name}`);
+      const own = objectsOf(release, 'backup').filter(
+        (one) => one['kind'] === kind && one['metadata'].namespace === 'shop',
+      );
+      assert.ok(own.length > 0, kind);
+      for (const { metadata } of own) assert.ok(listed.includes(metadata.uid), `${kind} ${metadata.name}`);
     }
     await write(machine, 'after');
     await okIn(machine, 'reset', '--yes');

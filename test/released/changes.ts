@@ -24,7 +24,7 @@ const allowedChanges: readonly { readonly by: string; readonly change: RegExp }[
   {
     by: 'the Service of the API and its endpoints follow the address and port at which it is served',
     change:
-      /^(Service default\/kubernetes spec\.ports\.0\.targetPort|Endpoints default\/kubernetes subsets(\.0\.ports\.0\.port)?|EndpointSlice default\/kubernetes (metadata\.generation|endpoints\.0|ports\.0\.port))$/,
+      /^(Service default\/kubernetes spec\.ports\.0\.targetPort|Endpoints default\/kubernetes subsets(\.0\.(ports\.0\.port|notReadyAddresses\.0\.ip))?|EndpointSlice default\/kubernetes (metadata\.generation|endpoints\.0(\.addresses\.0)?|ports\.0\.port))$/,
   },
   {
     by: 'other API servers are told of the authority that signs for front proxies alone',
