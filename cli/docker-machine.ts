@@ -115,7 +115,11 @@ export async function startDocker(
     edge: () => edge.said,
     volumesInUse: () => plugins?.volumesInUse,
     devices: () => plugins?.devices?.counts,
-    annotations: { ...network?.annotations, ...policyAnnotation(network !== undefined && policies) },
+    annotations: {
+      ...agents.annotations,
+      ...network?.annotations,
+      ...policyAnnotation(network !== undefined && policies),
+    },
     capacity,
     reserved: reservedOf(
       { memoryBytes: totalmem(), diskBytes: valueOf(capacity['ephemeral-storage']) },

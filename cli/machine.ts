@@ -12,6 +12,7 @@ import type { Clock } from '../runtime/process/clock.js';
 import type { Logger } from '../runtime/process/logger.js';
 import type { Random } from '../runtime/process/random.js';
 import type { Turn } from '../runtime/process/turn.js';
+import { FLAG_LABELS_ANNOTATION } from '../schemas/kinds/core/node-labels.js';
 import { STANDS_IN_FOR } from '../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../schemas/meta/names.js';
 import type { EdgeFlags } from './commands/edge-flags.js';
@@ -100,7 +101,9 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
   // Who connects the bus says itself that it is away.
   const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
   const labels = { ...parts.registration?.labels, ...labelsOf(options, nodeNames, parts) };
-  const agents: NodeAgentOptions = { apiService, onRefusal, ...parts.registration, labels };
+  const keys = Object.keys(parts.registration?.labels ?? {}).join();
+  const annotations = keys === '' ? undefined : { [FLAG_LABELS_ANNOTATION]: keys };
+  const agents: NodeAgentOptions = { apiService, onRefusal, ...parts.registration, labels, annotations };
   const machine =
     options.runtime === 'docker'
       ? await (await import('./docker-machine.js')).startDocker(options, nodeNames[0]!, parts, {

@@ -1,4 +1,5 @@
 /** Merges the Node that an agent registers into the stored one. Pure. */
+import { FLAG_LABELS_ANNOTATION } from '../../schemas/kinds/core/node-labels.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 
@@ -6,14 +7,19 @@ type Resources = NonNullable<Node['status']>['capacity'];
 
 /**
  * The agent's labels and annotations overwrite those with the same key. Everything else that users set is kept,
- * including taints and `unschedulable`. Returns undefined if nothing changes.
+ * including taints and `unschedulable`. Labels that only an earlier `--node-labels` had are removed, since the previous
+ * agent may have registered them again after an administrator changed the flag. Returns undefined if nothing changes.
  */
 export function mergedNode(existing: Node, registered: Node): Node | undefined {
-  const labels = { ...existing.metadata.labels, ...registered.metadata.labels };
-  const annotations = { ...existing.metadata.annotations, ...registered.metadata.annotations };
+  const { [FLAG_LABELS_ANNOTATION]: formerKeys = '', ...otherAnnotations } = existing.metadata.annotations ?? {};
+  const former = new Set(formerKeys.split(','));
+  const otherLabels = Object.entries(existing.metadata.labels ?? {}).filter(([key]) => !former.has(key));
+  const labels = { ...Object.fromEntries(otherLabels), ...registered.metadata.labels };
+  const annotations = { ...otherAnnotations, ...registered.metadata.annotations };
   if (same(labels, existing.metadata.labels ?? {}) && same(annotations, existing.metadata.annotations ?? {}))
     return undefined;
-  const metadata = { ...existing.metadata, labels, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) };
+  const { annotations: _, ...rest } = existing.metadata;
+  const metadata = { ...rest, labels, ...(Object.keys(annotations).length > 0 ? { annotations } : {}) };
   return { ...existing, metadata };
 }
 

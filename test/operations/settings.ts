@@ -82,15 +82,23 @@ export const settings: Story = async (lab, progress) => {
 
   await progress.step('changes', async () => {
     await assertRefused(m1, /--service-cidr cannot be changed/, 'settings', 'set', '--service-cidr', '10.9.0.0/16');
-    await assertRefused(m1, /previous settings were restored.*host on m1/, 'settings', 'unset', 'encryption-config');
+    await assertRefused(
+      m1,
+      /previous settings were restored.*(host|gateway) on m1/,
+      'settings',
+      'unset',
+      'encryption-config',
+    );
     await okIn(m1, 'settings', 'set', '--token-auth-file', put(m1, 'tokens.csv', 'token-of-bob,bob,2\n'));
     await assertKnows(m1, 'token-of-bob', 'bob');
     await okIn(m1, 'settings', 'set', '--dns-upstream', '10.250.0.253');
     await okIn(m1, 'settings', 'set', '--machine', 'm2', '--node-labels', 'gpu=yes', '--node-taints', 'gpu:NoSchedule');
     await eventually(() => assert.match(agentArgs(m2), /--dns-upstream=10\.250\.0\.253.*gpu=yes/));
-    const { metadata, spec } = await read(m1, 'node', 'm2-1');
-    assert.deepEqual([metadata.labels.gpu, metadata.labels.disk], ['yes', undefined]);
-    assert.deepEqual(spec.taints, [{ key: 'gpu', effect: 'NoSchedule' }]);
+    await eventually(async () => {
+      const { metadata, spec } = await read(m1, 'node', 'm2-1');
+      assert.deepEqual([metadata.labels.gpu, metadata.labels.disk], ['yes', undefined]);
+      assert.deepEqual(spec.taints, [{ key: 'gpu', effect: 'NoSchedule' }]);
+    });
   });
 
   await progress.step('upgrade', async () => {

@@ -13,6 +13,10 @@ const KUBELET_LABELS: readonly string[] = [
   'failure-domain.beta.kubernetes.io/zone',
   'failure-domain.beta.kubernetes.io/region',
 ];
+
+/** The annotation that lists the keys of an agent's `--node-labels`, separated by commas. */
+export const FLAG_LABELS_ANNOTATION = 'troupe.dev/flag-labels';
+
 const RESTRICTED = 'node-restriction.kubernetes.io';
 
 type Labels = Readonly<Record<string, string>> | undefined;
