@@ -1,4 +1,4 @@
-/** HAProxies with files that somebody wrote by hand: one that is a page, and one before it that does for its one host what the edge does for any. */
+/** Two handwritten HAProxy configurations: a backend that serves a page, and a minimal proxy for its one host. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
