@@ -33,11 +33,10 @@ const schedulerConfigHelp = 'scheduling profiles: a KubeSchedulerConfiguration (
 const serviceRangeHelp =
   'the addresses of Services in a new cluster (default: 10.96.0.0/12, or others where this machine has a network there)';
 const secondRangeHelp = '10.96.0.0/12,fd00:10:96::/112 gives Services and pods addresses of IPv6, too';
-const networkHelp =
-  'whether addresses of Services lead to their pods (default: as at the last start; on in a new cluster)';
+const networkHelp = 'whether Service addresses route to pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
   'what leads from Services to their pods: the IPVS of the kernel, or nftables (default: as at the last start; IPVS where a new node has it)';
-const edgeHelp = 'whether Ingresses lead to their Services (default: as at the last start; on in a new cluster)';
+const edgeHelp = 'whether Ingresses route to Services (default: as at the last start; on in a new cluster)';
 const rebalanceHelp =
   'evicts pods from overfull nodes and those that they may not be on any more, where a better place is free';
 
@@ -77,7 +76,7 @@ export function addUp(program: Command): void {
       "its name in kubeconfigs instead of its folder's; with --bus and --store, which cluster on these",
       'troupe',
     )
-    .option('--allow-chaos', 'with --bus: takes faults on purpose (troupe chaos)')
+    .option('--allow-chaos', 'with --bus: allows fault injection (troupe chaos)')
     .option('--scheduler-config <file>', schedulerConfigHelp)
     .option('--rebalance', rebalanceHelp)
     .addOption(authorizationOption())
@@ -125,7 +124,7 @@ function ofCluster(command: Command, reachesStore: boolean): Command {
     )
     .option('--bus-creds-file <file>', 'a credentials file of NATS, instead of a user and a password')
     .option('--ca-file <file>', 'the CA of a NATS with TLS (tls://…)')
-    .option('--allow-chaos', 'takes faults on purpose, where the cluster was founded with this flag (troupe chaos)');
+    .option('--allow-chaos', 'allows fault injection if the cluster was created with this flag (troupe chaos)');
   if (reachesStore)
     addEncryptionFlag(withCertificateYears(command), '; the same for all hosts and gateways')
       .requiredOption('--store <url>', 'Redis: redis://[USER@]HOST:6379[/DB], or rediss:// for TLS')

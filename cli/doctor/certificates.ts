@@ -8,18 +8,14 @@ const dayMs = 86_400_000;
 /** From then on a start makes new ones. */
 const soonDays = 30;
 
-function endOf(name: string, certificate: X509Certificate, nowMs: number, mend: string): Finding {
+function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, fix: string): Finding {
   const about = `certificate: ${name}`;
   if (certificate.validFromDate.getTime() > nowMs)
-    return bad(
-      about,
-      `is not valid before ${certificate.validFromDate.toISOString()}`,
-      `check the clock, then ${mend}`,
-    );
+    return bad(about, `is not valid before ${certificate.validFromDate.toISOString()}`, `check the clock, then ${fix}`);
   const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
-  if (days < 0) return bad(about, `ended ${-days} days ago`, mend);
+  if (days < 0) return bad(about, `ended ${-days} days ago`, fix);
   const says = `ends in ${days} days`;
-  return days < soonDays ? look(about, says, mend) : ok(about, says);
+  return days < soonDays ? look(about, says, fix) : ok(about, says);
 }
 
 /** The certificates of the client's kubeconfig, and the one that the server presented. */
@@ -36,6 +32,6 @@ export function certificateFindings(
     ['administrator', own ? new X509Certificate(Buffer.from(own, 'base64')) : undefined],
   ];
   return certificates.flatMap(([name, certificate]) =>
-    certificate ? [endOf(name, certificate, Date.now(), renew)] : [],
+    certificate ? [checkExpiry(name, certificate, Date.now(), renew)] : [],
   );
 }

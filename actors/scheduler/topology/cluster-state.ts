@@ -85,7 +85,7 @@ export class ClusterState {
     this.volumes.users.award({ uid, request }, node);
   }
 
-  /** Stops counting an award that did not lead to a bind. */
+  /** Stops counting an award whose pod was not bound. */
   release({ uid }: Awarded): void {
     this.#release(uid);
   }
