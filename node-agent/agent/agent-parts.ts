@@ -43,8 +43,6 @@ export interface NodeAgentParts {
   readonly turn: Turn;
   readonly logger: Logger;
   readonly dataStore: AgentState;
-  /** When a pod that is new here begins; at once where absent. */
-  readonly podStarts?: Turn;
   readonly heartbeats?: HeartbeatSchedule;
   /** Simulated machines only: takes up again what the control plane knows to run, before the first pods begin. */
   readonly resume?: (pods: readonly Pod[]) => {

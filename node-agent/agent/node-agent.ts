@@ -89,7 +89,6 @@ export class NodeAgent {
       reporter,
       saver,
       services,
-      podStarts: parts.podStarts,
     }));
     const registration = (this.#registration = new Registration({
       ...parts,

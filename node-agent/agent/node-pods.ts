@@ -1,6 +1,5 @@
 /** The pods of one machine: begins those that are wanted as soon as there is room for them, and ends those that no longer are. */
 import type { Clock } from '../../runtime/process/clock.js';
-import type { Turn } from '../../runtime/process/turn.js';
 import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
@@ -35,7 +34,6 @@ export interface NodePodsParts {
   readonly saver: StateSaver;
   /** What every pod is given. It calls `changed` and `gone` here. */
   readonly services: PodServices;
-  readonly podStarts: Turn | undefined;
 }
 
 export class NodePods {
@@ -44,8 +42,6 @@ export class NodePods {
   readonly #leaving = new LeavingPods(this.#ledger);
   /** Uids of pods that wait for room: to begin, or to have what they ask for since. */
   readonly #waiting = new SparseSet<string>();
-  /** Uids of pods that wait for their turn. Room is given to nobody else before they have theirs. */
-  readonly #late = new SparseSet<string>();
   #stopped = false;
 
   constructor(private readonly parts: NodePodsParts) {}
@@ -76,17 +72,11 @@ export class NodePods {
   /** `removed`: uids. */
   obey(pods: readonly Pod[], removed: readonly string[]): void {
     for (const uid of removed) this.#actors.get(uid)?.remove();
-    const { podStarts, reporter } = this.parts;
     for (const pod of pods) {
-      const { uid } = pod.metadata;
-      const actor = this.#actors.get(uid);
+      const actor = this.#actors.get(pod.metadata.uid);
       if (actor) {
-        for (const late of this.#late) this.#beginLate(late);
         this.#update(actor, pod);
-        reporter.stored(actor, pod.status);
-      } else if (podStarts) {
-        this.#late.add(uid);
-        podStarts.afterThisTurn(() => this.#beginLate(uid));
+        this.parts.reporter.stored(actor, pod.status);
       } else this.#begin(pod);
     }
     this.#beginWaiting(); // The last may have taken what the first took for somebody else's.
@@ -150,18 +140,9 @@ export class NodePods {
     this.parts.config.keepOnly(mentioned);
   }
 
-  /** As it is wanted by now. One that has gone meanwhile may have left containers of an earlier agent's. */
-  #beginLate(uid: string): void {
-    if (!this.#late.delete(uid) || this.#stopped) return;
-    const pod = this.parts.desired.pods.get(uid);
-    if (pod) this.#begin(pod);
-    else this.removeOrphans();
-    this.#beginWaiting();
-  }
-
   /** Something has left, or is smaller: pods that wait for room are looked at again. */
   #beginWaiting(): void {
-    if (this.#waiting.size === 0 || this.#late.size > 0 || this.#stopped) return;
+    if (this.#waiting.size === 0 || this.#stopped) return;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const uid of waiting) {

@@ -14,7 +14,6 @@ import type { NodeAgentOptions } from './agent-parts.js';
 import type { OpenCare } from './late-care.js';
 import { NodeAgent } from './node-agent.js';
 import type { NodeOptions } from './node-status.js';
-import { PacedTurn } from './paced-turn.js';
 
 type MachineOptions = Omit<SimulatedRuntimeOptions, 'clock' | 'random' | 'network'>;
 
@@ -57,14 +56,11 @@ export class SimulatedFleet {
   readonly machines = new Map<string, SimulatedMachine>();
   readonly #network = new SimulatedNetwork();
   readonly #heartbeats: SharedHeartbeat;
-  /** Real machines have processors of their own. These mostly share a thread with the control plane, whose answers and scheduler come first. */
-  readonly #podStarts: Turn;
   /** Simulated machines are new ones at each start. */
   readonly #machineId: string;
 
   constructor(private readonly parts: SimulatedFleetParts) {
     this.#heartbeats = new SharedHeartbeat(parts.clock);
-    this.#podStarts = new PacedTurn(parts.turn, parts.clock);
     this.#machineId = `simulated-${parts.clock.now()}`;
   }
 
@@ -124,7 +120,6 @@ export class SimulatedFleet {
       dataStore: state,
       ...(care && { care }),
       heartbeats: this.#heartbeats,
-      podStarts: this.#podStarts,
       resume: (pods) => runtime.resume(pods),
       options: {
         podsMax: PODS_MAX,

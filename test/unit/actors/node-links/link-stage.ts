@@ -9,7 +9,7 @@ import { SimulatedFleet } from '../../../../node-agent/agent/simulated-fleet.js'
 import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
 import { type Logger, silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
-import { SystemTurn, type Turn } from '../../../../runtime/process/turn.js';
+import { SystemTurn } from '../../../../runtime/process/turn.js';
 import type { Event, Node, Pod } from '../../../../schemas/meta/object.js';
 import { type ManualClock, settle } from '../../../harness/manual-clock.js';
 import { emptyStage, namespaces } from '../../../harness/stage.js';
@@ -35,8 +35,6 @@ export interface LinkStageOptions {
   readonly care?: OpenCare;
   readonly plugIns?: readonly AdmissionPlugIn[];
   readonly tokens?: TokenIssuer;
-  /** That of the nodes. */
-  readonly turn?: Turn;
 }
 
 export async function startLinkStage(options: LinkStageOptions = {}): Promise<LinkStage> {
@@ -50,8 +48,8 @@ export async function startLinkStage(options: LinkStageOptions = {}): Promise<Li
   const heartbeats = new Heartbeats(clock);
   const tokens = options.tokens ?? { issue: async () => ({ token: 'signed', expiresAtMs: clock.now() + 3_600_000 }) };
   await controlPlane.run(nodeLinkDefinitions({ caches: controlPlane.caches, heartbeats, tokens }), []);
-  const { care, turn = new SystemTurn() } = options;
-  const fleet = new SimulatedFleet({ bus, clock, random: new SystemRandom(), turn, logger, care });
+  const { care } = options;
+  const fleet = new SimulatedFleet({ bus, clock, random: new SystemRandom(), turn: new SystemTurn(), logger, care });
   const started = fleet.start(options.nodes ?? ['node-a']);
   for (let i = 0; i < 200; i++) await clock.advance(20);
   await started;
