@@ -13,7 +13,7 @@ import { isAnybodyThere } from './question.js';
 
 /** Not below the build folder: the path of a unix socket has at most 107 characters. */
 const parentFolder = '/var/tmp';
-const startTriesMax = 300;
+const startTriesMax = 1_800;
 const startPauseMs = 100;
 const stopDeadlineMs = 30_000;
 
@@ -23,6 +23,7 @@ const engineFunctions = fileURLToPath(new URL('../../cli/engine.sh', import.meta
 const script = `
 trap 'cd /; rm -rf "$1"' EXIT
 cd "$1"
+eval "$3"
 . "$2"
 start_engine "$1" > /dev/null || exit 1
 # As most machines do, it has an address at which others would reach it.
@@ -40,6 +41,25 @@ while read -r _; do
 done
 end_engine
 `;
+
+/**
+ * Replaces /var/lib with a view that has everything but the kubelet directory. Only one kubelet or cluster of a machine
+ * can own that directory, and the plugin tests must not depend on whether the machine has one. The view is assembled
+ * outside the engine's directory, which is deleted recursively.
+ */
+const hideKubeletDirectory = `
+mount -t tmpfs -o mode=755 tmpfs /mnt || exit 1
+for entry in /var/lib/*; do
+  [ -d "$entry" ] && [ "$entry" != /var/lib/kubelet ] || continue
+  mkdir "/mnt/\${entry##*/}" && mount --rbind "$entry" "/mnt/\${entry##*/}" || exit 1
+done
+mount --move /mnt /var/lib || exit 1
+`;
+
+export interface TestEngineOptions {
+  /** Gives the engine, and commands that enter it, a mount namespace with a /var/lib/kubelet of their own. */
+  readonly isolateMounts?: boolean;
+}
 
 export interface TestEngine {
   readonly engine: Engine;
@@ -65,13 +85,19 @@ export async function testEngine(dataFolder: string, progress: Progress): Promis
   if (isNamed || process.platform !== 'linux' || process.getuid?.() !== 0)
     return { engine: await ensureEngine(docker, options), entering: [], end: async () => {} };
   const why = await whyNotInstalled(options);
-  return why === undefined ? startTestEngine() : { engine: { kind: 'absent', why }, entering: [], end: async () => {} };
+  if (why !== undefined) return { engine: { kind: 'absent', why }, entering: [], end: async () => {} };
+  return startTestEngine(parentFolder, { isolateMounts: true });
 }
 
 /** Needs root, dockerd, containerd and busybox. Its files are on the disk of `parent`. */
-export async function startTestEngine(parent = parentFolder): Promise<OwnEngine> {
+export async function startTestEngine(
+  parent = parentFolder,
+  { isolateMounts }: TestEngineOptions = {},
+): Promise<OwnEngine> {
   const folder = mkdtempSync(path.join(parent, 'troupe-engine-'));
-  const shell = spawn('unshare', ['--net', 'sh', '-c', script, 'troupe-test-engine', folder, engineFunctions], {
+  const namespaces = isolateMounts ? ['--net', '--mount', '--propagation=slave'] : ['--net'];
+  const args = [folder, engineFunctions, isolateMounts ? hideKubeletDirectory : ''];
+  const shell = spawn('unshare', [...namespaces, 'sh', '-c', script, 'troupe-test-engine', ...args], {
     detached: true, // The terminal's Ctrl-C is for the tests; the engine ends after them.
     stdio: 'pipe',
   });
@@ -85,8 +111,10 @@ export async function startTestEngine(parent = parentFolder): Promise<OwnEngine>
     if (!(await comesUp(shell, docker))) throw new Error(`the Docker Engine did not start again: ${log.trim()}`);
   };
   const own = { pid: shell.pid!, restart, end: () => endOf(shell) };
-  if (await comesUp(shell, docker))
-    return { ...own, engine: { kind: 'answers', docker }, entering: ['nsenter', `--net=/proc/${shell.pid}/ns/net`] };
+  // Entering a mount namespace resets the working directory.
+  const mounts = isolateMounts ? [`--mount=/proc/${shell.pid}/ns/mnt`, 'env', `--chdir=${process.cwd()}`] : [];
+  const entering = ['nsenter', `--net=/proc/${shell.pid}/ns/net`, ...mounts];
+  if (await comesUp(shell, docker)) return { ...own, engine: { kind: 'answers', docker }, entering };
   await own.end();
   const why = `no Docker Engine could be started in a network of its own: ${log.trim()}`;
   return { ...own, engine: { kind: 'absent', why }, entering: [] };

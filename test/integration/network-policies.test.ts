@@ -1,4 +1,5 @@
 /** Network policies on a real Docker Engine and a real kernel: who reaches whom, asked from pods. */
+import { setTimeout as pause } from 'node:timers/promises';
 import { aPod } from '../harness/a-workload.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
@@ -9,7 +10,7 @@ const check = await onCluster({ runtime: 'docker' });
 
 const image = TEST_IMAGE;
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };
-const answer = (port: number) => `while true; do hostname | nc -l -p ${port} >/dev/null; done`;
+const answer = (port: number) => `nc -ll -p ${port} -e hostname`;
 const serve = {
   image,
   command: ['sh', '-c', `${answer(8_080)} & ${answer(9_090)}`],
@@ -40,7 +41,7 @@ check(
     await k.apply(aPod('web', serve), aPod('friend', idle), aPod('other', idle));
     await ready(k);
     const address = await addressOf(k, 'web');
-    t.true(await reaches(k, 'other', address));
+    await becomes(true, () => reaches(k, 'other', address));
     const from = [{ podSelector: { matchLabels: { app: 'friend' } } }];
     await k.apply(aPolicy('web', { ...web, ingress: [{ from, ports: [{ port: 'http' }] }] }));
     await becomes(false, () => reaches(k, 'other', address));
@@ -80,6 +81,7 @@ check('what may not go out ends at the pod, though names and probes still work',
   await k.apply(aPod('web', serve), aPod('client', idle));
   await ready(k);
   const address = await addressOf(k, 'web');
+  await becomes(true, () => reaches(k, 'client', address));
   const client = { podSelector: { matchLabels: { app: 'client' } }, policyTypes: ['Egress'] };
   await k.apply(aPolicy('client', { ...client, egress: [{ to: [web], ports: [{ port: 9_090 }] }] }));
   await becomes(false, () => reaches(k, 'client', address));
@@ -116,24 +118,27 @@ check('a trace names the rule that lets one pod in and not the other, as they fi
 });
 
 check('a connection that a new policy forbids is cut', async (t, { k }) => {
-  const listen = { image, command: ['sh', '-c', 'nc -l -p 9000 > /tmp/heard; sleep 100000'] };
+  // nc closes the connection when its input ends, so the listener's input stays open.
+  const listen = { image, command: ['sh', '-c', 'sleep 100000 | nc -l -p 9000 > /tmp/heard'] };
   await k.apply(aPod('web', listen));
   await ready(k);
   const say = `(while true; do echo word; sleep 0.1; done) | nc ${await addressOf(k, 'web')} 9000`;
-  await k.apply(aPod('talker', { image, command: ['sh', '-c', say] }));
+  await k.apply(aPod('talker', { image, command: ['sh', '-c', `while true; do ${say}; sleep 0.1; done`] }));
   const heard = async () => Number((await k.ok('exec web -- wc -c /tmp/heard')).split(' ')[0]);
-  await until(heard, (bytes) => bytes > 0);
+  const first = await until(heard, (bytes) => bytes > 0);
+  await until(heard, (bytes) => bytes > first);
   await k.apply(aPolicy('nobody', web));
-  let before = -1;
-  const stands = async () => {
-    const [last, now] = [before, await heard()];
-    before = now;
-    return now === last;
+  const isSilent = async () => {
+    const before = await heard();
+    await pause(1_000);
+    return (await heard()) === before;
   };
-  await until(stands, (isSilent) => isSilent);
+  await becomes(true, isSilent);
+  t.true(await isSilent());
+  // The listener accepts only one connection. If data flows again, it was the policy that stopped it.
   const bytes = await heard();
-  await new Promise((resolve) => setTimeout(resolve, 1_000));
-  t.is(await heard(), bytes);
+  await k.ok('delete networkpolicy nobody');
+  await until(heard, (now) => now > bytes);
 });
 
 check("a pod's policies are in force before its first container begins", async (t, { k }) => {

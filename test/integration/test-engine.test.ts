@@ -1,4 +1,4 @@
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
@@ -26,4 +26,14 @@ asRoot(`the engine of the tests has a network of its own, and nothing is left of
   await end();
   t.false(existsSync(folder));
   t.is(inside('readlink', '/proc/self/ns/net'), '', 'nobody can enter the network any more');
+});
+
+asRoot(`with isolated mounts, the machine's kubelet directory is neither seen nor changed${whyNot}`, async (t) => {
+  const { entering, end } = await startTestEngine(undefined, { isolateMounts: true });
+  t.teardown(end);
+  const inside = (script: string) =>
+    execFileSync(entering[0]!, [...entering.slice(1), 'sh', '-c', script], { encoding: 'utf8' }).trim();
+  t.is(inside('pwd'), process.cwd());
+  t.is(inside('mkdir /var/lib/kubelet && touch /var/lib/kubelet/marker && ls -A /var/lib/kubelet'), 'marker');
+  t.false(existsSync('/var/lib/kubelet/marker'));
 });
