@@ -18,7 +18,6 @@ import { folderName, jsonOnly } from './commands/shared-flags.js';
 import { keepsCompiledCode } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
-import { trustsUsualAuthoritiesWhenNeeded } from './late-authorities.js';
 import { outlivesItsReader } from './left-reader.js';
 import { leavesOutLmdbsEncoder } from './lmdb-imports.js';
 import { findsOwnFilesQuickly } from './quick-imports.js';
@@ -31,7 +30,6 @@ await main(process.argv);
 async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
   leavesOutLmdbsEncoder();
-  trustsUsualAuthoritiesWhenNeeded(process.env);
   findsOwnFilesQuickly(new URL('.', import.meta.url).href);
   keepsCompiledCode(buildFolder);
   setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
