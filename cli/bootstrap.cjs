@@ -16,9 +16,9 @@ const bundled = ['actors', 'bus', 'cli', 'gateway', 'node-agent', 'runtime', 'sc
 const others = ['bench', 'test'];
 
 /**
- * MB of young memory at most: with half of that, what is under way in a large rollout outlives two collections, for a tenth more CPU time. V8's own choice is larger, and keeps more.
- * Old memory is collected when it has doubled: by V8's own choice it grows to two and a half times what is alive, which is 30 MB more with 100,000 objects.
- * The others are for servers that are idle (idle-memory.ts).
+ * The young generation is limited to 32 MB: V8's default is larger and keeps more memory, while with 16 MB a large
+ * rollout needs a tenth more CPU time. The old generation is collected when it has doubled: by default it grows to 2.5
+ * times its live size, which is 30 MB more with 100,000 objects.
  */
 const serverFlags = fs.readFileSync(path.join(__dirname, 'node-flags'), 'utf8').trim().split(' ');
 

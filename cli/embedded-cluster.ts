@@ -1,5 +1,4 @@
 /** One cluster in one process: LMDB, memory bus, control plane, gateway and the machine's agent. Starts in order, stops in reverse. */
-import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { SchedulerConfiguration } from '../actors/scheduler/profiles/default-profile.js';
 import { MemoryBus } from '../bus/memory-bus.js';
@@ -28,7 +27,6 @@ import { ControlPlane } from './control-plane.js';
 import { type EncryptionOptions, encryptionOf } from './encryption.js';
 import { edgeIsOff, keepEdgeSwitch, tellOfStoredIngresses } from './edge-switch.js';
 import { ensureDefaults } from './ensure-defaults.js';
-import { optimizesForObjects } from './idle-memory.js';
 import { loadMachine, type MachineOptions, startMachine } from './machine.js';
 import { type NetworkSwitch, networkSwitch } from './machine-network.js';
 import { nodePortsOf } from './node-port.js';
@@ -164,13 +162,6 @@ async function control(controlPlane: ControlPlane, facts: ClusterFacts): Promise
   await controlPlane.control(clusterControllers(controlPlane.wiring, facts).flatMap(({ create }) => create()));
 }
 
-/** A store that an empty cluster has used for a while is smaller. */
-const emptyStoreBytesMax = 4_000_000;
-/** More take longer to start than V8 to optimize their code. */
-const fewNodesMax = 200;
-
-const bytesOf = (file: string): number => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-
 const storeFolder = (dataFolder: string): string => path.join(dataFolder, 'store');
 
 async function openStore(
@@ -180,8 +171,6 @@ async function openStore(
 ): Promise<LmdbStore> {
   const directory = storeFolder(dataFolder);
   const generationFile = `${directory}.next`;
-  const hasManyNodes = options.machine.runtime === 'simulated' && options.machine.nodes > fewNodesMax;
-  if (hasManyNodes || bytesOf(path.join(directory, 'data.mdb')) > emptyStoreBytesMax) optimizesForObjects();
   const { onFatal } = options;
   const encryption = await encryptionOf(options);
   const { limits } = encryption;

@@ -10,7 +10,6 @@ import { commandLine, dataFlag, shownPath } from './command-line.js';
 import { makeDataFolder } from './data-folder.js';
 import { startEmbeddedCluster } from './embedded-cluster.js';
 import { fileLogger } from './file-logger.js';
-import { optimizesForObjects, sparesMemoryWhileIdle } from './idle-memory.js';
 import { keepMachine, keptMachine } from './kept-machine.js';
 import { keepOutputRotated } from './log-rotation.js';
 import type { MachineOptions } from './machine.js';
@@ -105,7 +104,6 @@ async function startHere(
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
-  sparesMemoryWhileIdle(optimizesForObjects);
   // Everything from here on happens in timers and sockets; timers don't keep the process alive, the API's socket does.
 }
 

@@ -59,7 +59,7 @@ export class TroupeServer {
     ];
     const profiled = process.env['BENCH_PROFILE'] ? ['--cpu-prof', '--cpu-prof-dir', process.env['BENCH_PROFILE']] : [];
     // Those that bootstrap.cjs gives a server: the bench gets them from it too.
-    const nodeFlags = process.execArgv.filter((flag) => flag !== '--expose-gc');
+    const nodeFlags = process.execArgv;
     const startedAt = performance.now();
     const child = spawn(process.execPath, [...nodeFlags, ...more, ...profiled, program, 'up', ...flags], {
       env: { ...process.env, ...ofLauncher },

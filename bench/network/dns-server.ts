@@ -1,11 +1,9 @@
 /** The DNS of a node that knows 10,000 Services, at a port of this machine alone: `dns-server PORT`. */
-import { optimizesCode } from '../../cli/idle-memory.js';
 import { DnsServer } from '../../node-agent/dns/dns-server.js';
 import { FeedRecords, type FeedItems } from '../../node-agent/dns/feed-records.js';
 import { Resolver } from '../../node-agent/dns/resolver.js';
 import { aService, endsOf, key, SERVICES } from './shop-services.js';
 
-optimizesCode(); // As agents do.
 const fixed = <Item>(items: ReadonlyMap<string, Item>): FeedItems<Item> => ({ items, onChange: () => () => {} });
 const all = Array.from({ length: SERVICES }, (_, i) => i);
 const feeds = {

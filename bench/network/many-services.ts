@@ -3,7 +3,6 @@
  * (`ManyServices`).
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { givesMemoryBack } from '../../cli/idle-memory.js';
 import { HeardFeed } from '../../node-agent/agent/feeds/heard-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
 import { programPath } from '../../node-agent/network/machine-program.js';
@@ -60,9 +59,9 @@ class Noticed {
   }
 }
 
-/** As it is a while after its work. */
+/** Measured after a full garbage collection. */
 const memoryMb = (): number => {
-  givesMemoryBack();
+  globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
   return memoryOf(process.pid).pssMb;
 };
 

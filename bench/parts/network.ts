@@ -45,7 +45,7 @@ export async function network(say: (text: string) => void): Promise<readonly Fig
 /** In a network of its own, which ends with it. */
 async function alone<T>(program: string, ...more: readonly (string | undefined)[]): Promise<T> {
   const file = fileURLToPath(new URL(`../network/${program}`, import.meta.url));
-  const flags = [...process.execArgv.filter((flag) => flag !== '--expose-gc'), '--expose-gc'];
+  const flags = [...process.execArgv, '--expose-gc'];
   const { stdout } = await promisify(execFile)('unshare', [
     '--net',
     process.execPath,

@@ -15,7 +15,6 @@ import { type TokenFlags, tokenRulesIn } from '../access/token-flags.js';
 import { certificateAuthority } from '../certificate-authority.js';
 import { type EdgeFlag, keepEdgeSwitch } from '../edge-switch.js';
 import { podTokens } from '../pod-tokens.js';
-import { optimizesForObjects } from '../idle-memory.js';
 import type { Life } from '../process-ports.js';
 import { Wiring } from '../wiring.js';
 import type { WiringPorts } from '../wiring-ports.js';
@@ -72,7 +71,6 @@ export async function startHostProcess(
   scheduler: SchedulerConfiguration | undefined,
   isWatched: boolean,
 ) {
-  optimizesForObjects();
   const [podRanges, balancerPool, nodeGraceMs] = [podRangesIn(options), balancerPoolIn(options), nodeGraceIn(options)];
   const asked = askedServiceRanges(options.serviceCidr)?.range;
   const identity = { role: 'host', name } as const;

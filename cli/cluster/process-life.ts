@@ -5,7 +5,6 @@ import { makeDataFolder } from '../data-folder.js';
 import { fileLogger } from '../file-logger.js';
 import { keepOutputRotated } from '../log-rotation.js';
 import { Progress } from '../progress.js';
-import { optimizesCode, sparesMemoryWhileIdle } from '../idle-memory.js';
 import { endAll, type Ends, type Life, processPorts } from '../process-ports.js';
 import { onStopSignal } from '../stop-signals.js';
 
@@ -13,7 +12,6 @@ const stayEveryMs = 60_000;
 
 /** `end` ends what was begun. Repeatable. */
 export function newLife(role: string, data: string): { life: Life; end: () => Promise<void> } {
-  optimizesCode();
   const dataFolder = path.resolve(data);
   makeDataFolder(dataFolder);
   const ports = processPorts(fileLogger(path.join(dataFolder, `${role}.log`)), new Progress());
@@ -38,7 +36,6 @@ export async function livesUntilSignal(
   endOnSignals(role, life.progress, end);
   try {
     await command(life);
-    sparesMemoryWhileIdle();
   } catch (error) {
     await end();
     throw error;
