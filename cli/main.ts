@@ -15,12 +15,10 @@ import { addActors, addExplainPlacement } from './commands/operator-commands.js'
 import { addRoles, addUp } from './commands/process-commands.js';
 import { addUsers } from './commands/user-commands.js';
 import { folderName, jsonOnly } from './commands/shared-flags.js';
-import { keepsCompiledCode } from './compile-cache.js';
+import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
 import { outlivesItsReader } from './left-reader.js';
-import { leavesOutLmdbsEncoder } from './lmdb-imports.js';
-import { findsOwnFilesQuickly } from './quick-imports.js';
 import { troupeVersion } from './version.js';
 
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
@@ -29,9 +27,7 @@ await main(process.argv);
 
 async function main(argv: readonly string[]): Promise<void> {
   for (const stream of [process.stdout, process.stderr]) outlivesItsReader(stream);
-  leavesOutLmdbsEncoder();
-  findsOwnFilesQuickly(new URL('.', import.meta.url).href);
-  keepsCompiledCode(buildFolder);
+  useCompileCache(buildFolder);
   setGeneratedFolder(path.join(buildFolder, 'schemas', 'openapi', 'generated'));
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;
