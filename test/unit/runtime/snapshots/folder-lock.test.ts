@@ -1,51 +1,67 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { lockFolder } from '../../../../runtime/snapshots/folder-lock.js';
 
 const module = JSON.stringify(new URL('../../../../runtime/snapshots/folder-lock.js', import.meta.url).href);
-/** Older versions lock by SQLite, as today's does without a Perl that can. */
-const ways = { Perl: '/usr/bin/perl', 'no Perl': '/nowhere/perl', 'a Perl that fails': '/bin/false' };
 
-function aFolder(t: ExecutionContext): string {
-  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-lock-'));
-  t.teardown(() => rmSync(folder, { recursive: true }));
-  return folder;
+function newDirectory(t: ExecutionContext): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-lock-'));
+  t.teardown(() => rmSync(directory, { recursive: true }));
+  return directory;
 }
 
-async function aHolder(t: ExecutionContext, folder: string, perl: string) {
+async function startHolder(t: ExecutionContext, directory: string) {
   const program = `
     import { lockFolder } from ${module};
-    globalThis.lock = await lockFolder(${JSON.stringify(folder)}, ${JSON.stringify(perl)});
-    console.log(process.moduleLoadList.includes('NativeModule sqlite'));
+    globalThis.lock = await lockFolder(${JSON.stringify(directory)});
+    console.log('locked');
     process.stdin.resume();
   `;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', program]);
   t.teardown(() => void child.kill('SIGKILL'));
-  const [said] = await once(child.stdout, 'data');
-  return { child, usesSqlite: String(said).includes('true') };
+  await once(child.stdout, 'data');
+  return child;
 }
 
-for (const [first, firstPerl] of Object.entries(ways)) {
-  test(`a folder that a process with ${first} has locked is refused to all others until it is killed`, async (t) => {
-    const folder = aFolder(t);
-    const { child, usesSqlite } = await aHolder(t, folder, firstPerl);
-    t.is(usesSqlite, first !== 'Perl');
-    for (const perl of Object.values(ways))
-      await t.throwsAsync(lockFolder(folder, perl), { message: new RegExp(`another process \\(${child.pid}\\)`) });
-    child.kill('SIGKILL');
-    await once(child, 'exit');
-    for (const perl of Object.values(ways)) (await lockFolder(folder, perl)).release();
-  });
+const [F_OFD_SETLK, F_WRLCK, EAGAIN] = [37, 1, 11];
+
+/** Locks the directory as release cc81587 does. `status` is 0 or fcntl's errno. */
+function lockAsReleased(directory: string) {
+  const file = openSync(path.join(directory, 'lock'), 'a');
+  const script = `my $lock = pack("s x30", ${F_WRLCK}); exit(fcntl(STDIN, ${F_OFD_SETLK}, $lock) ? 0 : $! + 0)`;
+  const { status } = spawnSync('perl', ['-e', script], { stdio: [file, 'ignore', 'ignore'] });
+  return { status, release: () => closeSync(file) };
 }
 
-test('a lock that the same process is refused leaves the first one in force', async (t) => {
-  const folder = aFolder(t);
-  const first = await lockFolder(folder);
-  for (const perl of [...Object.values(ways), ways.Perl])
-    await t.throwsAsync(lockFolder(folder, perl), { message: /is in use/ });
+test('a locked directory is refused to other processes until its holder is killed', async (t) => {
+  const directory = newDirectory(t);
+  const holder = await startHolder(t, directory);
+  await t.throwsAsync(lockFolder(directory), { message: new RegExp(`another process \\(${holder.pid}\\)`) });
+  holder.kill('SIGKILL');
+  await once(holder, 'exit');
+  (await lockFolder(directory)).release();
+});
+
+test('a second attempt by the same process is refused and leaves the first lock in force', async (t) => {
+  const directory = newDirectory(t);
+  const first = await lockFolder(directory);
+  await t.throwsAsync(lockFolder(directory), { message: /is in use/ });
+  const other = lockAsReleased(directory);
+  t.is(other.status, EAGAIN);
+  other.release();
   first.release();
+  t.notThrows(() => first.release());
+});
+
+test("a released version's lock is respected until it is released", async (t) => {
+  const directory = newDirectory(t);
+  const released = lockAsReleased(directory);
+  t.is(released.status, 0);
+  await t.throwsAsync(lockFolder(directory), { message: /is in use/ });
+  released.release();
+  (await lockFolder(directory)).release();
 });
