@@ -13,7 +13,6 @@ import type { EndlessAnswers } from './endless-answers.js';
 import { byteLength, longAnswers, whenSent } from './long-answers.js';
 import { OverdueBodies } from './overdue-bodies.js';
 import { PacedStarts } from './paced-starts.js';
-import { endQuietly } from './quiet-end.js';
 import { announcesTooMuch, isPassedOn, readBody, tooLargeError } from './request-body.js';
 import { wantsGzip } from './wants-gzip.js';
 import { WritableSink } from './writable-sink.js';
@@ -74,8 +73,7 @@ function respond(
   } else {
     headers.push('content-length', String(length));
     stream.respond(headers);
-    if (length <= CHUNK_BYTES)
-      endQuietly(stream, body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
+    if (length <= CHUNK_BYTES) stream.end(body instanceof Uint8Array ? body : Buffer.concat(body as Uint8Array[]));
     else return longAnswers.send(stream, body);
   }
   return undefined;
