@@ -37,7 +37,7 @@ function main([command = 'up', ...rest]) {
   if (command === 'prepare') return prepare();
   installIfStale();
   if (command === 'install') return;
-  const node = npmsNode() ?? pinnedNode();
+  const node = pinnedNode();
   if (command === 'build') fs.rmSync(path.join(buildFolder, '.built'), { force: true });
   const program = {
     test: [path.join(root, 'build', 'cli', 'run-tests.js')],
@@ -137,12 +137,6 @@ function unlessStamped(stamp, state, work) {
     fs.writeFileSync(stamp, state);
   }
   fs.closeSync(lock);
-}
-
-/** The one that runs npm, where troupe.sh found that it will do: memory then holds its code once. */
-function npmsNode() {
-  const isNpms = process.execPath === process.env.npm_node_execpath;
-  return isNpms && Number(process.versions.node.split('.')[0]) === 24 && isNewEnough() ? process.execPath : undefined;
 }
 
 /** HTTP/2 headers may be lists since 24.7. */

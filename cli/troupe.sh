@@ -16,13 +16,6 @@ find_node() {
 
 find_node
 
-# Node's own code takes 35 MB, which programs share that run on the same file: so the Node that runs `npm start` is taken where it will do.
-if [ -x "${npm_node_execpath:-}" ]; then
-  version=$("$npm_node_execpath" --version)
-  minor=${version#v24.}
-  if [ "$minor" != "$version" ] && [ "${minor%%.*}" -ge 7 ]; then node=$npm_node_execpath; fi
-fi
-
 # The C library gives freed blocks of this size back; without a number of ours it keeps those of the start for ever, 3 MB.
 export MALLOC_TRIM_THRESHOLD_=131072
 # Whatever Node reads comes in blocks of 64 kB, between which the small ones of the start lay scattered over 2 MB more.

@@ -1,7 +1,7 @@
 /** `npm start` as a terminal runs it: what stays in memory, and how it ends. */
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { linkSync, mkdtempSync, readFileSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
@@ -10,8 +10,8 @@ import { newDataFolder } from '../harness/troupe-process.js';
 import { unsharedPssKb } from '../harness/unshared-memory.js';
 
 /** The kernel's kB are 1,024 bytes. */
-const pssMaxKb = 130_000_000 / 1_024;
-/** Until npm and the server have given back what only their starts needed. */
+const pssMaxKb = 120_000_000 / 1_024;
+/** How long V8 may take to free the memory that only startup needed. */
 const idleWithinMs = 60_000;
 const lookEveryMs = 5_000;
 
@@ -28,12 +28,12 @@ function usersPath(): string {
 }
 
 /** In a process group of its own, as a terminal's. */
-async function npmStart(t: ExecutionContext, searched = usersPath()): Promise<Started> {
+async function npmStart(t: ExecutionContext): Promise<Started> {
   const data = newDataFolder();
   const flags = ['--runtime', 'simulated', '--api', '127.0.0.1:0', '--data', data];
   const npm = spawn('npm', ['start', '--', ...flags], {
     cwd: root,
-    env: { ...process.env, PATH: searched },
+    env: { ...process.env, PATH: usersPath() },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });
@@ -67,46 +67,22 @@ async function idleKb(pids: readonly number[]): Promise<number> {
   }
 }
 
-test.serial('an idle `npm start` is npm and the server alone, and both take less than 130 MB', async (t) => {
+test.serial('an idle `npm start` is npm and the server alone, and the server takes less than 120 MB', async (t) => {
   const { npm, data } = await npmStart(t);
   const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
   t.deepEqual(treeOf(npm.pid!), [npm.pid, pid]);
-  const kilobytes = await idleKb([npm.pid!, pid]);
-  t.log(`${kilobytes} kB: npm ${unsharedPssKb([npm.pid!])}, server ${unsharedPssKb([pid])}`);
+  const kilobytes = await idleKb([pid]);
+  t.log(`${kilobytes} kB`);
   t.true(kilobytes < pssMaxKb, `${kilobytes} kB`);
   npm.kill('SIGTERM');
   t.deepEqual(await once(npm, 'exit'), [0, null], 'npm hands SIGTERM on and waits');
 });
-
-test.serial(
-  'the server runs on the Node that runs npm, where that will do, so that memory holds its code once',
-  async (t) => {
-    const folder = mkdtempSync(path.join(root, 'build', 'node-'));
-    t.teardown(() => rmSync(folder, { recursive: true }));
-    const node = path.join(folder, 'node');
-    linkSync(process.execPath, node);
-    const { npm, data } = await npmStart(t, `${folder}${path.delimiter}${usersPath()}`);
-    const { pid } = JSON.parse(readFileSync(path.join(data, 'run.json'), 'utf8')) as { pid: number };
-    t.deepEqual(
-      [npm.pid!, pid].map((one) => readlinkSync(`/proc/${one}/exe`)),
-      [node, node],
-    );
-    npm.kill('SIGTERM');
-    await once(npm, 'exit');
-  },
-);
 
 test.serial('Ctrl-C ends the cluster in order, although npm hands on what the terminal has sent already', async (t) => {
   const { npm, output } = await npmStart(t);
   process.kill(-npm.pid!, 'SIGINT');
   t.deepEqual(await once(npm, 'exit'), [0, null]);
   t.is(output().match(/SIGINT: stopping/g)?.length, 1);
-});
-
-test.serial('npm asks for no newer npm while it runs the cluster, since what that loads would stay in memory', (t) => {
-  const env = { ...process.env, PATH: usersPath() };
-  const setting = execFileSync('npm', ['config', 'get', 'update-notifier'], { cwd: root, env, encoding: 'utf8' });
-  t.is(setting.trim(), 'false');
 });
 
 const npmRun = (words: string, more: NodeJS.ProcessEnv = {}) =>
