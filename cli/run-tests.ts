@@ -61,6 +61,7 @@ async function testPrograms(files: readonly string[], progress: Progress) {
   const haproxy = await ensureServer('haproxy', path.join(buildFolder, 'haproxy'), progress);
   const nginx = await ensureServer('nginx', path.join(buildFolder, 'nginx'), progress);
   const environment = {
+    TROUPE_TEST_PROGRAM: path.join(buildFolder, 'bundle', 'main.js'),
     ...(await installForTests(files, root, progress)),
     ...(kubectl.kind === 'found'
       ? { TROUPE_TEST_KUBECTL: kubectl.binary }

@@ -13,7 +13,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const script = path.join(root, 'cli', 'lab', 'machine.sh');
 /** What the folder of each lab begins with. */
 export const labFolderPrefix = 'troupe-lab-';
-const startDeadlineMs = 90_000;
+const startDeadlineMs = 360_000;
 const lookEveryMs = 100;
 
 export interface MachinePlan {
@@ -141,7 +141,8 @@ export class LabMachine {
   async ready(): Promise<void> {
     for (const end = Date.now() + startDeadlineMs; ; await pause(lookEveryMs)) {
       const log = readFileSync(path.join(this.folder, 'log'), { encoding: 'utf8', flag: 'a+' });
-      if (this.plan.isReady.test(log)) return;
+      // The log can be complete before the process ID arrives, which commands need to enter the machine.
+      if (this.#state !== 'starting' && this.plan.isReady.test(log)) return;
       if (this.#state !== 'off' && Date.now() < end) continue;
       throw new Error(`${this.plan.name} did not start: ${log.trim().split('\n').at(-1)}`);
     }

@@ -1,5 +1,6 @@
 /** Real processes, killed, frozen, cut off and rolled under load for about a minute; `npm run check:chaos` does it for half an hour. */
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
 import { chaosRun } from './chaos-run.js';
 import { faultNamed } from './faults/faults.js';
@@ -28,7 +29,7 @@ const byRotation = [
 real(
   `under load, processes and servers that are killed, frozen, cut off and rolled lose nothing that was acknowledged, and every answer and watch fits one history${reason}`,
   async (t) => {
-    t.timeout(240_000);
+    t.timeout(deadlineFor(240_000));
     const names = [...always, byRotation[day % byRotation.length]!];
     t.log(`seed ${day}: ${names.join(', ')}`);
     const result = await chaosRun(
@@ -47,7 +48,7 @@ real(
 real(
   `hosts that neither notice the loss of their shards nor pass the fence are found out by the same checks${reason}`,
   async (t) => {
-    t.timeout(300_000);
+    t.timeout(deadlineFor(300_000));
     // On a busy machine two owners may happen to write nothing that tells them apart.
     let found = 0;
     for (let run = 0; run < 3 && found === 0; run++)

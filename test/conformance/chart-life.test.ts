@@ -5,6 +5,7 @@ import test from 'ava';
 import Docker from 'dockerode';
 import { startTestEngine } from '../../cli/test-engine.js';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
@@ -21,7 +22,7 @@ const installer = installers.at(-1)!;
 check(
   `PostgreSQL's chart installed with ${installer.title} keeps its data through kill -9 and restarts of Troupe and Docker, and deleting its claims frees the disk${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
-    t.timeout(10 * deadlineMs);
+    t.timeout(deadlineFor(10 * deadlineMs));
     const { engine, entering, restart, end } = await startTestEngine();
     t.teardown(end);
     if (engine.kind === 'absent') return t.fail(engine.why);

@@ -14,6 +14,7 @@ import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { DRIVER, FolderDriver } from '../harness/csi/folder-driver.js';
 import { KUBERNETES_DRIVER, KubernetesDriver, vendorsPrograms } from '../harness/csi/kubernetes-driver.js';
+import { waitFor } from '../harness/deadlines.js';
 
 const asRoot = process.getuid?.() === 0 ? test : test.skip; // Mounts are root's.
 const clock = new SystemClock();
@@ -35,13 +36,6 @@ const aVolume = (more: Partial<CsiVolume> = {}): CsiVolume => ({
   bytes: 2_000,
   ...more,
 });
-
-async function until(holds: () => unknown): Promise<void> {
-  for (let tries = 0; !holds(); tries++) {
-    if (tries > 400) throw new Error('it did not come to pass in 4 s');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
 
 type Driver = Pick<FolderDriver, 'hooks' | 'calls' | 'start' | 'stop'>;
 type DriverIn = (root: string, disks: string) => Driver;
@@ -75,7 +69,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
     agents.push(agent);
     await agent.wanted(join(root, 'plugins'));
     if (agents.length === 1) await driver.start();
-    await until(() => told.drivers?.drivers.length === 1);
+    await waitFor(() => told.drivers?.drivers.length === 1);
     return agent.volumes!;
   };
   t.teardown(async () => {
@@ -91,7 +85,7 @@ async function aMachine<D extends Driver>(t: ExecutionContext, driverIn: (root: 
 asRoot('a driver registers, is told all that it must know, and undoes what it did in reverse order', async (t) => {
   const { root, driver, facts, told, sources, start, mounts } = await aMachine(t, folders());
   const volumes = await start();
-  await until(() => driver.registered?.isRegistered);
+  await waitFor(() => driver.registered?.isRegistered);
   t.deepEqual(told.drivers, {
     drivers: [{ name: DRIVER, nodeID: 'machine-1', topologyKeys: ['example.com/rack'], volumesMax: 7 }],
     topology: { 'example.com/rack': 'r1' },

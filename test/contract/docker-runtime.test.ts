@@ -17,6 +17,7 @@ import { PodLinks } from '../../node-agent/network/pod-links.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { waitFor } from '../harness/deadlines.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
 import { streamPair } from '../../bus/memory-stream.js';
@@ -33,12 +34,6 @@ const runtime = newRuntime();
 
 const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  for (const deadline = clock.monotonic() + 20_000; !(await condition()); await pause(25)) {
-    if (clock.monotonic() > deadline) throw new Error('it did not come to pass in 20 s');
-  }
-}
-
 const newPod = (): PodIdentity => ({ namespace: 'default', name: 'web-0', uid: randomUUID() });
 const script = (text: string) => ({ command: ['sh', '-c', text] });
 const RUNS = 'trap "exit 0" TERM; echo one; echo two; while :; do sleep 0.1; done';
@@ -50,7 +45,7 @@ const stage: RuntimeStage = {
   behave: (spec, behaviour) => ({ ...spec, ...script(behaviour === 'runs' ? RUNS : `exit ${behaviour.exits}`) }),
   newPod,
   restarted: newRuntime,
-  until,
+  until: waitFor,
 };
 
 async function started(sandbox: Partial<SandboxSpec>, ...containers: Partial<ContainerSpec>[]) {
@@ -102,10 +97,10 @@ withDocker(
       script(serve('127.0.0.1:81', 'loopback')),
     );
     const [first = '', second = ''] = ids;
-    await until(async () => (await logText(runtime, first)).includes('/pause'));
+    await waitFor(async () => (await logText(runtime, first)).includes('/pause'));
     t.regex(await logText(runtime, first), /^web-0 web-0\n/);
     t.regex((await runtime.execSync(second, ['ps'], 5_000)).output, /1 .*\/pause/);
-    await until(async () =>
+    await waitFor(async () =>
       /(?=[^]*:80 )(?=[^]*:81 )/.test((await runtime.execSync(second, ['netstat', '-ltn'], 5_000)).output),
     );
     for (const [port, text] of [
@@ -135,7 +130,7 @@ withDocker(
       {},
       script(`echo first; ${long}; echo last; ${whenTold}; echo later; sleep 0.3; echo error >&2; exit 0`),
     );
-    await until(async () => (await logText(runtime, id)).includes('last'));
+    await waitFor(async () => (await logText(runtime, id)).includes('last'));
     const tail = await logText(runtime, id, { tailLines: 2 });
     t.is(tail.length, 40_001 + 'last\n'.length);
     const [ours, theirs] = streamPair();
@@ -200,7 +195,7 @@ withDocker(
 
 withDocker('attaching to a container that has just ended fails, and does not wait for output for ever', async (t) => {
   const { id } = await started({}, { ...script('echo over'), stdin: true, stdinOnce: true });
-  await until(async () => (await docker.getContainer(id).inspect()).State.Status === 'exited');
+  await waitFor(async () => (await docker.getContainer(id).inspect()).State.Status === 'exited');
   const [attached] = streamPair();
   const end = runtime.attach(id, { stdin: true, stdout: true, stderr: true, tty: false }, attached);
   const late = pause(10_000).then(() => Promise.reject(new Error('it still waits')));
@@ -235,12 +230,12 @@ withDocker(
       },
     );
     const [limited = '', greedy = ''] = ids;
-    await until(async () => (await runtime.container(limited))?.state === 'exited');
+    await waitFor(async () => (await runtime.container(limited))?.state === 'exited');
     // Docker may write the last line, and tell of the memory, a moment after the exit.
-    await until(async () => (await logText(runtime, limited)).includes('NoNewPrivs'));
+    await waitFor(async () => (await logText(runtime, limited)).includes('NoNewPrivs'));
     const log = await logText(runtime, limited);
     t.regex(log, /^1000\n1001\n1001 2002\ntouch: \/x: Read-only file system\nCapBnd:\t0+\nNoNewPrivs:\t1\n$/);
-    await until(async () => (await runtime.container(greedy))?.oomKilled === true);
+    await waitFor(async () => (await runtime.container(greedy))?.oomKilled === true);
     const killed = await runtime.container(greedy);
     t.deepEqual([killed?.oomKilled, killed?.exitCode, killed?.signal], [true, 137, 9]);
   },
@@ -321,7 +316,7 @@ withDocker('while Docker is away nothing has ended; what did end meanwhile is to
   // Docker may have told the start late.
   t.deepEqual([told.filter((line) => line !== `started ${id}`), resyncs], [[], 0]);
   await line.listen();
-  await until(() => told.includes(`exited ${id}`));
+  await waitFor(() => told.includes(`exited ${id}`));
   t.is(resyncs, 1);
   watch.close();
   await distant.close();
@@ -360,7 +355,7 @@ withDocker(
     t.deepEqual(await listed(), [true, 'running', 2]);
     isWhole = true;
     for (const one of [id, sandbox.id]) await docker.getContainer(one).kill();
-    await until(async () => (await listed()).join() === 'false,exited,2');
+    await waitFor(async () => (await listed()).join() === 'false,exited,2');
   },
 );
 

@@ -6,6 +6,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { HEAD_MARK } from '../../runtime/snapshots/redis/commit-script.js';
 import { type RedisStoreOptions, RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { waitFor } from '../harness/deadlines.js';
 import { RedisServer, type RedisServerOptions } from '../harness/redis-server.js';
 import type { OpenStage, StoreStage } from './snapshot-store.js';
 
@@ -61,7 +62,7 @@ export const openRedis: OpenStage = async (limits) => {
     await server.restart();
     const next = await stage(life, raised);
     // The stores of earlier lives are read from too.
-    await Promise.all(opened.map((store) => until(() => store.connected)));
+    await Promise.all(opened.map((store) => waitFor(() => store.connected)));
     return next;
   };
   const end = async () => {
@@ -70,15 +71,6 @@ export const openRedis: OpenStage = async (limits) => {
   };
   return { stage: await stage(1, true), end };
 };
-
-/** For what real servers do in their own time. Throws after 10 s. */
-export async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (let tries = 0; tries < 1_000; tries++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-  throw new Error(`it never came true: ${holds.toString()}`);
-}
 
 /** Redis' time can't be moved, so everything that it has recorded becomes older. */
 export async function age(redis: Redis, ms: number): Promise<void> {

@@ -3,14 +3,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
 import { KubectlSession } from './kubectl-session.js';
 import { freePort, NatsServer } from './nats-server.js';
 import { RedisServer } from './redis-server.js';
 import { newDataFolder, noUpstream, runTroupe, troupeProgram, type TroupeOptions } from './troupe-process.js';
 
-const readyDeadlineMs = 60_000;
-const stopDeadlineMs = 30_000;
+const readyDeadlineMs = deadlineFor(60_000);
+const stopDeadlineMs = deadlineFor();
 
 export type RoleName = 'host' | 'gateway' | 'node';
 

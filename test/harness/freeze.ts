@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { deadlineFor } from './deadlines.js';
 
-const STOP_MS_MAX = 5_000;
+const STOP_MS_MAX = deadlineFor();
 
 /** SIGSTOP. Comes back when none of its threads runs any more: until then a server may still answer. */
 export function freeze(pid: number): void {

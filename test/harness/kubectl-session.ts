@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { findKubectl } from './kubectl.js';
-import { slowness } from './slowness.js';
+import { deadlineFor, slowness } from './deadlines.js';
 
 export interface Said {
   readonly code: number | null;
@@ -21,7 +21,12 @@ export interface CallOptions {
 /** A command line: one string is split at spaces; an array is taken as it is. */
 export type CommandLine = string | readonly string[];
 
-const defaultTimeoutMs = 60_000 * slowness;
+/** Longer than the `--timeout=60s` of most waits, so that kubectl reports its own timeout before it is killed. */
+const defaultTimeoutMs = 70_000;
+/** A shorter `--timeout` is one that the test expects to expire. */
+const expectedTimeoutSecondsMax = 9;
+const pollMsMin = 100;
+const pollMsMax = 500;
 
 export class KubectlSession {
   constructor(
@@ -38,7 +43,7 @@ export class KubectlSession {
   /** Runs to the end, whatever comes out. A command that doesn't end is killed: code null. */
   async run(line: CommandLine, options: CallOptions = {}): Promise<Said> {
     const running = this.start(line, { input: '', ...options });
-    const late = setTimeout(() => running.child.kill('SIGKILL'), options.timeoutMs ?? defaultTimeoutMs);
+    const late = setTimeout(() => running.child.kill('SIGKILL'), deadlineFor(options.timeoutMs ?? defaultTimeoutMs));
     const said = await running.ended;
     clearTimeout(late);
     return said;
@@ -72,7 +77,7 @@ export class KubectlSession {
   start(line: CommandLine, { env, cwd, input }: CallOptions = {}): RunningCommand {
     const place = this.namespace ? ['-n', this.namespace] : [];
     const all = { ...process.env, ...this.environment, ...env };
-    const [program, ...args] = [...this.entering, kubectlBinary(), ...place, ...words(line).map(patient)];
+    const [program, ...args] = [...this.entering, kubectlBinary(), ...place, ...withLongTimeout(words(line))];
     return new RunningCommand(spawn(program!, args, { env: all, cwd }), input);
   }
 
@@ -116,7 +121,7 @@ export class RunningCommand {
 
   /** Waits until either output has this. Rejects, with the output, after the deadline or when the command ended without it. */
   async prints(pattern: RegExp, deadlineMs = 30_000): Promise<RegExpExecArray> {
-    for (const end = Date.now() + deadlineMs; ; await pause(20)) {
+    for (const end = Date.now() + deadlineFor(deadlineMs); ; await pause(20)) {
       const last = this.#gone || Date.now() > end;
       const found = pattern.exec(this.#stdout) ?? pattern.exec(this.#stderr);
       if (found) return found;
@@ -130,21 +135,30 @@ export class RunningCommand {
   }
 }
 
-/** As long as kubectl is to wait, where everything takes longer. */
-const patient = (word: string): string =>
-  word.replace(/^--timeout=(\d+)s$/, (_, seconds: string) => `--timeout=${Number(seconds) * slowness}s`);
+/** Stretches kubectl's own timeout like any other deadline. That of `kubectl wait` defaults to 30 seconds. */
+function withLongTimeout(line: readonly string[]): string[] {
+  const hasDefault = line[0] === 'wait' && !line.some((word) => word.startsWith('--timeout'));
+  const stretch = (seconds: number) =>
+    seconds > expectedTimeoutSecondsMax ? deadlineFor(seconds * 1_000) / 1_000 : seconds * slowness;
+  return [...line, ...(hasDefault ? ['--timeout=30s'] : [])].map((word) =>
+    word.replace(/^--timeout=(\d+)s$/, (_, seconds: string) => `--timeout=${stretch(Number(seconds))}s`),
+  );
+}
 
-/** Asks until the answer satisfies. Rejects, with the last answer, after the deadline. */
+/** Polls until the result satisfies the condition. Rejects with the last result after `deadlineFor(deadlineMs)`. */
 export async function until<T>(
   ask: () => Promise<T>,
   satisfies: (answer: T) => boolean,
   deadlineMs = 30_000,
 ): Promise<T> {
-  for (const end = Date.now() + deadlineMs * slowness; ; await pause(100)) {
+  const end = Date.now() + deadlineFor(deadlineMs);
+  // Most polls start a kubectl, which takes CPU from the cluster that they wait for.
+  for (let pollMs = pollMsMin; ; pollMs = Math.min(pollMs * 1.5, pollMsMax)) {
     const answer = await ask();
     if (satisfies(answer)) return answer;
     if (Date.now() > end)
       throw new Error(`still not as expected: ${typeof answer === 'string' ? answer : JSON.stringify(answer)}`);
+    await pause(pollMs);
   }
 }
 

@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
 import { freeze } from './freeze.js';
 
@@ -18,7 +19,7 @@ export interface NatsServerOptions {
   readonly port?: number;
 }
 
-const startDeadlineMs = 20_000;
+const startDeadlineMs = deadlineFor();
 const triesMax = 5;
 
 export class NatsServer {

@@ -6,6 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
+import { deadlineFor } from './deadlines.js';
 import { findServer } from './debian-binary.js';
 import { freeze } from './freeze.js';
 
@@ -118,7 +119,7 @@ export class RedisServer {
 
   /** Until it takes commands: a log-in that is refused is an answer, loading is none. */
   async #answers(): Promise<void> {
-    for (let tries = 0; ; tries++) {
+    for (const end = Date.now() + deadlineFor(); ; ) {
       const probe = new Redis(this.url, {
         protocol: 2,
         lazyConnect: true,
@@ -133,7 +134,7 @@ export class RedisServer {
         return;
       } catch (error) {
         if (/NOAUTH|WRONGPASS/.test((error as Error).message)) return;
-        if (tries > 1_000 || /another server/.test((error as Error).message)) throw error;
+        if (Date.now() > end || /another server/.test((error as Error).message)) throw error;
         await new Promise((resolve) => setTimeout(resolve, 10));
       } finally {
         probe.disconnect();

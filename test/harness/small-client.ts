@@ -2,6 +2,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { deadlineFor } from './deadlines.js';
 
 // The bundle, where it is built, starts in a fifth of the time.
 const builds = ['../../bundle/main.js', '../../cli/main.js'].map((name) =>
@@ -20,7 +21,7 @@ export function runSmallClient(kubeconfig: string, line: string, input: string |
   const env = { ...process.env, KUBECONFIG: kubeconfig };
   const args = [smallClient, 'k', ...line.split(' ')];
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, args, { env, timeout: 30_000 }, (error, stdout, stderr) => {
+    const child = execFile(process.execPath, args, { env, timeout: deadlineFor() }, (error, stdout, stderr) => {
       resolve({ stdout, stderr, code: error ? Number(error.code ?? 1) : 0 });
     });
     child.stdin!.end(input);

@@ -7,14 +7,15 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { KubectlSession } from './kubectl-session.js';
-import { slowness } from './slowness.js';
+import { deadlineFor } from './deadlines.js';
 
-/** The compiled `troupe`. */
-export const troupeProgram = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
+/** `npm test` selects the bundle, which is what users run and starts in half the time. The default is the compiler's output. */
+export const troupeProgram =
+  process.env['TROUPE_TEST_PROGRAM'] ?? fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 /** Pods of tests may ask for any name: none of these questions leaves the machine. */
 export const noUpstream = ['--dns-upstream', '127.0.0.1:9'] as const;
-const startDeadlineMs = 30_000 * slowness;
-const stopDeadlineMs = 40_000 * slowness;
+const startDeadlineMs = deadlineFor();
+const stopDeadlineMs = deadlineFor(40_000);
 
 export interface TroupeOptions {
   readonly runtime?: 'docker' | 'simulated';

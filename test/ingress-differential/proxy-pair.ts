@@ -10,7 +10,7 @@ import { anIngress, aService, edgeTable } from '../harness/edge-parts.js';
 import { EdgeStand } from '../harness/edge-stand.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
-import { slowness } from '../harness/slowness.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { type Header, headerValues, parseMessage } from './http-message.js';
 import { nginxConfig } from './nginx-config.js';
 import { ID_HEADER, type Request, serializeRequest } from './requests.js';
@@ -43,7 +43,7 @@ export interface Exchange {
 type Teardown = (cleanUp: () => void | Promise<void>) => void;
 type Received = Map<string, Forwarded>;
 
-const SILENCE_MS_MAX = 30_000 * slowness;
+const SILENCE_MS_MAX = deadlineFor();
 
 /** Returns a function that sends one request to both proxies. Calls may overlap. */
 export async function startProxyPair(

@@ -23,7 +23,7 @@ import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { nfsMounts, startNfsServer } from '../harness/nfs-server.js';
-import { slowness } from '../harness/slowness.js';
+import { waitFor } from '../harness/deadlines.js';
 
 const found = await findDocker();
 // Skipped where no Docker Engine answers: there is nothing else to run pods on.
@@ -83,15 +83,7 @@ const pod = (name: string) => controlPlane.caches.loaded('pods')!.get(`default/$
 const first = (name: string) => pod(name)?.status?.containerStatuses?.[0];
 const idOf = (name: string) => first(name)!.containerID!.slice('docker://'.length);
 
-async function until(what: string, holds: () => boolean): Promise<void> {
-  for (
-    const end = clock.monotonic() + 30_000 * slowness;
-    !holds();
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  ) {
-    if (clock.monotonic() > end) throw new Error(`it did not come to pass in time: ${what}`);
-  }
-}
+const until = (what: string, holds: () => boolean) => waitFor(holds, what);
 
 async function create(name: string, script: string, container: object = {}, spec: object = {}): Promise<void> {
   const containers = [{ name: 'c', image: TEST_IMAGE, command: ['sh', '-c', script], ...container }];

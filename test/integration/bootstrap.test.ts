@@ -17,8 +17,8 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
+import { waitFor } from '../harness/deadlines.js';
 import { root } from '../harness/source-rules.js';
 
 interface Checkout {
@@ -43,7 +43,9 @@ function aCheckout(t: ExecutionContext): Checkout {
     cpSync(path.join(root, 'cli', name), path.join(folder, 'cli', name));
   for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'schemas/openapi/generate.ts'])
     put(file, '');
-  put('path/npm', `#!/bin/sh\necho install >> ${log}\nsleep 0.5\nmkdir -p node_modules\n`);
+  // With HANG set, the install lasts until the process that started it is killed.
+  const hang = 'while [ -n "$HANG" ] && kill -0 $PPID 2> /dev/null; do sleep 0.1; done';
+  put('path/npm', `#!/bin/sh\necho install >> ${log}\n${hang}\nsleep 0.5\nmkdir -p node_modules\n`);
   chmodSync(path.join(folder, 'path', 'npm'), 0o755);
   put('node_modules/typescript/bin/tsc', called('compile'));
   put('build/schemas/openapi/generate.js', '');
@@ -69,8 +71,8 @@ const codeOf = async (child: ChildProcess) => (await once(child, 'exit'))[0] as 
 
 test('of those who start at once in a fresh checkout one installs and compiles, also after one that was killed', async (t) => {
   const { start, calls } = aCheckout(t);
-  const killed = start();
-  while (calls().length === 0) await pause(10);
+  const killed = start('up', { HANG: 'yes' });
+  await waitFor(() => calls().includes('install'));
   killed.kill('SIGKILL');
   await once(killed, 'exit');
   t.deepEqual(await Promise.all([start(), start(), start()].map(codeOf)), [0, 0, 0]);

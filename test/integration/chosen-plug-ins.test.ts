@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { rawApi } from '../harness/raw-api.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
@@ -29,7 +30,7 @@ limitedResources: [{ resource: services, matchContains: [services.loadbalancers]
 const containers = [{ name: 'a', image: 'registry.example/a:1', imagePullPolicy: 'IfNotPresent' }];
 
 test('chosen plug-ins look at what users and controllers write, with the settings of the file', async (t) => {
-  t.timeout(120_000);
+  t.timeout(deadlineFor(120_000));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-admission-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const file = path.join(folder, 'admission.yaml');

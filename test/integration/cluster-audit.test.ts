@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { rawApi } from '../harness/raw-api.js';
 import { root } from '../harness/source-rules.js';
@@ -20,7 +21,7 @@ const loggedIn = ({ dataFolder }: { readonly dataFolder: string }): string[] =>
     .map(({ user, verb, objectRef }) => `${user.username.split(':').at(-1)} ${verb} ${objectRef.resource}`);
 
 check('a gateway logs what users ask for, and a host what its controllers write', async (t) => {
-  t.timeout(240_000);
+  t.timeout(deadlineFor(240_000));
   const policy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');
   const cluster = await ClusterProcesses.start({ hosts: 1, storeFlags: ['--audit-policy', policy] });
   t.teardown(() => cluster.stop());

@@ -2,6 +2,7 @@
 import path from 'node:path';
 import test from 'ava';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { freePort } from '../harness/nats-server.js';
 import { type RawApi, rawApi } from '../harness/raw-api.js';
@@ -55,7 +56,7 @@ async function grant(api: RawApi, name: string, { collection }: Revocation) {
 }
 
 check('a revoked right is over with the next request, at the gateway that was told and at another', async (t) => {
-  t.timeout(240_000);
+  t.timeout(deadlineFor(240_000));
   const cluster = await ClusterProcesses.start({ flags: ['--allow-chaos'] });
   t.teardown(() => cluster.stop());
   const second = cluster.role('gateway', 'second', ['--api', `127.0.0.1:${await freePort()}`]);

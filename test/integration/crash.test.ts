@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
 import { aConfigMap, aDeployment } from '../harness/a-workload.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker, TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
@@ -184,7 +185,7 @@ async function remainsOf({ dataFolder }: TroupeProcess): Promise<string[]> {
 on('simulated')(
   `kill -9 in the middle of a rollout of ${simulatedPods} simulated pods loses nothing, and the next start completes it`,
   async (t) => {
-    t.timeout(300_000);
+    t.timeout(deadlineFor(300_000));
     await survivesACrash(t, { runtime: 'simulated', nodes: 4 }, simulatedPods, 'example.test/app:1');
   },
 );
@@ -192,7 +193,7 @@ on('simulated')(
 on('docker')(
   `kill -9 in the middle of a rollout of ${dockerPods} Docker pods: containers keep ids and start times, and in the end nothing is left`,
   async (t) => {
-    t.timeout(deadlineMs * 6);
+    t.timeout(deadlineFor(deadlineMs * 6));
     const found = await findDocker();
     t.truthy(found.docker);
     await survivesACrash(t, { runtime: 'docker' }, dockerPods, TEST_IMAGE);

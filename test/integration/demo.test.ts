@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker } from '../harness/images.js';
 import { until } from '../harness/kubectl-session.js';
 import { newDataFolder, runTroupe } from '../harness/troupe-process.js';
@@ -83,7 +84,7 @@ test.serial('a demo that is detached beside a running cluster has its page until
 withDocker(
   'with Docker, three containers answer in turn, also at their own addresses, and nothing of them is left afterwards',
   async (t) => {
-    t.timeout(90_000);
+    t.timeout(deadlineFor(90_000));
     const addresses = new Map<string, string>();
     await duringDemo(t, 'docker', async (url, output) => {
       for (let i = 0; i < 6; i++) {

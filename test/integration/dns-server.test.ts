@@ -10,6 +10,7 @@ import { exchange } from '../../node-agent/dns/socket-exchange.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { recordsOf, services } from '../unit/node-agent/dns/records-of-a-shop.js';
 
 const zone = { domain: 'cluster.local', addresses: ['10.96.0.10'] };
@@ -50,7 +51,7 @@ async function aClient(t: ExecutionContext): Promise<{ readonly client: Client; 
   ];
   const resolver = resolverOf(recordsOf(all), 'cluster.local', upstreamPort);
   const { port } = await started(t, (message, overTcp) => resolver.reply(message, overTcp));
-  const client = new Client({ timeout: 5_000, tries: 1 });
+  const client = new Client({ timeout: deadlineFor(5_000), tries: 1 });
   client.setServers([`127.0.0.1:${port}`]);
   return { client, port };
 }
@@ -102,7 +103,7 @@ test('a second server on the same address is refused', async (t) => {
 test('without a server upstream other names do not exist, and a Service that leads there has no address', async (t) => {
   const resolver = resolverOf(recordsOf(), 'cluster.local');
   const { port } = await started(t, (message, overTcp) => resolver.reply(message, overTcp));
-  const client = new Client({ timeout: 5_000, tries: 1 });
+  const client = new Client({ timeout: deadlineFor(5_000), tries: 1 });
   client.setServers([`127.0.0.1:${port}`]);
   await t.throwsAsync(client.resolve4('www.example.com'), { code: 'ENOTFOUND' });
   t.deepEqual(await client.resolve4(`mail.${svc}`), []);

@@ -5,6 +5,7 @@ import { get as httpGet } from 'node:http';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { aDeployment, aPod } from '../harness/a-workload.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, RunningCommand, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
@@ -289,7 +290,7 @@ check('postStart runs before a pod is ready, and preStop before its container is
 
 function fetched(port: string, url: string): Promise<string> {
   return new Promise((resolve, reject) => {
-    httpGet({ host: '127.0.0.1', port, path: url, agent: false, timeout: 10_000 }, (response) => {
+    httpGet({ host: '127.0.0.1', port, path: url, agent: false, timeout: deadlineFor(10_000) }, (response) => {
       text(response).then(resolve, reject);
     }).on('error', reject);
   });

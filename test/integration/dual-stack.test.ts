@@ -10,7 +10,7 @@ const check = await onCluster({ runtime: 'docker', flags });
 
 const image = TEST_IMAGE;
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };
-const serve = { image, command: ['sh', '-c', 'while true; do hostname | nc -l -p 8080 >/dev/null; done'] };
+const serve = { image, command: ['sh', '-c', 'exec nc -ll -p 8080 -e hostname'] };
 const aService = (name: string, spec: object): object => ({
   apiVersion: 'v1',
   kind: 'Service',

@@ -103,10 +103,6 @@ inLab(
     t.teardown(() => lab.end());
     await lab.ready();
     const machine = lab.machines[0]!;
-    const pid = await until(
-      async () => machine.pid,
-      (one) => one !== undefined,
-    );
     const shell = [
       'unshare',
       '--mount',
@@ -116,7 +112,7 @@ inLab(
       'sh',
       path.join(root, 'deploy', 'offline.sh'),
     ];
-    const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', pid!, ...shell], { encoding: 'utf8' });
+    const { stdout, stderr } = spawnSync('nsenter', ['-a', '-t', machine.pid!, ...shell], { encoding: 'utf8' });
     t.is(
       stdout.replace(/^.* --no-remove /, ''),
       'troupe busybox-static nftables ipvsadm nats-server etcd-server haproxy\npolicy-rc.d\ninterrupted\nleft:\n',

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { type RawApi, rawApi } from '../harness/raw-api.js';
 import { removeTroupe, type TroupeOptions, TroupeProcess } from '../harness/troupe-process.js';
 
@@ -41,7 +42,7 @@ const aConfigMap = (name: string, bytes: number): string =>
 
 /** Until an answer has this status, as the disk is looked at once a second. */
 async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
-  for (const end = Date.now() + 20_000; ; await pause(200)) {
+  for (const end = Date.now() + deadlineFor(); ; await pause(200)) {
     const answer = await ask();
     if (answer.status === status) return answer;
     if (Date.now() > end) throw new Error(`still ${answer.status}, not ${status}: ${JSON.stringify(answer.body)}`);
@@ -50,17 +51,17 @@ async function untilStatus(status: number, ask: () => ReturnType<RawApi>) {
 
 /** Until the store has reserved room behind the end of its file, which it does in the seconds after a start. */
 async function untilReserved(api: RawApi, file: string): Promise<void> {
-  for (let i = 0; ; i++) {
+  for (let i = 0, end = Date.now() + deadlineFor(); ; i++) {
     const { blocks, size } = statSync(file);
     if (blocks * 512 - size > 40 * MiB) return;
-    if (i > 100) throw new Error('nothing is reserved');
+    if (Date.now() > end) throw new Error('nothing is reserved');
     await api('POST', PATH, aConfigMap(`small-${i}`, 10));
     await pause(200);
   }
 }
 
 check('on a full disk everything acknowledged survives, and deletions go on and make room', async (t) => {
-  t.timeout(180_000);
+  t.timeout(deadlineFor(180_000));
   const disk = aDisk(t, 500);
   const data = path.join(disk, 'data');
   const started = async (options: TroupeOptions) => {

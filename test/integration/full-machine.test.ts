@@ -28,6 +28,7 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { MemoryStore } from '../../runtime/snapshots/memory-store.js';
 import type { Pod } from '../../schemas/meta/object.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { findDocker } from '../harness/images.js';
 
 const whyNot =
@@ -141,7 +142,7 @@ asRoot(
     const pod = (name: string) => controlPlane.caches.loaded('pods')!.get(`default/${name}`)?.object as Pod | undefined;
     const until = async (what: string, holds: () => boolean) => {
       for (
-        const deadline = clock.monotonic() + 60_000;
+        const deadline = clock.monotonic() + deadlineFor(60_000);
         !holds();
         await new Promise((resolve) => setTimeout(resolve, 50))
       )

@@ -12,6 +12,7 @@ import { GatewayCore, GatewayServer } from '../../gateway/gateway-server.js';
 import { HttpsServer } from '../../gateway/http/https-server.js';
 import { OverdueBodies } from '../../gateway/http/overdue-bodies.js';
 import { SystemClock } from '../../runtime/process/clock.js';
+import { deadlineFor, waitFor } from '../harness/deadlines.js';
 import { startStage } from '../harness/stage.js';
 import { tlsFiles } from '../harness/tls-files.js';
 import { gatewayOptions } from '../unit/gateway/on-stage.js';
@@ -199,8 +200,7 @@ test('a body that does not end has its time, one that ends has none', async (t) 
   const quick = [{}, {}].map((source) => bodies.begin(source));
   bodies.begin(slow);
   for (const body of [bodies.begin({}), ...quick, quick[0]!]) bodies.end(body);
-  const enough = performance.now() + 2_000;
-  while (late.length === 0 && performance.now() < enough) await pause(5);
+  await waitFor(() => late.length > 0);
   t.is(late[0], slow);
   t.is(late.length, 1);
 });
@@ -223,6 +223,6 @@ test.serial('a refused upgrade leaves no connection open, whatever is sent behin
     opened.end('more');
     await once(opened, 'close');
   }
-  for (const end = Date.now() + 5_000; openSockets() > before && Date.now() < end; ) await pause(50);
+  for (const end = Date.now() + deadlineFor(5_000); openSockets() > before && Date.now() < end; ) await pause(50);
   t.true(openSockets() <= before, `${openSockets()} are open, and were ${before}`);
 });

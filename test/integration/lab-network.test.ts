@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import test from 'ava';
+import { ipText, parseIpRange } from '../../schemas/meta/ip-address.js';
 import { aPod } from '../harness/a-workload.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
 import { TEST_IMAGE } from '../harness/images.js';
@@ -27,6 +28,7 @@ let pods: readonly Pod[];
 
 const labels = { app: 'web' };
 const serve = 'mkdir /www; hostname > /www/index.html; exec httpd -f -p 8080 -h /www';
+const readinessProbe = { tcpSocket: { port: 8_080 }, periodSeconds: 1 };
 const web = {
   apiVersion: 'apps/v1',
   kind: 'DaemonSet',
@@ -35,7 +37,7 @@ const web = {
     selector: { matchLabels: labels },
     template: {
       metadata: { labels },
-      spec: { containers: [{ name: 'web', image: TEST_IMAGE, command: ['sh', '-c', serve] }] },
+      spec: { containers: [{ name: 'web', image: TEST_IMAGE, command: ['sh', '-c', serve], readinessProbe }] },
     },
   },
 };
@@ -61,6 +63,10 @@ if (!why) {
     await k.apply(web, service);
     await k.ok('rollout status daemonset/web --timeout=90s');
     pods = (await k.get('pods')).items;
+    await until(
+      async () => allWays().length,
+      (routes) => routes === 4,
+    );
   });
   test.after.always(() => lab?.stop());
 }
@@ -80,6 +86,11 @@ const allPods = () => pods.flatMap(urlsOf);
 const eachTwice = () => names().flatMap((name) => [name, name]);
 const rangesOfNodes = async (): Promise<readonly (readonly [string, string])[]> =>
   (await k.get('nodes')).items.map(({ spec }: { spec: { podCIDRs: readonly string[] } }) => spec.podCIDRs);
+
+function unusedAddressIn(range: string): string {
+  const { family, base } = parseIpRange(range)!;
+  return ipText({ family, value: base + 200n });
+}
 
 /** What `ip` says at the first machine. */
 function ipAtFirst(line: string): string {
@@ -124,7 +135,7 @@ inLab(`a Service leads to pods of all machines, by its name and by the port of e
 inLab(
   `a pod with a hostPort is reached from all machines, at its own addresses and at its machine's${skipped}`,
   async (t) => {
-    const container = { ports: [{ containerPort: 8_080, hostPort: 8_088 }] };
+    const container = { ports: [{ containerPort: 8_080, hostPort: 8_088 }], readinessProbe };
     await k.apply(
       aPod('door', { image: TEST_IMAGE, command: ['sh', '-c', serve], container, pod: { nodeName: 'machine-2' } }),
     );
@@ -140,8 +151,8 @@ inLab(`an address that no pod has is refused to pods of all machines${skipped}`,
   // Without a default route, which the lab has for IPv4 alone, the kernel itself would say that no way leads there.
   ipAtFirst('-6 route add default dev eth0');
   t.teardown(() => void ipAtFirst('-6 route delete default dev eth0'));
-  const [range, range6] = (await k.get('node machine-1')).spec.podCIDRs;
-  for (const address of [range.replace(/0\/24$/, '200'), range6.replace(/(00|(?<=::))\/120$/, 'c8')])
+  const ranges: readonly string[] = (await k.get('node machine-1')).spec.podCIDRs;
+  for (const address of ranges.map(unusedAddressIn))
     for (const { metadata, spec } of pods) {
       const { stderr } = await k.run(['exec', metadata.name, '--', 'wget', '-qO-', `http://${inUrl(address)}/`]);
       t.regex(stderr, /Connection refused/, `${spec.nodeName} to ${address}`);

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
 const why = whyNoKernel();
@@ -12,7 +13,9 @@ const script = fileURLToPath(new URL('../harness/leased-address-story.js', impor
 withKernel(
   `an address is taken only in time, neighbours hear of it, and it ends when it is given back or by itself${why ? ` (skipped: ${why})` : ''}`,
   async (t) => {
-    const { stdout } = await promisify(execFile)('unshare', ['--net', process.execPath, script], { timeout: 50_000 });
+    const { stdout } = await promisify(execFile)('unshare', ['--net', process.execPath, script], {
+      timeout: deadlineFor(50_000),
+    });
     t.deepEqual(JSON.parse(stdout), {
       late: [false, false],
       inTime: [true, true],

@@ -11,7 +11,7 @@ const check = await onCluster({ runtime: 'docker' });
 
 const serve = {
   image: TEST_IMAGE,
-  command: ['sh', '-c', 'while true; do hostname | nc -l -p 8080 >/dev/null; done'],
+  command: ['sh', '-c', 'exec nc -ll -p 8080 -e hostname'],
 };
 
 const balanced = (name: string, port: number, spec: object = {}): object => ({

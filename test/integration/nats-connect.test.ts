@@ -10,6 +10,7 @@ import type { NatsBus } from '../../bus/nats-bus.js';
 import { Certificates } from '../../gateway/access/certificates.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
 import { freePort, NatsServer } from '../harness/nats-server.js';
 import { memoryRecords } from '../harness/tls-files.js';
@@ -128,7 +129,7 @@ async function answered(bus: NatsBus): Promise<void> {
       () => true,
       () => false,
     );
-  for (const end = Date.now() + 20_000; !(await isAnswered()); await pause(20))
+  for (const end = Date.now() + deadlineFor(); !(await isAnswered()); await pause(20))
     if (Date.now() > end) throw new Error('no server answers');
 }
 

@@ -2,9 +2,10 @@ import test, { type ExecutionContext } from 'ava';
 import { AnswerLostError, AskTimeoutError, NoResponderError } from '../../bus/bus.js';
 import type { NatsBus } from '../../bus/nats-bus.js';
 import { nodeStreamSubject } from '../../bus/subjects.js';
+import { deadlineFor, waitFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
 import { freePort, NatsServer } from '../harness/nats-server.js';
-import { anAsk, connectBus, settled, until } from './nats-stage.js';
+import { anAsk, connectBus, settled } from './nats-stage.js';
 
 const found = findServer('nats-server');
 // One at a time: they freeze and kill servers, and wait for what is noticed in time.
@@ -63,14 +64,14 @@ realTest('a NATS that restarts under load costs no ask: each is repeated with it
     }
   });
   for (let restart = 0; restart < 2; restart++) {
-    await until(() => results.length > 200 * (restart + 1), 'asks are answered');
+    await waitFor(() => results.length > 200 * (restart + 1), 'asks are answered');
     await server.kill();
-    await until(() => !caller.isConnected() && !serving.isConnected(), 'both noticed');
+    await waitFor(() => !caller.isConnected() && !serving.isConnected(), 'both noticed');
     await t.throwsAsync(caller.ask('ask.pods.1', anAsk('away', {}, 60_000)), { instanceOf: NoResponderError });
     await server.startAgain();
-    await until(() => caller.isConnected() && serving.isConnected(), 'both are back');
+    await waitFor(() => caller.isConnected() && serving.isConnected(), 'both are back');
   }
-  await until(() => results.length > 900, 'asks are answered again');
+  await waitFor(() => results.length > 900, 'asks are answered again');
   isOver = true;
   await Promise.all(workers);
   t.true(results.every(({ id, answer }) => answer === id && handled.has(id)));
@@ -93,7 +94,7 @@ realTest('a NATS that freezes is noticed by its silence, and what was under way 
   await t.throwsAsync(caller.ask('ask.pods.1', anAsk('2', {}, 60_000)), { instanceOf: NoResponderError });
   await t.throwsAsync(caller.roundTrip(1_000), { instanceOf: NoResponderError });
   server.thaw();
-  await until(() => caller.isConnected() && serving.isConnected(), 'both are back');
+  await waitFor(() => caller.isConnected() && serving.isConnected(), 'both are back');
   t.is((await askRepeatedly(caller, '3')).answer, 'here');
 });
 
@@ -109,11 +110,11 @@ realTest('what is sent to a frozen NATS is bounded, and the process comes back',
     await new Promise((resolve) => setImmediate(resolve));
   }
   t.true(caller.stats().dropped >= 50, `${caller.stats().dropped} of 120 MB were dropped`);
-  await until(() => !caller.isConnected(), 'it is noticed');
+  await waitFor(() => !caller.isConnected(), 'it is noticed');
   server.thaw();
-  await until(() => caller.isConnected() && serving.isConnected(), 'both are back');
+  await waitFor(() => caller.isConnected() && serving.isConnected(), 'both are back');
   // On a busy machine the megabytes that were kept may hold up a ping and cost the connection once more: a message may be lost then, but not all.
-  for (const end = Date.now() + 20_000; seen.at(-1) !== 'after' && Date.now() < end; ) {
+  for (const end = Date.now() + deadlineFor(); seen.at(-1) !== 'after' && Date.now() < end; ) {
     caller.publish('changes.pods', 'after');
     await settled(caller, serving);
   }
@@ -147,12 +148,12 @@ realTest('a roll of two NATS servers, each sent away as a lame duck, costs no as
   })();
   for (const server of servers) {
     const before = answered;
-    await until(() => answered > before + 50, 'asks are answered');
+    await waitFor(() => answered > before + 50, 'asks are answered');
     await server.lameDuck();
     await server.startAgain();
   }
   const before = answered;
-  await until(() => answered > before + 50, 'asks are answered at the end');
+  await waitFor(() => answered > before + 50, 'asks are answered at the end');
   isOver = true;
   await asking;
 });

@@ -14,11 +14,12 @@ import {
   nodeStreamSubject,
   nodeUpSubject,
 } from '../../bus/subjects.js';
+import { waitFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
 import { natsLimits } from '../../bus/nats/limits.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { NatsServer } from '../harness/nats-server.js';
-import { anAsk, connectBus, settled, until } from './nats-stage.js';
+import { anAsk, connectBus, settled } from './nats-stage.js';
 
 const found = findServer('nats-server');
 const realTest = found.binary === undefined ? (title: string) => test.skip(`${title} (${found.why})`, () => {}) : test;
@@ -121,10 +122,10 @@ realTest('a subscription that was refused comes back once the rights are correct
   let gaps = 0;
   agent.onGap(() => gaps++);
   agent.subscribe(nodeDownSubject('node.a'), (message) => heard.push(message));
-  await until(() => (server.log.match(/Violation/g) ?? []).length > 2, 'it is asked for again');
+  await waitFor(() => (server.log.match(/Violation/g) ?? []).length > 2, 'it is asked for again');
   t.is(trouble.length, 1, 'what is refused again is no news');
   server.reload(configOf('test.>'));
-  await until(() => gaps > 0, 'readers look for what they have missed');
+  await waitFor(() => gaps > 0, 'readers look for what they have missed');
   t.regex(trouble.at(-1)!, /^NATS allows the subscription to test\.down\.node_a\..* now$/);
   host.publish(nodeDownSubject('node.a'), 'at last');
   await settled(host, agent);

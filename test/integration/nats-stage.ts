@@ -34,9 +34,3 @@ export async function settled(...buses: readonly NatsBus[]): Promise<void> {
     for (const bus of buses) await bus.roundTrip(10_000);
   }
 }
-
-/** Until the condition holds. Throws after the deadline. */
-export async function until(holds: () => boolean, what: string, deadlineMs = 20_000): Promise<void> {
-  for (const end = Date.now() + deadlineMs; !holds(); await new Promise((resolve) => setTimeout(resolve, 10)))
-    if (Date.now() > end) throw new Error(`still not: ${what}`);
-}

@@ -27,8 +27,16 @@ const aPolicy = (name: string, spec: object): object => ({
 const ready = (k: KubectlSession) => k.ok('wait --for=condition=Ready pod --all --timeout=60s');
 const addressOf = async (k: KubectlSession, pod: string): Promise<string> => (await k.get(`pod ${pod}`)).status.podIP;
 
-const reaches = async (k: KubectlSession, pod: string, address: string, port = 8_080): Promise<boolean> =>
-  (await k.run(['exec', pod, '--', 'sh', '-c', `nc -w 1 ${address} ${port} </dev/null`])).stdout.trim() !== '';
+const connectsWithin =
+  (seconds: number) =>
+  async (k: KubectlSession, pod: string, address: string, port = 8_080): Promise<boolean> =>
+    (await k.run(['exec', pod, '--', 'sh', '-c', `nc -w ${seconds} ${address} ${port} </dev/null`])).stdout.trim() !==
+    '';
+
+/** For polling, and for connections that are expected to be dropped. */
+const reaches = connectsWithin(1);
+/** For a single attempt that must succeed. */
+const connects = connectsWithin(30);
 
 /** A policy holds a moment after it was written. */
 const becomes = (isReached: boolean, ask: () => Promise<boolean>) => until(ask, (answered) => answered === isReached);
@@ -45,7 +53,7 @@ check(
     const from = [{ podSelector: { matchLabels: { app: 'friend' } } }];
     await k.apply(aPolicy('web', { ...web, ingress: [{ from, ports: [{ port: 'http' }] }] }));
     await becomes(false, () => reaches(k, 'other', address));
-    t.true(await reaches(k, 'friend', address));
+    t.true(await connects(k, 'friend', address));
     t.false(await reaches(k, 'friend', address, 9_090));
     await k.ok('label pod other app=friend --overwrite');
     await becomes(true, () => reaches(k, 'other', address));
@@ -72,7 +80,7 @@ check(
     await becomes(true, () => reaches(other, name, address, 80));
     await k.ok('label namespace default team-');
     await becomes(false, () => reaches(other, name, address, 80));
-    t.true(await reaches(k, 'web', address, 80), 'a pod always reaches itself');
+    t.true(await connects(k, 'web', address, 80), 'a pod always reaches itself');
     await other.ok(`delete pod ${name} --wait=false`);
   },
 );
@@ -85,7 +93,7 @@ check('what may not go out ends at the pod, though names and probes still work',
   const client = { podSelector: { matchLabels: { app: 'client' } }, policyTypes: ['Egress'] };
   await k.apply(aPolicy('client', { ...client, egress: [{ to: [web], ports: [{ port: 9_090 }] }] }));
   await becomes(false, () => reaches(k, 'client', address));
-  t.true(await reaches(k, 'client', address, 9_090));
+  t.true(await connects(k, 'client', address, 9_090));
   t.regex(await k.ok('exec client -- nslookup kubernetes.default.svc.cluster.local'), /10\.96\.0\.1/);
   const probe = { tcpSocket: { port: 8_080 }, periodSeconds: 1 };
   await k.apply(

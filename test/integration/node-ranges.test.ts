@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import test from 'ava';
 import { programPath } from '../../node-agent/network/machine-program.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import type { GivenRange, MachineFacts } from '../harness/given-ranges.js';
 import { whyNoKernel } from '../harness/service-model/kernel-node.js';
 
@@ -13,7 +14,7 @@ const script = fileURLToPath(new URL('../harness/given-ranges.js', import.meta.u
 
 async function machineAfterEach(given: readonly GivenRange[]): Promise<readonly MachineFacts[]> {
   const args = ['--net', process.execPath, script, JSON.stringify(given)];
-  const { stdout } = await promisify(execFile)('unshare', args, { timeout: 60_000 });
+  const { stdout } = await promisify(execFile)('unshare', args, { timeout: deadlineFor(60_000) });
   return stdout
     .trim()
     .split('\n')

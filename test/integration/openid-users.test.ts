@@ -3,13 +3,14 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { rawApi } from '../harness/raw-api.js';
 import { signedBy, tokenIssuer } from '../harness/token-issuer.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
 
 test('an issuer is let in and out by its file, and its users have names and groups', async (t) => {
-  t.timeout(90_000);
+  t.timeout(deadlineFor(90_000));
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-openid-'));
   t.teardown(() => rmSync(folder, { recursive: true }));
   const { url, caPem: certificateAuthority, key } = await tokenIssuer(t);

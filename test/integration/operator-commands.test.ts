@@ -6,6 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import anyTest, { type TestFn } from 'ava';
 import type { RunReport } from '../../cli/chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
+import { deadlineFor, waitFor } from '../harness/deadlines.js';
 import { runTroupe, troupeProgram } from '../harness/troupe-process.js';
 
 const test = anyTest as TestFn<{ cluster: ClusterProcesses }>;
@@ -32,9 +33,9 @@ async function troupe(cluster: ClusterProcesses, ...args: string[]): Promise<str
 
 /** Until it prints what is wanted, which may take a handover of shards. */
 async function prints(pattern: RegExp, command: () => Promise<string>): Promise<string> {
-  for (let tries = 0; ; tries++) {
+  for (const end = Date.now() + deadlineFor(); ; ) {
     const text = await command();
-    if (pattern.test(text) || tries > 40) return text;
+    if (pattern.test(text) || Date.now() > end) return text;
     await pause(250);
   }
 }
@@ -131,7 +132,7 @@ real('Ctrl-C ends all faults of a run, and still tells what was found', async (t
   let output = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk) => (output += chunk));
   const ended = new Promise((resolve) => child.once('close', resolve));
-  for (let tries = 0; !output.includes('in 4 processes') && tries < 200; tries++) await pause(100);
+  await waitFor(() => output.includes('in 4 processes'));
   t.regex(await troupe(cluster, 'chaos', 'status'), /host +host-1 +\d+ +delay heads/);
   child.kill('SIGINT');
   t.is(await ended, 0, output);

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { type CutOptions, type CutReport, cutPower } from '../harness/power-cut/cut-power.js';
 import { writeImage } from '../harness/power-cut/image-checker.js';
 import { keyLosses } from '../harness/power-cut/key-losses.js';
@@ -66,7 +67,7 @@ for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
   check(
     `whatever a power cut leaves, acknowledged commits are in it and the store goes on (seed ${seed})`,
     async (t) => {
-      t.timeout(280_000);
+      t.timeout(deadlineFor(280_000));
       const options = { strace, seed, nowMs: NOW_MS };
       const first = await record({ ...options, root: newFolder(t), lives: FIRST_LIVES });
       const { sample } = await isWhole(t, first, { seed, imagesMax: IMAGES });

@@ -2,8 +2,9 @@
 import test, { type ExecutionContext } from 'ava';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { type OwnerToken, StoreAwayError, UnknownOutcomeError } from '../../runtime/snapshots/snapshot-store.js';
-import { openRedisStore, until } from '../contract/redis-stage.js';
+import { openRedisStore } from '../contract/redis-stage.js';
 import { logAfter, put, text, TYPE } from '../contract/store-entries.js';
+import { waitFor } from '../harness/deadlines.js';
 import { RedisServer, whyNoRedis } from '../harness/redis-server.js';
 import { type Cut, TcpProxy } from '../harness/tcp-proxy.js';
 
@@ -43,7 +44,7 @@ class Counters {
           this.#token = undefined;
         } else if (!(error instanceof StoreAwayError)) throw error;
       }
-      await until(() => this.store.connected);
+      await waitFor(() => this.store.connected);
       this.#token ??= await this.#claim();
       if (await this.#wasDone(round)) return;
     }
@@ -76,7 +77,7 @@ class Counters {
         return await what();
       } catch (error) {
         if (!(error instanceof UnknownOutcomeError || error instanceof StoreAwayError)) throw error;
-        await until(() => this.store.connected);
+        await waitFor(() => this.store.connected);
       }
     }
   }
@@ -94,12 +95,12 @@ async function survives(t: ExecutionContext, direction: keyof Cut, bytesMax: num
   const counters = new Counters(store);
   let round = 0;
   for (let bytes = 1; bytes < bytesMax; bytes += step) {
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     proxy.cutAfter({ [direction]: bytes });
     await counters.count(++round);
   }
   proxy.cutAfter({});
-  await until(() => store.connected);
+  await waitFor(() => store.connected);
   const done = (await logAfter(store, 1)).map(({ key, bytes }) => `${key}${text(bytes)}`);
   const wanted = Array.from({ length: round }, (_, i) => KEYS.map((key) => `${key}${i + 1}`)).flat();
   t.deepEqual(done, wanted, 'each once, in its order');

@@ -11,7 +11,7 @@ import {
   type OwnerToken,
   UnknownOutcomeError,
 } from '../../runtime/snapshots/snapshot-store.js';
-import { openRedisStore, openStore, startRedis, until } from '../contract/redis-stage.js';
+import { openRedisStore, openStore, startRedis } from '../contract/redis-stage.js';
 import {
   commitOne,
   loadAll,
@@ -22,6 +22,7 @@ import {
   revisionOf,
   TYPE,
 } from '../contract/store-entries.js';
+import { waitFor } from '../harness/deadlines.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { TcpProxy } from '../harness/tcp-proxy.js';
 
@@ -57,7 +58,7 @@ real(
       ]),
     );
     await server.restart();
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     // Each try in vain tells of the loss again.
     const told = events.filter((event, i) => event !== 'lost' || events[i + 1] !== 'lost');
     t.deepEqual(told, ['lost', 'connected', 'run-id-changed']);
@@ -107,7 +108,7 @@ real(
     await server.kill();
     server.cutAppendFile(length);
     await server.start();
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     t.deepEqual(await store.types(), ['widgets.example.com']);
     await store.raise(['gadgets.example.com'], 8_000_000);
     const again = await owned(store, 'a~2', 0, 'gadgets.example.com');
@@ -130,7 +131,7 @@ real(
     await server.kill();
     server.cutAppendFile(length + 40); // In the middle of a commit, which must vanish whole.
     await server.start();
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     await store.raise(await store.types(), 0);
     t.deepEqual((await loadAll(store)).map(({ key }) => key).sort(), kept.map((_, i) => `kept${i}`).sort());
     t.is((await logAfter(store, 0)).length, 21);
@@ -151,7 +152,7 @@ real('a backup that is restored twice with writes between makes no resourceVersi
   for (const life of ['second', 'third', 'fourth']) {
     server.restore(backup);
     await server.start();
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     // A host that lives on knows the highest generation; one that knows none is protected by the minutes alone.
     const seen = Math.max(...versions.map((version) => Number.parseInt(version, 10)));
     await store.raise(await store.types(), seen);
@@ -166,22 +167,22 @@ real('a replica that was cut off and then promoted loses exactly what it had not
   const master = await startRedis(t);
   const link = await TcpProxy.start(master.port);
   const replica = await startRedis(t, { replicaOf: link });
-  await until(async () => /master_link_status:up/.test(await replica.control.info('replication')));
+  await waitFor(async () => /master_link_status:up/.test(await replica.control.info('replication')));
   const address = await TcpProxy.start(master.port);
   t.teardown(() => Promise.all([link.end(), address.end()]).then(() => {}));
   const store = await openStore(t, { url: address.url });
   const token = await owned(store, 'a~1');
   const kept = await writeMany(store, token, 'kept', 10);
-  await until(async () => (await replica.control.hget('{test//pods}:meta', 'rev')) === '11');
+  await waitFor(async () => (await replica.control.hget('{test//pods}:meta', 'rev')) === '11');
   link.hold();
   replica.freeze();
   const lost = await writeMany(store, token, 'lost', 10);
   await master.kill();
-  await until(() => !store.connected);
+  await waitFor(() => !store.connected);
   replica.thaw();
   await replica.control.replicaof('NO', 'ONE');
   address.leadTo(replica.port);
-  await until(() => store.connected);
+  await waitFor(() => store.connected);
   t.is((await commitOne(store, put(token, 'x', 0))).kind, 'generation');
   await store.raise([TYPE], 0);
   t.is((await loadAll(store)).length, 10);
@@ -196,15 +197,15 @@ real('a master that was demoted and promoted again is another one', async (t) =>
   const token = await owned(store, 'a~1');
   await revisionOf(store, put(token, 'a', 0));
   const { runId } = await head(store);
-  await until(async () => (await other.control.hget('{test//pods}:meta', 'rev')) === '2');
+  await waitFor(async () => (await other.control.hget('{test//pods}:meta', 'rev')) === '2');
   await other.control.replicaof('NO', 'ONE');
   await server.control.replicaof('127.0.0.1', other.port);
   await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { instanceOf: StoreAwayError });
-  await until(async () => /master_link_status:up/.test(await server.control.info('replication')));
+  await waitFor(async () => /master_link_status:up/.test(await server.control.info('replication')));
   await server.control.replicaof('NO', 'ONE');
-  await until(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
+  await waitFor(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
   t.true((await head(store)).runId.startsWith(`${runId}-`), 'the same process, another time as a master');
-  await until(() => store.connected);
+  await waitFor(() => store.connected);
   t.is((await commitOne(store, put(token, 'b', 0))).kind, 'generation');
 });
 
@@ -216,11 +217,11 @@ real('a master whose address went to another machine is not waited for', async (
   const store = await openStore(t, { url: address.url }, { answerMaxMs: 60_000 });
   const token = await owned(store, 'a~1');
   await revisionOf(store, put(token, 'a', 0));
-  await until(async () => (await replica.control.hget('{test//pods}:meta', 'rev')) === '2');
+  await waitFor(async () => (await replica.control.hget('{test//pods}:meta', 'rev')) === '2');
   await replica.control.replicaof('NO', 'ONE');
   address.moveTo(replica.port);
   await t.throwsAsync(commitOne(store, put(token, 'b', 0)), { instanceOf: UnknownOutcomeError });
-  await until(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
+  await waitFor(async () => (await head(store).catch(() => ({ raiseDue: false }))).raiseDue === true);
 });
 
 real('while the server is away nothing is sent, nobody waits, and the store comes back by itself', async (t) => {
@@ -228,12 +229,12 @@ real('while the server is away nothing is sent, nobody waits, and the store come
   const store = await openStore(t, server);
   const token = await owned(store, 'a~1');
   await server.kill();
-  await until(() => !store.connected);
+  await waitFor(() => !store.connected);
   await t.throwsAsync(commitOne(store, put(token, 'a', 0)), { instanceOf: StoreAwayError });
   await t.throwsAsync(store.newest([TYPE]), { instanceOf: StoreAwayError });
   await t.throwsAsync(loadAll(store), { instanceOf: StoreAwayError });
   await server.start();
-  await until(() => store.connected);
+  await waitFor(() => store.connected);
   await store.raise([TYPE], 0);
   t.is(await revisionOf(store, put(await owned(store, 'a~1'), 'a', 0)), 2);
 });
@@ -250,7 +251,7 @@ real(
       const error = await t.throwsAsync(commitOne(store, put(held, `k${round}`, 0, 'x', { askId: `ask-${round}` })));
       t.true(error instanceof UnknownOutcomeError, String(error));
       server.thaw();
-      await until(() => store.connected);
+      await waitFor(() => store.connected);
       const renewed = await owned(store, 'a~1');
       t.true(renewed.epoch > held.epoch);
       const done = (await store.asks(TYPE, [0])).some(({ askId }) => askId === `ask-${round}`);
@@ -266,7 +267,7 @@ real(
   async (t) => {
     const master = await startRedis(t, { settings: { 'min-replicas-to-write': '1' } });
     const replica = await startRedis(t, { replicaOf: master });
-    await until(async () => /min_slaves_good_slaves:1/.test(await master.control.info('replication')));
+    await waitFor(async () => /min_slaves_good_slaves:1/.test(await master.control.info('replication')));
     const durability = { level: 'replicated', replicas: 1, confirmMaxMs: 5_000 } as const;
     const store = await openStore(t, master, { durability });
     const token = await owned(store, 'a~1');
@@ -279,7 +280,7 @@ real(
     t.true(performance.now() - before < 4_500);
     t.is(await newestRevision(store), 3, 'the unknown one happened, the refused one did not');
     replica.thaw();
-    await until(async () => (await store.claim(TYPE, [0], 'a~2').catch(() => new Map())).size === 1);
+    await waitFor(async () => (await store.claim(TYPE, [0], 'a~2').catch(() => new Map())).size === 1);
     t.is(await newestRevision(store), 3);
   },
 );
@@ -306,7 +307,7 @@ real(
     t.teardown(() => rmSync(empty, { recursive: true }));
     server.restore(empty);
     await server.start();
-    await until(() => store.connected);
+    await waitFor(() => store.connected);
     const gone = { instanceOf: StoreAwayError, message: /holds no cluster test now: restore a backup/ };
     await t.throwsAsync(store.newest([TYPE]), gone);
     await t.throwsAsync(store.raise([TYPE], 0), gone);

@@ -4,8 +4,9 @@ import { type Logger, silentLogger } from '../../runtime/process/logger.js';
 import { bucketOf } from '../../runtime/snapshots/redis/redis-keys.js';
 import type { RedisStore, RedisStoreOptions } from '../../runtime/snapshots/redis-store.js';
 import type { CommitOutcome, OwnerToken } from '../../runtime/snapshots/snapshot-store.js';
-import { openStore, startRedis, until } from '../contract/redis-stage.js';
+import { openStore, startRedis } from '../contract/redis-stage.js';
 import { checkOnly, commitOne, del, loadAll, marker, owned, put, revisionOf, TYPE } from '../contract/store-entries.js';
+import { waitFor } from '../harness/deadlines.js';
 import { type RedisServer, type RedisServerOptions, whyNoRedis } from '../harness/redis-server.js';
 
 const why = whyNoRedis();
@@ -66,7 +67,7 @@ real(
 
     await server.control.config('SET', 'maxmemory', '24mb');
     for (const [key, revision] of [...revisions].slice(2)) await revisionOf(store, del(renewed, key, revision));
-    await until(async () => (await commitOne(store, put(renewed, 'new', 0))).kind === 'committed');
+    await waitFor(async () => (await commitOne(store, put(renewed, 'new', 0))).kind === 'committed');
     t.is((await loadAll(store)).length, 2);
   },
 );

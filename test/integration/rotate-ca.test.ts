@@ -8,6 +8,7 @@ import test from 'ava';
 import { parse } from 'yaml';
 import { certificatesIn } from '../../schemas/custom/ca-bundle.js';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';
 import { rawApi } from '../harness/raw-api.js';
 import { runTroupe } from '../harness/troupe-process.js';
@@ -26,7 +27,7 @@ const answerTo = (kubeconfig: string) =>
 check(
   'who gets one new kubeconfig is served at every step, and the old key opens nothing after the last',
   async (t) => {
-    t.timeout(240_000);
+    t.timeout(deadlineFor(240_000));
     const cluster = await ClusterProcesses.start({ hosts: 1 });
     t.teardown(() => cluster.stop());
     const rotate = (...step: string[]) => runTroupe(['certs', 'rotate-ca', ...step, '--store', cluster.redis.url]);

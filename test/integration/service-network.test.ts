@@ -6,6 +6,7 @@ import path from 'node:path';
 import { runProgram } from '../../node-agent/network/machine-program.js';
 import { aDeployment, aPod } from '../harness/a-workload.js';
 import { askApiFromPod } from '../harness/ask-api-from-pod.js';
+import { deadlineFor } from '../harness/deadlines.js';
 import { TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { onCluster } from '../harness/on-cluster.js';
@@ -13,7 +14,7 @@ import { onCluster } from '../harness/on-cluster.js';
 const check = await onCluster({ runtime: 'docker' });
 
 const image = TEST_IMAGE;
-const serve = { image, command: ['sh', '-c', 'while true; do hostname | nc -l -p 8080 >/dev/null; done'] };
+const serve = { image, command: ['sh', '-c', 'exec nc -ll -p 8080 -e hostname'] };
 const idle = { image, command: ['sh', '-c', 'trap "exit 0" TERM; sleep 100000 & wait'] };
 
 const aService = (name: string, spec: object = {}): object => ({
@@ -49,7 +50,7 @@ const answersTo = async (
 /** How a connection of the machine's own ends. */
 const dialled = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
-    const socket = net.connect({ host, port, timeout: 5_000 });
+    const socket = net.connect({ host, port, timeout: deadlineFor(5_000) });
     socket.on('data', (name) => resolve(name.toString().trim()));
     socket.on('error', ({ code }: NodeJS.ErrnoException) => resolve(code ?? ''));
     socket.on('timeout', () => resolve('silence'));

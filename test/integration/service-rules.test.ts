@@ -9,7 +9,7 @@ import { productFronts } from '../harness/service-model/product-fronts.js';
 import { type Guarded, guardedQuestions } from '../harness/service-model/guarded-model.js';
 import { expected, type Expected, questionsOf } from '../harness/service-model/slow-model.js';
 import { withIpv6 } from '../harness/service-model/with-ipv6.js';
-import { slowness } from '../harness/slowness.js';
+import { slowness } from '../harness/deadlines.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 
 const isIpvs = process.env['TROUPE_SERVICE_DRIVER'] === 'ipvs';

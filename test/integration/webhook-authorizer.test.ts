@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import test, { type ExecutionContext } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { rawApi } from '../harness/raw-api.js';
 import { tlsFiles } from '../harness/tls-files.js';
 import { removeTroupe, startTroupe } from '../harness/troupe-process.js';
@@ -46,7 +47,7 @@ async function companyRules(t: ExecutionContext): Promise<string> {
 }
 
 test('a webhook allows and refuses before roles do', async (t) => {
-  t.timeout(90_000);
+  t.timeout(deadlineFor(90_000));
   const folder = await companyRules(t);
   const flags = ['--authorization-config', path.join(folder, 'authorization.json')];
   const troupe = await startTroupe(undefined, { flags });

@@ -2,7 +2,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import test, { type ExecutionContext } from 'ava';
 import { WebSocket } from 'ws';
 import { parse } from 'yaml';
@@ -15,6 +14,7 @@ import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { aCertificateRequest } from '../harness/certificate-request.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';
+import { deadlineFor, waitFor } from '../harness/deadlines.js';
 import { NatsServer } from '../harness/nats-server.js';
 import { type RawApi, rawApi } from '../harness/raw-api.js';
 import { RedisServer } from '../harness/redis-server.js';
@@ -73,14 +73,6 @@ function folderOf(t: ExecutionContext): string {
   const folder = mkdtempSync(path.join(tmpdir(), 'troupe-writes-'));
   t.teardown(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
-}
-
-async function until(holds: () => boolean | Promise<boolean>, what: string): Promise<void> {
-  for (let i = 0; i < 600; i++) {
-    if (await holds()) return;
-    await pause(100);
-  }
-  throw new Error(`never: ${what}`);
 }
 
 const sender = (api: RawApi) => async (method: string, target: string, body?: object, options?: object) => {
@@ -150,7 +142,7 @@ async function writesOfUsers(t: ExecutionContext, send: Send, recorder: WriteRec
   await once('CREATE horizontalpodautoscalers.autoscaling', 'default/h', () => send('POST', scalers, scaler));
   // Its controller has said what it lacks, and writes nothing more for a while.
   const said = `${scalers.replace('/v1/', '/v2/')}/h`;
-  await until(async () => (await send('GET', said)).status?.conditions !== undefined, 'conditions of the autoscaler');
+  await waitFor(async () => (await send('GET', said)).status?.conditions !== undefined, 'conditions of the autoscaler');
   const grown = () => send('PATCH', `${scalers}/h`, { spec: { maxReplicas: 4 } }, MERGE);
   await once('UPDATE horizontalpodautoscalers.autoscaling', 'default/h', grown);
 
@@ -179,7 +171,7 @@ async function writesAroundPods(
   await send('POST', deployments, { metadata: { name: 'd' }, spec: workload });
   const pods = async () => (await send('GET', `${home}/pods`)).items;
   const isRunning = ({ status }: { status: { phase: string } }) => status.phase === 'Running';
-  await until(async () => (await pods()).some(isRunning), 'a pod runs');
+  await waitFor(async () => (await pods()).some(isRunning), 'a pod runs');
   const [pod] = await pods();
   const key = `default/${pod.metadata.name}`;
   const by = (name: string) => `system:serviceaccount:kube-system:${name}`;
@@ -195,7 +187,7 @@ async function writesAroundPods(
   t.deepEqual(recorder.stagesOf('CREATE pods/binding', { key, username: 'system:kube-scheduler' }), ONCE);
   seen('UPDATE pods/status', node);
   for (const username of [by('deployment-controller'), by('replicaset-controller'), 'system:kube-scheduler', node])
-    await until(() => recorder.stagesOf('CREATE events', { username }).length > 0, `${username} records an event`);
+    await waitFor(() => recorder.stagesOf('CREATE events', { username }).length > 0, `${username} records an event`);
 
   const once = async (write: string, kind: string | undefined, work: () => Promise<unknown>, ofKey = key) => {
     recorder.sightings.length = 0;
@@ -249,13 +241,13 @@ async function writesAroundPods(
   const nodeSelector = { 'kubernetes.io/hostname': pod.spec.nodeName };
   await send('POST', '/apis/scheduling.k8s.io/v1/priorityclasses', { metadata: { name: 'high' }, value: 1000 });
   await send('POST', `${home}/pods`, aPod('low', { ...greedy, nodeSelector }));
-  await until(async () => isRunning(await send('GET', `${home}/pods/low`)), 'low runs');
+  await waitFor(async () => isRunning(await send('GET', `${home}/pods/low`)), 'low runs');
   await send('POST', `${home}/pods`, aPod('high', { ...greedy, nodeSelector, priorityClassName: 'high' }));
-  await until(async () => isRunning(await send('GET', `${home}/pods/high`)), 'high runs');
+  await waitFor(async () => isRunning(await send('GET', `${home}/pods/high`)), 'high runs');
   seen('DELETE pods', 'system:kube-scheduler', 'default/low');
   const taints = [{ key: 'k', effect: 'NoExecute' }];
   await send('PATCH', `/api/v1/nodes/${pod.spec.nodeName}`, { spec: { taints } }, MERGE);
-  await until(() => recorder.stagesOf('DELETE pods', { key: 'default/high' }).length > 0, 'high is driven out');
+  await waitFor(() => recorder.stagesOf('DELETE pods', { key: 'default/high' }).length > 0, 'high is driven out');
   seen('DELETE pods', by('node-controller'), 'default/high');
 }
 
@@ -308,13 +300,13 @@ for (const [setting, start] of Object.entries({ embedded, cluster })) {
   const title = `every write passes the plug-ins once, under one id, whoever originates it (${setting})`;
   const run = why ? test.skip : test.serial;
   run(why ? `${title} (skipped: ${why})` : title, async (t) => {
-    t.timeout(240_000);
+    t.timeout(deadlineFor(240_000));
     const recorder = new WriteRecorder();
     const kubeconfig = await start(t, [foreign, recorder.plugIn]);
     const send = sender(rawApi(kubeconfig));
     await podsOfNewNamespaces(t, send);
     const account = () => send('GET', `${home}/serviceaccounts/default`).then(Boolean, () => false);
-    await until(account, 'there is a default account');
+    await waitFor(account, 'there is a default account');
     await writesOfUsers(t, send, recorder);
     await writesAroundPods(t, send, recorder, opener(kubeconfig));
     t.false(recorder.sightings.some(({ write }) => write.includes('troupe.dev')));

@@ -1,5 +1,6 @@
 /** The tests that the files of lives consist of. Each file has a part of the seeds, so that all cores live at once; what must have happened often enough is judged in each. */
 import type { TestFn } from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { failureText, type LifeKind, lifeKinds } from './life-kinds.js';
 
 export interface LivesPart {
@@ -31,7 +32,7 @@ export function livesOf(test: TestFn, { kind, first, count, promise, expected, t
   for (let from = first; from < first + count; from += SEEDS_PER_TEST) {
     const last = Math.min(from + SEEDS_PER_TEST, first + count) - 1;
     test.serial(`${kind} of seeds ${from} to ${last} ${promise}`, async (t) => {
-      t.timeout(300_000);
+      t.timeout(deadlineFor(300_000));
       for (let seed = from; seed <= last; seed++) {
         const report = await live(seed);
         for (const [fault, times] of report.faults) totals.set(fault, (totals.get(fault) ?? 0) + times);

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
+import { deadlineFor } from '../harness/deadlines.js';
 import { allMutations } from './all-mutations.js';
 import { runMutation } from './run-mutations.js';
 
@@ -26,7 +27,7 @@ const stride = Math.ceil(allMutations.length / A_DAY);
 for (let i = 0; i < A_DAY; i++) {
   const mutation = allMutations[((day % stride) + i * stride) % allMutations.length]!;
   test.serial(`the simulation misses the rule of the day that is taken out: ${mutation.name}`, async (t) => {
-    t.timeout(600_000);
+    t.timeout(deadlineFor(600_000));
     const { seed, what } = await runMutation(mutation, SEEDS_MAX);
     t.true(seed !== undefined, what);
     t.log(`seed ${seed}, ${what}`);

@@ -4,13 +4,14 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { deadlineFor } from '../../harness/deadlines.js';
 
 export type Role = 'host' | 'gateway' | 'node';
 
 /** Today's. */
 const ownProgram = fileURLToPath(new URL('../../../cli/main.js', import.meta.url));
-const readyDeadlineMs = 60_000;
-const leaveDeadlineMs = 60_000;
+const readyDeadlineMs = deadlineFor(60_000);
+const leaveDeadlineMs = deadlineFor(60_000);
 const outputMax = 64 * 1_024;
 
 export interface RoleOptions {

@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { hostOf } from '../../../runtime/shards/host-leases.js';
 import { clusterPattern, clusterTag, leaseKey } from '../../../runtime/snapshots/redis/redis-keys.js';
+import { deadlineFor } from '../../harness/deadlines.js';
 import type { RedisServer } from '../../harness/redis-server.js';
 import { clusterName } from './chaos-cluster.js';
 
@@ -59,7 +60,7 @@ export class ShardCensus {
   }
 
   /** How long until every shard has an owner that lives and is not one of these. Rejects at the deadline. */
-  async untilOwned(except: readonly string[] = [], deadlineMs = 60_000): Promise<number> {
+  async untilOwned(except: readonly string[] = [], deadlineMs = deadlineFor(60_000)): Promise<number> {
     for (const began = performance.now(); ; await pause(everyMs)) {
       const missing = await this.#unowned(except).catch(() => undefined);
       const tookMs = performance.now() - began;
@@ -72,7 +73,7 @@ export class ShardCensus {
   }
 
   /** Until each living host owns a fair part: shards have stopped moving. */
-  async untilSettled(hosts: number, deadlineMs = 60_000): Promise<void> {
+  async untilSettled(hosts: number, deadlineMs = deadlineFor(60_000)): Promise<void> {
     let last = '';
     let sinceMs = Date.now();
     for (const began = Date.now(); Date.now() - began < deadlineMs; await pause(100)) {

@@ -6,6 +6,7 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { RedisStore } from '../../../runtime/snapshots/redis-store.js';
 import type { LogEntry } from '../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../schemas/meta/resource-version.js';
+import { deadlineFor } from '../../harness/deadlines.js';
 import { type Commit, TypeHistory } from './history.js';
 
 const pageEntries = 1_000;
@@ -41,7 +42,7 @@ export class LogFollower {
   }
 
   /** Resolves when a look that began after this call has reached the end. */
-  async caughtUp(deadlineMs = 30_000): Promise<void> {
+  async caughtUp(deadlineMs = deadlineFor(30_000)): Promise<void> {
     const until = this.#round + 2;
     for (const end = Date.now() + deadlineMs; this.#round < until; await pause(50))
       if (Date.now() > end) throw new Error('the log of the store could not be read');

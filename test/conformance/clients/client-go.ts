@@ -3,6 +3,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import test from 'ava';
+import { deadlineFor } from '../../harness/deadlines.js';
 import { onCluster } from '../../harness/on-cluster.js';
 import { root } from '../../harness/source-rules.js';
 
@@ -26,7 +27,7 @@ if (Number(minor) >= 24) {
     await run('go', ['build', '-o', program, '.'], {
       cwd: path.join(root, 'test', 'conformance', 'clients', 'go-program'),
     });
-    const { stdout } = await run(program, [troupe.kubeconfig, namespace], { timeout: 60_000 });
+    const { stdout } = await run(program, [troupe.kubeconfig, namespace], { timeout: deadlineFor(60_000) });
     t.is(stdout, expected);
   });
 } else test.skip('client-go (skipped: no Go ≥ 1.24)', () => undefined);

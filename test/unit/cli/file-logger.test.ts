@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
 import { build } from 'esbuild';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { waitFor } from '../../harness/deadlines.js';
 
 const compiled = fileURLToPath(new URL('../../../cli/file-logger.js', import.meta.url));
 
@@ -20,7 +21,7 @@ async function logs(t: ExecutionContext, module: string, folder: string): Promis
       return '';
     }
   };
-  for (let i = 0; line() === '' && i < 500; i++) await pause(10);
+  await waitFor(() => line() !== '');
   t.like(JSON.parse(line()), { level: 40, type: 'pods', msg: 'it is late' });
 }
 

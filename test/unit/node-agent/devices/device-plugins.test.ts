@@ -4,17 +4,11 @@ import test, { type ExecutionContext } from 'ava';
 import { choiceOf, type Holding } from '../../../../node-agent/devices/device-book.js';
 import { DevicePlugins } from '../../../../node-agent/devices/device-plugins.js';
 import { SystemClock } from '../../../../runtime/process/clock.js';
+import { waitFor } from '../../../harness/deadlines.js';
 import { TestDevicePlugin } from '../../../harness/device-plugin.js';
 
 const TOY = 'example.com/toy';
 const clock = new SystemClock();
-
-async function until(holds: () => boolean): Promise<void> {
-  for (let tries = 0; !holds(); tries++) {
-    if (tries > 400) throw new Error('it did not come to pass in 4 s');
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
 
 async function aNode(t: ExecutionContext) {
   const folder = mkdtempSync('/tmp/troupe-devices-');
@@ -45,20 +39,20 @@ test('devices are counted, and a container keeps its own over restarts of itself
   const { plugin, start, folder } = await aNode(t);
   const first = await start();
   await plugin.start(clock);
-  await until(() => first.counts.allocatable[TOY] === '3');
+  await waitFor(() => first.counts.allocatable[TOY] === '3');
   const [granted] = await first.grant(wish('p1', 'main', 2));
   t.deepEqual(granted!.env, { TOYS: 'b,c' }); // As the plug-in prefers.
   t.deepEqual(granted!.devices, [{ hostPath: '/dev/null', containerPath: '/dev/toy', permissions: 'rw' }]);
   await t.throwsAsync(first.grant(wish('p2', 'main', 2)), { message: /Requested: 2, Available: 1$/ });
   plugin.setHealthy(['b', 'c']);
-  await until(() => first.counts.allocatable[TOY] === '2');
+  await waitFor(() => first.counts.allocatable[TOY] === '2');
   t.is(first.counts.capacity[TOY], '3');
   first.stop();
   const second = await start();
   t.is(second.counts.allocatable[TOY], '0');
   await t.throwsAsync(second.grant(wish('p1', 'main', 2)), { message: `cannot allocate unregistered device ${TOY}` });
   await second.add(TOY, join(folder, 'toys.sock'));
-  await until(() => second.counts.allocatable[TOY] === '3');
+  await waitFor(() => second.counts.allocatable[TOY] === '3');
   t.deepEqual(await second.grant(wish('p1', 'main', 2)), [granted]);
   t.is(plugin.calls.join('; '), 'allocate b,c; start b,c; start b,c');
 });
@@ -67,7 +61,7 @@ test('a pod’s containers may have the devices of its init containers, and othe
   const { plugin, start } = await aNode(t);
   const node = await start();
   await plugin.start(clock);
-  await until(() => node.counts.allocatable[TOY] === '3');
+  await waitFor(() => node.counts.allocatable[TOY] === '3');
   await node.grant(wish('p1', 'prepare', 3, true));
   const [granted] = await node.grant(wish('p1', 'main', 3));
   t.is(granted!.env['TOYS'], 'a,b,c');
