@@ -1,4 +1,4 @@
-/** AdmissionConfiguration (apiserver.config.k8s.io): what administrators set of admission plug-ins, in Kubernetes' own file. */
+/** Parses Kubernetes' AdmissionConfiguration file (apiserver.config.k8s.io), which configures admission plugins. */
 import { duplicate, required } from '../meta/field-errors.js';
 import { FieldReader } from '../yaml/field-reader.js';
 
@@ -6,17 +6,17 @@ const VERSIONS: readonly unknown[] = ['apiserver.config.k8s.io/v1', 'apiserver.k
 
 export interface PlugInConfiguration {
   readonly name: string;
-  /** Another file that has it. */
+  /** A separate file that holds the plugin's configuration. */
   readonly path: string;
   readonly configuration: unknown;
 }
 
-/** One line for each problem. */
+/** The message has one line per problem. */
 export class AdmissionSettingsError extends Error {
   override readonly name = 'AdmissionSettingsError';
 }
 
-/** `document`: parsed YAML or JSON. Throws AdmissionSettingsError, which names all that is wrong. */
+/** `document` is parsed YAML or JSON. Throws an AdmissionSettingsError that lists every problem. */
 export function admissionConfiguration(document: unknown): readonly PlugInConfiguration[] {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'plugins']);
@@ -36,12 +36,14 @@ export function admissionConfiguration(document: unknown): readonly PlugInConfig
   return all;
 }
 
-/** Throws AdmissionSettingsError. */
+/** Throws AdmissionSettingsError if the reader has recorded any problem. */
 export function refuseIfWrong({ problems }: FieldReader): void {
   if (problems.length > 0) throw new AdmissionSettingsError(problems.join('\n'));
 }
 
-/** The fields of a plug-in's own document. Throws AdmissionSettingsError for another kind. */
+/**
+ * Returns the top-level fields of a plugin's configuration. Throws AdmissionSettingsError for a wrong kind or version.
+ */
 export function fieldsOf(
   reader: FieldReader,
   document: unknown,

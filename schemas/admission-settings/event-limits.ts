@@ -1,4 +1,4 @@
-/** The configuration of EventRateLimit. */
+/** Parses the configuration of the EventRateLimit admission plugin. */
 import { invalid, notSupported } from '../meta/field-errors.js';
 import { FieldReader } from '../yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
@@ -10,9 +10,9 @@ const KEYS_MAX = 4_096;
 export interface EventLimit {
   readonly type: (typeof eventLimitTypes)[number];
   readonly perSecond: number;
-  /** How many may come at once. */
+  /** The size of the token bucket. */
   readonly burst: number;
-  /** How many namespaces, users or objects are remembered. */
+  /** The maximum number of namespaces, users or objects that are tracked. */
   readonly keysMax: number;
 }
 

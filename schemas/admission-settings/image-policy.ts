@@ -1,4 +1,4 @@
-/** The configuration of ImagePolicyWebhook, which has no version. */
+/** Parses the configuration of the ImagePolicyWebhook admission plugin, which is unversioned. */
 import { invalid, required } from '../meta/field-errors.js';
 import { FieldReader } from '../yaml/field-reader.js';
 import { refuseIfWrong } from './admission-configuration.js';
@@ -7,12 +7,12 @@ const FIELD = 'imagePolicy';
 const SECONDS_MAX = 1_800;
 
 export interface ImagePolicy {
-  /** A file that says where the server is, and how both sides prove who they are. */
+  /** Path of the kubeconfig file with the webhook's address, CA and client credentials. */
   readonly kubeconfig: string;
-  /** How long its answers count. */
+  /** How long the webhook's decisions are cached. */
   readonly allowedMs: number;
   readonly refusedMs: number;
-  /** Pods are let in while it can't be asked. */
+  /** Admit pods while the webhook is unavailable (`defaultAllow`). */
   readonly letsInOnFailure: boolean;
 }
 
@@ -21,7 +21,7 @@ export function imagePolicy(document: unknown): ImagePolicy {
   const reader = new FieldReader();
   const known = ['kubeConfigFile', 'allowTTL', 'denyTTL', 'retryBackoff', 'defaultAllow'];
   const fields = reader.fields(reader.fields(document, '', [FIELD])[FIELD], FIELD, known);
-  /** 0 means the usual, and -1 that nothing is kept. */
+  /** 0 selects the default TTL, and -1 disables caching. */
   const keptMs = (name: string, usualSeconds: number): number => {
     const seconds = reader.wholeNumber(fields[name], `${FIELD}.${name}`);
     if (seconds < -1 || seconds > SECONDS_MAX)

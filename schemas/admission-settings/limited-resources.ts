@@ -1,4 +1,4 @@
-/** The configuration of ResourceQuota: what nobody gets without a quota. */
+/** Parses the configuration of the ResourceQuota admission plugin: resources that can only be used under a quota. */
 import { required } from '../meta/field-errors.js';
 import type { ScopeRequirement } from '../kinds/quota/usage.js';
 import { FieldReader } from '../yaml/field-reader.js';
@@ -11,9 +11,9 @@ const VERSIONS = [
 ];
 
 export interface LimitedResource {
-  /** Whose objects take it, as quotas call them: `pods`, `deployments.apps`. */
+  /** The resource type, spelled as in quotas: `pods`, `deployments.apps`. */
   readonly type: string;
-  /** Parts of the names of resources. */
+  /** Substrings of quota resource names. */
   readonly matchContains: readonly string[];
   readonly matchScopes: readonly ScopeRequirement[];
 }

@@ -1,10 +1,13 @@
-/** The configuration of PodNodeSelector, which has no version. */
+/** Parses the configuration of the PodNodeSelector admission plugin, which is unversioned. */
 import { FieldReader } from '../yaml/field-reader.js';
 import { refuseIfWrong } from './admission-configuration.js';
 
 const FIELD = 'podNodeSelectorPluginConfig';
 
-/** By namespace, the labels that its pods may ask for at all. `clusterDefaultNodeSelector` is for namespaces that say nothing themselves. */
+/**
+ * The node labels that pods may select, by namespace. `clusterDefaultNodeSelector` applies to namespaces without a node
+ * selector annotation.
+ */
 export type NodeSelectors = Readonly<Record<string, string>>;
 
 /** Throws AdmissionSettingsError. */

@@ -1,4 +1,4 @@
-/** The configuration of PodSecurity: what counts for namespaces without labels, and what is exempt. */
+/** Parses the configuration of the PodSecurity admission plugin: exemptions, and defaults for unlabeled namespaces. */
 import { duplicate, invalid } from '../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, type NameRule } from '../meta/names.js';
 import { type Policy, policyOf } from '../pod-security/policy-labels.js';
@@ -46,7 +46,7 @@ export function podSecuritySettings(document: unknown): PodSecuritySettings {
   return settings;
 }
 
-/** They are what the labels of a namespace would be, except that warnings follow nothing. */
+/** Defaults are parsed like namespace labels, except that `warn` does not inherit the `enforce` level. */
 function defaultsIn(reader: FieldReader, value: unknown): Policy {
   const fields = reader.fields(value, 'defaults', MODES);
   const said = MODES.flatMap((mode) => {

@@ -1,11 +1,11 @@
-/** The configuration of PodTolerationRestriction. */
+/** Parses the configuration of the PodTolerationRestriction admission plugin. */
 import type { Toleration } from '../meta/object.js';
 import { FieldReader } from '../yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
 
 const DOCUMENT = { kind: 'Configuration', versions: ['podtolerationrestriction.admission.k8s.io/v1alpha1'] };
 
-/** For namespaces that say nothing themselves. */
+/** Applies to namespaces without toleration annotations. */
 export interface TolerationRules {
   readonly default: readonly Toleration[];
   readonly whitelist: readonly Toleration[];

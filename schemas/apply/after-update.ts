@@ -1,18 +1,18 @@
-/** Works out who owns which fields after an object was written by other means than apply. */
+/** Updates field ownership after a write that is not a server-side apply. */
 import type { Changes } from './changes.js';
 import { difference, type FieldSet, fieldSet, isEmpty, LEAF, union } from './field-set.js';
 import { fieldElement } from './path-element.js';
 import { areOfOne, idOf, type ManagedEntry } from './managed-fields.js';
 
-/** Whoever writes an object, and through what. */
+/** The field manager of a write, with the API version and subresource that it used. */
 export interface Writer {
   readonly manager: string;
   readonly apiVersion: string;
-  /** '' is the object itself. */
+  /** '' means the main resource. */
   readonly subresource: string;
 }
 
-/** What the server sets, or what says which object it is: nobody's. */
+/** Fields that no manager owns: the object's identity and metadata that the server sets. */
 export const UNOWNED: FieldSet = {
   isOwn: false,
   fields: new Map([
@@ -40,7 +40,10 @@ export const UNOWNED: FieldSet = {
   ]),
 };
 
-/** The writer owns what it changed, and nobody owns what is gone. Answers `entries` itself if nothing of that is new. */
+/**
+ * Gives the changed fields to the writer and takes removed fields from all managers. Returns the same `entries` array
+ * if ownership is unchanged.
+ */
 export function afterUpdate(
   entries: readonly ManagedEntry[],
   { changed, removed }: Changes,
@@ -71,14 +74,14 @@ export function afterUpdate(
 const UPDATERS_MAX = 10;
 const ANCIENT = 'ancient-changes';
 
-/** If there are too many updaters, the oldest ones of each version are merged into one. */
+/** If there are too many Update entries, merges the oldest ones of each API version into one. */
 function capped(entries: readonly ManagedEntry[]): readonly ManagedEntry[] {
   const updaters = entries.filter(({ operation }) => operation === 'Update');
   if (updaters.length <= UPDATERS_MAX) return entries;
   updaters.sort((a, b) => order(a.time ?? '', b.time ?? '') || order(idOf(a), idOf(b)));
   const left = new Set(entries);
   let count = updaters.length;
-  /** By version: the one that stands for all that were merged so far. */
+  /** By API version, the entry that holds everything merged so far. */
   const merged = new Map<string, ManagedEntry>();
   for (const updater of updaters) {
     if (count <= UPDATERS_MAX) break;

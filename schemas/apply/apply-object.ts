@@ -1,4 +1,4 @@
-/** Server-side apply: an object and its managers after one of them has applied what it wants. */
+/** Server-side apply: merges an applied configuration into an object and updates its managed fields. */
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { afterUpdate, UNOWNED, type Writer } from './after-update.js';
@@ -16,10 +16,10 @@ import { withoutFields } from './remove-fields.js';
 export interface Application {
   readonly applied: KubeObject;
   readonly writer: Writer;
-  /** Take over what others own. */
+  /** Take over conflicting fields from other managers. */
   readonly force: boolean;
   readonly time: string;
-  /** What this write can't change (`resetFieldsOf`). */
+  /** The fields that this write cannot change (`resetFieldsOf`). */
   readonly reset: FieldSet | undefined;
 }
 
@@ -29,10 +29,10 @@ export interface Outcome {
   readonly entries: readonly ManagedEntry[];
 }
 
-/** The manager whose applies keep kubectl's own annotation in step, so that people may go back to client-side apply. */
+/** Applies by this manager also update the last-applied annotation, so that users can return to client-side apply. */
 const KUBECTL = 'kubectl';
 
-/** Pure. `live` is without its managedFields; for a new object it is `{}`. Throws ApplyConflictError. */
+/** Pure. `live` has no managedFields, and is `{}` for a new object. Throws ApplyConflictError. */
 export function applyObject(
   live: KubeObject,
   managed: readonly ManagedEntry[],
@@ -50,7 +50,7 @@ export function applyObject(
   return isKubectl ? { ...result, object: withLastApplied(result.object, applied) } : result;
 }
 
-/** All that an object had before it knew managers belongs to one. */
+/** Assigns all fields of an object without managedFields to the manager `before-first-apply`. */
 function beforeFirstApply(live: KubeObject, { writer, time, reset }: Application, schema: ValueSchema) {
   const changes = withoutReset(changesBetween({}, live, schema), reset);
   return afterUpdate([], changes, { ...writer, manager: 'before-first-apply' }, time);
@@ -85,7 +85,7 @@ export function withoutReset(changes: Changes, reset: FieldSet | undefined): Cha
   return { changed: differenceWithParts(changed, reset), removed: differenceWithParts(removed, reset) };
 }
 
-/** Without what the manager applied last time, doesn't any more, and nobody else owns. */
+/** Removes the fields that the manager applied last time, omits now, and no other manager owns. */
 function withoutLeft(
   object: KubeObject,
   last: ManagedEntry | undefined,

@@ -1,4 +1,4 @@
-/** Which fields differ between two states of an object, as Kubernetes counts them for their ownership. */
+/** Computes which fields differ between two states of an object, by Kubernetes' rules for field ownership. */
 import { deepEqual } from '../meta/deep-equal.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF } from './field-set.js';
@@ -7,12 +7,12 @@ import { sharedSet } from './shared-sets.js';
 import { ATOMIC, type Fields, fieldIn, isFields, isHollow, itemsOf, structureOf } from './values.js';
 
 export interface Changes {
-  /** Fields that came, and fields with another value. */
+  /** Added and modified fields. */
   readonly changed: FieldSet;
   readonly removed: FieldSet;
 }
 
-/** Undefined where there is nothing. */
+/** `undefined` stands for an empty set. */
 interface Found {
   changed: FieldSet | undefined;
   removed: FieldSet | undefined;
@@ -21,13 +21,13 @@ interface Found {
 const CHANGED: Found = { changed: LEAF, removed: undefined };
 const REMOVED: Found = { changed: undefined, removed: LEAF };
 
-/** Parts that both states share cost nothing. A new object is compared with `{}`. */
+/** Subtrees that both states share by reference are skipped. Compare a new object with `{}`. */
 export function changesBetween(before: object, after: object, schema: ValueSchema): Changes {
   const { changed = EMPTY, removed = EMPTY } = compare(before, after, schema) ?? {};
   return { changed, removed };
 }
 
-/** `undefined` is a value that isn't there; at most one of the two. */
+/** `undefined` means that the value is absent. At most one of the two is absent. */
 function compare(before: unknown, after: unknown, schema: ValueSchema): Found | undefined {
   if (before === after) return undefined;
   const known = before === undefined ? fieldsOfNew(after, schema) : undefined;
@@ -40,14 +40,17 @@ function compare(before: unknown, after: unknown, schema: ValueSchema): Found | 
   return parts.end(before === undefined, after === undefined);
 }
 
-/** A new object of texts and numbers, such as a condition, belongs to its writer with all of its fields: objects with the same fields share one answer. */
+/**
+ * Fast path for a new object that holds only scalars, such as a condition. The writer owns all of its fields, so
+ * objects with the same field names share one set.
+ */
 function fieldsOfNew(value: unknown, schema: ValueSchema): Found | undefined {
   const names = isFields(value) && structureOf(value, schema) === 'fields' ? scalarNames(value) : undefined;
   if (!names) return undefined;
   return { changed: sharedSet(schema, names), removed: undefined };
 }
 
-/** Undefined where it has other values too, or none. */
+/** Returns undefined if the object is empty or has a non-scalar value. */
 function scalarNames(object: Fields): readonly string[] | undefined {
   const names: string[] = [];
   for (const name in object) {
@@ -64,13 +67,13 @@ function compareWhole(before: unknown, after: unknown): Found | undefined {
   return before !== undefined && deepEqual(before, after) ? undefined : CHANGED;
 }
 
-/** An object in place of something else, or the other way round: both the value and what was or is inside it. */
+/** An object replaced a non-object, or the reverse. Both the value and the object's fields count as changes. */
 function otherStructure(before: unknown, after: unknown, schema: ValueSchema): Found {
   const parts = isFields(after) ? compareFields(undefined, after, schema) : compareFields(before, undefined, schema);
   return parts.end(true, false)!;
 }
 
-/** Collects what was found inside a value. */
+/** Collects the changes found among a value's children. */
 class Parts {
   #changed: Map<string, FieldSet> | undefined;
   #removed: Map<string, FieldSet> | undefined;
@@ -112,7 +115,7 @@ function compareField(name: string, before: unknown, after: unknown, schema: Val
   return compare(was ?? unset(before, is), is ?? unset(after, was), field);
 }
 
-/** What Go has in such a field while nobody has set it. */
+/** The Go zero value of a field that is always serialized. */
 function unset(object: unknown, other: unknown): unknown {
   if (!isFields(object)) return undefined;
   if (isFields(other)) return {};
@@ -133,7 +136,7 @@ function compareItems(before: unknown, after: unknown, schema: ValueSchema): Par
   return parts;
 }
 
-/** Items that are there more than once are compared as a whole. */
+/** Items with duplicate keys are compared atomically. */
 function compareItem(
   element: string,
   were: ReadonlyMap<string, unknown>,

@@ -1,4 +1,4 @@
-/** Is an object fit to be applied? What is wrong is said in Kubernetes' words. */
+/** Validates an applied configuration against its type, with Kubernetes' error messages. */
 import { BadRequestError, StatusError } from '../errors.js';
 import type { KindDefinition } from '../kinds/kind.js';
 import { apiVersionOf } from '../meta/group-version.js';
@@ -8,7 +8,7 @@ import { valuesOf } from './kind-fields.js';
 import { itemElement, shownElement } from './path-element.js';
 import { ATOMIC, fieldIn, isFields, structureOf } from './values.js';
 
-/** Throws BadRequestError, and StatusError (500) for what does not fit the type. */
+/** Throws BadRequestError, or StatusError (500) if the object does not match its schema. */
 export function checkApplied(
   applied: KubeObject,
   definition: Pick<KindDefinition, 'group' | 'version' | 'kind' | 'schema' | 'custom'>,
@@ -25,7 +25,7 @@ export function checkApplied(
   throw new StatusError(500, '', `failed to create typed patch object (${about}): ${why}`);
 }
 
-/** Why the value isn't as its schema says; undefined if it is. */
+/** Describes how the value violates its schema. Returns undefined if it is valid. */
 export function whyUntyped(value: object, schema: ValueSchema): string | undefined {
   const problems = problemsIn(value, schema, '');
   return problems.length > 1 ? ['errors:', ...problems.map((text) => `  ${text}`)].join('\n') : problems[0];
@@ -52,7 +52,7 @@ function problemsIn(value: unknown, schema: ValueSchema, path: string): string[]
   }
 }
 
-/** A value that is owned as a whole has no owned fields inside it, but all of it must still fit the type. */
+/** The fields inside an atomic value have no owners of their own, but they must still match the schema. */
 function problemsInWhole(value: unknown, schema: ValueSchema, path: string): string[] {
   const { json, items } = schema;
   const isRight =
@@ -119,7 +119,7 @@ function whyNoItem(item: unknown, { ownership, keys = [] }: ValueSchema): string
   return `associative list with keys has an element that omits all key fields [${names}] (and doesn't have default values for any key fields)`;
 }
 
-/** As Go's `%v`, `%#v` and `%T` show values, more or less: lists and objects are not looked into. */
+/** Approximates Go's `%v`, `%#v` and `%T` formats. The contents of lists and objects are not printed. */
 const goValue = (value: unknown): string =>
   Array.isArray(value) ? '&{[]}' : `&{${isFields(value) ? 'map[]' : String(value)}}`;
 

@@ -1,4 +1,4 @@
-/** What is answered to an apply that would change fields which others own. */
+/** The error for an apply that would change fields owned by other managers. */
 import { type StatusCause, StatusError } from '../errors.js';
 import { difference, type FieldSet, isEmpty, setOfPath } from './field-set.js';
 import { compareElements, fieldElement, shownElement } from './path-element.js';
@@ -18,7 +18,7 @@ export class ApplyConflictError extends StatusError {
   }
 }
 
-/** The conflicts about other fields than `allowed`. */
+/** Removes the `allowed` fields from the conflicts. */
 export function conflictsBeside(conflicts: readonly Conflict[], allowed: FieldSet): readonly Conflict[] {
   return conflicts
     .map((conflict) => ({ ...conflict, fields: difference(conflict.fields, allowed) }))
@@ -27,7 +27,10 @@ export function conflictsBeside(conflicts: readonly Conflict[], allowed: FieldSe
 
 const REPLICAS = setOfPath(fieldElement('spec'), fieldElement('replicas'));
 
-/** Conflicts as they look from the Scale that was applied: they are about its replicas, wherever the object keeps them, and in its version. */
+/**
+ * Restates conflicts in terms of the applied Scale: its API version and `spec.replicas`, wherever the object stores its
+ * replica count.
+ */
 export const conflictsInScale = (conflicts: readonly Conflict[]): readonly Conflict[] =>
   conflicts.map((conflict) => ({ with: { ...conflict.with, apiVersion: 'autoscaling/v1' }, fields: REPLICAS }));
 
@@ -51,7 +54,7 @@ function whoIs({ manager, operation, apiVersion, subresource }: ManagedEntry): s
   return `${JSON.stringify(manager)}${where}${operation === 'Update' ? ` using ${apiVersion}` : ''}`;
 }
 
-/** Fields of one level first, then what is inside them. */
+/** Lists the fields of one level before their children. */
 function pathsIn(set: FieldSet, prefix = ''): string[] {
   const elements = [...set.fields.keys()].sort(compareElements);
   const path = (element: string) => prefix + shownElement(element);

@@ -1,6 +1,6 @@
 /**
- * The fields that a new object has from its creator, as `fieldsV1`. Objects that are made in a row mostly have the same fields with other values: then the text of an
- * earlier one is taken, which costs a look at the object and nothing more.
+ * Computes the `fieldsV1` JSON for the creator of a new object. Objects created in a row usually have the same fields
+ * with different values, so the JSON of an earlier object is reused after a single walk over the new one.
  */
 import type { KindDefinition } from '../kinds/kind.js';
 import type { KubeObject } from '../meta/object.js';
@@ -13,7 +13,7 @@ interface Known {
   readonly text: string;
 }
 
-/** By kind, the last that was taken first. */
+/** Recent layouts by kind, most recently used first. */
 const known = new Map<string, Known[]>();
 const PER_KIND_MAX = 4;
 const KINDS_MAX = 256;

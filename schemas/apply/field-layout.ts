@@ -1,11 +1,11 @@
 /**
- * Which fields an object has, whatever their values: written down once, and compared with many objects. It is one row in the order of a walk, not a tree: a busy server
- * has other things in its processor's caches, and a tree's parts were read from memory one by one.
+ * Records which fields an object has, ignoring their values, for comparison with many other objects. The layout is a
+ * flat array in traversal order, because the nodes of a tree each caused a CPU cache miss on a busy server.
  */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { ATOMIC, type Fields, isFields, isHollow, structureOf } from './values.js';
 
-/** A value that is one whole, where only its being set may count. */
+/** An atomic value, for which at most its presence matters. */
 interface Whole {
   readonly schema: ValueSchema;
   readonly isScalar: boolean;
@@ -18,13 +18,16 @@ interface Items {
   readonly keys: ValueSchema['keys'];
 }
 
-/** What a value must be. `any` is most: a scalar that comes and goes with its field. */
+/** The expected shape of a value. `any` is the common case: an atomic value that is owned whenever its field exists. */
 type Step = 'any' | 'fields' | Items | Whole;
 
 export class FieldLayout {
-  /** The names of fields, with undefined at the end of each object; before an item its keys' values, or itself. */
+  /**
+   * Field names, with undefined at the end of each object. A list item is preceded by its key values; a set item is
+   * stored as itself.
+   */
   readonly #names: unknown[] = [];
-  /** Beside the name of a field, what its value must be. */
+  /** Parallel to `#names`: the expected shape of each field's value. */
   readonly #steps: (Step | undefined)[] = [];
   #at = 0;
 
@@ -32,7 +35,9 @@ export class FieldLayout {
     this.#writeFields(object, schema);
   }
 
-  /** Does an object have the same fields? Never true where it doesn't; one with its fields in another order is taken for another. */
+  /**
+   * Whether the object has the same fields. There are no false positives, but a different field order does not match.
+   */
   isOf(object: Fields): boolean {
     this.#at = 0;
     return this.#hasFields(object);
@@ -106,10 +111,10 @@ export class FieldLayout {
 }
 
 function isWhole(value: unknown, step: Whole): boolean {
-  // A scalar that is set, or not, in both: these are alike whatever the type says.
+  // Two scalars that are both set or both unset match, whatever the schema.
   if (step.isScalar && typeof value !== 'object' && isSet(value) === step.isSet) return true;
   if (!step.isWhole || structureOf(value, step.schema) !== 'whole') return false;
-  // What is always there counts only once it is set.
+  // A field that is always serialized is only owned once it is set.
   return !step.schema.isAlwaysThere || isSet(value) === step.isSet;
 }
 

@@ -1,4 +1,7 @@
-/** Field sets as `fieldsV1` has them. Texts and sets are remembered by each other, since most objects of a type have the same few. */
+/**
+ * Converts field sets to and from `fieldsV1` JSON. Both directions are cached, since most objects of a type share a few
+ * sets.
+ */
 import { dropOldest } from '../meta/drop-oldest.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF, union } from './field-set.js';
 import { compareElements, isOrderedAsText, readElement } from './path-element.js';
@@ -7,17 +10,17 @@ const ITSELF = '.';
 
 const sets = new Map<string, FieldSet>();
 const SETS_MAX = 512;
-/** Sets of longer texts are not remembered: few objects have one, and no two have the same. */
+/** Longer JSON is not cached: it is rare and seldom repeats. */
 const KEPT_LENGTH_MAX = 8_192;
 
-/** The text of an empty set. */
+/** The JSON of an empty set. */
 export const NO_FIELDS = '{}';
 
 export function textOfSet(set: FieldSet): string {
   return (set.text ??= textOf({ isOwn: false, fields: set.fields }));
 }
 
-/** The set itself, with its text for sets around it. */
+/** Caches the set's JSON on the set, for use when it is nested in other sets. Returns the set. */
 export function withOwnText(set: FieldSet): FieldSet {
   set.ownText = textOf(set);
   return set;
@@ -44,7 +47,7 @@ function inOrder(fields: FieldSet['fields']): readonly string[] {
 
 const asTexts = (a: string, b: string): number => (a < b ? -1 : 1);
 
-/** As JSON, with the colon. Objects of a type mostly have the same few elements. */
+/** Caches each path element as a JSON key with its colon. Objects of a type mostly share a few elements. */
 const quotedTexts = new Map<string, string>();
 const QUOTED_MAX = 4_096;
 
@@ -58,7 +61,7 @@ function quoted(element: string): string {
   return text;
 }
 
-/** Reads a text that `textOfSet` has made. */
+/** Parses JSON produced by `textOfSet`. */
 export function setOfText(text: string): FieldSet {
   const known = sets.get(text);
   if (known) return known;
@@ -70,13 +73,13 @@ export function setOfText(text: string): FieldSet {
   return set;
 }
 
-/** Reads a parsed `fieldsV1`. Throws if it can't be read. */
+/** Converts a parsed `fieldsV1` value. Throws SyntaxError if it is malformed. */
 export function setOfFields(value: unknown): FieldSet {
   const { fields } = readSet(value, 0);
   return fields.size === 0 ? EMPTY : { isOwn: false, fields };
 }
 
-/** As deep as an object can be, and more. */
+/** Greater than the maximum depth of an object. */
 const DEPTH_MAX = 256;
 
 function readSet(value: unknown, depth: number): FieldSet {

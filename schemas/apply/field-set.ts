@@ -1,35 +1,38 @@
-/** Sets of fields, as a tree by path element (path-element.ts). Immutable: results share what they have in common with what they were made from. */
+/**
+ * Field sets, stored as trees keyed by path element (path-element.ts). Sets are immutable, and results share unchanged
+ * subtrees with their inputs.
+ */
 
 export interface FieldSet {
-  /** Whether the field itself is in the set, and not only what is inside it. */
+  /** Whether the field itself is a member of the set, as opposed to only its children. */
   readonly isOwn: boolean;
   readonly fields: ReadonlyMap<string, FieldSet>;
-  /** Kept by field-set-text.ts once it was asked for. */
+  /** The set's JSON, cached by field-set-text.ts on first use. */
   text?: string;
-  /** The same with the field itself, only of sets that many objects share. */
+  /** The JSON including the field itself. Cached only for sets that many objects share. */
   ownText?: string;
 }
 
 const NO_FIELDS: ReadonlyMap<string, FieldSet> = new Map();
 
 export const EMPTY: FieldSet = { isOwn: false, fields: NO_FIELDS };
-/** A field without parts. */
+/** A field without children. */
 export const LEAF: FieldSet = { isOwn: true, fields: NO_FIELDS };
 
 export const isEmpty = ({ isOwn, fields }: FieldSet): boolean => !isOwn && fields.size === 0;
 
-/** Undefined where nothing would be in it. */
+/** Returns undefined if the set would be empty. */
 export function fieldSet(isOwn: boolean, fields: ReadonlyMap<string, FieldSet> | undefined): FieldSet | undefined {
   if (fields && fields.size > 0) return { isOwn, fields };
   return isOwn ? LEAF : undefined;
 }
 
-/** The set of one path. */
+/** Returns the set that contains only the given path. */
 export function setOfPath(...path: readonly string[]): FieldSet {
   return path.reduceRight<FieldSet>((inner, element) => ({ isOwn: false, fields: new Map([[element, inner]]) }), LEAF);
 }
 
-/** `a` itself if `b` adds nothing. */
+/** Returns `a` itself if `b` adds nothing. */
 export function union(a: FieldSet, b: FieldSet): FieldSet {
   if (a === b) return a;
   let fields: Map<string, FieldSet> | undefined;
@@ -53,12 +56,15 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   return fieldSet(a.isOwn && b.isOwn, fields) ?? EMPTY;
 }
 
-/** What is in `a` but not in `b`, field by field: that `b` has a field takes nothing away that is inside it. `a` itself if all of it stays. */
+/**
+ * Returns the members of `a` that are not in `b`. A field in `b` does not remove its children from `a`. Returns `a`
+ * itself if nothing is removed.
+ */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   return without(a, b, false);
 }
 
-/** The same, but a field in `b` takes away all that is inside it. */
+/** Like `difference`, but a field in `b` also removes all of its children. */
 export function differenceWithParts(a: FieldSet, b: FieldSet): FieldSet {
   return without(a, b, true);
 }

@@ -1,4 +1,6 @@
-/** JSON as Go's encoder writes it: keys in order, and some characters escaped that JSON.stringify leaves alone. */
+/**
+ * Serializes JSON as Go's encoder does: with sorted keys, and escaping some characters that JSON.stringify does not.
+ */
 import { isJsonObject } from '../patch/json-value.js';
 
 const plainText = /^[\w ./-]*$/;
@@ -11,7 +13,7 @@ export function goJson(value: unknown): string {
   );
 }
 
-/** The same for equal objects, whatever the order of their fields. */
+/** Equal objects yield the same string, whatever the order of their fields. */
 export const sortedJson = (value: unknown): string => JSON.stringify(sorted(value));
 
 function sorted(value: unknown): unknown {

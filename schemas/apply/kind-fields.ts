@@ -1,4 +1,4 @@
-/** What the ownership of fields must know of a kind. */
+/** The kind-specific rules of field ownership. */
 import type { KindDefinition } from '../kinds/kind.js';
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
@@ -16,7 +16,10 @@ export const valuesOf = ({ custom, schema }: Pick<Kind, 'schema' | 'custom'>): V
 const SPEC = setOfPath('f:spec');
 const STATUS = setOfPath('f:status');
 
-/** What a write through a subresource, or beside it, can't change, and so can't own: it is put back. */
+/**
+ * The fields that a write to this subresource ('' for the main resource) cannot change. The server resets them, so the
+ * writer does not own them.
+ */
 export function resetFieldsOf({ subresources }: Kind, subresource: string): FieldSet | undefined {
   if (subresource === 'status') return SPEC;
   return subresource === '' && subresources.some(({ name }) => name === 'status') ? STATUS : undefined;
@@ -27,7 +30,7 @@ export function createdFields(object: KubeObject, kind: Kind): FieldSet {
   return ownable(changesBetween({}, object, valuesOf(kind)).changed, kind);
 }
 
-/** The fields of an object that was created by being applied. */
+/** The fields that the applier owns in an object created by server-side apply. */
 export function appliedFields(applied: object, kind: Kind): FieldSet {
   return ownable(ownFieldsOf(applied, valuesOf(kind)), kind);
 }

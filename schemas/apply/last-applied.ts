@@ -1,4 +1,7 @@
-/** The annotation in which client-side `kubectl apply` keeps what was applied: it shows which conflicts only come from the move to server-side apply, and is kept in step. */
+/**
+ * Handles the last-applied annotation of client-side `kubectl apply`. Server-side apply keeps it up to date, and uses
+ * it to ignore conflicts that only result from migrating to server-side apply.
+ */
 import type { KubeObject } from '../meta/object.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { changesBetween } from './changes.js';
@@ -14,7 +17,10 @@ interface Annotated {
   readonly metadata: { readonly annotations?: Readonly<Record<string, string>> };
 }
 
-/** The fields that were applied on the client's side and are still so. Undefined where there is no such annotation, or none for this version. */
+/**
+ * The fields that were applied client-side and have not changed since. Undefined if there is no annotation for this API
+ * version.
+ */
 export function fieldsOfLastApplied(live: KubeObject, apiVersion: string, schema: ValueSchema): FieldSet | undefined {
   const last = lastApplied(live);
   if (!last || last['apiVersion'] !== apiVersion) return undefined;
@@ -22,7 +28,7 @@ export function fieldsOfLastApplied(live: KubeObject, apiVersion: string, schema
   return difference(difference(ownFieldsOf(last, schema), changed), removed);
 }
 
-/** What was applied on the client's side; undefined where nothing was, or nothing that can be read. */
+/** Parses the annotation. Returns undefined if it is missing or malformed. */
 export function lastApplied(live: Annotated): Record<string, unknown> | undefined {
   const text = live.metadata.annotations?.[LAST_APPLIED];
   return text ? parsed(text) : undefined;
@@ -37,11 +43,11 @@ function parsed(text: string): Record<string, unknown> | undefined {
   }
 }
 
-/** The object with the annotation as it would be if `applied` had been applied on the client's side; as it is where there is none. */
+/** Updates the annotation as a client-side apply of `applied` would. An object without the annotation is unchanged. */
 export const withLastApplied = (object: KubeObject, applied: KubeObject): KubeObject =>
   object.metadata.annotations?.[LAST_APPLIED] ? remembering(object, applied) : object;
 
-/** The object with `applied` in its annotation, and without the annotation where it would be too long. */
+/** Stores `applied` in the annotation, or removes the annotation if it would exceed the size limit. */
 export function remembering<T extends Annotated>(object: T, applied: Annotated): T {
   const { [LAST_APPLIED]: before, ...rest } = object.metadata.annotations ?? {};
   const text = `${goJson(withoutAnnotation(applied))}\n`;

@@ -1,6 +1,6 @@
 /**
- * The list `metadata.managedFields`: who owns which fields of an object. Where objects are stored and sent it is a text, complete and in one place of their bytes
- * (meta/canonical.ts); only code that changes it reads it.
+ * Parses and serializes `metadata.managedFields`. In stored and transmitted objects the list is one contiguous JSON
+ * string (meta/canonical.ts), which is parsed only by code that changes it.
  */
 import { type FieldSet, isEmpty } from './field-set.js';
 import { dropOldest } from '../meta/drop-oldest.js';
@@ -11,26 +11,26 @@ export interface ManagedEntry {
   readonly operation: 'Apply' | 'Update';
   readonly apiVersion: string;
   readonly time: string | undefined;
-  /** '' is the object itself. */
+  /** '' means the main resource. */
   readonly subresource: string;
   readonly fields: FieldSet;
 }
 
-/** Equal for entries that are the same manager's: an applier has one whatever version it applies. */
+/** Identifies an entry's manager. An applier has a single entry, whichever API version it applies. */
 export function idOf({ manager, operation, apiVersion, subresource }: Omit<ManagedEntry, 'fields' | 'time'>): string {
   const version = operation === 'Apply' ? '' : apiVersion;
   const fields = { manager, operation, apiVersion: version || undefined, subresource: subresource || undefined };
   return JSON.stringify(fields);
 }
 
-/** The same question of two entries, without making texts. */
+/** Compares two entries as `idOf` would, without building strings. */
 export const areOfOne = (a: ManagedEntry, b: ManagedEntry): boolean =>
   a.manager === b.manager &&
   a.operation === b.operation &&
   a.subresource === b.subresource &&
   (a.operation === 'Apply' || a.apiVersion === b.apiVersion);
 
-/** '' for an empty list: then the object has no such field. */
+/** Returns '' for an empty list, in which case the object has no managedFields. */
 export function textOfManaged(entries: readonly ManagedEntry[]): string {
   if (entries.length === 0) return '';
   const sorted = entries.length > 1 ? [...entries].sort(inOrder) : entries;
@@ -39,10 +39,13 @@ export function textOfManaged(entries: readonly ManagedEntry[]): string {
 
 type Owner = Omit<ManagedEntry, 'fields'>;
 
-/** The last one that was made. */
+/** The last result of `textOfSole`. */
 let known: { readonly owner: Owner; readonly fields: string; readonly text: string } | undefined;
 
-/** The list of an object that belongs to one owner alone; `fields` is a text that `textOfSet` has made. Objects that are made in a row mostly have the same text, which is then made once. */
+/**
+ * Serializes the list of an object with a single manager. `fields` is JSON from `textOfSet`. Objects created in a row
+ * usually have the same list, so the last result is cached.
+ */
 export function textOfSole(owner: Owner, fields: string): string {
   if (!known || known.fields !== fields || !isSameOwner(known.owner, owner))
     known = { owner, fields, text: `[${textOfEntry(owner, fields)}]` };
@@ -63,7 +66,7 @@ function textOfEntry({ manager, operation, apiVersion, time, subresource }: Owne
   return `${who}${when}"fieldsType":"FieldsV1","fieldsV1":${fields}${where}}`;
 }
 
-/** As Kubernetes lists them: appliers first, then by age. */
+/** Kubernetes' order: appliers first, then oldest first. */
 function inOrder(a: ManagedEntry, b: ManagedEntry): number {
   return (
     compare(a.operation, b.operation) ||
@@ -83,8 +86,9 @@ const NEXT_ENTRY = ',{"manager":';
 const SUBRESOURCE = ',"subresource":';
 
 /**
- * Reads a text that `textOfManaged` has made. What separates entries can't occur inside an entry, where each name begins with the kind of a path element and quotes are
- * escaped. So the sets can be cut out and looked up by their texts, without parsing them.
+ * Parses JSON produced by `textOfManaged`. The entry separator cannot occur inside an entry, where every key starts
+ * with a path element prefix and quotes are escaped. Field sets can therefore be sliced out and looked up in a cache
+ * without being parsed.
  */
 export function managedOfText(text: string): readonly ManagedEntry[] {
   let entries = lists.get(text);
@@ -95,7 +99,7 @@ export function managedOfText(text: string): readonly ManagedEntry[] {
   return entries;
 }
 
-/** Objects that were made together have the same lists. */
+/** Caches parsed lists. Objects that were created together have the same list. */
 const lists = new Map<string, readonly ManagedEntry[]>();
 const LISTS_MAX = 64;
 
@@ -118,11 +122,11 @@ function read(text: string): ManagedEntry[] {
 
 type Sent = Partial<Record<keyof ManagedEntry | 'fieldsType' | 'fieldsV1', unknown>>;
 
-/** Reads a list that a client has sent. Undefined if it can't be read. */
+/** Converts a list sent by a client. Returns undefined if it is malformed. */
 export function managedOfSent(list: readonly unknown[]): ManagedEntry[] | undefined {
   try {
     const entries = list.map((entry) => entryOfSent(entry as Sent));
-    // If several entries have the same id, the last one counts.
+    // If several entries have the same id, the last one wins.
     const byId = new Map(entries.map((entry) => [idOf(entry), entry]));
     return [...byId.values()].filter(({ fields }) => !isEmpty(fields));
   } catch {
@@ -130,7 +134,7 @@ export function managedOfSent(list: readonly unknown[]): ManagedEntry[] | undefi
   }
 }
 
-/** Why a list can't be read; undefined where it can. */
+/** Describes why a list is malformed. Returns undefined if it is valid. */
 export function flawOfSent(list: readonly Sent[]): string | undefined {
   try {
     for (const entry of list) entryOfSent(entry);

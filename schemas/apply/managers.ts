@@ -1,4 +1,4 @@
-/** The managers' list of an object after a write: `metadata.managedFields`, as the JSON that its canonical bytes hold ('' where there is none). */
+/** Computes an object's `metadata.managedFields` after a write, as the JSON in its canonical bytes ('' for none). */
 import { afterUpdate, type Writer } from './after-update.js';
 import { withoutReset } from './apply-object.js';
 import { changesBetween } from './changes.js';
@@ -62,24 +62,24 @@ function listAfter(
   return textOfManaged(isScale ? withReplicasThere(withoutTimeOf(after, writer), definition) : after);
 }
 
-/** Kubernetes keeps no time for managers that wrote through `scale`. */
+/** Kubernetes records no time for managers that wrote through `scale`. */
 function withoutTimeOf(entries: readonly ManagedEntry[], { manager }: Writer): readonly ManagedEntry[] {
   return entries.map((entry) =>
     entry.subresource === 'scale' && entry.manager === manager ? { ...entry, time: undefined } : entry,
   );
 }
 
-/** `[]` and `[{}]` take the list away. */
+/** `[]` and `[{}]` clear the list. */
 const isReset = (list: readonly unknown[]): boolean =>
   list.length === 0 || (list.length === 1 && Object.keys((list[0] as object | null) ?? {}).length === 0);
 
 const times = /"time":"[^"]*",/g;
 
-/** Do two lists differ in their times at most? That alone is no reason for a write. */
+/** Whether two lists are equal apart from their timestamps. A new timestamp alone does not justify a write. */
 export const areSameManagers = (a: string, b: string): boolean =>
   a === b || a.replace(times, '') === b.replace(times, '');
 
-/** An object that is nested too deep to compare has no owners of fields. Objects of built-in types never are. */
+/** An object nested too deeply to compare gets no managedFields. This cannot happen with built-in types. */
 const unlessTooDeep =
   <T extends readonly unknown[]>(list: (...about: T) => string) =>
   (...about: T): string => {
@@ -91,11 +91,12 @@ const unlessTooDeep =
     }
   };
 
-/** `sent`: the list in the object that was sent. */
+/** Computes managedFields for a create. `sent` is the list in the request's object. */
 export const managersOfNew = unlessTooDeep(listOfNew);
 
 /**
- * After an update or a patch. `before` is the list as it was; `sent` the one in the object that was sent, which counts, so that clients can change it, unless it is empty
- * or can't be read. An object whose list was taken away has none until something is applied to it.
+ * Computes managedFields for an update or patch. `before` is the stored list. `sent`, the list in the request's object,
+ * replaces it unless it is empty or malformed, so that clients can edit ownership. An object whose list was cleared has
+ * none until the next apply.
  */
 export const managersAfter = unlessTooDeep(listAfter);

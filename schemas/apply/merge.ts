@@ -1,11 +1,11 @@
-/** An object with what is applied to it: values of the applied object stand, everything else stays. */
+/** Merges an applied configuration into an object: applied values win, and all other fields are kept. */
 import { deepEqual } from '../meta/deep-equal.js';
 import type { ValueSchema } from '../meta/value-schema.js';
 import { setOwn } from '../patch/json-value.js';
 import { itemElement } from './path-element.js';
 import { ATOMIC, type Fields, fieldIn, isFields, isHollow, itemsOf, structureOf } from './values.js';
 
-/** Shares what didn't change; `object` itself if nothing did. */
+/** Shares unchanged subtrees, and returns `object` itself if nothing changed. */
 export function merged<T extends object>(object: T, applied: object, schema: ValueSchema): T {
   return merge(object, applied, schema) as T;
 }
@@ -30,7 +30,7 @@ function mergeFields(object: Fields, applied: unknown, schema: ValueSchema): Fie
   return result ?? object;
 }
 
-/** In the applied order; items that only the object has stay where they are between those that both have. */
+/** Items follow the applied order. Items that only the live object has keep their position among the shared items. */
 function mergeItems(list: readonly unknown[], applied: unknown, schema: ValueSchema): readonly unknown[] {
   if (!Array.isArray(applied)) return list;
   const { items = ATOMIC } = schema;

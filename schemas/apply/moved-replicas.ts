@@ -1,6 +1,7 @@
 /**
- * Versions of a custom type may keep their replicas in different fields. A write through `scale` takes the replicas from their owners in every version. While that is worked
- * out, the field sets of all versions name the field of the writer's version.
+ * The versions of a custom resource may store the replica count in different fields. A write through `scale` takes that
+ * field from its owners in every version. While ownership is computed, the field sets of all versions are translated to
+ * the field of the writer's version.
  */
 import type { KindDefinition, ScalePaths } from '../kinds/kind.js';
 import { difference, type FieldSet, intersection, isEmpty, setOfPath, union } from './field-set.js';
@@ -10,17 +11,20 @@ import { fieldElement } from './path-element.js';
 type Entries = readonly ManagedEntry[];
 type Moves = readonly (readonly [from: FieldSet, to: FieldSet])[];
 
-/** Where another version has a field of its own in the writer's place, it stands here meanwhile: no field has this name. */
+/**
+ * Temporarily holds an unrelated field that another version has at the writer's replicas path. No real field has this
+ * name.
+ */
 const ASIDE = setOfPath('f:\0');
 
-/** As `definition` has them; the list itself where all versions agree. */
+/** Translates entries to the replicas path of `definition`. Returns the same list if all versions use the same path. */
 export const withReplicasHere = (entries: Entries, definition: KindDefinition): Entries =>
   moved(entries, definition, (here, there) => [
     [there, here],
     [here, ASIDE],
   ]);
 
-/** The way back. */
+/** The inverse of `toWriterReplicasPath`. */
 export const withReplicasThere = (entries: Entries, definition: KindDefinition): Entries =>
   moved(entries, definition, (here, there) => [
     [here, there],

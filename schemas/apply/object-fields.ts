@@ -1,9 +1,9 @@
-/** Objects whose fields somebody owns are usually owned only through them; this counts them in. */
+/** A struct is usually owned only implicitly, through its fields. Pruning needs that ownership to be explicit. */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { EMPTY, type FieldSet, isEmpty } from './field-set.js';
 import { ATOMIC, isNamed } from './values.js';
 
-/** The set with each named field that has something of the set inside it. */
+/** Adds each named field that has children in the set. */
 export function withObjects(set: FieldSet, schema: ValueSchema): FieldSet {
   if (set.fields.size === 0) return set;
   const fields = new Map<string, FieldSet>();

@@ -1,4 +1,4 @@
-/** The fields that an applied object mentions: what its applier owns from then on. */
+/** Computes the fields that an applied configuration specifies, which its applier then owns. */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { EMPTY, type FieldSet, fieldSet, LEAF } from './field-set.js';
 import { isFields, isHollow, isNamed, partsOf, structureOf } from './values.js';
@@ -8,11 +8,12 @@ export function ownFieldsOf(object: object, schema: ValueSchema): FieldSet {
 }
 
 function fieldsOf(value: unknown, schema: ValueSchema, isOwn: boolean): FieldSet | undefined {
-  if (value === undefined) return LEAF; // An item that is there more than once.
+  if (value === undefined) return LEAF; // A list item with a duplicate key.
   if (structureOf(value, schema) === 'whole') return LEAF;
   let fields: Map<string, FieldSet> | undefined;
   for (const [element, part, partSchema] of partsOf(value, schema)) {
-    // What has parts of its own is owned by them, unless it could be there without: an item of a list, a key of a map, an empty object.
+    // A value with children is owned through them, unless it can exist without any: a list item, a map entry or an
+    // empty object.
     const isPartOwn =
       !isFields(value) || part === null || (isFields(part) && isHollow(part)) || !isNamed(schema, partSchema);
     const inner = fieldsOf(part, partSchema, isPartOwn);

@@ -1,6 +1,6 @@
 /**
- * How a field is named within what holds it, in the words of `managedFields`: `f:name` for a field or key, `k:{"name":"web"}` for an item of a list by its keys,
- * `v:"a"` for a value of a set. Equal elements are equal texts.
+ * Path elements as `managedFields` spells them: `f:name` for a field or map key, `k:{"name":"web"}` for a list item
+ * identified by its keys, and `v:"a"` for a value in a set. Equal elements are equal strings.
  */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { parseExactly } from '../decoding/slow-json.js';
@@ -10,12 +10,12 @@ import { goJson } from './go-json.js';
 type Key = NonNullable<ValueSchema['keys']>[number];
 
 const fieldElements = new Map<string, string>();
-/** Keys come from clients too: what is kept of them is bounded. */
+/** Map keys come from clients, so the cache is bounded. */
 const KEPT_MAX = 4_096;
-/** Each key has at most so many elements. */
+/** The maximum number of cached elements per key name. */
 const KEYS_KEPT_MAX = 1_024;
 
-/** The same text each time, since it is a key in one set after the other. */
+/** Interns the element, because it is used as a key in many sets. */
 export function fieldElement(name: string): string {
   let element = fieldElements.get(name);
   if (element === undefined) {
@@ -27,7 +27,7 @@ export function fieldElement(name: string): string {
 
 const isScalar = (item: unknown): boolean => typeof item !== 'object' || item instanceof Number;
 
-/** Undefined for what can't be an item of such a list. */
+/** Returns undefined if the value is not a valid item for this list. */
 export function itemElement(item: unknown, list: ValueSchema): string | undefined {
   if (list.ownership === 'set') return isScalar(item) ? `v:${goJson(item)}` : undefined;
   if (!isJsonObject(item)) return undefined;
@@ -42,7 +42,7 @@ export function itemElement(item: unknown, list: ValueSchema): string | undefine
   return text === '' ? undefined : `k:{${text}}`;
 }
 
-/** Conditions and containers have few names, so that the same text serves for most. */
+/** Caches elements by key name and value. Conditions and containers use only a few distinct names. */
 const keyElements = new Map<string, Map<unknown, string>>();
 
 function keyElement(item: Readonly<Record<string, unknown>>, { name, default: byDefault }: Key): string | undefined {
@@ -72,7 +72,7 @@ function sortedKeys(list: ValueSchema): readonly Key[] {
   return keys;
 }
 
-/** The element as this file would write it. Undefined for a kind that isn't known; throws for one that can't be read. */
+/** Normalizes a path element. Returns undefined for an unknown prefix, and throws if the element is malformed. */
 export function readElement(text: string): string | undefined {
   if (text[1] !== ':') throw new SyntaxError(`missing colon: ${text}`);
   switch (text[0]) {
@@ -97,7 +97,7 @@ function keysOf(element: string): [name: string, value: unknown][] {
   return Object.entries(keys).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** As paths are shown to people: `.image`, `[name="web"]`, `[="a"]`. */
+/** Formats an element for messages: `.image`, `[name="web"]`, `[="a"]`. */
 export function shownElement(element: string): string {
   const rest = element.slice(2);
   if (element.startsWith('f:')) return `.${rest}`;
@@ -113,7 +113,7 @@ const KINDS = 'fkvi';
 const plainKeys = /^[kv]:[{"][\w":,{}./-]*$/;
 const numberKey = /":[^"]/;
 
-/** Among elements of which this holds, the order is that of their texts. */
+/** Whether plain string comparison sorts this element correctly. */
 export const isOrderedAsText = (element: string): boolean =>
   element.startsWith('f') || (plainKeys.test(element) && !numberKey.test(element));
 

@@ -1,11 +1,11 @@
-/** Takes fields out of an object, each with all that is inside it. */
+/** Removes fields, including their children, from an object. */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { setOwn } from '../patch/json-value.js';
 import type { FieldSet } from './field-set.js';
 import { fieldElement, itemElement } from './path-element.js';
 import { ATOMIC, type Fields, isFields, structureOf } from './values.js';
 
-/** Shares what didn't change. What has lost all its parts is null. */
+/** Shares unchanged subtrees. An object or list that loses all its children becomes null. */
 export function withoutFields<T extends object>(object: T, set: FieldSet, schema: ValueSchema): T {
   return remove(object, set, schema) as T;
 }

@@ -1,10 +1,13 @@
-/** One set for all new objects of a type that have the same fields, with its text: lists of conditions are full of them. */
+/**
+ * Interns field sets, with their JSON, for new objects of one type that have the same fields. Lists of conditions
+ * consist of such objects.
+ */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { type FieldSet, LEAF } from './field-set.js';
 import { withOwnText } from './field-set-text.js';
 import { fieldElement } from './path-element.js';
 
-/** What follows after some names, and the set of these names. */
+/** A node in a trie of field names, with the set for the names that lead to it. */
 interface Step {
   readonly next: Map<string, Step>;
   set?: FieldSet;
@@ -12,10 +15,10 @@ interface Step {
 
 let steps = new WeakMap<ValueSchema, Step>();
 let count = 0;
-/** Names come from clients too: what is kept of them is bounded. */
+/** Names come from clients, so the cache is bounded. */
 const STEPS_MAX = 4_096;
 
-/** The object itself, and fields without parts. */
+/** Returns the set of the object itself and the given leaf fields. */
 export function sharedSet(schema: ValueSchema, names: readonly string[]): FieldSet {
   let step = steps.get(schema);
   if (!step) steps.set(schema, (step = { next: new Map() }));

@@ -1,16 +1,16 @@
-/** Values as their schema sees them: what is inside a value, by path element. */
+/** Traverses a value according to its schema, naming its children by path element. */
 import type { ValueSchema } from '../meta/value-schema.js';
 import { isJsonObject } from '../patch/json-value.js';
 import { fieldElement, itemElement } from './path-element.js';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** For scalars, and for fields that the type doesn't have. */
+/** The schema of scalars and of unknown fields. */
 export const ATOMIC: ValueSchema = { ownership: 'atomic', fieldOf: () => undefined };
 
 export const isFields = (value: unknown): value is Fields => isJsonObject(value);
 
-/** How a value is owned. What a type says nothing about is taken as it comes: objects in parts, all else as a whole. */
+/** How a value is owned. Without a schema, objects are owned field by field and all other values atomically. */
 export type Structure = 'whole' | 'fields' | 'items';
 
 export function structureOf(value: unknown, schema: ValueSchema): Structure {
@@ -26,7 +26,7 @@ export function structureOf(value: unknown, schema: ValueSchema): Structure {
   }
 }
 
-/** Whether it has nothing inside that could be owned in its place. */
+/** Whether the value has no children that could be owned. */
 export function isHollow(value: unknown): boolean {
   if (Array.isArray(value)) return value.length === 0;
   if (!isFields(value)) return true;
@@ -34,16 +34,16 @@ export function isHollow(value: unknown): boolean {
   return true;
 }
 
-/** A field or key of an object; undefined where it has none. */
+/** Returns an own property of an object, or undefined. */
 export function fieldIn(value: unknown, name: string): unknown {
   return isFields(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
-/** Does the type name this field, or are keys data? */
+/** Whether the field is declared by the type, as opposed to being a map key. */
 export const isNamed = (object: ValueSchema, field: ValueSchema): boolean =>
   object.ownership === 'granular' && !object.isMap && field.ownership !== 'deduced';
 
-/** The items of a list by their elements. Items that are there more than once are undefined; what can't be an item is left out. */
+/** Maps a list's items by path element. A duplicated element maps to undefined, and invalid items are omitted. */
 export function itemsOf(list: unknown, schema: ValueSchema): ReadonlyMap<string, unknown> {
   const items = new Map<string, unknown>();
   if (!Array.isArray(list)) return items;
@@ -54,7 +54,7 @@ export function itemsOf(list: unknown, schema: ValueSchema): ReadonlyMap<string,
   return items;
 }
 
-/** What is inside a value, with its schema. */
+/** Yields each child of a value as its path element, value and schema. */
 export function* partsOf(value: unknown, schema: ValueSchema): Generator<[string, unknown, ValueSchema]> {
   if (Array.isArray(value)) {
     const { items = ATOMIC } = schema;
