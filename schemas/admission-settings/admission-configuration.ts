@@ -22,7 +22,7 @@ export function admissionConfiguration(document: unknown): readonly PlugInConfig
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'plugins']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AdmissionConfiguration')
     throw new AdmissionSettingsError(
-      'begin it with "apiVersion: apiserver.config.k8s.io/v1" and "kind: AdmissionConfiguration"',
+      'expected "apiVersion: apiserver.config.k8s.io/v1" and "kind: AdmissionConfiguration"',
     );
   const all = reader.list(fields['plugins'], 'plugins').map((one, i) => {
     const path = `plugins[${i}]`;
@@ -52,6 +52,6 @@ export function fieldsOf(
 ): Readonly<Record<string, unknown>> {
   const fields = reader.fields(document, '', ['apiVersion', 'kind', ...known]);
   if (fields['kind'] !== kind || !versions.includes(String(fields['apiVersion'])))
-    throw new AdmissionSettingsError(`begin it with "apiVersion: ${versions[0]}" and "kind: ${kind}"`);
+    throw new AdmissionSettingsError(`expected "apiVersion: ${versions[0]}" and "kind: ${kind}"`);
   return fields;
 }

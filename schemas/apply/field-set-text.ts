@@ -83,8 +83,9 @@ export function setOfFields(value: unknown): FieldSet {
 const DEPTH_MAX = 256;
 
 function readSet(value: unknown, depth: number): FieldSet {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new SyntaxError('no set of fields');
-  if (depth > DEPTH_MAX) throw new SyntaxError('fields are too deep');
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    throw new SyntaxError('fieldsV1 must contain only JSON objects');
+  if (depth > DEPTH_MAX) throw new SyntaxError('fieldsV1 is nested too deeply');
   const fields = new Map<string, FieldSet>();
   let isOwn = false;
   for (const [key, inner] of Object.entries(value)) {

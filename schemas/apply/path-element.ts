@@ -93,7 +93,8 @@ export function readElement(text: string): string | undefined {
 
 function keysOf(element: string): [name: string, value: unknown][] {
   const keys = parseExactly(element.slice(2));
-  if (typeof keys !== 'object' || keys === null || Array.isArray(keys)) throw new SyntaxError(`no keys: ${element}`);
+  if (typeof keys !== 'object' || keys === null || Array.isArray(keys))
+    throw new SyntaxError(`the keys of a list item must be a JSON object: ${element}`);
   return Object.entries(keys).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
