@@ -1,4 +1,7 @@
-/** A backup: one file, whose first line tells whether all of it is there, the second what it is of, and the rest is the store's data as Redis writes it. */
+/**
+ * The backup file format. Line 1 is a header with checksum and size, line 2 is JSON metadata, and the rest is a Redis
+ * RDB snapshot of the store.
+ */
 import { createHash, type Hash } from 'node:crypto';
 import { createReadStream, createWriteStream, type ReadStream } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
@@ -8,32 +11,32 @@ import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import type { AuditFiles } from '../fleet/audit-files.js';
 
-/** Those that a new first machine needs, so that whoever trusted the old one trusts it. */
+/** The secrets that a restored node needs so that existing machines and clients still trust it. */
 export const keptSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
 
 export interface BackupFacts {
   /** RFC 3339. */
   readonly made: string;
-  /** Of Troupe. */
+  /** The Troupe version. */
   readonly version: string;
-  /** That of the cluster (schemas/release.ts); absent where it is the first. */
+  /** The cluster's storage format (schemas/release.ts). Absent for the first format. */
   readonly format?: number;
-  /** As the machine knew it that made the backup. */
+  /** The fleet configuration of the machine that made the backup. */
   readonly fleet: Fleet;
   readonly machines: readonly MachineRecord[];
   readonly secrets: Readonly<Record<(typeof keptSecrets)[number], string>>;
   readonly audit?: AuditFiles;
-  /** Absent in a backup of a release without settings. */
+  /** Absent in backups from releases without fleet settings. */
   readonly settings?: FleetSettings;
 }
 
 export interface Backup {
   readonly facts: BackupFacts;
-  /** In bytes from the start of the file. */
+  /** Byte offset of the RDB snapshot in the file. */
   readonly storeAt: number;
 }
 
-/** Its message is one line that says what to do. */
+/** The message is one line that includes the fix. */
 class BackupError extends Error {
   override readonly name = 'BackupError';
 }
@@ -45,7 +48,7 @@ const headOf = (sum: string, bytes: number): string =>
 const HEAD_BYTES = headOf('0'.repeat(64), 0).length;
 const FACTS_BYTES_MAX = 64 * 1024 * 1024;
 
-/** `file` is made, for its owner alone, and must not be there yet. */
+/** Creates `file` with mode 0600. Fails if it already exists. */
 export async function writeBackup(file: string, facts: BackupFacts, storeFile: string): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
@@ -62,7 +65,7 @@ export async function writeBackup(file: string, facts: BackupFacts, storeFile: s
   }
 }
 
-/** Reads all of it once. Throws BackupError for what is none, not whole, or of a newer version. */
+/** Reads the whole file to verify it. Throws BackupError if it is not a backup, is damaged or has a newer format. */
 export async function checkedBackup(file: string): Promise<Backup> {
   const handle = await open(file, 'r').catch((error: Error) => {
     throw new BackupError(`${file} can't be read: ${error.message}`);
@@ -104,7 +107,7 @@ async function factsIn(handle: FileHandle): Promise<Backup> {
   return { facts: JSON.parse(line), storeAt: HEAD_BYTES + Buffer.byteLength(line) };
 }
 
-/** Hands on what it reads. */
+/** Passes the chunks through and adds them to `hash`. */
 async function* noted(source: ReadStream, hash: Hash): AsyncGenerator<Buffer> {
   for await (const part of source as AsyncIterable<Buffer>) {
     hash.update(part);

@@ -1,4 +1,4 @@
-/** `troupe backup FILE`: all that the cluster is, in one file, while it runs. */
+/** `troupe backup FILE`: writes the state of a running cluster to one file. */
 import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
@@ -15,7 +15,7 @@ export interface BackupOptions {
   readonly fleet: string;
 }
 
-/** A file that is there is replaced when the new one is whole, and only if it is a backup, too. */
+/** Replaces an existing file only if it is a backup, and only once the new backup is complete. */
 export async function backup(name: string, options: BackupOptions): Promise<void> {
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
@@ -29,7 +29,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   try {
     const copy = path.join(own, 'store.rdb');
     const made = new Date().toISOString();
-    // All that was acknowledged before, as a new replica gets it.
+    // A replication snapshot, which includes every write acknowledged so far.
     await progress.step('Copying the store', () => askStore(folder, adminStoreHost(fleet), ['--rdb', copy]));
     const secrets = {
       ca: folder.secret('ca'),
@@ -53,7 +53,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   );
 }
 
-/** A folder that nobody else may enter. Throws one line. */
+/** Creates a temporary directory with mode 0700 next to `file`. */
 function privateBeside(file: string): string {
   try {
     return mkdtempSync(`${file}.`);

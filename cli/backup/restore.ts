@@ -1,4 +1,4 @@
-/** `troupe restore FILE`: this machine becomes the first one of the cluster that a backup has. */
+/** `troupe restore FILE`: makes this machine the first control-plane node of the cluster in a backup. */
 import { execFile } from 'node:child_process';
 import { createReadStream, createWriteStream, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -30,7 +30,7 @@ export interface RestoreOptions extends BeginOptions {
   readonly apiAddress?: string;
 }
 
-/** Nothing is touched before the file is known to be whole. */
+/** Changes nothing until the file has been verified. */
 export async function restore(name: string, options: RestoreOptions): Promise<void> {
   const progress = new Progress();
   const file = path.resolve(name);
@@ -62,7 +62,7 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   process.stdout.write(farewell(facts, folder, fleet, await firstToken(folder, fleet, ports)));
 }
 
-/** Its id is a new one, so that no voter of the old machines can meddle. */
+/** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */
 function fleetAfter({ fleet: before }: BackupFacts, options: RestoreOptions): Fleet {
   const shared = {
     storeAddress: options.storeAddress ?? before.storeAddress?.address,
@@ -88,7 +88,7 @@ function writeFolder(folder: FleetFolder, facts: BackupFacts, fleet: Fleet, runt
   folder.write(fleet);
 }
 
-/** As Redis keeps it. */
+/** Installs the snapshot as the base file of Redis' append-only directory. */
 async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): Promise<void> {
   const own = path.join(data, 'redis');
   const folder = path.join(own, 'appendonlydir');

@@ -1,12 +1,12 @@
-/** How long certificates are good, and who renews them. Pure. */
+/** Computes and formats certificate expiry for `troupe certs`. Pure. */
 import type { X509Certificate } from 'node:crypto';
 
-/** One that somebody showed, or that lies in a file. */
+/** A certificate presented by a server or read from a file. */
 export interface SeenCertificate {
   readonly what: string;
   readonly where: string;
   readonly renewedBy: string;
-  /** Why it could not be seen, otherwise. */
+  /** The certificate, or the reason why it could not be retrieved. */
   readonly seen: X509Certificate | string;
 }
 
@@ -14,16 +14,16 @@ export interface CertificateLine {
   readonly what: string;
   readonly where: string;
   readonly renewedBy: string;
-  /** RFC 3339. Absent where it could not be seen. */
+  /** RFC 3339. Absent if the certificate could not be retrieved. */
   readonly ends?: string;
-  /** The whole days that are left; negative once it has ended. */
+  /** Whole days until expiry; negative once expired. */
   readonly daysLeft?: number;
-  /** Why it could not be seen, or that it is not yet valid. */
+  /** Why the certificate could not be retrieved, or that it is not yet valid. */
   readonly problem?: string;
 }
 
 const DAY_MS = 86_400_000;
-/** All are renewed months before: what is so near its end was forgotten by somebody. */
+/** Certificates are renewed months ahead, so one this close to expiry needs attention. */
 const LATE_DAYS = 30;
 
 export function lineFor({ seen, ...facts }: SeenCertificate, nowMs: number): CertificateLine {

@@ -1,4 +1,4 @@
-/** What the servers of a fleet show, on all of its control machines. */
+/** Collects the certificates that the servers on all control-plane nodes present. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Fleet } from '../../schemas/fleet/machines.js';
@@ -26,7 +26,7 @@ export async function fleetCertificates(folder: FleetFolder): Promise<readonly S
   return [...(await Promise.all(seen)), ...notYetValidOnDisk(folder), authority];
 }
 
-/** Servers that do not run show nothing, so the file is the only evidence of the cause. */
+/** A server that is down presents no certificate, so the file is the only evidence of the cause. */
 function notYetValidOnDisk(folder: FleetFolder): readonly SeenCertificate[] {
   const where = folder.path('certificate');
   const seen = existsSync(where) ? new X509Certificate(folder.secret('certificate')) : undefined;

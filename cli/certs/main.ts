@@ -1,4 +1,4 @@
-/** `troupe certs`: when certificates end, as servers show them now, and what renews them. */
+/** `troupe certs`: shows when the certificates in use expire, and what renews them. */
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { ownControl } from '../../schemas/fleet/machines.js';
@@ -11,7 +11,7 @@ import { fleetCertificates } from './fleet-certificates.js';
 import { shownBy } from './shown-certificate.js';
 
 export interface CertsOptions extends ConnectOptions {
-  /** Looked at where it is there and no kubeconfig is named. */
+  /** Path of the fleet file. Used if it exists and no kubeconfig is specified. */
   readonly fleet: string;
   readonly output?: string;
 }
@@ -31,7 +31,7 @@ export async function certs(options: CertsOptions): Promise<void> {
   if (lines.some(needsSomebody)) process.exitCode = 1;
 }
 
-/** On a machine of a fleet all that it shows; elsewhere, or where a kubeconfig is named, what that leads to. */
+/** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
 async function allSeen(options: CertsOptions): Promise<readonly SeenCertificate[]> {
   const folder = new FleetFolder(options.fleet);
   if (!folder.exists || options.kubeconfig || options.data) return ofApi(options);
@@ -42,10 +42,10 @@ async function allSeen(options: CertsOptions): Promise<readonly SeenCertificate[
   return [...(isControl ? await ofApi({ kubeconfig: folder.kubeconfig }) : []), ...(await fleetCertificates(folder))];
 }
 
-/** What everybody meets who uses this kubeconfig. */
+/** The server, CA and client certificates that a user of this kubeconfig depends on. */
 async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[]> {
   const client = await ClusterClient.connect(options);
-  client.close(); // Its kubeconfig is enough.
+  client.close(); // Only the kubeconfig is needed.
   const { server, caData, caFile } = client.config.getCurrentCluster()!;
   const user = client.config.getCurrentUser();
   const { hostname, port } = new URL(server);

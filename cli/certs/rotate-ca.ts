@@ -1,4 +1,7 @@
-/** `troupe certs rotate-ca`: another key for the API's authority, while the cluster runs. The command changes the store's record, which hosts and gateways follow. */
+/**
+ * `troupe certs rotate-ca`: replaces the key of the API's CA while the cluster runs. The command updates the CA record
+ * in the store, which hosts and gateways poll.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { datedCertificate, lifetimesOf } from '../../gateway/access/dated-certificate.js';
 import type { KeptAuthority } from '../../gateway/access/kept-authority.js';
@@ -16,18 +19,21 @@ import { type ProcessPorts, processPorts } from '../process-ports.js';
 import { Progress } from '../progress.js';
 import { afterStep, dueStep, type RotationStep, rotationStatus } from './rotation-steps.js';
 
-/** The first format in which all processes trust two authorities. */
+/** The first storage format in which all processes can trust two CAs. */
 const ROTATION_FORMAT = 2;
-/** A host signs for the administrator, a gateway writes that into its kubeconfig, and its machine hands that out. */
+/**
+ * Covers three polls: a host signs the admin certificate, a gateway writes it to its kubeconfig, and the machine's
+ * supervisor publishes that.
+ */
 const followMs = 3.5 * AUTHORITY_LOOK_MS;
 
-/** The last two are those of `troupe certs`. */
+/** `data` and `kubeconfig` are inherited from `troupe certs`. */
 export interface RotateOptions extends StoreOptions, EncryptionOptions {
   readonly data?: string;
   readonly kubeconfig?: string;
 }
 
-/** Without a step it says where the rotation stands. Throws one line, and changes nothing, for a step that isn't due. */
+/** Without a step, prints the rotation's status. Throws and changes nothing if `step` is not the next one. */
 export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<void> {
   if (options.data !== undefined || options.kubeconfig !== undefined)
     throw new Error(
@@ -76,7 +82,7 @@ async function withRecords<T>(
   const encryption = await encryptionOf({
     encryptionConfig: options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetFolder(options.fleet))),
   });
-  // A step that the next master lacked would take the new key from those who have certificates of it.
+  // If a failover lost this write, certificates already signed with the new key would become invalid.
   const durability: Durability =
     access.fleet && hasKeepers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
   const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });

@@ -1,4 +1,4 @@
-/** The three steps by which the API's authority gets another key, and what people have to do between them. Pure. */
+/** The three steps of a CA key rotation, and the instructions for the operator between them. Pure. */
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import { firstPemOf, type KeptAuthority } from '../../gateway/access/kept-authority.js';
 import { commandLine } from '../command-line.js';
@@ -8,7 +8,7 @@ export type RotationStep = 'begin' | 'switch' | 'finish';
 export const dueStep = ({ next, formerPem }: KeptAuthority): RotationStep =>
   next ? 'switch' : formerPem === undefined ? 'begin' : 'finish';
 
-/** After the step that is due. */
+/** Returns the CA record after the next step. */
 export function afterStep(kept: KeptAuthority, make: () => CertificateAndKey): KeptAuthority {
   const { certificatePem, keyPem, next } = kept;
   const firstPem = firstPemOf(kept);
@@ -18,7 +18,7 @@ export function afterStep(kept: KeptAuthority, make: () => CertificateAndKey): K
 
 const typed = (step: RotationStep): string => `\`${commandLine('certs', ['rotate-ca', step])}\``;
 
-/** Where the rotation stands, and what comes next. */
+/** Describes the current phase and the next step. */
 export function rotationStatus(kept: KeptAuthority): string {
   return {
     begin: `The API has one authority. ${typed('begin')} adds one with another key.`,

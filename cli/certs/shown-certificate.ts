@@ -1,4 +1,4 @@
-/** Connects as a client does, and looks at the certificate: what lies on a disk may not be what is served. */
+/** Retrieves a server's certificate by a TLS handshake, because the file on disk may differ from what is served. */
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectPlain, type Socket } from 'node:net';
@@ -9,11 +9,11 @@ const deadlineMs = 5_000;
 export interface Place {
   readonly host: string;
   readonly port: number;
-  /** NATS says something first, and both turn to TLS then. */
+  /** NATS sends a plaintext greeting before the TLS handshake. */
   readonly isGreeted?: boolean;
 }
 
-/** Nothing is sent there. Answers with what is in the way where none is shown. */
+/** Sends no application data. Resolves with an error message if no certificate can be retrieved. */
 export async function shownBy({ host, port, isGreeted = false }: Place): Promise<X509Certificate | string> {
   const signal = AbortSignal.timeout(deadlineMs);
   const plain = connectPlain({ host, port });

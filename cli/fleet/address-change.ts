@@ -6,12 +6,12 @@ import { controlOf, hasOnlyMaster } from './sparing-rules.js';
 
 export interface AddressChange {
   readonly address: string;
-  /** New shared addresses, for a move to another subnet. */
+  /** New virtual IPs, for a move to another subnet. */
   readonly storeAddress?: string | undefined;
   readonly apiAddress?: string | undefined;
 }
 
-/** Tells whether an address is on the subnet of the node's new address. */
+/** Returns whether an address is on the subnet of the node's new address. */
 type SubnetTest = (address: string) => boolean;
 
 export const withAddress = (fleet: Fleet, node: string, address: string): Fleet => ({
@@ -20,7 +20,7 @@ export const withAddress = (fleet: Fleet, node: string, address: string): Fleet 
   controlMachines: fleet.controlMachines.map((one) => (one.name === node ? { ...one, address } : one)),
 });
 
-/** The shared addresses move to `device`, the interface that has the new address. */
+/** The virtual IPs move to `device`, the interface that has the new address. */
 export function withOwnAddress(fleet: Fleet, change: AddressChange, device: string): Fleet {
   const shared = (given: string | undefined, before: SharedAddress | undefined) => {
     const address = given ?? before?.address;
@@ -36,7 +36,7 @@ export function withOwnAddress(fleet: Fleet, change: AddressChange, device: stri
 const sharedAddressesOf = ({ storeAddress, apiAddress }: Fleet): readonly string[] =>
   [storeAddress, apiAddress].flatMap((one) => one?.address ?? []);
 
-/** Returns the cause and the fix if the move is refused. `peers` holds the answers of the other control-plane nodes. */
+/** Returns the cause and the fix if the move is not allowed. `peers` holds the other control-plane nodes' responses. */
 export function whyNotMoved(
   fleet: Fleet,
   change: AddressChange,

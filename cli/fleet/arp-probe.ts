@@ -1,13 +1,16 @@
-/** Finds out whether a device on the local network has an IPv4 address, by ARP probes (RFC 5227). No firewall hides it. */
+/**
+ * Detects whether a device on the local network has an IPv4 address, using ARP probes (RFC 5227), which firewalls do
+ * not block.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 
 const timeoutMs = 20_000;
 
 /**
- * Node cannot open packet sockets, and Perl is on every Debian. The script sends three probes within a second and prints
- * the hardware address of the first device that claims the address. The numbers are from linux/sockios.h, if_packet.h
- * and if_arp.h.
+ * Node cannot open packet sockets, and Perl is on every Debian. The script sends three probes within a second and
+ * prints the hardware address of the first device that claims the address. The numbers are from linux/sockios.h,
+ * if_packet.h and if_arp.h.
  */
 const SCRIPT = String.raw`
 use strict; use Socket;

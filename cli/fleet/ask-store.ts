@@ -1,17 +1,17 @@
-/** Asks a Redis of the fleet as its administrator, by Debian's own client. */
+/** Runs a command on one of the fleet's Redis servers as the admin user, using redis-cli. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { FleetFolder } from './fleet-folder.js';
 
 const run = promisify(execFile);
 
-/** `host` is one of its addresses. Returns what the client prints. Rejects with one line. */
+/** Returns redis-cli's output. Rejects with a one-line message. */
 export async function askStore(folder: FleetFolder, host: string, words: readonly string[]): Promise<string> {
   const { redis } = folder.read().ports;
   const place = ['-h', host, '-p', String(redis), '--tls', '--cacert', folder.path('ca')];
   const options = { env: { ...process.env, REDISCLI_AUTH: folder.secret('redisAdmin') } };
   try {
-    // Refusals are answers, too, unless it is told otherwise.
+    // Without -e, redis-cli exits with 0 after an error reply.
     const flags = ['-e', '--no-auth-warning', '--user', 'troupe.admin'];
     return (await run('redis-cli', [...place, ...flags, ...words], options)).stdout;
   } catch (error) {

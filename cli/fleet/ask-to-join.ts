@@ -1,4 +1,7 @@
-/** The way to a control machine's door: who it is, is known from the token before the secret is shown. */
+/**
+ * Client of a control-plane node's join server. It verifies the server against the CA hash in the token before it sends
+ * the secret.
+ */
 import { X509Certificate } from 'node:crypto';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -9,7 +12,7 @@ import type { FleetFacts, JoinAnswer, JoinRequest } from './join-messages.js';
 import { endedSentence } from './token-rules.js';
 
 const deadlineMs = 10_000;
-/** Joining waits until all servers know the machine. */
+/** A join request waits until all servers accept the new machine. */
 const joinDeadlineMs = 60_000;
 const clockOffMaxMs = 5 * 60_000;
 
@@ -17,13 +20,13 @@ interface Heard {
   readonly code: number;
   readonly body: string;
   readonly timeMs: number;
-  /** From where this machine has asked. */
+  /** The source address of the request. */
   readonly localAddress: string;
   /** The server's certificate. */
   readonly shown: X509Certificate | undefined;
 }
 
-/** The server may hold the request for `waitMs` while its facts have the tag. */
+/** The server may hold the request for `waitMs` while its facts still match `tag`. */
 interface LongPoll {
   readonly tag: string | undefined;
   readonly waitMs: number;
@@ -36,7 +39,7 @@ export interface Door {
   readonly localAddress: string;
 }
 
-/** Tries all places. Throws one sentence. */
+/** Tries each address in the token until one responds. Throws a one-line message. */
 export async function findDoor(token: JoinToken, nowMs: number): Promise<Door> {
   const troubles: string[] = [];
   for (const place of token.places) {
@@ -56,11 +59,14 @@ export async function findDoor(token: JoinToken, nowMs: number): Promise<Door> {
   throw new Error(`no control machine answers (${troubles.join('; ')}): is the port open in its firewall?`);
 }
 
-/** Anybody can repeat the authority's certificate, so of what was `claimed` only its key is used: to ask again, and to know who answers. */
+/**
+ * Anyone can replay the CA certificate, so only its public key is taken from `claimed`. A second request verifies the
+ * server against that key.
+ */
 async function provenFacts(place: string, claimed: FleetFacts, { authority }: JoinToken): Promise<FleetFacts> {
   if (authorityHash(claimed.authorityPem) !== authority) throw strangerAt(place);
   const facts = await askForFacts(place, claimed.authorityPem);
-  // The text could have further certificates: only the one that was compared is trusted.
+  // The PEM could contain more certificates. Trust only the one that was compared.
   return { ...facts, authorityPem: new X509Certificate(facts.authorityPem).toString() };
 }
 
@@ -69,7 +75,7 @@ const strangerAt = (place: string): Error =>
 
 const another = '`troupe machines token` on a control machine makes another one';
 
-/** Throws the cluster's refusal. */
+/** Throws the server's message if the request is rejected. */
 export async function askToJoin({ place, facts }: Door, wanted: JoinRequest): Promise<JoinAnswer> {
   const heard = await ask(place, '/join', { ca: facts.authorityPem }, JSON.stringify(wanted));
   const answer = JSON.parse(heard.body);
@@ -77,7 +83,10 @@ export async function askToJoin({ place, facts }: Door, wanted: JoinRequest): Pr
   throw new Error(heard.code === 403 ? `${answer.message}. ${another}` : answer.message);
 }
 
-/** Asks a control machine that this one knows already, by the key of its authority: the certificate in `ca` may have ended while this machine was off. */
+/**
+ * Queries a known control-plane node. Verifies it by the CA's public key only, because the certificate in `ca` may have
+ * expired while this machine was off.
+ */
 export async function askForFacts(place: string, ca: string, poll?: LongPoll): Promise<FleetFacts> {
   const { body, shown } = await ask(place, '/fleet', { rejectUnauthorized: false }, undefined, poll);
   const facts: FleetFacts = JSON.parse(body);

@@ -1,17 +1,17 @@
 /**
- * The audit settings have files of their own in `/etc/troupe`: administrators may edit them there, and releases without
- * other settings read them. Pure.
+ * Audit settings have their own files in `/etc/troupe`, because administrators may edit them there and releases without
+ * fleet settings read them. Pure.
  */
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 
-/** The first file has the flags, one argument in each line. */
+/** `audit.flags` holds one command-line argument per line. */
 export const auditFiles = {
   flags: 'audit.flags',
   policy: 'audit-policy.yaml',
   webhook: 'audit-webhook.kubeconfig',
 } as const;
 
-/** File contents by those names. */
+/** File contents by file name. */
 export type AuditFiles = Readonly<Record<string, string>>;
 
 export const isAuditFlag = (flag: string): boolean => flag.startsWith('--audit-');

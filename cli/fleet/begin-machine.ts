@@ -1,4 +1,6 @@
-/** Makes what the plan says, and starts this machine's programs: the same for the first machine and for those that join. */
+/**
+ * Prepares this machine according to its plan, and starts and stops its processes. Shared by init, join and restore.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
@@ -19,7 +21,7 @@ import { forgetTold, readTold } from './told.js';
 const readyDeadlineMs = 120_000;
 const lookEveryMs = 200;
 const stopDeadlineMs = 90_000;
-/** The name of its service, by Debian's package. */
+/** Systemd service names by Debian package. */
 const serviceOf: Readonly<Record<string, string>> = {
   'redis-server': 'redis-server',
   'nats-server': 'nats-server',
@@ -29,24 +31,25 @@ const serviceOf: Readonly<Record<string, string>> = {
 export interface Beginning {
   readonly fleet: string;
   readonly data: string;
-  /** Empty: as at the last start. */
+  /** Empty to use the runtime of the previous start. */
   readonly runtime: string;
   readonly progress: Progress;
 }
 
-/** Before the machine's own files are written. */
+/** Installs packages and creates users. Call it before writing the machine's own files. */
 export async function prepareMachine({ made }: MachinePlan, folder: string, progress: Progress): Promise<void> {
-  process.umask(0o022); // Programs' users must get to their folders. Secrets are written with modes of their own.
+  // Service users must be able to reach their directories. Secrets are written with explicit modes.
+  process.umask(0o022);
   noteMade(folder, made);
   if (made.packages.length > 0) await installDebianPackages(made.packages, progress);
-  // Debian's own services would start at the next boot, beside ours.
+  // Otherwise Debian's own services would start next to Troupe's at the next boot.
   const services = made.packages.flatMap((name) => serviceOf[name] ?? []);
   if (hasSystemd() && services.length > 0) await runVisibly('systemctl', ['disable', '--now', ...services]);
   for (const user of made.users)
     await runVisibly('useradd', ['--system', '--user-group', '--no-create-home', '--shell', '/usr/sbin/nologin', user]);
 }
 
-/** Resolves when all programs are ready. Rejects with what the slowest has said last; it runs on then. */
+/** Resolves when all processes are ready. On timeout, rejects with their last output and leaves them running. */
 export async function startMachine({ fleet, data, runtime, progress }: Beginning, isControl: boolean): Promise<void> {
   const line = [...process.execArgv, process.argv[1]!, 'run', '--fleet', fleet];
   if (runtime !== '') line.push('--runtime', runtime);
@@ -67,7 +70,7 @@ export async function startMachine({ fleet, data, runtime, progress }: Beginning
   await progress.step(`Starting ${programs.join(', ')}`, () => allReady(data, programs, kubeconfig));
 }
 
-/** Containers run on. `meanwhile` is done while no program runs. Resolves when all are ready again. */
+/** Containers keep running. `meanwhile` runs while all processes are stopped. Resolves when they are ready again. */
 export async function restartMachine(
   folder: FleetFolder,
   progress: Progress,
@@ -83,7 +86,7 @@ export async function restartMachine(
   await startMachine({ fleet: folder.file, data, runtime, progress }, ownControl(fleet) !== undefined);
 }
 
-/** Resolves when none runs any more. */
+/** Resolves when all of the machine's processes have exited. */
 export async function stopPrograms(data: string): Promise<void> {
   const own = path.join(data, 'machine');
   const running = runningCluster(own);
@@ -94,7 +97,7 @@ export async function stopPrograms(data: string): Promise<void> {
       throw new Error(`process ${running.pid} doesn't end: kill -9 ${running.pid}, and try again`);
 }
 
-/** Rejects, with what the slowest has said last, where they take too long. */
+/** On timeout, rejects with the last output line of each process that is not ready. */
 export async function allReady(
   data: string,
   programs: readonly string[],

@@ -1,16 +1,16 @@
-/** What may be missing in a machine's copy of the store, when the machines with the other copies are gone. Pure. */
+/** Estimates which writes a node's copy of the store may lack when the other copies are gone. Pure. */
 import type { FleetView, Mark } from '../../schemas/fleet/view.js';
 
 export interface OwnCopy {
   readonly machine: string;
-  /** As this machine's voter knew it last; undefined where there were no keepers. */
+  /** The last view known to this node's etcd member. Undefined if the cluster had no failover managers. */
   readonly view: FleetView | undefined;
   readonly mark: Mark | undefined;
-  /** When something was last written to its file. */
+  /** Modification time of the store's file. */
   readonly lastWrite: Date;
 }
 
-/** A sentence for whoever has to decide. */
+/** Returns a sentence that helps the operator decide whether to recover from this copy. */
 export function whatIsMissing({ machine, view, mark, lastWrite }: OwnCopy): string {
   const until = `its last write is of ${lastWrite.toISOString()}`;
   if (!view)

@@ -1,4 +1,7 @@
-/** `troupe change-address`: moves a control-plane node to another IP address, or tells another machine about the move. */
+/**
+ * `troupe change-address`: moves a control-plane node to another IP address, or updates another machine after such a
+ * move.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -30,7 +33,7 @@ export interface ChangeAddressOptions extends Pick<AddressChange, 'storeAddress'
   readonly node?: string;
 }
 
-/** Can be repeated, also after an interruption. Throws one line with the cause and the fix. */
+/** Idempotent, even after an interruption. Throws one line with the cause and the fix. */
 export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<void> {
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
@@ -77,7 +80,7 @@ async function moveOwnNode(change: AddressChange, folder: FleetFolder, progress:
   process.stdout.write(followUp(folder.read(), folder.kubeconfig, isOnSubnet));
 }
 
-/** Checks shared addresses that are given as flags, as `init` does. */
+/** Validates virtual IPs given as flags, as `init` does. */
 async function newSharedAddressProblem(change: AddressChange, folder: FleetFolder): Promise<string | undefined> {
   if (change.storeAddress !== undefined && !onPath('etcd'))
     return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
@@ -87,7 +90,7 @@ async function newSharedAddressProblem(change: AddressChange, folder: FleetFolde
   return [...(await sharedAddressProblems(given, change.address)), ...inPool][0];
 }
 
-/** The node proves itself with a certificate of the cluster's CA, so no token is needed. */
+/** The node authenticates with a certificate from the cluster's CA, so no token is needed. */
 async function followOtherNode(
   node: string,
   address: string | undefined,

@@ -86,7 +86,10 @@ async function changeClusterSettings(
     progress.say(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
 }
 
-/** With a majority, two changes cannot miss each other. A node that missed a new key could not read the store. */
+/**
+ * Requiring a majority ensures that each change sees the previous one. Encryption changes need every node, because a
+ * node that missed a new key could not read the store.
+ */
 function availabilityProblems(states: readonly NodeState[], changed: readonly string[]): readonly string[] {
   const outdated = states.filter(
     ({ isOutdated, status }) => isOutdated || changed.some((flag) => status?.knownFlags.includes(flag) === false),

@@ -1,4 +1,4 @@
-/** Validates settings before they are stored, with the code that hosts, gateways and node agents run at their start. */
+/** Validates settings before they are stored, using the code that hosts, gateways and node agents run at startup. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -97,7 +97,7 @@ function checkNode(options: NodeOptions): void {
   checkLabels(options.nodeLabels ?? {});
 }
 
-/** As a kubelet does, except that a node may name a role other than that of the control plane. */
+/** Applies the kubelet's restrictions, except that a node may set any role other than control-plane. */
 function checkLabels(labels: NodeLabels): void {
   const own = [CONTROL_PLANE_LABEL, 'kubernetes.io/hostname'].find((key) => key in labels);
   if (own !== undefined) throw new Error(`--node-labels: Troupe sets ${own} itself; remove it from the list`);

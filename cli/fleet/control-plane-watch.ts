@@ -7,9 +7,9 @@ import type { FleetFolder } from './fleet-folder.js';
 import { isOutdated, takeAuthority, takeNews } from './fleet-news.js';
 import { hostIn } from './server-files.js';
 
-/** The pause after a failure, and between requests to a server that does not hold them. */
+/** The delay after a failure, and between requests to a server that does not support long polling. */
 const POLL_MS = 10_000;
-/** Bounds the rate of requests, whatever the servers answer. */
+/** Limits the request rate regardless of how the servers respond. */
 const PAUSE_MS = 200;
 
 interface Ports {

@@ -1,4 +1,4 @@
-/** `troupe machines drain`: a machine that may be switched off, because nothing needs it any more. */
+/** `troupe machines drain` and `uncordon`: prepares a machine for shutdown, and returns it to service. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, nodesOf } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../command-line.js';
@@ -18,7 +18,7 @@ export interface DrainOptions extends MachinesOptions {
   readonly force: boolean;
 }
 
-/** Repeatable, also where it was interrupted. */
+/** Idempotent, even after an interruption. */
 export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
   const progress = new Progress();
   const control = await withCluster(options, async (records, client) => {
@@ -33,7 +33,7 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     await progress.step(`Moving pods away from ${name}`, () => emptied(nodes, client, progress));
     return around;
   });
-  // It looks at the others once more, since pods may have taken hours.
+  // The handover checks the other nodes again, because eviction may have taken hours.
   if (control?.hasKeepers) await progress.step('Handing over', () => handOver(name, options));
   const verdict =
     control && hasOnlyMaster(name, control)
@@ -42,7 +42,7 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
   progress.say(`${verdict}. When it is back: \`${commandLine('machines', ['uncordon', name])}\` lets pods in again.`);
 }
 
-/** Resolves when another control machine may be switched off. */
+/** Resolves once the node has caught up, so that another control-plane node can be shut down. */
 export async function uncordonMachine(name: string, options: MachinesOptions): Promise<void> {
   const control = await withCluster(options, async (records) =>
     controlAround(await machineCalled(name, records), records, options),
@@ -54,7 +54,7 @@ export async function uncordonMachine(name: string, options: MachinesOptions): P
   });
 }
 
-/** Undefined for a machine that runs pods alone. */
+/** Undefined for a worker node. */
 async function controlAround(
   { address }: MachineRecord,
   records: FleetRecords,
@@ -76,11 +76,11 @@ async function podsOn(nodes: readonly string[], client: ClusterClient): Promise<
 
 const controllerOf = ({ metadata }: ApiObject) => metadata.ownerReferences?.find(({ controller }) => controller);
 const keyOf = ({ metadata }: ApiObject): string => `${metadata.namespace}/${metadata.name}`;
-/** DaemonSets let theirs run on nodes that take no others, and what has ended needs no place. */
+/** Drain skips DaemonSet pods, which tolerate cordoned nodes, and pods that have finished. */
 const isLasting = (pod: ApiObject): boolean =>
   controllerOf(pod)?.kind === 'DaemonSet' || ['Succeeded', 'Failed'].includes(pod.status?.phase);
 
-/** Disruption budgets are kept, so this may take as long as other pods need to become ready. */
+/** Respects PodDisruptionBudgets, so it may wait as long as replacement pods take to become ready. */
 async function emptied(nodes: readonly string[], client: ClusterClient, progress: Progress): Promise<void> {
   for (let saidMs = Date.now(); ; await pause(lookEveryMs)) {
     const left = (await podsOn(nodes, client)).filter((pod) => !isLasting(pod));

@@ -6,13 +6,13 @@ import type { FleetFacts } from './join-messages.js';
 
 /** Shorter than the idle timeouts of common NAT routers. */
 export const FACTS_WAIT_MS = 25_000;
-/** Further requests are answered at once, and their clients fall back to polling. */
+/** Requests beyond this limit are answered immediately, and their clients fall back to polling. */
 export const FACTS_WAITERS_MAX = 2_000;
 
 export const tagOf = (facts: FleetFacts): string => `"${hash('sha256', JSON.stringify(facts), 'base64url')}"`;
 
 export class FactsFeed {
-  /** The function that answers each waiting request, with the tag that its client has. */
+  /** Maps the resolver of each waiting request to its client's ETag. */
   readonly #waiting = new Map<() => void, string>();
 
   constructor(
@@ -20,7 +20,7 @@ export class FactsFeed {
     private readonly clock: Clock,
   ) {}
 
-  /** Resolves at once, unless the client has the current facts: then at the next change or after the wait. */
+  /** Resolves immediately unless the client has the current facts. Otherwise waits for a change or the timeout. */
   async waitForChange({ headers }: IncomingMessage, response: ServerResponse): Promise<void> {
     const tag = headers['if-none-match'];
     if (tag === undefined || this.#waiting.size >= FACTS_WAITERS_MAX || tag !== tagOf(this.facts())) return;

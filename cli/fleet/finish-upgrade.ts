@@ -1,4 +1,7 @@
-/** `troupe upgrade status` and `troupe upgrade finish`: which versions a cluster has, and the step after which it needs the new one. */
+/**
+ * `troupe upgrade status` lists the versions in a cluster. `troupe upgrade finish` switches to the new storage format,
+ * after which older versions cannot run.
+ */
 import type { StoreUser } from '../../runtime/snapshots/redis/connection-names.js';
 import { release } from '../../schemas/release.js';
 import { commandLine } from '../command-line.js';
@@ -20,7 +23,7 @@ export async function upgradeStatus(options: StoreOptions): Promise<void> {
   process.stdout.write(`${table.join('\n')}\n\nThe cluster ${access.cluster} has format ${format}.${next}\n`);
 }
 
-/** Repeatable. Throws one line, and changes nothing, while a process could not follow. */
+/** Idempotent. Throws and changes nothing while any process does not support the new format. */
 export async function finishUpgrade(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
   const said = await withFormat(access, async (store) => {
@@ -35,7 +38,7 @@ export async function finishUpgrade(options: StoreOptions): Promise<void> {
   process.stdout.write(`The cluster ${access.cluster} ${said}.\n`);
 }
 
-/** `machines` are the control machines that are known: one that is off may come back in an old version. Pure. */
+/** `machines` lists all control-plane nodes, because one that is off could return with an old version. Pure. */
 export function whyNotFinished(
   format: number,
   users: readonly StoreUser[],

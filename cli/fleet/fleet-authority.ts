@@ -1,6 +1,7 @@
 /**
- * The authority of NATS, Redis and keepers, and this machine's certificate. Both are made and renewed from files of the machine, before anything connects: a cluster that was off for
- * years would otherwise need its store to reach its store.
+ * Issues the fleet CA (for NATS, Redis and the failover managers) and this machine's certificate. Both are created and
+ * renewed from local files before anything connects. Otherwise a cluster that was off for years would need its store to
+ * renew the certificates for reaching its store.
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -22,7 +23,7 @@ interface Ports {
   readonly random: Random;
 }
 
-/** The hash of its public key, in hex, which tokens contain. */
+/** The SHA-256 hash of the CA's public key in hex, as embedded in join tokens. */
 export function authorityHash(certificatePem: string): string {
   const key = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' });
   return createHash('sha256').update(key).digest('hex');
@@ -39,7 +40,7 @@ export function keepCertificates(folder: FleetFolder, fleet: Fleet, ports: Ports
     const own = new X509Certificate(previousPem);
     const isFitting =
       own.verify(new X509Certificate(issuer.certificatePem).publicKey) &&
-      // A power cut between the two writes below leaves a key that belongs to no certificate.
+      // A power cut between the two writes below leaves a key that does not match the certificate.
       own.checkPrivateKey(createPrivateKey(folder.secret('key'))) &&
       names.addresses.every((address) => own.checkIP(address) !== undefined);
     if (isFitting) return isNewAuthority;
@@ -72,7 +73,7 @@ function keepAuthority(folder: FleetFolder, days: Lifetimes, ports: Ports): bool
 const storedPem = (folder: FleetFolder, name: 'ca' | 'certificate'): string | undefined =>
   existsSync(folder.path(name)) ? folder.secret(name) : undefined;
 
-/** Shared addresses are in everybody's, since they may come at any time. */
+/** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
 function namesOf(fleet: Fleet) {
   const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((one) => one?.address ?? []);
   const own = ownControl(fleet)?.address ?? [];

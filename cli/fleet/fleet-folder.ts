@@ -1,4 +1,4 @@
-/** The files of `/etc/troupe`: what this machine knows of its cluster, and its secrets. */
+/** Reads and writes `/etc/troupe`, which holds this machine's cluster configuration and secrets. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
@@ -20,7 +20,7 @@ export class FleetFolder {
     return existsSync(this.file);
   }
 
-  /** Throws one line that says what to do. */
+  /** Throws one line with the cause and the fix. */
   read(): Fleet {
     if (!this.exists)
       throw new Error(
@@ -33,13 +33,13 @@ export class FleetFolder {
     }
   }
 
-  /** Anybody may read it, since it holds no secret. */
+  /** The file is world-readable, because it contains no secrets. */
   write(fleet: Fleet): void {
     makeFolder(this.folder, 0o755);
     writeFileAtomicSync(this.file, `${JSON.stringify(fleet, undefined, 2)}\n`, 0o644);
   }
 
-  /** The administrator's, on control machines. */
+  /** Path of the admin kubeconfig, which exists on control-plane nodes. */
   get kubeconfig(): string {
     return path.join(this.folder, 'admin.kubeconfig');
   }
@@ -70,7 +70,7 @@ export class FleetFolder {
     }
   }
 
-  /** A cluster of a release without settings has only its audit files and its authorization mode. */
+  /** A cluster created by a release without fleet settings has only its audit files and its authorization mode. */
   readSettings(): FleetSettings {
     const audit = settingsInAuditFiles(this.readAudit());
     const stored = existsSync(this.#settings) ? this.#storedSettings() : this.#settingsOfFleetFile();
@@ -90,7 +90,7 @@ export class FleetFolder {
       const settings: unknown = JSON.parse(text);
       if (isFleetSettings(settings)) return settings;
     } catch {
-      // The parser's message would quote the file, which has keys.
+      // The parser's message would quote the file, which contains keys.
     }
     throw new Error(`${this.#settings} is damaged: copy it from a control-plane node, or restore a backup`);
   }
@@ -105,7 +105,7 @@ export class FleetFolder {
     return path.join(this.folder, 'settings.json');
   }
 
-  /** All machines, as they were when the store was last read: servers start before it can be. */
+  /** The machine records as last read from the store. Servers need them before the store is available. */
   readMachines(): readonly MachineRecord[] {
     return JSON.parse(readFileSync(this.#machines, 'utf8'));
   }
@@ -114,7 +114,9 @@ export class FleetFolder {
     writeFileAtomicSync(this.#machines, `${JSON.stringify(machines, undefined, 2)}\n`, 0o600);
   }
 
-  /** What this machine says of the control machines counts, and the cluster's records are to follow: after `restore` and `store recover`. */
+  /**
+   * Set after `restore` and `store recover`: this node's list of control-plane nodes overrides the cluster's records.
+   */
   get isDecided(): boolean {
     return existsSync(this.#decided);
   }
