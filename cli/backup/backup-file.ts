@@ -68,17 +68,19 @@ export async function writeBackup(file: string, facts: BackupFacts, storeFile: s
 /** Reads the whole file to verify it. Throws BackupError if it is not a backup, is damaged or has a newer format. */
 export async function checkedBackup(file: string): Promise<Backup> {
   const handle = await open(file, 'r').catch((error: Error) => {
-    throw new BackupError(`${file} can't be read: ${error.message}`);
+    throw new BackupError(`failed to read backup ${file}: ${error.message}`);
   });
   try {
     const { sum, bytes } = await headIn(file, handle);
     const found = (await handle.stat()).size - HEAD_BYTES;
     if (found < bytes)
-      throw new BackupError(`${file} is cut: it has ${found} of ${bytes} bytes. Copy it again from where it was made`);
+      throw new BackupError(
+        `backup ${file} is truncated: it has ${found} of ${bytes} bytes. Copy it again from its source`,
+      );
     const hash = createHash('sha256');
     for await (const _ of noted(createReadStream(file, { start: HEAD_BYTES }), hash));
     if (hash.digest('hex') !== sum)
-      throw new BackupError(`${file} is damaged: its bytes are not those that were written. Take another copy of it`);
+      throw new BackupError(`backup ${file} is damaged: checksum mismatch. Use another copy`);
     return await factsIn(handle);
   } finally {
     await handle.close();
@@ -90,10 +92,10 @@ async function headIn(file: string, handle: FileHandle): Promise<{ sum: string; 
   const [, format, sum = '', bytes] =
     /^troupe-backup (\d+) (\S+) (\d+)\n$/.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
   if (format === undefined && !buffer.toString('latin1').startsWith('troupe-backup '))
-    throw new BackupError(`${file} is no backup that \`troupe backup\` has made`);
+    throw new BackupError(`${file} is not a backup created by \`troupe backup\``);
   if (Number(format ?? FORMAT) > FORMAT)
-    throw new BackupError(`${file} was made by a newer version of Troupe: install that one here first`);
-  if (format === undefined) throw new BackupError(`${file} is cut: not even its first line is whole`);
+    throw new BackupError(`backup ${file} was created by a newer version of Troupe: install that version first`);
+  if (format === undefined) throw new BackupError(`backup ${file} is truncated: incomplete header`);
   return { sum, bytes: Number(bytes) };
 }
 

@@ -19,9 +19,11 @@ export interface BackupOptions {
 export async function backup(name: string, options: BackupOptions): Promise<void> {
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
-  if (!ownControl(fleet)) throw new Error(`${fleet.machine} runs pods alone: type this on a control machine`);
+  if (!ownControl(fleet))
+    throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   const file = path.resolve(name);
-  if (existsSync(file) && !isBackup(file)) throw new Error(`${file} is there, and is no backup: name another file`);
+  if (existsSync(file) && !isBackup(file))
+    throw new Error(`${file} already exists and is not a backup: specify another file`);
   const progress = new Progress();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) progress.say(`Warning: ${lostAddress}`);
@@ -49,7 +51,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
     rmSync(own, { recursive: true });
   }
   progress.say(
-    `${file} has the cluster ${fleet.cluster} (${Math.ceil(statSync(file).size / 1e6)} MB), with all of its secrets: keep it where only you can read it. Volumes of pods are not in it.`,
+    `Backed up cluster ${fleet.cluster} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included.`,
   );
 }
 
@@ -58,7 +60,7 @@ function privateBeside(file: string): string {
   try {
     return mkdtempSync(`${file}.`);
   } catch (error) {
-    throw new Error(`${path.dirname(file)} takes no new files: ${(error as Error).message}`);
+    throw new Error(`failed to create a file in ${path.dirname(file)}: ${(error as Error).message}`);
   }
 }
 

@@ -51,11 +51,11 @@ export async function restore(name: string, options: RestoreOptions): Promise<vo
   });
   refuse(plan.problems);
   progress.say(
-    `${fleet.machine} becomes the first machine of the cluster ${fleet.cluster}, as it was at ${facts.made}:\n${summaryOf(plan)}`,
+    `Restoring cluster ${fleet.cluster} as of ${facts.made}, with ${fleet.machine} as its first control-plane node:\n${summaryOf(plan)}`,
   );
-  if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
+  if (options.dryRun) return progress.say('No changes were made (--dry-run).');
   await prepareMachine(plan, folder.folder, progress);
-  await progress.step('Writing the store', () => writeStore(file, backup, fleet));
+  await progress.step('Restoring the store', () => writeStore(file, backup, fleet));
   writeFolder(folder, facts, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
@@ -107,7 +107,7 @@ async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): P
     const { stdout, message } = error as Error & { stdout?: string };
     const why = stdout?.trim().split('\n').at(-1) || message;
     throw new Error(
-      `this machine's Redis can't read the backup's store (${why}): it must be as new as where that was made`,
+      `Redis failed to read the snapshot in the backup (${why}): install a Redis version at least as new as the one that wrote it`,
     );
   }
 }
@@ -120,24 +120,17 @@ function farewell({ fleet: before, made }: BackupFacts, folder: FleetFolder, fle
     others.length === 0
       ? []
       : [
-          `${others.join(' and ')} ${others.length > 1 ? 'are' : 'is'} forgotten: \`${commandLine('reset')}\` there, then join by the line that this prints:`,
+          `${others.join(' and ')} ${others.length > 1 ? 'are' : 'is'} no longer in the cluster. Run \`${commandLine('reset')}\` there, then join with the command printed by:`,
           `  ${commandLine('machines', ['token', '--control', '--uses', '2'])}`,
         ];
   const old = before.controlMachines.map(({ address }) => address).join(' and ');
   const warning = isKnown
     ? []
     : [
-        `What ran at ${old} can't learn of this machine, and must never run again as it is: \`${commandLine('reset')}\` there first.`,
+        `The old control plane at ${old} cannot discover this node and must never start again: run \`${commandLine('reset')}\` there.`,
       ];
   const agents = isKnown
-    ? 'Machines that run pods alone come back by themselves.'
-    : `Machines that run pods alone looked for ${old}: on each, within an hour,\n  ${commandLine('join', [token])}`;
-  return `
-The cluster ${fleet.cluster} runs, as it was at ${made}.
-
-  export KUBECONFIG=${folder.kubeconfig}
-  kubectl get nodes
-
-${[...warning, ...again, agents].join('\n')}
-`;
+    ? 'Worker nodes reconnect automatically.'
+    : `Worker nodes still connect to ${old}. Run this on each of them within an hour:\n  ${commandLine('join', [token])}`;
+  return `\nRestored cluster ${fleet.cluster} as of ${made}.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\n${[...warning, ...again, agents].join('\n')}\n`;
 }

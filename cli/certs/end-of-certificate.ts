@@ -43,6 +43,6 @@ export const isNotYetValid = ({ ends, problem }: CertificateLine): boolean =>
   ends !== undefined && problem !== undefined;
 
 export function cellsOf({ what, where, renewedBy, ends, daysLeft = 0, problem }: CertificateLine): readonly string[] {
-  const left = daysLeft < 0 ? `ended ${-daysLeft}d ago` : `${daysLeft}d`;
+  const left = daysLeft < 0 ? `expired ${-daysLeft}d ago` : `${daysLeft}d`;
   return [what, where, ends?.slice(0, 10) ?? '?', problem ?? left, renewedBy];
 }

@@ -6,7 +6,7 @@ import type { FleetFolder } from '../fleet/fleet-folder.js';
 import type { SeenCertificate } from './end-of-certificate.js';
 import { type Place, shownBy } from './shown-certificate.js';
 
-const itself = 'its machine, after two thirds of its time';
+const itself = 'its node, after two thirds of its lifetime';
 
 export async function fleetCertificates(folder: FleetFolder): Promise<readonly SeenCertificate[]> {
   const fleet = folder.read();
@@ -20,7 +20,7 @@ export async function fleetCertificates(folder: FleetFolder): Promise<readonly S
   const authority = {
     what: 'authority of the fleet',
     where: folder.path('ca'),
-    renewedBy: 'each control machine after half of its time, with the same key',
+    renewedBy: 'each control-plane node, after half of its lifetime, with the same key',
     seen: new X509Certificate(folder.secret('ca')),
   };
   return [...(await Promise.all(seen)), ...notYetValidOnDisk(folder), authority];
@@ -31,7 +31,7 @@ function notYetValidOnDisk(folder: FleetFolder): readonly SeenCertificate[] {
   const where = folder.path('certificate');
   const seen = existsSync(where) ? new X509Certificate(folder.secret('certificate')) : undefined;
   if (!seen || seen.validFromDate.getTime() <= Date.now()) return [];
-  return [{ what: 'this machine', where, renewedBy: 'its machine, at the next start', seen }];
+  return [{ what: 'this machine', where, renewedBy: 'its node, at the next start', seen }];
 }
 
 function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet) {

@@ -55,14 +55,14 @@ async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[
     {
       what: 'API server',
       where: server,
-      renewedBy: 'itself, after two thirds of its time',
+      renewedBy: 'the API server, after two thirds of its lifetime',
       seen: await shownBy(place),
     },
     {
       what: 'authority of the API',
       where: 'kubeconfig',
-      renewedBy: 'the control plane after half of its time, with the same key',
-      seen: certificateIn(caData, caFile) ?? 'the kubeconfig has none',
+      renewedBy: 'the control plane, after half of its lifetime, with the same key',
+      seen: certificateIn(caData, caFile) ?? 'not in the kubeconfig',
     },
     ...(own === undefined
       ? []
@@ -70,7 +70,7 @@ async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[
           {
             what: `client ${/CN=(.*)/.exec(own.subject)?.[1] ?? ''}`.trim(),
             where: 'kubeconfig',
-            renewedBy: 'the API server in its own folder, after two thirds of its time: copy that file again',
+            renewedBy: 'the API server, in its directory, after two thirds of its lifetime: copy the kubeconfig again',
             seen: own,
           },
         ]),

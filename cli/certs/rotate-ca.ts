@@ -37,24 +37,24 @@ export interface RotateOptions extends StoreOptions, EncryptionOptions {
 export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<void> {
   if (options.data !== undefined || options.kubeconfig !== undefined)
     throw new Error(
-      `this changes the store of a fleet or of --store: \`${commandLine('init', ['--from', 'DIR'])}\` makes a fleet of a data folder`,
+      `CA rotation requires a fleet or --store: convert a data directory to a fleet with \`${commandLine('init', ['--from', 'DIR'])}\``,
     );
   const access = storeAccess(options);
   await assertFollowed(access, step);
   const ports = processPorts(silentLogger, new Progress());
   const after = await withRecords(access, options, ports, async (store) => {
     const bytes = await store.getRecord(AUTHORITY_RECORD);
-    if (!bytes) throw new Error(`the cluster ${access.cluster} has no authority yet: start a host`);
+    if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
     const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
     if (step === undefined) return kept;
     if (step !== dueStep(kept))
       throw new Error(
-        `${step} is not the next step, but ${dueStep(kept)}: \`${commandLine('certs', ['rotate-ca'])}\` says what comes before it`,
+        `the next rotation step is ${dueStep(kept)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
       );
     const days = lifetimesOf(access.fleet?.certificateYears).authority;
     const changed = afterStep(kept, () => datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports));
     await store.putRecord(AUTHORITY_RECORD, Buffer.from(JSON.stringify(changed)));
-    await ports.progress.step('Hosts and gateways follow', () => pause(followMs));
+    await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(followMs));
     return changed;
   });
   process.stdout.write(`${rotationStatus(after)}\n`);
@@ -66,10 +66,10 @@ function assertFollowed(access: StoreAccess, step: RotationStep | undefined): Pr
     if (step === undefined) return;
     if (format < ROTATION_FORMAT)
       throw new Error(
-        `the cluster has format ${format}, in which processes trust one authority alone: \`${commandLine('upgrade', ['finish'])}\` comes first`,
+        `the cluster's storage format ${format} supports only one CA: run \`${commandLine('upgrade', ['finish'])}\` first`,
       );
     if (!(await store.users()).some(({ role }) => role === 'host'))
-      throw new Error('no host runs, so pods would not hear of it: start one first');
+      throw new Error('no host is running to distribute the CA to pods: start one first');
   });
 }
 

@@ -21,11 +21,8 @@ const typed = (step: RotationStep): string => `\`${commandLine('certs', ['rotate
 /** Describes the current phase and the next step. */
 export function rotationStatus(kept: KeptAuthority): string {
   return {
-    begin: `The API has one authority. ${typed('begin')} adds one with another key.`,
-    switch: `The API trusts two authorities. The new one signs for clients, and servers still show the old one.
-Copy admin.kubeconfig again, give people new kubeconfigs (\`${commandLine('user', ['add', 'NAME', '--renew'])}\`), and restart pods that read ca.crt only once.
-Then ${typed('switch')}: whoever knows only the old one believes no server after that.`,
-    finish: `The API trusts two authorities, and the new one signs everything.
-${typed('finish')} ends what the old one has signed. Copy admin.kubeconfig once more then: copies still trust the old one.`,
+    begin: `The API has one CA. Run ${typed('begin')} to add a second CA with a new key.`,
+    switch: `The API trusts two CAs. The new CA signs client certificates; server certificates are still signed by the old one.\nCopy admin.kubeconfig again, issue new kubeconfigs to users (\`${commandLine('user', ['add', 'NAME', '--renew'])}\`), and restart pods that read ca.crt only once.\nThen run ${typed('switch')}. After that, clients that trust only the old CA cannot connect.`,
+    finish: `The API trusts two CAs, and the new CA signs all certificates.\nRun ${typed('finish')} to invalidate certificates signed by the old CA. Then copy admin.kubeconfig again: existing copies still trust the old CA.`,
   }[dueStep(kept)];
 }

@@ -21,7 +21,7 @@ export async function shownBy({ host, port, isGreeted = false }: Place): Promise
     await once(plain, isGreeted ? 'data' : 'connect', { signal });
     return await shownOn(plain, signal);
   } catch (error) {
-    return signal.aborted ? `no answer in ${deadlineMs / 1000} s` : (error as Error).message;
+    return signal.aborted ? `no response within ${deadlineMs / 1000} s` : (error as Error).message;
   } finally {
     plain.destroy();
   }
@@ -32,7 +32,7 @@ async function shownOn(plain: Socket, signal: AbortSignal): Promise<X509Certific
   try {
     await once(secure, 'secureConnect', { signal });
     const shown = secure.getPeerX509Certificate();
-    return shown ? new X509Certificate(shown.raw) : 'it shows no certificate';
+    return shown ? new X509Certificate(shown.raw) : 'the server presented no certificate';
   } finally {
     secure.on('error', () => {}).destroy();
   }

@@ -53,7 +53,7 @@ export function whyNotMoved(
   if (new Set([address, ...shared]).size <= shared.length)
     return "the node's address, the store address and the API address must all differ";
   if (given.length > 0 && controlMachines.length > 1)
-    return 'shared addresses can be changed only while the cluster has one control-plane node';
+    return 'virtual IPs can be changed only while the cluster has one control-plane node';
   const ahead = leftBehindBy(fleet, peers);
   if (ahead !== undefined)
     return `${ahead} reports that this node was replaced or removed. Run \`${commandLine('reset')}\` here and join again`;
@@ -63,7 +63,7 @@ export function whyNotMoved(
     const fix = hasKeepers(fleet)
       ? `Stay on that subnet, or, if all nodes have moved, run ${recover} on one and join the others again`
       : 'Choose a free address there';
-    return `the shared address ${outside} is not on the subnet of ${address}. ${fix}`;
+    return `the virtual IP ${outside} is not on the subnet of ${address}. ${fix}`;
   }
   if (peers.size > 0 || hasOnlyMaster(machine, controlOf(fleet))) return undefined;
   const first = commandLine('change-address', ['ADDRESS', '--node', controlMachines[0]!.name]);
@@ -77,10 +77,10 @@ export function followUp(fleet: Fleet, kubeconfig: string, isOnSubnet: SubnetTes
   const { address } = ownControl(fleet)!;
   const others = hasOnlyMaster(machine, controlOf(fleet))
     ? `On every other machine that has lost contact with the cluster, run:\n\n  ${commandLine('change-address', [address, '--node', machine])}`
-    : 'The other machines learn the address by themselves.';
+    : 'The other machines learn the new address automatically.';
   const kubeconfigs =
     hasKeepers(fleet) && apiAddress
-      ? `Kubeconfigs that use the shared address ${apiAddress.address} need no change.`
+      ? `Kubeconfigs that use the virtual IP ${apiAddress.address} need no change.`
       : `${kubeconfig} is up to date. Copy it again, or change the server in existing kubeconfigs:\n\n  kubectl config set-cluster ${fleet.cluster} --server https://${address}:${ports.api}`;
   const outside = sharedAddressesOf(fleet).filter((one) => !isOnSubnet(one));
   const flags = [address, '--store-address', 'ADDRESS', '--api-address', 'ADDRESS'];

@@ -17,6 +17,6 @@ export async function askStore(folder: FleetFolder, host: string, words: readonl
   } catch (error) {
     const { stdout, stderr, message } = error as Error & { stdout?: string; stderr?: string };
     const why = `${stderr ?? ''}${stdout ?? ''}`.trim().split('\n').at(-1) || message;
-    throw new Error(`the store at ${host}:${redis} refuses: ${why}`);
+    throw new Error(`Redis command failed at ${host}:${redis}: ${why}`);
   }
 }

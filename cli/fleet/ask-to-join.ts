@@ -51,12 +51,14 @@ export async function findDoor(token: JoinToken, nowMs: number): Promise<Door> {
     const offMs = nowMs - heard.timeMs;
     if (Math.abs(offMs) > clockOffMaxMs)
       throw new Error(
-        `the clock of this machine is ${Math.round(Math.abs(offMs) / 60_000)} min ${offMs > 0 ? 'ahead of' : 'behind'} that of the cluster: set it right first (timedatectl set-ntp true)`,
+        `this machine's clock is ${Math.round(Math.abs(offMs) / 60_000)} min ${offMs > 0 ? 'ahead of' : 'behind'} the cluster's: correct it first (timedatectl set-ntp true)`,
       );
     if (token.untilMs <= heard.timeMs) throw new Error(`${endedSentence(token.untilMs, heard.timeMs)}: ${another}`);
     return { place, facts: await provenFacts(place, JSON.parse(heard.body), token), localAddress: heard.localAddress };
   }
-  throw new Error(`no control machine answers (${troubles.join('; ')}): is the port open in its firewall?`);
+  throw new Error(
+    `failed to reach a control-plane node (${troubles.join('; ')}): check that its firewall allows the port`,
+  );
 }
 
 /**
@@ -71,9 +73,11 @@ async function provenFacts(place: string, claimed: FleetFacts, { authority }: Jo
 }
 
 const strangerAt = (place: string): Error =>
-  new Error(`${place} belongs to another cluster, or somebody stands in between; nothing was told to it`);
+  new Error(
+    `failed to verify ${place}: it belongs to another cluster, or the connection is being intercepted. No secret was sent`,
+  );
 
-const another = '`troupe machines token` on a control machine makes another one';
+const another = 'Run `troupe machines token` on a control-plane node to create a new token';
 
 /** Throws the server's message if the request is rejected. */
 export async function askToJoin({ place, facts }: Door, wanted: JoinRequest): Promise<JoinAnswer> {
@@ -118,7 +122,7 @@ function ask(
       const shown = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
       text(response).then((words) => resolve({ code, body: words, timeMs, localAddress, shown }), reject);
     });
-    asked.on('error', (error) => reject(signal.aborted ? new Error('no answer') : error));
+    asked.on('error', (error) => reject(signal.aborted ? new Error('request timed out') : error));
     asked.end(body);
   });
 }

@@ -94,7 +94,7 @@ export async function stopPrograms(data: string): Promise<void> {
   process.kill(running.pid, 'SIGTERM');
   for (const endMs = Date.now() + stopDeadlineMs; runningCluster(own); await pause(lookEveryMs))
     if (Date.now() > endMs)
-      throw new Error(`process ${running.pid} doesn't end: kill -9 ${running.pid}, and try again`);
+      throw new Error(`process ${running.pid} did not exit: run \`kill -9 ${running.pid}\` and try again`);
 }
 
 /** On timeout, rejects with the last output line of each process that is not ready. */
@@ -108,10 +108,10 @@ export async function allReady(
     const late = programs.filter((name) => !ready.includes(name));
     if (late.length === 0 && files.every((file) => existsSync(file))) return;
     if (Date.now() < endMs) continue;
-    const words = late.map((name) => `${name}: ${last[name] ?? 'it has said nothing'}`).join('; ');
+    const words = late.map((name) => `${name}: ${last[name] ?? 'no output'}`).join('; ');
     const log = hasSystemd() ? `journalctl -u ${path.basename(unitFile, '.service')}` : path.join(data, 'run.log');
     throw new Error(
-      `after ${readyDeadlineMs / 1000} s this isn't ready: ${words}. ${log} has more; \`${commandLine('reset')}\` removes all`,
+      `processes not ready after ${readyDeadlineMs / 1000} s: ${words}. See ${log} for details, or run \`${commandLine('reset')}\` to start over`,
     );
   }
 }

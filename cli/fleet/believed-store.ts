@@ -12,16 +12,15 @@ export interface OwnCopy {
 
 /** Returns a sentence that helps the operator decide whether to recover from this copy. */
 export function whatIsMissing({ machine, view, mark, lastWrite }: OwnCopy): string {
-  const until = `its last write is of ${lastWrite.toISOString()}`;
+  const until = `its last write was at ${lastWrite.toISOString()}`;
   if (!view)
-    return `The copy of ${machine} followed the first machine, and ${until}: what that machine acknowledged in its last moments may be missing`;
+    return `${machine} was a replica of the first node, and ${until}: the last writes acknowledged by that node may be missing`;
   const { store } = view;
   const [term, basis] = store.kind === 'reign' ? [view.number, store.basis] : [store.last, store.basis];
   const last = store.kind === 'reign' ? store.owner : store.deposed;
   const isNewest = mark !== undefined && (mark.term === term || mark.term === basis);
   if (isNewest && last === machine)
-    return `${machine} had the master, and ${until}: everything that was acknowledged is there`;
-  if (isNewest)
-    return `The copy of ${machine} followed the last master, ${last}, and ${until}: what the others acknowledged after that is lost`;
-  return `The copy of ${machine} is OLD: it was away when others became the master, and ${until}. Everything after that is lost; a newer copy may be on ${last}`;
+    return `${machine} was the Redis primary, and ${until}: no acknowledged write is missing`;
+  if (isNewest) return `${machine} was a replica of the last primary, ${last}, and ${until}: later writes are lost`;
+  return `The copy on ${machine} is OUTDATED: it missed a failover, and ${until}. Later writes are lost; ${last} may have a newer copy`;
 }

@@ -31,7 +31,7 @@ interface SettingsChange {
 
 export function setSettings(options: ChangeOptions): Promise<void> {
   if (!options.settings)
-    throw new Error(`name a setting: \`${commandLine('settings', ['set', '--help'])}\` lists them`);
+    throw new Error(`specify at least one setting: \`${commandLine('settings', ['set', '--help'])}\` lists them`);
   return change({ set: options.settings, unset: [] }, options);
 }
 
@@ -47,7 +47,7 @@ function change(wanted: SettingsChange, options: ChangeOptions): Promise<void> {
   const flags = [...Object.keys(wanted.set), ...wanted.unset];
   if (options.machine !== undefined) return changeMachineSettings(options.machine, flags, apply, options);
   const own = flags.filter((flag) => settingCatalog().get(flag)!.isPerMachine);
-  refuse(own.map((flag) => `${flag} belongs to one machine: add --machine NAME`));
+  refuse(own.map((flag) => `${flag} is a per-machine setting: add --machine NAME`));
   return changeClusterSettings(apply, options);
 }
 
@@ -62,14 +62,14 @@ async function changeClusterSettings(
   const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), folder.readSettings());
   const values = apply(before);
   const changed = changedFlags(before, values);
-  if (changed.length === 0) return progress.say('These settings are in place already.');
+  if (changed.length === 0) return progress.say('These settings are already applied.');
   await checkSettings(values, options.settings);
   refuse([
     ...changeProblems(before, values, states.length),
     ...poolProblems(folder.read(), values.flags),
     ...availabilityProblems(states, changed),
   ]);
-  if (options.dryRun) return progress.say(`${changed.join(', ')} would change. Nothing was touched (--dry-run).`);
+  if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
   const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: folder.read().machine };
   const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;
   const reachable = states.flatMap(({ name, status }) => (status ? name : []));
@@ -81,7 +81,8 @@ async function changeClusterSettings(
     say: (line) => progress.say(line),
   });
   progress.say(`Changed ${changed.join(', ')} on ${reachable.join(', ')}.`);
-  for (const { name, status } of states) if (!status) progress.say(`${name} gets the change when it is back.`);
+  for (const { name, status } of states)
+    if (!status) progress.say(`${name} will apply the change when it is available again.`);
   if (changed.some(isNodeSetting))
     progress.say(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
 }

@@ -103,5 +103,5 @@ function checkLabels(labels: NodeLabels): void {
   if (own !== undefined) throw new Error(`--node-labels: Troupe sets ${own} itself; remove it from the list`);
   const reserved = forbiddenNodeLabels(labels).filter((key) => !key.startsWith('node-role.kubernetes.io/'));
   if (reserved.length > 0)
-    throw new Error(`--node-labels: a node may not give itself ${reserved.join(', ')}; use \`kubectl label node\``);
+    throw new Error(`--node-labels: a node may not set ${reserved.join(', ')} on itself; use \`kubectl label node\``);
 }

@@ -28,18 +28,18 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
     const nodes = nodesOf(machine);
     const bare = (await podsOn(nodes, client)).filter((pod) => !isLasting(pod) && !controllerOf(pod)).map(keyOf);
     if (bare.length > 0 && !options.force)
-      throw new Error(`no controller would replace ${bare.join(', ')}: --force deletes them all the same`);
+      throw new Error(`cannot drain pods without a controller: ${bare.join(', ')}. Use --force to delete them`);
     await setCordoned(nodes, true, client);
-    await progress.step(`Moving pods away from ${name}`, () => emptied(nodes, client, progress));
+    await progress.step(`Evicting pods from ${name}`, () => emptied(nodes, client, progress));
     return around;
   });
   // The handover checks the other nodes again, because eviction may have taken hours.
-  if (control?.hasKeepers) await progress.step('Handing over', () => handOver(name, options));
+  if (control?.hasKeepers) await progress.step('Handing over control-plane roles', () => handOver(name, options));
   const verdict =
     control && hasOnlyMaster(name, control)
-      ? `${name} is drained, but it has the only master of the store: while it is off, nothing can be written, and no pod is replaced`
-      : `${name} may be switched off`;
-  progress.say(`${verdict}. When it is back: \`${commandLine('machines', ['uncordon', name])}\` lets pods in again.`);
+      ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
+      : `${name} is drained and can be shut down`;
+  progress.say(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
 }
 
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
@@ -85,7 +85,7 @@ async function emptied(nodes: readonly string[], client: ClusterClient, progress
   for (let saidMs = Date.now(); ; await pause(lookEveryMs)) {
     const left = (await podsOn(nodes, client)).filter((pod) => !isLasting(pod));
     if (left.length === 0) return;
-    let why = 'it ends';
+    let why = 'terminating';
     for (const pod of left.filter(({ metadata }) => metadata.deletionTimestamp === undefined))
       await evict(pod, client).catch((error: Error) => {
         if (!(error instanceof ServerError) || error.status.code !== 429) throw error;
@@ -93,7 +93,7 @@ async function emptied(nodes: readonly string[], client: ClusterClient, progress
       });
     if (Date.now() - saidMs < sayEveryMs) continue;
     saidMs = Date.now();
-    progress.say(`  still there: ${left.map(keyOf).join(', ')} (${why})`);
+    progress.say(`  waiting for ${left.map(keyOf).join(', ')} (${why})`);
   }
 }
 

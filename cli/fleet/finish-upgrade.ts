@@ -17,10 +17,10 @@ export async function upgradeStatus(options: StoreOptions): Promise<void> {
   const rows = users.map(({ role, name, version = '<unsaid>', format }) => [role, name, version, String(format)]);
   const next =
     format < release.format
-      ? ` The way back is open until \`${commandLine('upgrade', ['finish'])}\` makes it ${release.format}.`
+      ? ` You can roll back until \`${commandLine('upgrade', ['finish'])}\` switches to format ${release.format}.`
       : '';
   const table = columnsOf([['PROCESS', 'NAME', 'VERSION', 'KNOWS FORMAT'], ...rows]);
-  process.stdout.write(`${table.join('\n')}\n\nThe cluster ${access.cluster} has format ${format}.${next}\n`);
+  process.stdout.write(`${table.join('\n')}\n\nCluster ${access.cluster} uses storage format ${format}.${next}\n`);
 }
 
 /** Idempotent. Throws and changes nothing while any process does not support the new format. */
@@ -28,14 +28,14 @@ export async function finishUpgrade(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
   const said = await withFormat(access, async (store) => {
     const before = await store.inUse();
-    if (before >= release.format) return `has format ${before} already: there is nothing to finish`;
+    if (before >= release.format) return `already uses storage format ${before}: there is nothing to finish`;
     const machines = access.fleet?.controlMachines.map(({ name }) => name) ?? [];
     const why = whyNotFinished(release.format, await store.users(), machines);
-    if (why !== undefined) throw new Error(`the cluster keeps format ${before}, since ${why}`);
+    if (why !== undefined) throw new Error(`cannot finish the upgrade from storage format ${before}: ${why}`);
     await store.raiseTo(release.format);
-    return `has format ${release.format}. Versions that know only ${before} refuse it: only a backup leads back to them`;
+    return `now uses storage format ${release.format}. To return to a version that supports only format ${before}, you must restore a backup`;
   });
-  process.stdout.write(`The cluster ${access.cluster} ${said}.\n`);
+  process.stdout.write(`Cluster ${access.cluster} ${said}.\n`);
 }
 
 /** `machines` lists all control-plane nodes, because one that is off could return with an old version. Pure. */
@@ -45,8 +45,8 @@ export function whyNotFinished(
   machines: readonly string[],
 ): string | undefined {
   const old = users.filter((user) => user.format < format).map(({ role, name }) => `${role} ${name}`);
-  if (old.length > 0) return `format ${format} is unknown to ${old.join(', ')}: upgrade there first`;
+  if (old.length > 0) return `format ${format} is not supported by ${old.join(', ')}: upgrade them first`;
   const away = machines.filter((machine) => !users.some(({ role, name }) => role === 'host' && name === machine));
-  if (away.length > 0) return `no host of ${away.join(' and ')} says its version: switch it on, or replace it`;
+  if (away.length > 0) return `no host on ${away.join(' and ')} reports its version: start or replace the node`;
   return undefined;
 }

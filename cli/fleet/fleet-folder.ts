@@ -24,12 +24,12 @@ export class FleetFolder {
   read(): Fleet {
     if (!this.exists)
       throw new Error(
-        `this machine belongs to no cluster: \`${commandLine('init')}\` begins one, \`${commandLine('join', ['TOKEN'])}\` joins one`,
+        `this machine is not part of a cluster: create one with \`${commandLine('init')}\`, or join one with \`${commandLine('join', ['TOKEN'])}\``,
       );
     try {
       return fleetIn(readFileSync(this.file, 'utf8'));
     } catch (error) {
-      throw new Error(`${this.file} can't be read: ${(error as Error).message}`);
+      throw new Error(`failed to read ${this.file}: ${(error as Error).message}`);
     }
   }
 
