@@ -1,4 +1,6 @@
-/** Calls once when a pod has been active for as long as its spec allows, which may be said or shortened while it runs. */
+/**
+ * Enforces a pod's `activeDeadlineSeconds`, which may be set or shortened while the pod runs. Calls `exceeded` once.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 
 export class ActiveDeadline {
@@ -11,7 +13,7 @@ export class ActiveDeadline {
     private readonly exceeded: () => void,
   ) {}
 
-  /** `seconds` from the pod's start, as its spec says now. Repeatable. */
+  /** Sets the deadline to `seconds` after the pod's start time. Idempotent. */
   set(seconds: number | undefined): void {
     if (seconds === this.#seconds) return;
     this.cancel();

@@ -1,4 +1,7 @@
-/** What was on the machine before this agent: handed to the pods that want it; the rest is removed once a fresh answer has said that nobody does. */
+/**
+ * Tracks the sandboxes and containers that existed before this agent started. Pods that are still desired adopt theirs;
+ * the rest are removed once the control plane has confirmed that they are orphans.
+ */
 import type { Logger } from '../../runtime/process/logger.js';
 import { SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerRuntime, ContainerState, Sandbox } from '../containers/container-runtime.js';
@@ -7,11 +10,11 @@ import type { PodVolumes } from '../volumes/pod-volumes.js';
 export interface Found {
   readonly sandboxes: Sandbox[];
   readonly containers: ContainerState[];
-  /** Something has happened to it since it was listed: it must be looked at again. */
+  /** A runtime event arrived after the listing, so the pod must be inspected again. */
   readonly isOld?: boolean;
 }
 
-/** Hears what leaves the machine, and when it has left or could not. */
+/** Is notified when the removal of an orphaned pod begins and when it finishes or fails. */
 export interface OrphanWatcher {
   begin(uid: string, found: Found): void;
   end(uid: string): void;
@@ -21,7 +24,7 @@ const ORPHAN_GRACE_SECONDS = 30;
 
 export class Adoption {
   #found = new Map<string, Found>();
-  /** Pods whose events came while nobody looked after them. */
+  /** Pods that received runtime events while they had no worker. */
   readonly #missed = new SparseSet<string>();
   #answered = false;
 
@@ -31,7 +34,7 @@ export class Adoption {
     private readonly logger: Logger,
   ) {}
 
-  /** Lists the machine. Throws RuntimeError `unavailable`. */
+  /** Lists all sandboxes and containers, grouped by pod UID. Throws RuntimeError `unavailable`. */
   async list(): Promise<ReadonlyMap<string, Found>> {
     const { sandboxes, containers } = await this.runtime.list();
     const found = new Map<string, Found>();
@@ -41,7 +44,7 @@ export class Adoption {
     return found;
   }
 
-  /** Adds what a simulated machine has taken up again. */
+  /** Adds the sandboxes and containers that a simulated node has resumed. */
   add(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
     for (const sandbox of sandboxes) this.#of(this.#found, sandbox.pod.uid).sandboxes.push(sandbox);
     for (const container of containers) this.#of(this.#found, container.pod.uid).containers.push(container);
@@ -53,7 +56,9 @@ export class Adoption {
     return known;
   }
 
-  /** What is there of a pod that begins now. Each is handed out once. */
+  /**
+   * Returns the existing sandboxes and containers of a pod whose worker is starting. Each entry is returned only once.
+   */
   take(uid: string): Found | undefined {
     const found = this.#found.get(uid);
     this.#found.delete(uid);
@@ -61,22 +66,27 @@ export class Adoption {
     return found && { ...found, isOld };
   }
 
-  /** An event of a pod that has not begun: what was listed of it may be old by now. */
+  /** Records a runtime event for a pod that has no worker yet, which makes its listing stale. */
   missed(uid: string): void {
     if (!this.#answered || this.#found.has(uid)) this.#missed.add(uid);
   }
 
-  /** The control plane has answered: absence now means that nobody wants it. */
+  /**
+   * Records that the control plane has sent the desired pods. From now on, a pod that is not among them is an orphan.
+   */
   answered(): void {
     this.#answered = true;
   }
 
-  /** The control plane has not said yet whose the rest is. */
+  /** Whether unadopted pods exist and the control plane has not yet sent the desired pods. */
   get hasUnclaimed(): boolean {
     return !this.#answered && this.#found.size > 0;
   }
 
-  /** Removes what no pod wants; `watcher` hears of each before anything else happens. Never rejects; what fails is found again by the next list. */
+  /**
+   * Removes orphaned pods, after notifying `watcher` of each. Never rejects; the next listing finds whatever could not
+   * be removed.
+   */
   async removeOrphans(isWanted: (uid: string) => boolean, watcher: OrphanWatcher): Promise<void> {
     if (!this.#answered) return;
     const orphans = [...this.#found].filter(([uid]) => !isWanted(uid));

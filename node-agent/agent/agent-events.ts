@@ -1,4 +1,4 @@
-/** The Events that an agent reports, about its pods and about the node itself. */
+/** Records the Events that an agent reports about its pods and its node. */
 import type { Turn } from '../../runtime/process/turn.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
 import { EventOutbox } from './event-outbox.js';
@@ -11,7 +11,7 @@ export interface AgentEventsParts {
   readonly turn: Turn;
   readonly link: UpLink;
   readonly machine: Machine;
-  /** Whether it reports anything about the node itself. */
+  /** Whether to record Events about the node itself. */
   readonly isOfNode: boolean;
 }
 
@@ -22,12 +22,12 @@ export class AgentEvents {
     this.#outbox = new EventOutbox(parts.turn, async (events) => parts.link.ask('events', { events }));
   }
 
-  /** After a register. */
+  /** Resumes sending after the agent has registered. */
   resume(): void {
     this.#outbox.resume();
   }
 
-  /** `container`: the one that it is about. */
+  /** Records an Event about a pod, or about one of its containers if `container` is given. */
   ofPod(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void {
     const { namespace = '', name, uid } = pod.metadata;
     const fieldPath = container === undefined ? {} : { fieldPath: fieldPathOf(pod, container) };
@@ -40,7 +40,7 @@ export class AgentEvents {
     if (isOfNode) this.#outbox.add({ namespace: '', involved, type, reason, message });
   }
 
-  /** The control plane has this status of the node now: what is new in it becomes Events. */
+  /** Records an Event for each change in a node status that the control plane has accepted. */
   nodeStatusSent(status: NonNullable<Node['status']>): void {
     const { nodeName, machine } = this.parts;
     for (const [reason, what] of machine.sent(status)) {

@@ -1,45 +1,50 @@
-/** The agent's intervals and bounds. */
+/** The agent's intervals and limits. */
 export const agentLimits = {
-  /** Often enough that a node's silence is known in seconds; a heartbeat that changes nothing costs no commit. */
+  /** Short enough to detect a silent node within seconds. A heartbeat that changes nothing needs no commit. */
   heartbeatMs: 5_000,
-  /** An agent that has missed a message to all agents says so with an early heartbeat, at a random moment within this time: others may have missed it too. */
+  /**
+   * An agent that has missed a broadcast reports that with an early heartbeat, at a random time within this interval,
+   * because other agents may have missed it too.
+   */
   feedMissedMs: 2_000,
-  /** Conditions' lastHeartbeatTime is committed this often when nothing else changes. */
+  /** How often the conditions' lastHeartbeatTime is committed when nothing else changes. */
   nodeStatusMs: 300_000,
-  /** A first retry to reach the control plane, doubling to the next. */
+  /** The first delay before reconnecting to the control plane. It doubles up to `reconnectMaxMs`. */
   reconnectMs: 250,
   reconnectMaxMs: 10_000,
   askBudgetMs: 10_000,
-  /** Status reports in one ask: 3 kB each stay below the bus's message size. */
+  /** Status reports per request. At 3 kB each, they stay below the bus's maximum message size. */
   reportsPerAskMax: 256,
   eventsPerAskMax: 100,
   eventsWaitingMax: 1_000,
-  /** As the kubelet: image and restart back-off. */
+  /** Backoff for image pulls and container restarts, as in the kubelet. */
   backOffMs: 10_000,
   backOffMaxMs: 300_000,
-  /** Volumes and sandboxes that failed are tried again, doubling. */
+  /** Exponential backoff for volumes and sandboxes that failed to be set up. */
   setupRetryMs: 500,
   setupRetryMaxMs: 122_000,
-  /** At least this much of the grace period is left for TERM after a preStop hook, and for sidecars after the others. */
+  /** The minimum time between SIGTERM and SIGKILL, even after a slow preStop hook or for sidecars that stop last. */
   graceSecondsMin: 2,
-  /** TERM waits so long until a deleted pod is sent no new clients, and for half of the grace period at most. */
+  /**
+   * How long SIGTERM is delayed while a deleted pod may still receive new connections. Capped at half the grace period.
+   */
   clientsWaitMaxMs: 10_000,
   clientsLookMs: 50,
-  /** Of pods that the control plane no longer knows: others are bound to their room already, and wait for it. */
+  /** Caps the grace period of force-deleted pods. Other pods may already be bound and waiting for their resources. */
   forcedGraceSecondsMax: 30,
   terminationMessageBytesMax: 4_096,
   terminationMessagesBytesMax: 12_288,
   fallbackLogBytesMax: 2_048,
   fallbackLogLinesMax: 80,
-  /** As much as a container's whole environment may have. */
+  /** The limit for an env file, which equals the limit for a container's whole environment. */
   variableFileBytesMax: 1_048_576,
   execProbesMax: 4,
   imagesInStatusMax: 50,
   podsDefault: 110,
-  /** Pods that begin together are told to the runtime together. */
+  /** Batches CPU share updates for pods that start together. */
   sharesDelayMs: 250,
-  /** Somebody else may have set up the machine's cgroups anew. */
+  /** How often CPU shares are reapplied, because another process may have recreated the machine's cgroups. */
   sharesAgainMs: 60_000,
-  /** Config objects that pods mention are asked for again after this, in case a notice was lost. */
+  /** How long ConfigMaps and Secrets are cached, in case a change notification was lost. */
   configRefreshMs: 60_000,
 } as const;

@@ -1,4 +1,4 @@
-/** What an agent is made of: the ports to its machine and to the bus, and how it is set up. */
+/** The dependencies and options of a node agent. */
 import type { Bus } from '../../bus/bus.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -19,13 +19,13 @@ import type { HostAccess } from './node-streams.js';
 export interface NodeAgentOptions extends NodeOptions {
   readonly clusterDomain?: string;
   readonly clusterDns?: ClusterDns;
-  /** Events about the node itself; on unless false. */
+  /** Whether to record Events about the node itself. Defaults to true. */
   readonly nodeEvents?: boolean;
-  /** What pods are told of the API (KUBERNETES_SERVICE_HOST …). */
+  /** The API address that pods get in KUBERNETES_SERVICE_HOST and related variables. */
   readonly apiService?: { readonly host: string; readonly port: number };
-  /** Pods are told of the Services of their namespace; off unless true. */
+  /** Whether pods get environment variables for the Services of their namespace. Defaults to false. */
   readonly serviceLinks?: boolean;
-  /** Called with the reason for each further failure, once `start` has tried in vain for seconds. */
+  /** Called for each further registration failure once `start` has been failing for several seconds. */
   readonly onRefusal?: (error: Error) => void;
 }
 
@@ -44,14 +44,16 @@ export interface NodeAgentParts {
   readonly logger: Logger;
   readonly dataStore: AgentState;
   readonly heartbeats?: HeartbeatSchedule;
-  /** Simulated machines only: takes up again what the control plane knows to run, before the first pods begin. */
+  /**
+   * Simulated nodes only: recreates the pods that the control plane considers running, before any pod worker starts.
+   */
   readonly resume?: (pods: readonly Pod[]) => {
     readonly sandboxes: readonly Sandbox[];
     readonly containers: readonly ContainerState[];
   };
-  /** Absent for simulated machines. */
+  /** Absent for simulated nodes. */
   readonly host?: HostAccess;
-  /** Likewise. */
+  /** Loads the node's housekeeping. Absent for simulated nodes. */
   readonly care?: OpenCare;
   readonly options?: NodeAgentOptions;
 }

@@ -1,4 +1,4 @@
-/** Where an agent keeps the pods that it was sent, so that it can start without the control plane. */
+/** Persists the desired pods, so that the agent can start without the control plane. */
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
@@ -6,7 +6,7 @@ import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 
 export interface AgentState {
-  /** Undefined where nothing was saved, or what was saved can't be read. */
+  /** Returns undefined if nothing was saved or the saved state is unreadable. */
   load(): Promise<DesiredPods | undefined>;
   save(desired: DesiredPods): Promise<void>;
 }
@@ -24,7 +24,10 @@ export class MemoryAgentState implements AgentState {
   }
 }
 
-/** One JSON file, replaced whole, so that a crash leaves the old or the new. Saves go one after the other; of those that wait, only the newest is written. */
+/**
+ * Stores the state in one JSON file that is replaced atomically. Saves are serialized, and only the newest pending one
+ * is written.
+ */
 export class FileAgentState implements AgentState {
   #writing: Promise<void> = Promise.resolve();
   #waiting: { desired: DesiredPods; readonly written: Promise<void> } | undefined;

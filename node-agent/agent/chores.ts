@@ -1,4 +1,7 @@
-/** What is being done for one pod: one thing at a time per key, tried again with back-off when it failed, and a wake-up when it is time. */
+/**
+ * Runs the asynchronous tasks of one pod: one at a time per key, with backoff after a failure and a timer for the next
+ * retry.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import { agentLimits } from './agent-limits.js';
@@ -6,7 +9,7 @@ import { RestartBackOff } from './restart-back-off.js';
 
 export interface ChoresHost {
   readonly clock: Clock;
-  /** Something is done, or is due. */
+  /** Called when a task has finished or is due. */
   poke(): void;
   onFailed(key: string, error: Error): void;
 }
@@ -14,9 +17,9 @@ export interface ChoresHost {
 export class Chores {
   readonly #backOff = new RestartBackOff(agentLimits.setupRetryMs, agentLimits.setupRetryMaxMs);
   readonly #busy = new SparseSet<string>();
-  /** Asked for while the same was under way, which may have looked too early. */
+  /** Tasks requested while one with the same key was running. The running one may have read outdated state. */
   readonly #again = new SparseMap<string, () => Promise<void>>();
-  /** Not to be tried before this monotonic time. */
+  /** The monotonic time before which each key must not be retried. */
   readonly #holds = new SparseMap<string, number>();
   #wake: { atMs: number; timer: Timer } | undefined;
 
@@ -30,14 +33,14 @@ export class Chores {
     return this.#busy.has(key);
   }
 
-  /** Starts the work unless it is under way already, or failed a moment ago; then it asks to be looked at again in time. */
+  /** Starts the task unless it is already running or in backoff. In backoff, schedules a wake-up for the retry. */
   tryRun(key: string, work: () => Promise<void>): void {
     const holdMs = this.#holds.get(key);
     if (holdMs !== undefined && holdMs > this.host.clock.monotonic()) this.wakeAt(holdMs);
     else if (!this.#busy.has(key)) this.run(key, work);
   }
 
-  /** Starts the work whatever failed before; where it is under way already, once more after that. */
+  /** Starts the task regardless of backoff. If it is already running, runs it once more afterwards. */
   run(key: string, work: () => Promise<void>): void {
     if (this.#busy.has(key)) {
       this.#again.set(key, work);

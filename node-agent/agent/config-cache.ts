@@ -1,4 +1,4 @@
-/** ConfigMaps and Secrets that the node's pods mention, read once and kept until they change. */
+/** Caches the ConfigMaps and Secrets that the node's pods reference until they change. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
@@ -24,7 +24,7 @@ export class ConfigCache implements ConfigSource {
     private readonly link: Pick<UpLink, 'ask'>,
     private readonly clock: Clock,
     private readonly feeds: Pick<HeardFeeds, 'hear'>,
-    /** Pods are told of Services: the machine's own, but not those of simulated nodes. */
+    /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
     private readonly hearsServices = false,
   ) {
     if (hearsServices) feeds.hear(serviceFeed);
@@ -50,7 +50,10 @@ export class ConfigCache implements ConfigSource {
     return this.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
   }
 
-  /** From the feed, as a kubelet does; a class that isn't in it may have come just now. */
+  /**
+   * Looks up the RuntimeClass in the feed, like the kubelet's cache. Falls back to the control plane, since the class
+   * may be new.
+   */
   async runtimeHandler({ metadata, spec }: Pod): Promise<string | undefined> {
     const known = this.feeds.hear(runtimeHandlers).get(spec.runtimeClassName ?? '');
     if (known !== undefined) return known;
@@ -58,7 +61,7 @@ export class ConfigCache implements ConfigSource {
     return this.link.ask('runtimeHandler', { namespace, pod: { name, uid } });
   }
 
-  /** As a kubelet, it waits for the first answer; but not for hosts of older releases, which give none. */
+  /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
   async services(): Promise<ReadonlyMap<string, ServiceItem>> {
     if (!this.hearsServices) return new Map();
     const heard = this.feeds.hear(serviceFeed);
@@ -87,12 +90,12 @@ export class ConfigCache implements ConfigSource {
     this.#kept.delete(`${kind}/${namespace}/${name}`);
   }
 
-  /** What no pod mentions any more is dropped, so that secrets don't stay in memory. */
+  /** Drops objects that no pod references any more, so that Secrets do not stay in memory. */
   keepOnly(mentioned: ReadonlySet<string>): void {
     for (const key of this.#kept.keys()) if (!mentioned.has(key)) this.#kept.delete(key);
   }
 
-  /** Only what was found is kept: what is missing may come at any moment. */
+  /** Caches only objects that exist, because a missing one may be created at any time. */
   #read<T>(key: string, ask: () => Promise<T | undefined>): Promise<T | undefined> {
     const nowMs = this.clock.monotonic();
     const kept = this.#kept.get(key);

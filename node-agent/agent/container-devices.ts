@@ -1,4 +1,4 @@
-/** Which of the machine's devices a container has. Pure. */
+/** Resolves a container's `volumeDevices` to block devices on the host. Pure. */
 import type { Device } from '../containers/container-runtime.js';
 import { isReadOnlyClaim } from './container-mounts.js';
 import type { StartOrder } from './container-starter.js';

@@ -1,4 +1,7 @@
-/** Stops containers: the preStop hook first, counted in the grace period, then TERM, then KILL. The grace may be shortened while it runs. */
+/**
+ * Stops containers: runs the preStop hook, which counts against the grace period, then sends SIGTERM, then SIGKILL. The
+ * grace period may be shortened meanwhile.
+ */
 import { sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
@@ -10,9 +13,9 @@ import type { PodServices } from './pod-services.js';
 
 export interface KillOrder {
   readonly state: ContainerState;
-  /** Of the Killing event. */
+  /** The message of the Killing event. */
   readonly message: string;
-  /** Monotonic; read again whenever it matters, since it may come nearer. */
+  /** The monotonic deadline. It is a function because the deadline can move earlier. */
   deadlineMs(): number;
   readonly podIP: string;
 }
@@ -22,10 +25,10 @@ export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger'
 interface Killing {
   readonly order: KillOrder;
   readonly hook: AbortController;
-  /** Its preStop hook has ended, however. */
+  /** Resolves when the preStop hook has finished, successfully or not. */
   readonly hookEnded: Promise<void>;
   isInHook: boolean;
-  /** TERM may be sent: others that had to end first have. */
+  /** SIGTERM may be sent: the containers that must stop first have exited. */
   isItsTurn: boolean;
 }
 
@@ -34,12 +37,15 @@ export class ContainerKiller {
 
   constructor(private readonly services: KillerServices) {}
 
-  /** Runs the preStop hook of one whose turn comes later: those of a pod begin together. Repeatable. */
+  /**
+   * Starts the preStop hook of a container that will be killed later, so that all hooks of a pod start together.
+   * Idempotent.
+   */
   prepare(pod: Pod, order: KillOrder): void {
     if (!this.#underWay.has(order.state.id)) this.#begin(pod, order);
   }
 
-  /** Resolves when the container has ended. Rejects with RuntimeError. */
+  /** Resolves when the container has exited. Rejects with RuntimeError. */
   async kill(pod: Pod, order: KillOrder): Promise<void> {
     const { id } = order.state;
     const killing = this.#underWay.get(id) ?? this.#begin(pod, order);
@@ -48,14 +54,17 @@ export class ContainerKiller {
       const askedMs = this.services.clock.monotonic();
       await killing.hookEnded;
       while (this.#awaitsClients(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
-      // However late: a sidecar that is told after the others has something to write, too.
+      // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
       await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
     } finally {
       this.#underWay.delete(id);
     }
   }
 
-  /** An agent may hear of a deletion before its edge and other nodes do, which would send clients to a pod that has ended. Pods on the machine's network share their address. */
+  /**
+   * Whether to delay SIGTERM. An agent may learn of a deletion before its ingress proxy and other nodes do, and they
+   * would then send clients to a stopped pod. Host-network pods are exempt because they share their IP address.
+   */
   #awaitsClients({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
     const { clock, isCountedOn } = this.services;
     if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
@@ -72,13 +81,15 @@ export class ContainerKiller {
     return killing;
   }
 
-  /** The deadline has come nearer. */
+  /** Applies a shortened grace period to the containers that are being stopped. */
   hurry(): void {
     for (const { order, hook, isInHook, isItsTurn } of this.#underWay.values()) {
       const left = this.#secondsLeft(order, 0);
       if (left <= agentLimits.graceSecondsMin) hook.abort(new Error('the grace period was shortened'));
-      if (!isItsTurn || (isInHook && !hook.signal.aborted)) continue; // TERM follows the hook, with what is left then.
-      this.services.runtime.stopContainer(order.state.id, left).catch(() => undefined); // The first call reports the outcome.
+      // SIGTERM follows the hook, with the time left then.
+      if (!isItsTurn || (isInHook && !hook.signal.aborted)) continue;
+      // The first call reports the outcome.
+      this.services.runtime.stopContainer(order.state.id, left).catch(() => undefined);
     }
   }
 

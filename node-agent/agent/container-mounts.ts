@@ -1,4 +1,4 @@
-/** What a container has of the machine's disk: its volumes, its last words, and the files by which it finds others. */
+/** Builds a container's mounts: its volumes, the termination log, /etc/hosts and /etc/resolv.conf. */
 import { posix } from 'node:path';
 import type { Container, Pod, Volume } from '../../schemas/meta/object.js';
 import type { Mount } from '../containers/container-runtime.js';
@@ -18,13 +18,18 @@ export const terminationFile = (container: string, attempt: number): string =>
 
 export const isReadOnlyClaim = ({ persistentVolumeClaim }: Volume): boolean => persistentVolumeClaim?.readOnly ?? false;
 
-/** Whatever a container asks for: what the agent writes itself would follow the links that a container leaves there, as root. */
+/**
+ * Whether a volume is read-only regardless of the mount's setting. The agent writes some volumes as root and would
+ * follow symlinks that a container left in them.
+ */
 function isReadOnly({ spec }: Pod, name: string): boolean {
   const volume = spec.volumes?.find((one) => one.name === name);
   return volume !== undefined && (hasContent(volume) || volume.image !== undefined || isReadOnlyClaim(volume));
 }
 
-/** With the pod's own files. Throws ContainerConfigError, VolumeError. */
+/**
+ * Returns the volume mounts and the mounts of the pod's generated files. Throws ContainerConfigError or VolumeError.
+ */
 export async function mountsOf(
   services: PodServices,
   order: StartOrder,
@@ -62,14 +67,16 @@ export async function mountsOf(
   return mounts;
 }
 
-/** Is what is mounted below it read-only, too? Throws ContainerConfigError where that has to be and can't. */
+/**
+ * Whether submounts are read-only too. Throws ContainerConfigError if that is required but the runtime cannot do it.
+ */
 function recursionOf({ name, recursiveReadOnly: wanted = 'Disabled' }: VolumeMount, can: boolean): boolean {
   if (can || wanted !== 'Enabled') return can && wanted !== 'Disabled';
   const why = 'requested recursive read-only mode, but it is not supported by the runtime';
   throw new ContainerConfigError(`failed to resolve recursive read-only mode: volume "${name}" ${why}`);
 }
 
-/** The API has checked what is written, but not what variables make of it. */
+/** Validates the path again: the API server has validated `subPathExpr`, but not the result of expanding it. */
 function subPathOf({ subPath = '', subPathExpr }: VolumeMount, environment: ReadonlyMap<string, string>): string {
   const path = subPathExpr ? expandSubPath(subPathExpr, environment) : subPath;
   if (path.startsWith('/')) throw new ContainerConfigError(`error SubPath \`${path}\` must not be an absolute path`);
@@ -82,14 +89,17 @@ function expandSubPath(text: string, environment: ReadonlyMap<string, string>): 
   const missing = new Set<string>();
   const path = expand(text, (name) => {
     const value = environment.get(name);
-    if (!value) missing.add(name); // An empty one would mount the whole volume.
+    if (!value) missing.add(name); // An empty value would mount the whole volume.
     return value;
   });
   if (missing.size > 0) throw new ContainerConfigError(`missing value for ${[...missing].sort().join(', ')}`);
   return path;
 }
 
-/** The pod's own /etc/hosts and /etc/resolv.conf; a pod on the machine's network has the machine's names, and its own aliases. */
+/**
+ * Writes the pod's /etc/hosts and /etc/resolv.conf. A host-network pod gets the host's entries plus its own
+ * `hostAliases`.
+ */
 async function networkFiles(services: PodServices, { pod, sandbox }: StartOrder): Promise<[string, string][]> {
   const { volumes } = services;
   const { uid } = pod.metadata;

@@ -1,4 +1,4 @@
-/** A container of a pod's spec → what the runtime is asked to create. Pure. */
+/** Translates a container of a pod spec into the spec that the runtime creates. Pure. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
 import { cpuQuotaOf, cpuSharesOf } from '../containers/cgroup-parent.js';
@@ -32,13 +32,13 @@ export interface ContainerParts {
   readonly devices: readonly Device[];
   readonly cdiDevices?: readonly string[];
   readonly nodeMemoryBytes: number;
-  /** It has the runtime's seccomp profile where it names none. */
+  /** Use the runtime's default seccomp profile if the container specifies none. */
   readonly seccompDefault: boolean;
   readonly cgroupParent: string | undefined;
   readonly targetId?: string | undefined;
 }
 
-/** Throws ContainerConfigError where the security context forbids the image's user. */
+/** Throws ContainerConfigError if the security context forbids the image's user. */
 export function containerSpec(pod: Pod, container: Container, parts: ContainerParts): ContainerSpec {
   const lookUp = (name: string) => parts.environment.get(name);
   const expanded = (texts: readonly string[] | undefined) => texts?.map((text) => expand(text, lookUp));
@@ -80,7 +80,7 @@ function identityOf(pod: Pod): { namespace: string; name: string; uid: string } 
 
 export function resourcesOf(pod: Pod, container: Container, nodeMemoryBytes: number): ContainerResources {
   const { requests } = container.resources ?? {};
-  // What the pod's containers have together is more than one of them may have, so it bounds those without a limit of their own.
+  // Pod-level limits apply to containers that have no limit of their own.
   const limits = { ...pod.spec.resources?.limits, ...container.resources?.limits };
   const cpuLimit = limits.cpu;
   const memory = limits.memory === undefined ? 0 : valueOf(limits.memory);
@@ -124,7 +124,9 @@ interface Profile {
   readonly localhostProfile?: string;
 }
 
-/** The container's own, that of its deprecated annotation, or its pod's: the kubelet's order. */
+/**
+ * Returns the AppArmor profile in the kubelet's order of precedence: container field, deprecated annotation, pod field.
+ */
 export const appArmorOf = (pod: Pod, container: Container): Profile | undefined =>
   (container.securityContext?.appArmorProfile ??
     annotatedAppArmor(pod, container) ??
@@ -138,7 +140,7 @@ function annotatedAppArmor({ metadata }: Pod, { name }: Container): Profile | un
   return { type: 'Localhost', localhostProfile: profile.slice('localhost/'.length) };
 }
 
-/** Without one, and with RuntimeDefault, the runtime has its own. */
+/** With no profile or with RuntimeDefault, the runtime applies its default. */
 function appArmorOption(profile: Profile | undefined): Pick<ContainerSpec['security'], 'appArmorProfile'> {
   if (profile?.type === 'Unconfined') return { appArmorProfile: 'unconfined' };
   return profile?.type === 'Localhost' ? { appArmorProfile: profile.localhostProfile ?? '' } : {};
@@ -168,7 +170,7 @@ function checkNonRoot(pod: Pod, container: Container, user: number | undefined, 
   );
 }
 
-/** The sandbox of a pod. `dns` is undefined for pods on the host's network that use the host's. */
+/** Builds a pod's sandbox spec. `dns` is undefined for host-network pods that use the host's DNS settings. */
 export function sandboxSpec(
   pod: Pod,
   hostname: string,

@@ -1,4 +1,4 @@
-/** One container from its spec to running: image, environment, mounts, create, start. Each step may be repeated. */
+/** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../containers/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
@@ -28,15 +28,18 @@ export interface StartOrder {
   readonly attempt: number;
   readonly round: number;
   readonly sandbox: Sandbox;
-  /** The id of the container that an ephemeral one is to look into. Asked once the image is there. Throws ContainerConfigError. */
+  /** Returns the ID of an ephemeral container's target. Called after the image pull. Throws ContainerConfigError. */
   targetId(): string | undefined;
   readonly volumePaths: ReadonlyMap<string, string>;
   readonly backOff: RestartBackOff;
-  /** Asked once the image is there, which may take minutes. */
+  /** Whether the container is still wanted. Called after the image pull, which can take minutes. */
   wanted(): boolean;
 }
 
-/** The new container's id, created but not started; undefined if it is no longer wanted. Throws StartError, RuntimeError `unavailable`. */
+/**
+ * Creates the container without starting it and returns its ID, or undefined if it is no longer wanted. Throws
+ * StartError or RuntimeError `unavailable`.
+ */
 export async function createContainer(services: PodServices, order: StartOrder): Promise<string | undefined> {
   const { pod, container, kind, attempt, sandbox } = order;
   const image = await ensureImage(services, pod, container, order.backOff);

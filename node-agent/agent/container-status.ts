@@ -1,4 +1,4 @@
-/** One container's entry in a pod's status, in Kubernetes' shape. Pure. */
+/** Builds one container's entry in a pod's status. Pure. */
 import type { Container, ContainerStatus, Pod } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import type { ContainerState } from '../containers/container-runtime.js';
@@ -15,7 +15,7 @@ const BEGINS_ANEW = {
 
 type State = NonNullable<ContainerStatus['state']>;
 
-/** `ended`: the pod has ended, so nothing waits any more. */
+/** `ended` means that the pod has terminated, so no container is reported as waiting. */
 export interface StatusContext {
   readonly runtimeName: string;
   readonly hasRecursiveReadOnly: boolean;
@@ -73,7 +73,10 @@ function isReady(
   return state.running !== undefined && started && seen.probes.ready(container.name);
 }
 
-/** Has done its work, or may not start again: it stays at its end, also where its sandbox was lost since. Init containers begin anew then. */
+/**
+ * Whether the container has exited and will not restart. It then stays terminated even if its sandbox has been lost
+ * since. Init containers are excluded, because they run again in a new sandbox.
+ */
 const staysEnded = (
   pod: Pod,
   container: Container,
@@ -83,7 +86,10 @@ const staysEnded = (
 ): observed is ObservedContainer =>
   kind !== 'init' && observed?.current.state === 'exited' && !comesAgain(pod, seen, container, kind, observed.current);
 
-/** Ended as one that its policy would leave so, and is started again all the same, because the agent has killed it: the API lets none come back from such an end. */
+/**
+ * Whether the container restarts only because the agent killed it, although its restart policy would not restart it. It
+ * must be reported as waiting: the API rejects a transition out of such a terminated state.
+ */
 const isCalledBack = (
   pod: Pod,
   container: Container,
@@ -110,7 +116,7 @@ function stateOf(
   return { waiting: { reason: (pod.spec.initContainers?.length ?? 0) > 0 ? 'PodInitializing' : 'ContainerCreating' } };
 }
 
-/** The end before this one; or this one's, while the container waits to be started again. */
+/** Returns the previous termination, or the current one while the container is waiting to restart. */
 function lastStateOf(observed: ObservedContainer | undefined, state: State, context: StatusContext): State {
   if (!observed) return {};
   if (state.waiting && observed.current.state === 'exited') {
@@ -131,7 +137,7 @@ function terminatedOf(
     exitCode,
     reason: reasonOf(state, exitCode),
     ...(text ? { message: text } : {}),
-    startedAt: formatTime(state.startedAtMs ?? 0), // The epoch is what a kubelet says of what never started.
+    startedAt: formatTime(state.startedAtMs ?? 0), // The kubelet reports the epoch for a container that never started.
     finishedAt: formatTime(state.finishedAtMs ?? 0),
     containerID: idText(state, context),
   };
@@ -139,13 +145,16 @@ function terminatedOf(
 
 function reasonOf(state: ContainerState, exitCode: number): string {
   if (state.error === LOST) return 'ContainerStatusUnknown';
-  // Docker says so also where only a child was killed.
+  // Docker also sets OOMKilled if only a child process was killed.
   if (state.oomKilled && exitCode === 137) return 'OOMKilled';
   if (state.startedAtMs === undefined && state.error) return exitCode === 128 ? 'StartError' : 'ContainerCannotRun';
   return exitCode === 0 ? 'Completed' : 'Error';
 }
 
-/** Allocated is what the container may have, `resources` what it has: the same unless it is being resized. */
+/**
+ * `allocatedResources` is what the node has granted and `resources` is what is applied. They differ only during a
+ * resize.
+ */
 function addResources(
   status: ContainerStatus,
   pod: Pod,

@@ -1,4 +1,4 @@
-/** The status of one pod as its machine sees it: made from what runs, and from what was decided about the pod. */
+/** Computes one pod's status from the observed containers and the agent's decisions about the pod. */
 import { parseTime } from '../../schemas/meta/time.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -8,22 +8,22 @@ import { podStatus, type PodVerdict, rejectedStatus } from './pod-status.js';
 
 export interface PodWithStatus {
   readonly pod: Pod;
-  /** Nothing is to be started any more. */
+  /** The pod is terminating, so nothing more is started. */
   readonly ending: boolean;
   readonly hasFinished: boolean;
   readonly stopped: boolean;
 }
 
 export class CurrentStatus {
-  /** Why the node can't run the pod. */
+  /** Why the node cannot run the pod. */
   rejection: PodVerdict | undefined;
-  /** Why it ends before its containers have. */
+  /** Why the pod is being terminated before its containers have exited. */
   verdict: PodVerdict | undefined;
-  /** Why its containers don't get what it asks for. */
+  /** Why a requested resize has not been applied. */
   pendingResize: PodVerdict | undefined;
   readonly startedAtMs: number;
   #newest: PodStatus | undefined;
-  /** How it ended before it came to this agent: nothing is to be added. */
+  /** The final status of a pod that had terminated before this agent received it. It never changes. */
   #ended: PodStatus | undefined;
 
   constructor(
@@ -36,23 +36,23 @@ export class CurrentStatus {
     this.startedAtMs = Number.isNaN(started) ? services.clock.now() : started;
   }
 
-  /** As of the last look. */
+  /** Whether the most recently computed status has a terminal phase. */
   get isTerminal(): boolean {
     return isTerminalPhase(this.#newest?.phase);
   }
 
-  /** It came here ended. */
+  /** Records that the pod was already terminal when the agent received it. */
   beganEnded(status: PodStatus): void {
     this.#newest = this.#ended = status;
   }
 
-  /** The API says that it has ended: whatever an earlier agent left of it here is to stop. */
+  /** Records that the API reports the pod as terminal. Containers left by an earlier agent must be stopped. */
   hasEnded(status: PodStatus): void {
     this.#ended = status;
     this.verdict = { reason: status.reason ?? '', message: status.message ?? '' };
   }
 
-  /** The same object while nothing has changed. */
+  /** Returns the same object as long as nothing has changed. */
   get(): PodStatus {
     const { clock, machine } = this.services;
     const { pod, ending, hasFinished, stopped } = this.host;

@@ -1,4 +1,4 @@
-/** Which of the control plane's messages an agent obeys, and in what order. Pure bookkeeping. */
+/** Decides which of the control plane's pod messages an agent applies, and in what order. Pure bookkeeping. */
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import { mergedStatus } from '../../schemas/messages/pod-status-merge.js';
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
@@ -15,7 +15,7 @@ export interface ChangedPods {
   readonly token?: string;
 }
 
-/** `ignored`: older than what is known. `gap`: something before it was lost; ask for everything. */
+/** `ignored`: the message is outdated. `gap`: an earlier message was lost, so all pods must be requested again. */
 export type Verdict =
   | { readonly kind: 'ignored' }
   | { readonly kind: 'gap' }
@@ -27,7 +27,7 @@ export class DesiredState {
   #generation = 0;
   #owner: readonly [generation: number, epoch: number] = [0, 0];
   #token: string | undefined;
-  /** By uid; its position is the revision of pods. */
+  /** Keyed by UID. The position is the revision of the pods resource. */
   readonly #copy = new FeedCopy<Pod, number>(0);
 
   get revision(): number {
@@ -46,7 +46,10 @@ export class DesiredState {
     return this.pods.has(uid);
   }
 
-  /** All pods at one revision. A pod that is missing is to be removed only if the message is newer than what we know of the pod. */
+  /**
+   * Applies a full list of pods. A pod that is missing from the list is removed only if the list is at least as new as
+   * the known pod.
+   */
   replace({ storeGeneration, revision, pods, token }: DesiredPods): Verdict {
     if (this.#isOld(storeGeneration, revision) || !this.#speaksFor(token)) return ignored;
     const wanted = new Set(pods.map((pod) => pod.metadata.uid));
@@ -58,7 +61,10 @@ export class DesiredState {
     return { kind: 'obey', pods, removed };
   }
 
-  /** The same where the store has lost its tail: what is missing may be lost only, and stays. Answers those that are new here. */
+  /**
+   * Applies a full list after the store has lost its latest commits. Missing pods are kept, since they may merely have
+   * been lost. Returns the new pods.
+   */
   join({ storeGeneration, revision, pods, token }: DesiredPods): readonly Pod[] {
     if (this.#isOld(storeGeneration, revision) || !this.#speaksFor(token)) return [];
     const added = pods.filter((pod) => !this.pods.has(pod.metadata.uid));
@@ -73,7 +79,10 @@ export class DesiredState {
     return follows ? { kind: 'obey', pods, removed: gone } : { kind: 'gap' };
   }
 
-  /** What was saved before a restart: run on until somebody says otherwise. Pods that were ending have only the rest of their grace. */
+  /**
+   * Restores the state saved before a restart, which applies until the control plane sends a newer one. Terminating
+   * pods get only the rest of their grace period.
+   */
   restore({ storeGeneration, revision, pods, token }: DesiredPods, nowMs: number): void {
     this.#speaksFor(token);
     this.#generation = storeGeneration;
@@ -82,8 +91,8 @@ export class DesiredState {
   }
 
   /**
-   * The control plane has this status, or is about to get it: after a restart the pod goes on from what was made of it, and doesn't begin again if it has ended.
-   * False where it isn't wanted any more.
+   * Stores a status that has been or is about to be reported. After a restart the pod continues from that status and
+   * does not run again if it has terminated. Returns false if the pod is no longer desired.
    */
   told(uid: string, status: PodStatus): boolean {
     const pod = this.pods.get(uid);
@@ -101,7 +110,7 @@ export class DesiredState {
     return { storeGeneration: this.#generation, revision: this.revision, pods: [...this.pods.values()], ...token };
   }
 
-  /** False for an owner of the node-link that has been replaced. */
+  /** Returns false for the token of a node-link owner that has been superseded. */
   #speaksFor(token: string | undefined): boolean {
     if (token === undefined) return true;
     const [generation = 0, epoch = 0] = token.split('.').map(Number);
@@ -118,7 +127,7 @@ export class DesiredState {
   }
 }
 
-/** A pod's deletionTimestamp is when its grace ends. */
+/** A pod's deletionTimestamp is the time at which its grace period expires. */
 function withGraceLeft(pod: Pod, nowMs: number): Pod {
   const { deletionTimestamp, deletionGracePeriodSeconds: whole } = pod.metadata;
   if (deletionTimestamp === undefined || whole === undefined) return pod;

@@ -1,25 +1,28 @@
-/** A container's environment: service variables, envFrom, env, `$(VAR)`, fields of the pod; in the order and with the precedence of the kubelet. */
+/**
+ * Builds a container's environment from Service variables, envFrom, env, `$(VAR)` references and pod fields, with the
+ * kubelet's order and precedence.
+ */
 import type { ConfigMap, Container, Pod, Secret } from '../../schemas/meta/object.js';
 import { expand } from './expansion.js';
 import { type ApiService, apiVariables } from './service-variables.js';
 import { variableIn } from './variable-file.js';
 
-/** Where values come from that aren't in the container's spec. */
+/** Supplies the values that are not literal in the container's spec. */
 export interface EnvironmentSources {
   configMap(name: string): Promise<ConfigMap | undefined>;
   secret(name: string): Promise<Secret | undefined>;
-  /** Of a volume. Throws Error where it can't be read. */
+  /** Reads a file in a volume. Throws Error if it is unreadable. */
   file(volume: string, path: string): Promise<string>;
-  /** Throws Error for a field that can't be told. */
+  /** Throws Error for an unsupported field. */
   fieldRef(fieldPath: string): string;
   resourceFieldRef(ref: { containerName?: string; resource: string; divisor?: string | number }): string;
-  /** The API's own address inside the cluster; undefined where it has none. */
+  /** The API's in-cluster address, if it has one. */
   readonly apiService: ApiService | undefined;
-  /** What else is said of Services. */
+  /** The variables for other Services (service links). */
   readonly links?: ReadonlyMap<string, string>;
 }
 
-/** Something that the container mentions is missing: CreateContainerConfigError with these words. */
+/** Something that the container references is missing. Reported as CreateContainerConfigError with this message. */
 export class ContainerConfigError extends Error {
   override readonly name = 'ContainerConfigError';
 }
@@ -100,7 +103,7 @@ async function valueOf(
 
 type FileKey = NonNullable<NonNullable<EnvVar['valueFrom']>['fileKeyRef']>;
 
-/** An empty value is as missing as none. */
+/** An empty value counts as missing. */
 async function valueInFile(
   { volumeName, path, key, optional }: FileKey,
   sources: EnvironmentSources,

@@ -1,4 +1,7 @@
-/** The agent's Events on their way to the control plane: batched per turn, bounded, and lost rather than ever in the way. */
+/**
+ * Queues the agent's Events for the control plane. Events are batched per event loop turn, and the oldest are dropped
+ * when the queue is full.
+ */
 import type { Turn } from '../../runtime/process/turn.js';
 import type { NodeEvent } from '../../schemas/messages/node-link.js';
 import { agentLimits } from './agent-limits.js';
@@ -19,7 +22,7 @@ export class EventOutbox {
     this.#schedule();
   }
 
-  /** After a register. */
+  /** Resumes sending after the agent has registered. */
   resume(): void {
     this.#schedule();
   }
@@ -44,7 +47,7 @@ export class EventOutbox {
       this.#underWay = false;
       this.#schedule();
     } catch {
-      this.#underWay = false; // Kept until the next register or event.
+      this.#underWay = false; // The batch is retried at the next registration or event.
     }
   }
 }

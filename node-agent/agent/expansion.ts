@@ -1,4 +1,7 @@
-/** `$(NAME)` in commands, arguments and values: replaced where NAME is known, left as it is otherwise; `$$` is one dollar sign. Pure. */
+/**
+ * Expands `$(NAME)` in commands, arguments and values. Unknown names are left as they are, and `$$` yields one dollar
+ * sign. Pure.
+ */
 export function expand(text: string, lookUp: (name: string) => string | undefined): string {
   if (!text.includes('$')) return text;
   let out = '';

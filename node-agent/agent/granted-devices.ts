@@ -1,4 +1,4 @@
-/** What a container gets of the node's device plug-ins. */
+/** Allocates a container's devices from the node's device plugins. */
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import { valueOf } from '../../schemas/meta/quantity.js';
 import type { Device, Mount } from '../containers/container-runtime.js';

@@ -1,4 +1,4 @@
-/** When the nodes of a process send their heartbeats. */
+/** Schedules the heartbeats of the nodes in one process. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import { agentLimits } from './agent-limits.js';
@@ -8,7 +8,7 @@ export interface HeartbeatSchedule {
   add(beat: () => void): Timer;
 }
 
-/** A timer of one's own. */
+/** Uses a separate timer for each node. */
 export class OwnHeartbeat implements HeartbeatSchedule {
   constructor(
     private readonly clock: Clock,
@@ -27,7 +27,10 @@ export class OwnHeartbeat implements HeartbeatSchedule {
 
 const SPOKES = 50;
 
-/** One timer for any number of nodes: they are spread over the interval's spokes. Runs only while it has members. */
+/**
+ * Uses one timer wheel for any number of nodes and spreads them over the interval. The timer runs only while there are
+ * members.
+ */
 export class SharedHeartbeat implements HeartbeatSchedule {
   readonly #spokes: Set<() => void>[] = Array.from({ length: SPOKES }, () => new Set());
   #members = 0;

@@ -12,16 +12,16 @@ export interface HookTarget {
   readonly container: Container;
   readonly id: string;
   readonly podIP: string;
-  /** Hears what was odd about a hook that was heard. */
+  /** Receives warnings about a hook that succeeded. */
   readonly warn?: (reason: string, message: string) => void;
 }
 
 export type HookServices = Pick<PodServices, 'clock' | 'runtime' | 'transport'>;
 
-/** As long as a hook may take where nothing else bounds it: two days, in words of the limit that every wait needs. */
+/** The timeout for hooks that have no other limit: two days. Every wait must be bounded. */
 const HOOK_MS_MAX = 172_800_000;
 
-/** Rejects with the kubelet's words; with the signal's reason when that ends it. */
+/** Rejects with the kubelet's error message, or with the signal's reason if aborted. */
 export async function runHook(
   services: HookServices,
   handler: Handler,
@@ -31,7 +31,7 @@ export async function runHook(
 ): Promise<void> {
   const work = hook(services, handler, target, timeoutMs, signal);
   if (!signal) return work;
-  work.catch(() => undefined); // It may fail after nobody waits for it any more.
+  work.catch(() => undefined); // The hook may fail after the caller has stopped waiting.
   const ended = new Promise<never>((_, reject) => {
     if (signal.aborted) reject(signal.reason as Error);
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
@@ -40,7 +40,7 @@ export async function runHook(
   await Promise.race([work, ended]);
 }
 
-/** What the kubelet tells of a hook that failed. */
+/** Returns the kubelet's message for a failed hook. */
 export function hookFailure(
   pod: Pod,
   { name }: Container,
@@ -55,7 +55,7 @@ export function hookFailure(
   return `${what} for Container ${JSON.stringify(name)} in Pod ${JSON.stringify(podText(pod))} failed - error: ${error.message}`;
 }
 
-/** Whatever the answer is, the hook has been heard. One that is to speak TLS and doesn't is asked once more without. */
+/** Any HTTP response counts as success. An HTTPS hook that gets a plain HTTP response is retried once without TLS. */
 async function askHook(
   { transport }: HookServices,
   request: HttpProbeRequest,

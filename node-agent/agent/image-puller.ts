@@ -1,4 +1,7 @@
-/** Makes sure that a container's image is on the machine, by its pull policy; with the kubelet's events, reasons and back-off. */
+/**
+ * Ensures that a container's image is present according to its pull policy, with the kubelet's events, reasons and
+ * backoff.
+ */
 import { createHash } from 'node:crypto';
 import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
 import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
@@ -11,10 +14,12 @@ import { authsFor } from './registry-auth.js';
 import type { RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 
-/** After a failed pull the status says ErrImagePull this long, then ImagePullBackOff. */
+/** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
 const TOLD_AS_ERROR_MS = 2_000;
 
-/** Throws StartError (InvalidImageName, ErrImagePull, ImagePullBackOff, ErrImageNeverPull), RuntimeError `unavailable`. */
+/**
+ * Throws StartError (InvalidImageName, ErrImagePull, ImagePullBackOff, ErrImageNeverPull), RuntimeError `unavailable`.
+ */
 export async function ensureImage(
   services: PodServices,
   pod: Pod,
@@ -54,7 +59,10 @@ export async function ensureImage(
   return image;
 }
 
-/** What the registry gave only for some credentials is here only for pods that have them, too. Others ask it themselves. */
+/**
+ * An image that was pulled with credentials may be reused only by pods that have the same credentials. Other pods must
+ * pull it themselves.
+ */
 async function mayUse(services: PodServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
   const needed = await services.imageNeeds(reference, id);
   if (!needed) return true;
@@ -63,12 +71,15 @@ async function mayUse(services: PodServices, pod: Pod, reference: string, { id }
 
 const hashOf = (auth: RegistryAuth): string => createHash('sha256').update(JSON.stringify(auth)).digest('base64url');
 
-/** Whoever has built an image on this machine and named it `latest`, or nothing, wonders why it is pulled. */
+/**
+ * A hint for users who built an image locally with the tag `latest` or no tag, for which the pull policy defaults to
+ * Always.
+ */
 const PRESENT = ' (an image of this name is on the machine: imagePullPolicy IfNotPresent uses it)';
 
 type Tell = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 
-/** What the last pull of this pod's image said, for the message of the back-off. */
+/** The last pull error per pod and image, for the backoff message. */
 const lastErrors = new WeakMap<RestartBackOff, Map<string, string>>();
 
 function waitForBackOff(
@@ -124,11 +135,14 @@ async function pull(
 
 interface Pulled {
   readonly image: ImageInfo;
-  /** The hash of the pod's own credentials, where it took any. */
+  /** The hash of the pod's credentials, if they were used. */
   readonly by: string | undefined;
 }
 
-/** Throws what the first said: it is the one that the pod was meant to have. */
+/**
+ * Tries each credential in turn. Throws the first error, because the first credential is the one that the pod was meant
+ * to use.
+ */
 async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: string): Promise<Pulled> {
   const { runtime } = services;
   const secrets = await secretsOf(services, pod, (missing) => {
@@ -138,7 +152,7 @@ async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: strin
   });
   const own = authsFor(reference, secrets);
   const ofMachine = authsFor(reference, [], await runtime.logins?.(reference));
-  // Without any of the pod's also none at all: an old login must not keep public images away.
+  // If the pod has no credentials, also try anonymously: an expired login on the node must not block public images.
   const tried = [...own, ...ofMachine, ...(own.length > 0 ? [] : [undefined])];
   let first: unknown;
   for (const auth of tried) {

@@ -1,4 +1,7 @@
-/** Volumes that are the files of an image: pulled as the image of the container that has them is, with the same reasons where that fails. */
+/**
+ * Prepares image volumes. They are pulled like the image of the container that mounts them and fail with the same
+ * reasons.
+ */
 import type { StartOrder } from './container-starter.js';
 import { ensureImage } from './image-puller.js';
 import type { PodServices } from './pod-services.js';

@@ -1,4 +1,4 @@
-/** What looks after the machine, loaded when there is something to look at: a start doesn't wait for it. */
+/** Loads the node's housekeeping lazily, so that it does not delay startup. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
@@ -6,7 +6,7 @@ import type { Machine } from './machine.js';
 import type { HostAccess } from './node-streams.js';
 import type { PodActor } from './pod-actor.js';
 
-/** An agent, as far as its machine's care needs it. */
+/** What housekeeping needs from the agent. */
 export interface CaredAgent {
   readonly nodeName: string;
   readonly clock: Clock;
@@ -15,29 +15,34 @@ export interface CaredAgent {
   readonly machine: Machine;
   readonly host?: HostAccess | undefined;
   readonly pods: () => Iterable<PodActor>;
-  /** About the node. */
+  /** Records an Event about the node. */
   readonly event: (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 }
 
 export interface MachineCare {
-  /** Pods run on. */
+  /** Stops housekeeping. Pods keep running. */
   stop(): void;
-  /** Looks at the machine, and does what is to be done. Answers when to look again. Never rejects. */
+  /** Runs one housekeeping pass and returns the delay until the next, in milliseconds. Never rejects. */
   look(): Promise<number>;
-  /** Pods have come or gone, or their containers. Never rejects. */
+  /** Called after pods or their containers have been added or removed. Never rejects. */
   follow(): Promise<void>;
-  /** An image has come from a registry. `isNew`: nothing had its name before. Rejects where that can't be kept in mind. */
+  /**
+   * Records an image pull. `isNew` means that no image had this name before. Rejects if the record cannot be persisted.
+   */
   pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
-  /** Hashes of credentials of which a pod must have one to use an image that is here; undefined where it needs none. Rejects where nobody knows. */
+  /**
+   * Returns the hashes of credentials, one of which a pod needs to use a local image, or undefined if it needs none.
+   * Rejects if that cannot be determined.
+   */
   neededFor(name: string, id: string): Promise<readonly string[] | undefined>;
 }
 
 export type OpenCare = (agent: CaredAgent) => Promise<MachineCare>;
 
-/** A server that has just started has better things to do. */
+/** Delays the first pass so that it does not compete with startup. */
 const FIRST_LOOK_MS = 2_000;
 const FOLLOW_MS = 500;
-/** After its code could not be read. */
+/** The retry delay after the module failed to load. */
 const AGAIN_MS = 60_000;
 
 export class LateCare {
@@ -62,14 +67,14 @@ export class LateCare {
     this.#care?.then((care) => care.stop()).catch(() => {});
   }
 
-  /** What changes together is looked at together. */
+  /** Schedules a sync. Changes that happen together are batched. */
   changed(): void {
     if (this.#stopped) return;
     this.#following ??= this.agent.clock.after(FOLLOW_MS, () => {
       this.#following = undefined;
       this.#loaded()
         .then((care) => care.follow())
-        .catch(() => {}); // The next look tells why.
+        .catch(() => {}); // The next pass logs the error.
     });
   }
 
@@ -81,7 +86,10 @@ export class LateCare {
     return (await this.#loaded()).neededFor(name, id);
   }
 
-  /** Rejects where its code can't be read. Whose an image is must be known, so a pod waits for that. */
+  /**
+   * Rejects if the module cannot be loaded. Pods wait for it, because an image's credentials must be verified before
+   * use.
+   */
   #loaded(): Promise<MachineCare> {
     return (this.#care ??= this.open(this.agent).catch((error: Error) => {
       this.#care = undefined;

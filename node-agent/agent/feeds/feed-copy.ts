@@ -1,9 +1,12 @@
-/** An agent's copy of a feed: items by key, as they are at one position. A difference that doesn't follow that position shows that something was missed. */
+/**
+ * An agent's copy of a feed: the items by key at one position. A delta that does not start at that position reveals a
+ * missed message.
+ */
 export class FeedCopy<Item, Position extends string | number> {
   readonly #items = new Map<string, Item>();
   #position: Position;
 
-  /** `position`: before anything has come. */
+  /** `position` is the initial position, before any message has arrived. */
   constructor(position: Position) {
     this.#position = position;
   }
@@ -16,21 +19,24 @@ export class FeedCopy<Item, Position extends string | number> {
     return this.#items;
   }
 
-  /** False where the difference follows another position: then nothing is changed, and a snapshot is needed. */
+  /**
+   * Applies a delta. Returns false and changes nothing if the delta starts at another position; a snapshot is then
+   * needed.
+   */
   follow(after: Position, position: Position, changed: Iterable<readonly [string, Item]>, gone: Iterable<string>) {
     if (after !== this.#position) return false;
     this.move(position, changed, gone);
     return true;
   }
 
-  /** To a position of which the caller knows what differs there. */
+  /** Applies changes and moves to `position` without checking continuity. */
   move(position: Position, changed: Iterable<readonly [string, Item]>, gone: Iterable<string>): void {
     this.#position = position;
     for (const key of gone) this.#items.delete(key);
     for (const [key, item] of changed) this.#items.set(key, item);
   }
 
-  /** What the agent knows itself of an item, whatever the position. */
+  /** Sets an item from the agent's own knowledge, without changing the position. */
   put(key: string, item: Item): void {
     this.#items.set(key, item);
   }

@@ -1,4 +1,4 @@
-/** One feed that all agents share, as this agent has heard it. */
+/** This agent's view of one feed that is broadcast to all agents. */
 import {
   type FeedDifference,
   type FeedName,
@@ -9,7 +9,7 @@ import { FeedCopy } from './feed-copy.js';
 
 export class HeardFeed<Item> {
   readonly #copy = new FeedCopy<Item, string>(NOTHING_YET);
-  /** Pages of the snapshot that is coming in. */
+  /** The pages received so far of an incoming snapshot. */
   #pages = new Map<number, FeedSnapshot<Item>>();
   #isFollowed = false;
   readonly #listeners = new Set<(keys: readonly string[]) => void>();
@@ -21,30 +21,33 @@ export class HeardFeed<Item> {
   }
 
   /**
-   * Undefined where there is no such item, before the first snapshot has come, and while the host that this node talks to follows no such feed (it is of an older
-   * release): then the node-link is to be asked.
+   * Returns undefined if the item does not exist, if the first snapshot has not arrived, or if this node's host is of
+   * an older release that does not serve the feed. The caller should then query the node-link.
    */
   get(key: string): Item | undefined {
     return this.#isFollowed ? this.#copy.items.get(key) : undefined;
   }
 
-  /** All that is known, for whoever uses the whole. */
+  /** All known items. */
   get items(): ReadonlyMap<string, Item> {
     return this.#copy.items;
   }
 
-  /** Called with the keys of items that may be others now, or gone. A snapshot names all. */
+  /**
+   * Calls `listener` with the keys of items that may have changed or been deleted. After a snapshot, these are all
+   * keys.
+   */
   onChange(listener: (keys: readonly string[]) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
-  /** What the control plane has answered to the last heartbeat. */
+  /** Records whether the control plane serves this feed, according to the last heartbeat response. */
   setFollowed(isFollowed: boolean): void {
     this.#isFollowed = isFollowed;
   }
 
-  /** False where something was missed. */
+  /** Applies a message. Returns false if an earlier message was missed. */
   hear(message: FeedDifference<Item> | FeedSnapshot<Item>): boolean {
     if (message.kind === 'snapshot') {
       this.#collect(message);
@@ -57,7 +60,7 @@ export class HeardFeed<Item> {
     return isNext;
   }
 
-  /** A page that is lost leaves the copy as it is: the next heartbeat names its position again. */
+  /** If a page is lost, the copy stays unchanged and the next heartbeat reports its old position again. */
   #collect(page: FeedSnapshot<Item>): void {
     if (!page.replaces.includes(this.position)) return;
     if ([...this.#pages.values()].some(({ position }) => position !== page.position)) this.#pages.clear();

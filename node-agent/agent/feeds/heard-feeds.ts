@@ -1,4 +1,4 @@
-/** The shared feeds that this agent uses. It hears one from its first use on: what nothing here needs costs nothing. */
+/** The shared feeds that this agent uses. Each is subscribed to on first use, so unused feeds cost nothing. */
 import type { Bus, Subscription } from '../../../bus/bus.js';
 import { nodesSubject } from '../../../bus/subjects.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
@@ -24,7 +24,7 @@ export class HeardFeeds {
   readonly #subscriptions = new Map<string, Subscription>();
   readonly #onAnswered = new Set<(sentMs: number) => void>();
   #beatSoon: Timer | undefined;
-  /** The last heartbeat was answered by a version that has no feeds. */
+  /** The last heartbeat was answered by a version that does not support feeds. */
   areUnsupported = false;
 
   constructor(
@@ -32,10 +32,10 @@ export class HeardFeeds {
     private readonly beat: () => void,
   ) {}
 
-  /** The same for each call. */
+  /** Subscribes to a feed. Repeated calls return the same object. */
   hear<Item>(feed: FeedName<Item>): HeardFeed<Item> {
     const known = this.#heard.get(feed.name);
-    if (known) return known as HeardFeed<Item>; // It was made below, of the same declaration.
+    if (known) return known as HeardFeed<Item>; // Created below from the same feed declaration.
     const heard = new HeardFeed(feed);
     this.#heard.set(feed.name, heard);
     if (!feed.project) return heard;
@@ -46,25 +46,28 @@ export class HeardFeeds {
     return heard;
   }
 
-  /** Feed → where the agent's copy is, for a heartbeat; undefined where none is used. */
+  /** The position of each feed's copy, for a heartbeat. Undefined if no feed is in use. */
   get positions(): Record<string, string> | undefined {
     if (this.#heard.size === 0) return undefined;
     return Object.fromEntries([...this.#heard].map(([name, { position }]) => [name, position]));
   }
 
-  /** The feeds whose subjects the bus doesn't let this agent hear, for a heartbeat. */
+  /** The feeds whose subjects the bus does not permit this agent to subscribe to, for a heartbeat. */
   get refused(): string[] {
     return [...this.#subscriptions].flatMap(([name, subscription]) => (subscription.isRefused?.() ? [name] : []));
   }
 
-  /** After a registration, a heartbeat must not wait: a feed is empty, or new pods may depend on missed policies. */
+  /**
+   * Whether to send a heartbeat right after registering: a feed is still empty, or new pods may depend on missed
+   * network policies.
+   */
   get needHeartbeat(): boolean {
     return (
       this.#heard.has(policyFeed.name) || [...this.#heard.values()].some(({ position }) => position === NOTHING_YET)
     );
   }
 
-  /** The control plane has answered a heartbeat that was sent then, by the monotonic clock. */
+  /** Notifies listeners that the heartbeat sent at monotonic time `sentMs` has been answered. */
   answered(sentMs: number): void {
     for (const listener of this.#onAnswered) listener(sentMs);
   }
@@ -73,13 +76,13 @@ export class HeardFeeds {
     this.#onAnswered.add(listener);
   }
 
-  /** The names of the feeds that the control plane follows, as it has answered a heartbeat. */
+  /** Records the names of the feeds that the control plane serves, from a heartbeat response. */
   setFollowed(names: readonly string[] | undefined): void {
     this.areUnsupported = names === undefined;
     for (const [name, heard] of this.#heard) heard.setFollowed(names?.includes(name) ?? false);
   }
 
-  /** For this node alone. */
+  /** Applies a feed message that was addressed to this node only. */
   told(message: FeedSnapshot | FeedDifference): void {
     if (this.#heard.get(message.feed ?? '')?.hear(message) === false) this.#missed();
   }
@@ -90,7 +93,7 @@ export class HeardFeeds {
     this.#subscriptions.clear();
   }
 
-  /** A heartbeat says where the copies are. One is enough for all that was missed. */
+  /** Schedules an early heartbeat, which reports the feeds' positions. One heartbeat covers all missed messages. */
   #missed(): void {
     const { clock, random } = this.parts;
     this.#beatSoon ??= clock.after(random.next() * agentLimits.feedMissedMs, () => {

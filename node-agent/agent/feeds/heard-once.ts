@@ -1,4 +1,4 @@
-/** Waits until a feed has come for the first time, but no longer than it takes where somebody sends it. */
+/** Waits for a feed's first snapshot, with a timeout for control planes that do not send the feed. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
 import type { HeardFeed } from './heard-feed.js';
