@@ -97,12 +97,12 @@ export class Adoption {
       await Promise.all(orphans.map(([uid, found]) => this.#remove(uid, found).finally(() => watcher.end(uid))));
       for (const uid of await this.volumes.list()) if (!isWanted(uid)) await this.volumes.remove(uid);
     } catch (error) {
-      this.logger.warn({ error: (error as Error).message }, 'something that no pod wants could not be removed');
+      this.logger.warn({ error: (error as Error).message }, 'failed to remove an orphaned pod');
     }
   }
 
   async #remove(uid: string, { sandboxes, containers }: Found): Promise<void> {
-    this.logger.info({ uid, containers: containers.length }, 'removing what no pod wants');
+    this.logger.info({ uid, containers: containers.length }, 'removing orphaned pod');
     await Promise.all(containers.map(({ id }) => this.runtime.stopContainer(id, ORPHAN_GRACE_SECONDS)));
     await Promise.all(containers.map(({ id }) => this.runtime.removeContainer(id)));
     for (const { id } of sandboxes) {

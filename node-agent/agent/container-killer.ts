@@ -105,7 +105,7 @@ export class ContainerKiller {
     const leftMs = order.deadlineMs() - this.services.clock.monotonic();
     if (leftMs <= 0) return;
     const late = new AbortController();
-    const timer = this.services.clock.after(leftMs, () => late.abort(new Error('the grace period ended')));
+    const timer = this.services.clock.after(leftMs, () => late.abort(new Error('the grace period expired')));
     try {
       const warn = (reason: string, message: string) => this.services.event(pod, 'Warning', reason, message);
       const target = { container, id: order.state.id, podIP: order.podIP, warn };
@@ -113,7 +113,7 @@ export class ContainerKiller {
     } catch (error) {
       if (!signal.aborted && !late.signal.aborted) {
         this.services.event(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
-        this.services.logger.debug({ pod: pod.metadata.name, error: (error as Error).message }, 'preStop failed');
+        this.services.logger.debug({ pod: pod.metadata.name, error: (error as Error).message }, 'preStop hook failed');
       }
     } finally {
       timer.cancel();

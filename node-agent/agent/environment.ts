@@ -97,7 +97,7 @@ async function valueOf(
   }
   if (from.fileKeyRef) return valueInFile(from.fileKeyRef, sources);
   throw new ContainerConfigError(
-    `the value of ${variable.name} comes from ${Object.keys(from).join(', ')}, which this node does not support`,
+    `environment variable ${variable.name} uses valueFrom source ${Object.keys(from).join(', ')}, which this node does not support`,
   );
 }
 

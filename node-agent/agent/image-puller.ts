@@ -75,7 +75,7 @@ const hashOf = (auth: RegistryAuth): string => createHash('sha256').update(JSON.
  * A hint for users who built an image locally with the tag `latest` or no tag, for which the pull policy defaults to
  * Always.
  */
-const PRESENT = ' (an image of this name is on the machine: imagePullPolicy IfNotPresent uses it)';
+const PRESENT = ' (an image with this name exists on the node: set imagePullPolicy to IfNotPresent to use it)';
 
 type Tell = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
 

@@ -105,7 +105,7 @@ export class LateCare {
     const nextMs = await this.#loaded()
       .then((care) => care.look())
       .catch((error: Error) => {
-        this.agent.logger.warn({ error: error.message }, 'nobody looks after this machine');
+        this.agent.logger.warn({ error: error.message }, 'failed to run node housekeeping; will retry');
         return AGAIN_MS;
       });
     if (!this.#stopped) this.#lookIn(nextMs);
