@@ -1,4 +1,4 @@
-/** Flags of processes that serve the API, about who gets in and what is written down of it. In Kubernetes' spelling. */
+/** Authentication, authorization, admission and audit flags of API servers, named as in kube-apiserver. */
 import { type AdmissionFlags, admissionFlagsIn } from './admission-flags.js';
 import { type AuditFlags, policyOf } from './audit-flags.js';
 import { type TokenFlags, tokenFlagsIn } from './token-flags.js';
@@ -18,7 +18,7 @@ export interface AccessFlags extends AdmissionFlags, AuditFlags, TokenFlags {
   readonly requestheaderExtraHeadersPrefix?: string;
 }
 
-/** As they were written, but for those that weren't. */
+/** Maps each flag's name to its value, which is undefined if the flag was not given. */
 export function accessFlagsIn(flags: AccessFlags): Readonly<Record<string, string | number | undefined>> {
   return {
     '--audit-policy': policyOf(flags),
@@ -47,6 +47,6 @@ export function accessFlagsIn(flags: AccessFlags): Readonly<Record<string, strin
   };
 }
 
-/** Whether anybody is let in whom the cluster doesn't know itself. */
+/** Whether an external token authenticator is configured: OIDC, a static token file or a webhook. */
 export const hasTokenSources = (flags: AccessFlags): boolean =>
   (flags.authenticationConfig ?? flags.tokenAuthFile ?? flags.authenticationTokenWebhookConfigFile) !== undefined;

@@ -1,4 +1,4 @@
-/** Flags that choose admission plug-ins, in Kubernetes' spelling. */
+/** Flags that select admission plugins, named as in kube-apiserver. */
 import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
 
 export interface AdmissionFlags {
@@ -7,13 +7,13 @@ export interface AdmissionFlags {
   readonly admissionControlConfigFile?: string;
 }
 
-/** Undefined where nobody chooses anything. Throws an Error of a line, or of one for each problem. */
+/** Returns undefined if no admission flag is set. Throws an Error with one line per problem. */
 export async function plugInChoiceIn(flags: AdmissionFlags): Promise<PlugInChoice | undefined> {
   if (Object.values(admissionFlagsIn(flags)).every((flag) => flag === undefined)) return undefined;
   return (await import('./chosen-plug-ins.js')).chosenPlugIns(flags);
 }
 
-/** As they were written, but for those that weren't. */
+/** Maps each flag's name to its value, which is undefined if the flag was not given. */
 export const admissionFlagsIn = (flags: AdmissionFlags): Readonly<Record<string, string | undefined>> => ({
   '--enable-admission-plugins': flags.enableAdmissionPlugins,
   '--disable-admission-plugins': flags.disableAdmissionPlugins,

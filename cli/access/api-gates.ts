@@ -1,4 +1,7 @@
-/** What stands around the API by the flags of its process: an audit log, users of other issuers, other authorizers. Each part's code is loaded only if it is chosen. */
+/**
+ * Builds the optional access controls of an API server from its flags: audit logging, external authenticators and
+ * additional authorizers. The code of each is loaded only if it is configured.
+ */
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import type { TrustedProxies } from '../../gateway/access/trusted-proxies.js';
@@ -11,15 +14,15 @@ import { tokenRulesIn } from './token-flags.js';
 import type { TokenSources } from './token-sources.js';
 
 export interface ApiGates extends TokenSources, Audit {
-  /** These proxies may name users in headers. */
+  /** Authenticating proxies that may identify users in request headers. */
   readonly proxies?: TrustedProxies | undefined;
-  /** Puts others beside the authorizers for roles and for nodes. */
+  /** Builds the authorizer chain, given the built-in RBAC and Node authorizers. */
   readonly authorizers?: ((roles: Authorizer, nodes: Authorizer) => Authorizer) | undefined;
   readonly plugInChoice?: PlugInChoice | undefined;
   readonly tokenRules?: TokenRules | undefined;
 }
 
-/** Throws an Error of a line, or of one for each problem, where a file is of no use. */
+/** Throws an Error with one line per problem if a configuration file is invalid. */
 export async function openGates(flags: AccessFlags, life: Life): Promise<ApiGates> {
   const { authorizationConfig, requestheaderClientCaFile } = flags;
   return {

@@ -1,11 +1,11 @@
-/** Flags that ask for an audit log, in Kubernetes' spelling. Its code is loaded only if one is kept. */
+/** Audit flags, named as in kube-apiserver. The audit code is loaded only if a policy is given. */
 import type { GatewayOptions } from '../../gateway/gateway-server.js';
 import type { Life } from '../process-ports.js';
 import type { WiringPorts } from '../wiring-ports.js';
 
 export interface AuditFlags {
   readonly auditPolicy?: string;
-  /** Kubernetes' own name for it. */
+  /** kube-apiserver's name for `auditPolicy`. */
   readonly auditPolicyFile?: string;
   readonly auditLogPath?: string;
   readonly auditLogMaxage?: number;
@@ -22,7 +22,7 @@ export type Audit = Pick<GatewayOptions, 'audited'> & Pick<WiringPorts, 'audited
 export const policyOf = ({ auditPolicy, auditPolicyFile }: AuditFlags): string | undefined =>
   auditPolicy ?? auditPolicyFile;
 
-/** Empty where no log is kept. Throws an Error of a line, or of one for each problem. */
+/** Returns an empty object if auditing is off. Throws an Error with one line per problem. */
 export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
   const policy = policyOf(flags);
   if (policy !== undefined) return (await import('./audit.js')).openAudit(policy, flags, life);
@@ -30,7 +30,7 @@ export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
   return {};
 }
 
-/** For flags without a policy. Throws one line. */
+/** Rejects an audit backend that is configured without a policy. */
 function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
   const place =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';

@@ -1,4 +1,4 @@
-/** The file of the audit log. */
+/** The audit backend that writes to a log file. */
 import path from 'node:path';
 import { lossEvent } from '../../gateway/audit/audit-event.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
@@ -9,7 +9,7 @@ import { RotatingFile } from './rotating-file.js';
 
 const MEGABYTE = 1024 * 1024;
 
-/** Throws one line where it can't be written. */
+/** Throws if the file is not writable. */
 export async function openAuditLog(
   flags: AuditFlags,
   { clock, random, dataFolder, ends }: Life,

@@ -1,10 +1,10 @@
-/** Events of the audit log that found no place: counted for `/metrics`, and told in the process's own log. */
+/** Counts audit events that a backend dropped, for `/metrics`, and reports them in the process log. */
 import type { Life } from '../process-ports.js';
 
-/** A full disk would fill the process's own log as well. */
+/** Limits how often drops are logged, because a full disk would otherwise flood the process log too. */
 const COMPLAIN_MS = 60_000;
 
-/** As Kubernetes calls them. */
+/** The values of the `plugin` label in Kubernetes' audit metrics. */
 type Plugin = 'log' | 'webhook';
 
 export class AuditLosses {
@@ -13,7 +13,7 @@ export class AuditLosses {
 
   constructor(private readonly life: Pick<Life, 'clock' | 'logger'>) {}
 
-  /** Hears of what one of them loses; `place` is where it should have gone. */
+  /** Returns the callback through which a backend reports dropped events. `place` is the backend's destination. */
   of(plugin: Plugin, place: string): (events: number, why: Error) => void {
     this.#lost.set(plugin, 0);
     return (events, { message: error }) => {
@@ -26,7 +26,7 @@ export class AuditLosses {
     };
   }
 
-  /** By Kubernetes' name. */
+  /** Uses Kubernetes' metric name. */
   metricsText(): string {
     const lines = Array.from(
       this.#lost,

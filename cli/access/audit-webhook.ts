@@ -1,4 +1,4 @@
-/** `--audit-webhook-config-file FILE`: another server gets the events of the audit log. */
+/** The audit backend that posts events to a webhook (`--audit-webhook-config-file`). */
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import { EventBatches } from '../../gateway/audit/event-batches.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
@@ -7,17 +7,17 @@ import type { AuditFlags } from './audit-flags.js';
 import type { AuditLosses } from './audit-losses.js';
 import { postsTo } from './posted-reviews.js';
 
-/** Kubernetes' own. */
+/** kube-apiserver's defaults. */
 const [WAIT, EVENTS_MAX, BUFFER_MAX] = ['30s', 400, 10_000];
 
-/** Throws one line for what is no duration. */
+/** Throws unless `wait` is a positive duration. */
 export function waitMsIn(wait: string): number {
   const duration = parseDuration(wait);
   if (duration && duration.nanos > 0n) return Number(duration.nanos / 1_000_000n);
   throw new Error(`--audit-webhook-batch-max-wait ${wait}: it must be a duration, such as 5s or 1m`);
 }
 
-/** Throws one line where the file is of no use. */
+/** Throws if the kubeconfig is invalid. */
 export function openAuditWebhook(
   file: string,
   flags: AuditFlags,

@@ -1,4 +1,7 @@
-/** `--audit-policy FILE`: what is put before the API and before the clients of the cluster's own parts to keep an audit log, and where the log goes. */
+/**
+ * Sets up audit logging (`--audit-policy`): opens the backends, and wraps both the API server and the clients of
+ * internal components so that their requests are recorded.
+ */
 import { readFileSync } from 'node:fs';
 import { AuditedApi } from '../../gateway/audit/audited-api.js';
 import { AuditedClient } from '../../gateway/audit/audited-client.js';
@@ -11,7 +14,7 @@ import type { Audit, AuditFlags } from './audit-flags.js';
 import { openAuditLog } from './audit-log.js';
 import { AuditLosses } from './audit-losses.js';
 
-/** Throws an Error that names the file, with one line for each problem. */
+/** Throws an Error that names the file, with one line per problem. */
 export function readPolicy(file: string): AuditPolicy {
   try {
     return auditPolicy(readSettings(readFileSync(file)));
@@ -20,7 +23,10 @@ export function readPolicy(file: string): AuditPolicy {
   }
 }
 
-/** Where another server gets the events, a file is kept only if it is named. Throws one line where the policy or a place is of no use. */
+/**
+ * With a webhook, a log file is written only if `--audit-log-path` is set. Throws if the policy or a backend is
+ * invalid.
+ */
 export async function openAudit(file: string, flags: AuditFlags, life: Life): Promise<Audit> {
   const policy = readPolicy(file);
   const { auditLogPath, auditWebhookConfigFile } = flags;
@@ -44,7 +50,7 @@ export async function openAudit(file: string, flags: AuditFlags, life: Life): Pr
   };
 }
 
-/** By Kubernetes' name. */
+/** Uses Kubernetes' metric name. */
 const eventsText = (events: number): string =>
   `# HELP apiserver_audit_event_total Events that were to be logged.
 # TYPE apiserver_audit_event_total counter

@@ -1,4 +1,4 @@
-/** `--authentication-config FILE`: users of other issuers (OpenID Connect), beside those of the cluster itself. */
+/** Authenticates tokens from external OIDC issuers (`--authentication-config`), in addition to the cluster's own. */
 import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { IssuedTokens } from '../../gateway/access/jwt/issued-tokens.js';
 import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
@@ -12,7 +12,7 @@ import type { Life } from '../process-ports.js';
 import { addressIn, noPods } from './direct-connection.js';
 import { followFile } from './followed-file.js';
 
-/** Documents and key sets of issuers take some kB. */
+/** Discovery documents and key sets are only a few kB. */
 const LIMITS = { timeoutMs: 10_000, answerBytesMax: 1_048_576 };
 
 const getJson: GetJson = async (url, ca) => {
@@ -21,7 +21,7 @@ const getJson: GetJson = async (url, ca) => {
   return parseJson(body).value;
 };
 
-/** Throws an Error that names the file, with one line for each problem. */
+/** Throws an Error that names the file, with one line per problem. */
 export async function authenticationOf(
   file: string,
   life: Pick<Life, 'clock' | 'logger' | 'ends'>,
@@ -36,7 +36,7 @@ export async function authenticationOf(
       else if (!deepEqual(anonymous, rules.anonymous))
         throw new Error('anonymous: Forbidden: changed from initial configuration file');
       const next = new IssuedTokens(rules.issuers, { ...life, get: getJson });
-      // At the start an issuer may still be on its way. Later the old ones count until the new ones answer.
+      // At startup an issuer may not be up yet. On reload, the old issuers stay in effect until the new ones respond.
       if (!isFirst) await next.areReachable();
       tokens = next;
     });

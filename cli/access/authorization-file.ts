@@ -1,4 +1,4 @@
-/** `--authorization-config FILE`: who is asked, in turn, whether somebody may do something. */
+/** Builds the authorizer chain from `--authorization-config`. */
 import { AllowAuthenticated, type Authorizer } from '../../gateway/access/authorizer.js';
 import { AuthorizerChain } from '../../gateway/access/authorizer-chain.js';
 import { WebhookAuthorizer } from '../../gateway/access/webhook-authorizer.js';
@@ -9,13 +9,13 @@ import type { Life } from '../process-ports.js';
 import { followFile } from './followed-file.js';
 import { reviewsBy } from './posted-reviews.js';
 
-/** Says nothing of anything, and what nobody allows is refused. */
+/** Has no opinion on any request. A request that no authorizer allows is denied. */
 const SILENT: Authorizer = {
   authorize: () => ({ allowed: false, reason: '' }),
   rulesFor: () => ({ resourceRules: [], nonResourceRules: [], incomplete: false }),
 };
 
-/** The authorizers that a process has anyway. */
+/** The authorizers that every API server has. */
 interface Own {
   readonly roles: Authorizer;
   readonly nodes: Authorizer;
@@ -29,12 +29,15 @@ function authorizerOf(rules: AuthorizerRules, own: Own, { clock, logger }: Pick<
   return new WebhookAuthorizer(rules, reviewsBy(rules.kubeconfig), clock, logger);
 }
 
-/** Answers what makes one authorizer of those for roles and for nodes. Throws an Error that names the file, with one line for each problem. */
+/**
+ * Returns a function that builds the chain from the RBAC and Node authorizers. The chain follows changes to the file.
+ * Throws an Error that names the file, with one line per problem.
+ */
 export async function authorizersOf(
   file: string,
   life: Pick<Life, 'clock' | 'logger' | 'ends'>,
 ): Promise<(roles: Authorizer, nodes: Authorizer) => Authorizer> {
-  /** Stand-in until the roles are known, and then made anew whenever the file changes. */
+  /** Replaced each time the file is loaded. */
   let make = (_own: Own): Authorizer => SILENT;
   let version = 0;
   let kept: readonly string[] = [];
@@ -44,9 +47,9 @@ export async function authorizersOf(
       const types = rules.flatMap(({ type }) => (type === 'Webhook' ? [] : type));
       const missing = kept.filter((type) => !types.some((one) => one === type));
       if (missing.length > 0) throw new Error(`missing required types: [${missing.join(' ')}]`);
-      if (isFirst) kept = types.toSorted(); // A slip in a running cluster's file shall lock nobody out.
+      if (isFirst) kept = types.toSorted(); // Reloads must keep these, so that a typo locks nobody out.
       const links = (own: Own) => rules.map((one) => authorizerOf(one, own, life));
-      links({ roles: SILENT, nodes: SILENT }); // What can't be made is said now.
+      links({ roles: SILENT, nodes: SILENT }); // A trial build reports invalid entries now.
       make = (own) => new AuthorizerChain(links(own));
       version++;
     });

@@ -1,4 +1,7 @@
-/** `--enable-admission-plugins`, `--disable-admission-plugins`, `--admission-control-config-file`: what looks at writes beside or in place of what always does. */
+/**
+ * Selects admission plugins from `--enable-admission-plugins`, `--disable-admission-plugins` and
+ * `--admission-control-config-file`.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { impliedPlugIns, plugInChoice, plugInNames } from '../../runtime/admission/optional-plug-ins.js';
@@ -8,7 +11,7 @@ import { readSettings } from '../../schemas/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
 import { reviewsBy } from './posted-reviews.js';
 
-/** `others`: names that mean nothing more. */
+/** Parses a comma-separated list of plugins. `others` are further names that are accepted and change nothing. */
 function namesIn(flag: string, list = '', others: readonly string[] = []): readonly string[] {
   const names = list.split(',').flatMap((name) => name.trim() || []);
   const unknown = names.filter((name) => !plugInNames.includes(name) && !others.includes(name));
@@ -18,7 +21,7 @@ function namesIn(flag: string, list = '', others: readonly string[] = []): reado
 
 const read = (file: string): unknown => readSettings(readFileSync(file));
 
-/** The documents of plug-ins, by their names. Files are named from the folder of the one that names them. */
+/** Returns each plugin's configuration by plugin name. Paths are relative to the directory of `file`. */
 function configurationsIn(file: string): ReadonlyMap<string, unknown> {
   const all = admissionConfiguration(read(file)).map(({ name, path: other, configuration }) => {
     const document = configuration ?? (other ? read(path.resolve(path.dirname(file), other)) : undefined);
@@ -27,7 +30,7 @@ function configurationsIn(file: string): ReadonlyMap<string, unknown> {
   return new Map(all);
 }
 
-/** Throws an Error of a line, or of one for each problem. */
+/** Throws an Error with one line per problem. */
 export function chosenPlugIns(flags: AdmissionFlags): PlugInChoice {
   const enabled = namesIn('--enable-admission-plugins', flags.enableAdmissionPlugins, impliedPlugIns);
   const disabled = namesIn('--disable-admission-plugins', flags.disableAdmissionPlugins);

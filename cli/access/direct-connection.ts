@@ -1,4 +1,7 @@
-/** The way to servers that administrators name by URL: straight there, and never to a pod through its node. */
+/**
+ * Connects to servers that an administrator configures by URL. These are dialed directly, never through a node's tunnel
+ * to a pod.
+ */
 import type { Bus } from '../../bus/bus.js';
 import type { Destination } from '../../runtime/services/destination.js';
 import { parseRequestUrl } from '../../runtime/services/request-url.js';
@@ -7,7 +10,7 @@ export const noPods: Pick<Bus, 'openStream'> = {
   openStream: () => Promise.reject(new Error('it is reached by its address alone')),
 };
 
-/** Throws an Error for a URL of another scheme. */
+/** Throws if the URL's scheme is not in `schemes`. */
 export function addressIn(url: string, schemes: readonly string[] = ['https:']): Destination {
   const { scheme, hostname, port } = parseRequestUrl(url);
   if (!schemes.includes(`${scheme}:`)) throw new Error(`${url}: URL scheme must be https`);

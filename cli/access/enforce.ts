@@ -1,4 +1,7 @@
-/** `troupe access enforce`: ends the time in which a cluster of an older version only reports what its rules would refuse. */
+/**
+ * `troupe access enforce`: switches a cluster created by an older version from reporting access violations to denying
+ * them.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ENFORCED, isEnforced } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -8,7 +11,7 @@ import { reported } from './report.js';
 const heardWithinMs = 5_000;
 const askedEachMs = 200;
 
-/** Repeatable. Throws an Error of one line. */
+/** Idempotent. Throws a one-line Error. */
 export async function enforce(options: ConnectOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
@@ -35,7 +38,10 @@ async function enforced(client: ClusterClient): Promise<string[]> {
   ];
 }
 
-/** A process may have been told otherwise by a flag. */
+/**
+ * Returns a warning if the gateway still allows an unprivileged user to read Secrets, which means that a flag overrides
+ * enforcement.
+ */
 async function openDoors(client: ClusterClient): Promise<string[]> {
   const resourceAttributes = { verb: 'get', resource: 'secrets', namespace: ENFORCED.namespace };
   const review = {

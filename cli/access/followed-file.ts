@@ -1,11 +1,14 @@
-/** A configuration file that is read anew when it changes. One of no use changes nothing. */
+/** Reloads a configuration file when it changes. An invalid file leaves the previous configuration in effect. */
 import { readFileSync } from 'node:fs';
 import type { Life } from '../process-ports.js';
 
-/** A mounted ConfigMap changes by a link, of which not every file system tells. */
+/** The file is polled: a mounted ConfigMap changes by a symlink swap, which not every file system reports. */
 const LOOK_EVERY_MS = 5_000;
 
-/** `apply` gets the file's bytes, now and after each change, and throws where they are of no use: the first time to whoever starts, later into the log. */
+/**
+ * Calls `apply` with the file's content, now and after each change. `apply` throws if the content is invalid. The first
+ * such error goes to the caller; later ones are logged.
+ */
 export async function followFile(
   file: string,
   { clock, logger, ends }: Pick<Life, 'clock' | 'logger' | 'ends'>,

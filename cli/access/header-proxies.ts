@@ -1,10 +1,10 @@
-/** `--requestheader-client-ca-file FILE`: proxies before the API that say in headers who somebody is, in Kubernetes' spelling. */
+/** Authenticating proxies, which identify users in request headers (`--requestheader-*`, as in kube-apiserver). */
 import { type ProxyRules, TrustedProxies } from '../../gateway/access/trusted-proxies.js';
 import type { Life } from '../process-ports.js';
 import type { AccessFlags } from './access-flags.js';
 import { followFile } from './followed-file.js';
 
-/** Throws an Error for a name that says nothing. */
+/** Parses a comma-separated list. Throws if an item is empty. */
 function namesIn(flag: string, list: string): readonly string[] {
   const names = list.split(',').map((name) => name.trim());
   if (names.includes('')) throw new Error(`${flag}: empty value in ${JSON.stringify(list)}`);
@@ -28,7 +28,7 @@ function rulesIn(flags: AccessFlags): ProxyRules {
   };
 }
 
-/** The file is read anew when it changes. Throws an Error of a line where it is of no use. */
+/** Reloads the CA file when it changes. Throws if the file is invalid. */
 export async function headerProxies(
   file: string,
   flags: AccessFlags,

@@ -1,4 +1,4 @@
-/** Names of full log files, and which of them are too many or too old. Pure. */
+/** Names rotated log files and selects those to delete. Pure. */
 import path from 'node:path';
 
 const DAY_MS = 24 * 3_600_000;
@@ -9,7 +9,7 @@ export function oldName(file: string, nowMs: number): string {
   return path.join(dir, `${name}-${new Date(nowMs).toISOString().slice(0, 23).replaceAll(':', '-')}${ext}`);
 }
 
-/** Undefined for a file that isn't one of this log's. */
+/** Returns the rotation time in a file's name, or undefined if `candidate` is not a rotated copy of `file`. */
 function timeIn(candidate: string, file: string): number | undefined {
   const { name, ext } = path.parse(file);
   if (!candidate.startsWith(`${name}-`) || !candidate.endsWith(ext)) return undefined;
@@ -18,7 +18,7 @@ function timeIn(candidate: string, file: string): number | undefined {
   return day === undefined ? undefined : Date.parse(`${day}T${hours}:${minutes}:${rest}Z`);
 }
 
-/** Those of the names that are to be removed. */
+/** Returns the names that exceed the count or age limit. */
 export function oldFiles(
   names: readonly string[],
   file: string,

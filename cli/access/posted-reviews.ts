@@ -1,4 +1,4 @@
-/** JSON for another server, which a kubeconfig names: mostly reviews. Whose token is this, may somebody do this, may this image run? */
+/** Posts JSON to a webhook that a kubeconfig describes: audit events, and token, access and image reviews. */
 import { httpsCall } from '../../runtime/services/https-call.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
 import { parseJson } from '../../schemas/decoding/parse-json.js';
@@ -7,7 +7,7 @@ import { webhookConnection } from './webhook-connection.js';
 
 const ANSWER_BYTES_MAX = 1_048_576;
 
-/** `schemes`: those that the server's URL may have. Throws an Error that names what is missing in the kubeconfig. */
+/** `schemes` lists the allowed URL schemes. Throws an Error that says what the kubeconfig lacks. */
 export function postsTo(
   kubeconfig: string,
   schemes: readonly string[] = ['https:'],
@@ -23,7 +23,7 @@ export function postsTo(
   };
 }
 
-/** Throws an Error that names what is missing in the kubeconfig. */
+/** Throws an Error that says what the kubeconfig lacks. */
 export function reviewsBy(kubeconfig: string): PostReview {
   const post = postsTo(kubeconfig);
   return async (review, timeoutMs) => parseJson(await post(Buffer.from(JSON.stringify(review)), timeoutMs)).value;

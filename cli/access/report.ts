@@ -1,4 +1,4 @@
-/** `troupe access report`: what all processes of a cluster have noted, as one table. */
+/** `troupe access report`: merges the would-be denials that each process recorded into one table. */
 import { isEnforced } from '../../schemas/kinds/core/enforcement.js';
 import { ACCESS_REPORT, type AccessReport, type ReportedRefusal } from '../../schemas/messages/access-report.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -16,7 +16,7 @@ const labelSelector = Object.entries(labels)
   .map(([name, value]) => `${name}=${value}`)
   .join(',');
 
-/** Throws an Error of one line. */
+/** Throws a one-line Error. */
 export async function report(options: ReportOptions): Promise<void> {
   const client = await ClusterClient.connect(options);
   try {
@@ -30,7 +30,7 @@ export async function report(options: ReportOptions): Promise<void> {
   }
 }
 
-/** Resolves with the refusals of all processes, the most frequent first. */
+/** Returns the would-be denials of all processes, most frequent first. */
 export async function reported(client: ClusterClient): Promise<AccessReport> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>(
     `/api/v1/namespaces/${namespace}/configmaps`,

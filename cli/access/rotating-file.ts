@@ -1,27 +1,30 @@
-/** A log that begins a new file when the present one is full, and names and removes old ones as Kubernetes does. Lines of one moment share a write. */
+/**
+ * A log file that is rotated when full. Rotated files are named and deleted as kube-apiserver does it. Lines that
+ * arrive together are written in one call.
+ */
 import { chmod, mkdir, open, readdir, rename, rm, stat, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { oldFiles, oldName } from './old-files.js';
 
 export interface FileLimits {
-  /** 0 for one file without end. */
+  /** 0 disables rotation. */
   readonly bytesMax: number;
-  /** 0 keeps all of them. */
+  /** 0 keeps all rotated files. */
   readonly oldFilesMax: number;
-  /** 0 keeps them for ever. */
+  /** 0 disables the age limit. */
   readonly daysMax: number;
 }
 
 export interface FileParts {
   readonly clock: Clock;
-  /** Hears of lines that could not be written. */
+  /** Called for lines that could not be written. */
   lost(lines: number, why: Error): void;
-  /** What the file says of them as soon as it can be written again. */
+  /** Returns the line that records a loss in the file, once the file is writable again. */
   lossLine(lines: number): string;
 }
 
-/** Characters that may wait for a slow disk; later lines are lost. */
+/** The most characters that may be queued for a slow disk. Further lines are dropped. */
 const WAITING_MAX = 64 * 1024 * 1024;
 
 export class RotatingFile {
@@ -29,7 +32,7 @@ export class RotatingFile {
   #bytes = 0;
   #waiting: string[] = [];
   #waitingChars = 0;
-  /** Takes all that waits. */
+  /** The scheduled write, which will take all queued lines. */
   #next: Promise<void> | undefined;
   #last: Promise<void> = Promise.resolve();
   #lostLines = 0;
@@ -40,7 +43,7 @@ export class RotatingFile {
     private readonly parts: FileParts,
   ) {}
 
-  /** Throws where the file can't be written. */
+  /** Throws if the file is not writable. */
   async open(): Promise<void> {
     await mkdir(path.dirname(this.file), { recursive: true });
     this.#handle = await open(this.file, 'a', 0o600);
@@ -48,7 +51,7 @@ export class RotatingFile {
     await this.#removeOld();
   }
 
-  /** Resolves when the line is written, or lost. */
+  /** Resolves once the line is written or dropped. */
   write(line: string): Promise<void> {
     if (this.#waitingChars + line.length > WAITING_MAX) {
       this.#lose(1, new Error('the disk is too slow'));
@@ -78,7 +81,9 @@ export class RotatingFile {
     }
   }
 
-  /** How many of the lines the present file takes; a line that is longer than a file gets one of its own. */
+  /**
+   * Returns the index after the last line that fits in one file. A line longer than the limit gets a file of its own.
+   */
   #endOfFile(lines: readonly string[], start: number): number {
     const { bytesMax } = this.limits;
     if (bytesMax === 0) return lines.length;
@@ -100,7 +105,7 @@ export class RotatingFile {
       this.#bytes += bytes.length;
       this.#lostLines -= said;
     } catch (error) {
-      await this.#handle?.truncate(this.#bytes).catch(() => {}); // Half a line would spoil the next one.
+      await this.#handle?.truncate(this.#bytes).catch(() => {}); // A partial line would corrupt the next.
       this.#lose(lines.length, error as Error);
     }
   }
@@ -121,7 +126,7 @@ export class RotatingFile {
     await this.#removeOld();
   }
 
-  /** What can't be removed now is tried again after the next file. */
+  /** A file that cannot be deleted is tried again after the next rotation. */
   async #removeOld(): Promise<void> {
     const folder = path.dirname(this.file);
     const names = await readdir(folder).catch(() => []);

@@ -1,4 +1,7 @@
-/** Flags about the tokens of service accounts, in Kubernetes' spelling. All processes that issue or verify some need the same. */
+/**
+ * Service account token flags, named as in kube-apiserver. They must match on all processes that issue or verify
+ * tokens.
+ */
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 
 export interface TokenFlags {
@@ -9,7 +12,7 @@ export interface TokenFlags {
   readonly serviceAccountMaxTokenExpiration?: string;
 }
 
-/** As they were written, but for those that weren't. */
+/** Maps each flag's name to its value, which is undefined if the flag was not given. */
 export const tokenFlagsIn = (flags: TokenFlags): Readonly<Record<string, string | undefined>> => ({
   '--service-account-issuer': flags.serviceAccountIssuer?.join(','),
   '--service-account-signing-key-file': flags.serviceAccountSigningKeyFile,
@@ -18,7 +21,7 @@ export const tokenFlagsIn = (flags: TokenFlags): Readonly<Record<string, string 
   '--service-account-max-token-expiration': flags.serviceAccountMaxTokenExpiration,
 });
 
-/** Undefined where no flag says anything. Throws an Error of a line. */
+/** Returns undefined if no token flag is set. Throws a one-line Error. */
 export async function tokenRulesIn(flags: TokenFlags): Promise<TokenRules | undefined> {
   if (Object.values(tokenFlagsIn(flags)).every((flag) => flag === undefined)) return undefined;
   return (await import('./token-keys.js')).tokenRules(flags);

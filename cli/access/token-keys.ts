@@ -1,4 +1,4 @@
-/** `--service-account-issuer` and the like: keys from files, and names that may stand in tokens. */
+/** Validates the `--service-account-*` flags and reads the keys that they name. */
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { algorithmOf, type TokenRules } from '../../gateway/access/token-rules.js';
@@ -20,7 +20,6 @@ function keysIn(flag: string, file: string, read: (pem: string) => KeyObject): r
   }
 }
 
-/** Throws an Error of a line. */
 function checkUrl(flag: string, text: string, protocols?: readonly string[]): void {
   const url = parseUrl(text);
   if (typeof url === 'string' || (protocols && !protocols.includes(`${url.scheme}:`)))
@@ -29,7 +28,6 @@ function checkUrl(flag: string, text: string, protocols?: readonly string[]): vo
 
 const [HOUR_SECONDS, SECONDS_MAX] = [3_600, 2 ** 32];
 
-/** Throws an Error of a line. */
 function secondsIn(text: string): number {
   const seconds = Number(parseDuration(text)?.nanos ?? 0n) / 1e9;
   if (seconds >= HOUR_SECONDS && seconds <= SECONDS_MAX) return Math.floor(seconds);
@@ -38,7 +36,7 @@ function secondsIn(text: string): number {
   );
 }
 
-/** Throws an Error of a line where a flag is of no use. */
+/** Throws a one-line Error if a flag is invalid. */
 export function tokenRules(flags: TokenFlags): TokenRules {
   const { serviceAccountIssuer: issuers = [], serviceAccountJwksUri: keysUrl } = flags;
   const { serviceAccountMaxTokenExpiration: longest } = flags;

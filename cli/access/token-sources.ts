@@ -1,4 +1,4 @@
-/** Flags that let in users whom the cluster doesn't know itself: by a file of tokens, by issuers (OpenID Connect), by another server. */
+/** Builds the external token authenticators: a static token file, OIDC issuers and a TokenReview webhook. */
 import { readFileSync } from 'node:fs';
 import type { TokenVerifier } from '../../gateway/access/authenticator.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
@@ -7,14 +7,14 @@ import type { Life } from '../process-ports.js';
 import type { AccessFlags } from './access-flags.js';
 
 export interface TokenSources {
-  /** Undefined where no flag names any. */
+  /** Undefined if no external authenticator is configured. */
   readonly issued?: TokenVerifier | undefined;
   readonly anonymous?: AnonymousRules | undefined;
 }
 
 const KEPT = '2m0s';
 
-/** Throws an Error of a line, or of one for each problem, where a file is of no use. */
+/** Throws an Error with one line per problem if a configuration file is invalid. */
 export async function tokenSources(flags: AccessFlags, life: Life): Promise<TokenSources> {
   const { tokenAuthFile, authenticationConfig, authenticationTokenWebhookConfigFile } = flags;
   const listed = tokenAuthFile === undefined ? undefined : await listedIn(tokenAuthFile);

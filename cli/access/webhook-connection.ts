@@ -1,4 +1,4 @@
-/** Where a webhook is, and how both sides prove who they are, as a kubeconfig says it. */
+/** Reads a webhook's URL, CA and client credentials from a kubeconfig. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TlsIdentity } from '../../runtime/services/https-call.js';
@@ -12,7 +12,7 @@ export interface WebhookConnection {
   readonly token: string | undefined;
 }
 
-/** That of the context, or the first where nothing names one. */
+/** Returns the entry called `name`, or the first entry if no name is given. */
 function entryOf(config: JsonObject, list: string, part: string, name: unknown): JsonObject {
   const all = Array.isArray(config[list]) ? config[list].filter(isJsonObject) : [];
   const entry = name ? all.find((one) => one['name'] === name) : all[0];
@@ -20,7 +20,7 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
   return isJsonObject(value) ? value : {};
 }
 
-/** Throws an Error that names what is missing. */
+/** Throws an Error that says what the kubeconfig lacks. */
 export function webhookConnection(file: string, schemes: readonly string[] = ['https:']): WebhookConnection {
   const config = readSettings(readFileSync(file));
   if (!isJsonObject(config)) throw new Error(`${file} is no kubeconfig`);

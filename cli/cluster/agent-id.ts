@@ -1,10 +1,13 @@
-/** What this data folder's containers are marked with, so that agents of other clusters leave them alone and `down` finds them. */
+/**
+ * The ID with which a data directory's containers are labeled, so that agents of other clusters ignore them and `troupe
+ * down` finds them.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Random } from '../../runtime/process/random.js';
 
-/** Chosen at the first start. */
+/** Returns the stored ID, generating one on the first start. */
 export function keptAgentId(dataFolder: string, cluster: string, random: Random): string {
   const file = path.join(dataFolder, 'cluster-id');
   if (existsSync(file)) return readFileSync(file, 'utf8').trim();

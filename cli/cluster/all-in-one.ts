@@ -1,4 +1,7 @@
-/** `npm start -- --bus … --store …`: host, gateway and agent of a cluster in one process; others may be started beside it. */
+/**
+ * `troupe up --bus … --store …`: runs a host, a gateway and a node agent in one process. More processes can join the
+ * same cluster.
+ */
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
@@ -39,7 +42,7 @@ export interface AllInOne {
   stop(): Promise<void>;
 }
 
-/** Throws BusUnusableError, StoreUnusableError, SettingsError, ListenError, each one line; nothing is left running then. */
+/** Throws BusUnusableError, StoreUnusableError, SettingsError or ListenError, after stopping whatever was started. */
 export async function startAllInOne(options: AllInOneOptions, dataFolder: string): Promise<AllInOne> {
   const { life, end } = newLife('troupe', dataFolder);
   try {

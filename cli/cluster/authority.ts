@@ -1,4 +1,4 @@
-/** The cluster's keys and certificates: made once by whichever host comes first, read by gateways. */
+/** The cluster's keys and certificates. The first host creates them; gateways only read them. */
 import { isIP } from 'node:net';
 import {
   Certificates,
@@ -17,12 +17,15 @@ import { untilThere } from './connections.js';
 
 const recordsOfHosts = ['certificates/ca', 'certificates/admin', 'keys/service-accounts'];
 
-/** Makes what is missing. */
+/** Creates any keys and certificates that are missing. */
 export function hostAuthority(records: RecordStore, ports: ProcessPorts, years?: number): Promise<ClusterCertificates> {
   return ensured(records, serverNames('localhost', undefined), ports, years);
 }
 
-/** Waits for a host that makes them, and leaves it to hosts to renew them; the certificate of its own server stays with the gateway. */
+/**
+ * Waits until a host has created the shared certificates, and leaves their renewal to hosts. The gateway issues its own
+ * serving certificate.
+ */
 export async function gatewayAuthority(
   records: Pick<RecordStore, 'getRecord'>,
   listen: string,
@@ -72,13 +75,13 @@ export function tokensOf(
   return untilThere(ports, () => ServiceAccountTokens.open(records, clock, random, isThere, rules));
 }
 
-/** The records of a process that may only read them: each write is refused. */
+/** A view of the records that rejects every write. */
 function onlyRead(records: Pick<RecordStore, 'getRecord'>): RecordStore {
   const refuse = () => Promise.reject(new NoAuthorityError());
   return { getRecord: (name) => records.getRecord(name), putRecord: refuse, keepRecord: refuse };
 }
 
-/** A server's certificate is its process's own, since it names the addresses of that machine. */
+/** Keeps the serving certificate in memory instead of in the store, because it names this machine's addresses. */
 function withOwnServer(records: RecordStore): RecordStore {
   let server: Uint8Array | undefined;
   const isServer = (name: string) => name === 'certificates/server';

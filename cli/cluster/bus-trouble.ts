@@ -1,4 +1,7 @@
-/** What goes wrong on the bus without anybody having asked for it goes to the log. A refused subscription is explained, since a process without it may only seem to hang. */
+/**
+ * Logs asynchronous bus errors. A denied subscription is also explained on the console, because the process would
+ * otherwise just seem to hang.
+ */
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { nodesSubject } from '../../bus/subjects.js';
 import type { Logger } from '../../runtime/process/logger.js';

@@ -1,4 +1,4 @@
-/** A host of the cluster setting. It runs the actors and controllers whose shards it owns. */
+/** A host in a multi-process cluster. It runs the actors and controllers whose shards it owns. */
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { BatchingEventRecorder } from '../../runtime/admission/batching-event-recorder.js';
@@ -23,16 +23,18 @@ import { type ClusterFacts, clusterActors } from '../cluster-parts.js';
 import type { Wiring } from '../wiring.js';
 import type { HostSharing } from './sharing.js';
 
-/** How long nothing is awarded while agents report what they run, once the store may have lost its tail. */
+/**
+ * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they run.
+ */
 const holdAfterRaiseMs = 10_000;
 
 export interface ClusterHost {
   readonly running: RunningHost;
-  /** Gives its shards back as others take them over: no request is lost. */
+  /** Hands its shards over to other hosts without losing a request. */
   leave(): Promise<void>;
 }
 
-/** Resolves once it takes part in the cluster; what it owns depends on the others. */
+/** Resolves once the host has joined the cluster. Which shards it owns depends on the other hosts. */
 export async function startClusterHost(
   wiring: Wiring,
   { membership, heartbeats }: HostSharing,
@@ -45,7 +47,7 @@ export async function startClusterHost(
   });
   const [events, expiry] = [wiring.get(BatchingEventRecorder), wiring.get(EventExpiry)];
   expiry.start();
-  void wiring.get(DefinitionFollower).start(); // Nobody waits: the store may need a host before it can be read.
+  void wiring.get(DefinitionFollower).start(); // Not awaited: reading the store may need a host first.
   const leave = async () => {
     events.stop();
     expiry.stop();
@@ -55,7 +57,7 @@ export async function startClusterHost(
   return { running, leave };
 }
 
-/** What a host runs besides resource actors, where it owns the shard. */
+/** What a host runs on the shards it owns, besides resource actors. */
 export interface Hosted {
   readonly actors: readonly ActorDefinition[];
   readonly controllers: readonly ControllerShard[];
@@ -83,7 +85,7 @@ export function takePart(
   });
 }
 
-/** The controllers of one shard, with views that end with them. */
+/** Runs the controllers of one shard. Their views are released when they stop. */
 function runTogether(wiring: Wiring, controllers: readonly Controller[]): RunningController {
   const views = new LentViews(wiring.get(LiveViews));
   const runners = controllers.map((controller) => wiring.runnerOf(controller, views));

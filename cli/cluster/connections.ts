@@ -1,4 +1,7 @@
-/** Connections of a process to the cluster's NATS and Redis. It waits for a server that is not there yet, and says so; settings that can't work are refused at once. */
+/**
+ * Connects a process to NATS and Redis. If a server is unavailable, it reports that and retries; invalid settings fail
+ * immediately.
+ */
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { connectNatsBus, type NatsBus } from '../../bus/nats-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -13,10 +16,10 @@ import { type ClusterOptions, busSettings, storeSettings } from './settings.js';
 const retryEveryMs = 1_000;
 const sayEveryMs = 15_000;
 
-/** Throws BusUnusableError, SettingsError. */
+/** Throws BusUnusableError or SettingsError. */
 export function openBus(options: ClusterOptions, identity: BusIdentity, ports: ProcessPorts): Promise<NatsBus> {
   const settings = busSettings(options);
-  if (options.store) storeSettings(options); // Refused now rather than after waiting for NATS.
+  if (options.store) storeSettings(options); // Validate now, not after waiting for NATS.
   const { clock, random, turn } = ports;
   const trouble = busTrouble(options.cluster, identity, ports);
   return untilThere(ports, () =>
@@ -24,7 +27,7 @@ export function openBus(options: ClusterOptions, identity: BusIdentity, ports: P
   );
 }
 
-/** Throws StoreUnusableError, SettingsError. A read-only store waits until a host has founded the cluster. */
+/** Throws StoreUnusableError or SettingsError. A read-only store waits until a host has created the cluster. */
 export async function openStore(
   options: ClusterOptions,
   life: { readonly incarnation: string; readonly readOnly?: boolean },
@@ -53,12 +56,12 @@ export function openLeases(options: ClusterOptions, ports: ProcessPorts): Promis
   );
 }
 
-/** The store may go away again while a process starts. What a start does is safe to repeat. */
+/** The store may become unavailable again during startup. Every startup step is safe to repeat. */
 const mayComeLater = (error: unknown): boolean =>
   (error as { mayComeLater?: boolean }).mayComeLater ??
   (error instanceof StoreAwayError || error instanceof UnknownOutcomeError);
 
-/** Tries again while the error says that it may come later. */
+/** Retries `open` for as long as it fails with a transient error. */
 export async function untilThere<T>({ clock, progress }: ProcessPorts, open: () => Promise<T>): Promise<T> {
   let saidMs = Number.NEGATIVE_INFINITY;
   for (;;) {

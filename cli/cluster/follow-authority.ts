@@ -1,4 +1,4 @@
-/** Hosts and gateways notice within seconds that `troupe certs rotate-ca` has changed the API's authority, and need no restart for it. */
+/** Lets hosts and gateways pick up a CA rotation (`troupe certs rotate-ca`) within seconds, without a restart. */
 import type { ClusterCertificates, RecordStore } from '../../gateway/access/certificates.js';
 import { trustedPem } from '../../gateway/access/kept-authority.js';
 import type { ResourceClient } from '../../runtime/admission/resource-client.js';
@@ -47,11 +47,11 @@ export function whenAuthorityChanges(
   };
 }
 
-/** These are given the authority when they are made. */
+/** Controllers that receive the CA when they are created, and so must be restarted. */
 const tellers = ['root-ca-cert-publisher', 'tokens-controller', 'cluster-authentication-trust-controller'];
 const CLUSTER_INFO = 'kube-public/cluster-info';
 
-/** Brings the objects up to date from which pods, other API servers and joining kubelets know whom to trust. Repeatable. */
+/** Updates the objects that publish the CA to pods, aggregated API servers and joining kubelets. Idempotent. */
 export async function tellOfAuthority(
   { ca }: ClusterCertificates,
   controllers: ControllerHost,

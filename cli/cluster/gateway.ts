@@ -1,4 +1,7 @@
-/** `troupe gateway`: one process that serves the HTTP API. Stateless: start as many as you like, before or after the hosts. */
+/**
+ * `troupe gateway`: a process that serves the Kubernetes API. Gateways are stateless: any number can start, before or
+ * after the hosts.
+ */
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import { RefusalBook } from '../../runtime/admission/refusal-book.js';
 import type { Draft } from '../../runtime/admission/resource-client.js';
@@ -35,7 +38,7 @@ export interface GatewayOptions extends ClusterOptions, AccessFlags {
   readonly api?: { readonly host: string; readonly port: number };
   readonly serviceCidr?: string;
   readonly authorizationMode?: AuthorizationMode;
-  /** The names are separated by commas. */
+  /** Comma-separated. */
   readonly apiserverCertExtraSans?: string;
 }
 
@@ -50,7 +53,7 @@ export function gateway(options: GatewayOptions): Promise<void> {
   });
 }
 
-/** Resolves when the API is served, which waits for a host. */
+/** Resolves once the API is served, which requires a running host. */
 export async function startGateway(
   options: GatewayOptions,
   life: Life & Pick<WiringPorts, 'plugIns'>,
@@ -97,7 +100,7 @@ export interface ServedApi {
   readonly notice: string | undefined;
 }
 
-/** Resolves once a host is there to keep the objects that every cluster has. */
+/** Resolves once a host has stored the objects that every cluster starts with. */
 export async function startApi(
   wiring: Wiring,
   { store, cluster, ...facts }: ClusterApi,
@@ -115,7 +118,7 @@ export async function startApi(
   const served = await serveApi(wiring, { ...facts, healthChecks, ensure }, life.ends);
   ensureDefaults(life, ensure, facts.authorization, facts.serviceRange);
   const { server, url, port } = served;
-  // Where whoever is authenticated may do everything, no pod gets there unless the user has opened a way.
+  // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
   if (facts.authorization?.isClosed) {
     const calls = serveFarPods(wiring.ports.bus, facts.host, port);
     life.ends.push(() => calls.end());
@@ -129,7 +132,7 @@ export async function startApi(
   };
 }
 
-/** 429 and 5xx: hosts are coming, or moving shards. */
+/** Marks 429 and 5xx errors as transient: hosts are starting, or shards are moving. */
 function laterIfBusy(error: Error & { code?: number }): never {
   throw Object.assign(error, { mayComeLater: (error.code ?? 0) >= 429 });
 }

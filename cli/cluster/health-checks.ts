@@ -1,4 +1,6 @@
-/** What `/readyz` of a gateway checks, so that a load balancer sends no requests to one that can't serve them. */
+/**
+ * A gateway's `/readyz` checks, which keep load balancers from sending requests to a gateway that cannot serve them.
+ */
 import type { Bus } from '../../bus/bus.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';
@@ -26,7 +28,10 @@ export function gatewayChecks({ bus, store, caches }: Served): readonly HealthCh
   ];
 }
 
-/** The same name as in Kubernetes, which tools ask for. A store in the process itself is there as long as a type can be read. */
+/**
+ * The check is called `etcd`, as in Kubernetes, because tools request it by name. The embedded store is healthy if a
+ * type can be read.
+ */
 export function embeddedChecks(caches: ResourceCaches, store: SnapshotStore): readonly HealthCheck[] {
   const read = async () => {
     await (await caches.of(TYPE)).fresh();
@@ -35,23 +40,23 @@ export function embeddedChecks(caches: ResourceCaches, store: SnapshotStore): re
   return [{ name: 'etcd', endpoints: ['readyz'], failure: read }, ...keyChecks(store)];
 }
 
-/** By Kubernetes' name. A restart would need the service, so it is no reason for one. */
+/** Named as in Kubernetes. A readiness check only: a restart would not help, since startup needs the KMS too. */
 function keyChecks(store: SnapshotStore): readonly HealthCheck[] {
   return store.keyTrouble
     ? [{ name: 'kms-providers', endpoints: ['readyz'], failure: () => store.keyTrouble?.() }]
     : [];
 }
 
-/** An answer from Redis is not enough, because it may have lost the cluster's data. */
+/** A reply from Redis is not enough, because it may have lost the cluster's data. */
 async function whyUnread(store: RedisStore, caches: ResourceCaches): Promise<string | undefined> {
   if (!store.connected) return 'Redis is away';
   await (await caches.of(TYPE)).fresh();
   return undefined;
 }
 
-/** While one of several hosts has died, the others serve. */
+/** One live host is enough: the others keep serving when one fails. */
 async function whyUnhosted(store: RedisStore): Promise<string | undefined> {
-  if (!store.connected) return undefined; // Said already.
+  if (!store.connected) return undefined; // Reported by the `etcd` check.
   const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
   const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));
   return owners.some(({ token, leaseEnded }) => token && !leaseEnded) ? undefined : 'no host is there';

@@ -1,4 +1,4 @@
-/** `troupe host`: one process that runs actors. Any number of them share the work; each more is one more process to start. */
+/** `troupe host`: a process that runs actors. Any number of hosts share the work. */
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
 import { firstPemOf, signerOfClients, trustedPem } from '../../gateway/access/kept-authority.js';
@@ -62,7 +62,10 @@ export function host(options: HostOptions): Promise<void> {
   });
 }
 
-/** Connects and takes part in the cluster. Answers what a gateway in the same process can share; `isWatched` says that there is one. */
+/**
+ * Connects and joins the cluster. Returns what a gateway in the same process can share; `isWatched` is true if there is
+ * one.
+ */
 export async function startHostProcess(
   options: ClusterOptions & PodRangeFlags & BalancerPoolFlag & NodeGraceFlag & EdgeFlag & ServiceRangeFlag,
   name: string,
@@ -113,7 +116,8 @@ export async function startHostProcess(
     ({ ca } = next);
     return tellOfAuthority(next, clusterHost.running.controllers, wiring.clientFor('gateway'));
   };
-  followCertificates(certificates, life, changed, whenAuthorityChanges(store, life)); // Gateways can't write what they renew.
+  // Gateways cannot write, so hosts renew.
+  followCertificates(certificates, life, changed, whenAuthorityChanges(store, life));
   const resourceTypes = () => wiring.get(KindCatalog).stored.map(({ type }) => type);
   const admin = new HostAdmin({ bus, clock: life.clock, host: clusterHost.running, resourceTypes, pid: process.pid });
   admin.start();

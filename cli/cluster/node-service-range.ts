@@ -1,4 +1,7 @@
-/** The range of Services, for an agent that is a process of its own: pods are told addresses of it, so it must be known before the first of them. */
+/**
+ * Finds the Service CIDR for a standalone node agent. Pods are given addresses from it, so it must be known before the
+ * first pod starts.
+ */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { UpLink } from '../../node-agent/agent/up-link.js';
@@ -12,10 +15,13 @@ import { keepServiceRange, serviceRangeIn } from '../machine-network.js';
 type Link = Pick<UpLink, 'ask'>;
 type Parts = Pick<MachineParts, 'clock' | 'progress' | 'dataFolder'>;
 
-/** The first question wakes the node's link, which then is there within milliseconds. */
+/** The first request activates the node link, which is then ready within milliseconds. */
 const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
 
-/** An agent that has run here knows it without anybody. A new one has no pods yet, and waits for a host. `connected` resolves when the bus is there. */
+/**
+ * An agent that has run here before reads the CIDR from disk. A new agent has no pods yet, and waits for a host.
+ * `connected` resolves when the bus is connected.
+ */
 export async function nodeServiceRange(link: Link, connected: Promise<unknown>, parts: Parts): Promise<string> {
   const { dataFolder } = parts;
   const kept = serviceRangeIn(dataFolder);
@@ -27,7 +33,10 @@ export async function nodeServiceRange(link: Link, connected: Promise<unknown>, 
   return range;
 }
 
-/** The cluster may have been founded anew under the same name. Never rejects. */
+/**
+ * Warns if the cluster's Service CIDR differs from `own`, as it may after the cluster was recreated under the same
+ * name. Never rejects.
+ */
 export async function tellOfOtherRange(link: Link, own: string, { progress, dataFolder }: Parts): Promise<void> {
   const range = await askedOnce(link).catch(() => own);
   if (range === own) return;
@@ -52,7 +61,7 @@ async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<st
   }
 }
 
-/** Hosts of an earlier release don't know the question, and their clusters have the usual range. */
+/** Hosts of older releases reject this request. Their clusters use the default CIDR. */
 async function askedOnce(link: Link): Promise<string> {
   try {
     return await link.ask('serviceRange', {});

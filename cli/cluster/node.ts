@@ -1,4 +1,7 @@
-/** `troupe node`: the agent of this machine, or of simulated ones. It dials out to NATS, and nothing dials in. */
+/**
+ * `troupe node`: the node agent for this machine or for simulated nodes. It connects to NATS and needs no inbound
+ * connections.
+ */
 import { UpLink } from '../../node-agent/agent/up-link.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../choose-machine.js';
@@ -29,8 +32,8 @@ export function node(options: NodeOptions): Promise<void> {
   return livesUntilSignal('node', options.data, async (life) => {
     const name = processName(options);
     const machineOptions = await chooseMachine(options, life.dataFolder, life.progress);
-    nodeNamesOf(machineOptions, name); // Refused now rather than after waiting for NATS.
-    // `down` finds this agent by the id and the run file.
+    nodeNamesOf(machineOptions, name); // Validate now, not after waiting for NATS.
+    // `troupe down` finds this agent by the ID and the run file.
     const network = networkSwitch(life.dataFolder, options.network, knownClusterId(life.dataFolder) === undefined);
     const clusterId = keptAgentId(life.dataFolder, options.cluster, life.random);
     writeRunFile(life.dataFolder, { url: options.bus, runtime: machineOptions.runtime });
@@ -45,7 +48,7 @@ export function node(options: NodeOptions): Promise<void> {
       return chaos;
     });
     await soonOrLater(arriving, life);
-    // Simulated pods connect to nothing, so their nodes needn't wait for the range.
+    // Simulated pods make no connections, so simulated nodes do not wait for the Service CIDR.
     const link = machineOptions.runtime === 'docker' ? new UpLink(late, name, life.random) : undefined;
     const serviceRange = link ? await nodeServiceRange(link, arriving, life) : USUAL_SERVICE_RANGE;
     const machine = await startMachine(machineOptions, {
@@ -68,7 +71,10 @@ export function node(options: NodeOptions): Promise<void> {
   });
 }
 
-/** Pods that run here need their agent although NATS is away: it begins without. Rejects where NATS refuses us soon; a later refusal ends the process. */
+/**
+ * Waits briefly for NATS, then continues without it, because running pods need their agent even while NATS is down.
+ * Rejects if NATS refuses the connection during the wait; a later refusal exits the process.
+ */
 async function soonOrLater(arriving: Promise<unknown>, { clock }: Life): Promise<void> {
   let isLate = false;
   arriving.catch((error: Error) => {

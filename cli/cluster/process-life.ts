@@ -1,4 +1,7 @@
-/** What the processes of a cluster have in common: a log file, an orderly end, and a timer that keeps them alive while they wait for NATS or Redis. */
+/**
+ * The lifecycle that hosts, gateways and agents share: a log file, graceful shutdown, and a timer that keeps the
+ * process alive while it waits for NATS or Redis.
+ */
 import path from 'node:path';
 import { release } from '../../schemas/release.js';
 import { makeDataFolder } from '../data-folder.js';
@@ -10,13 +13,13 @@ import { onStopSignal } from '../stop-signals.js';
 
 const stayEveryMs = 60_000;
 
-/** `end` ends what was begun. Repeatable. */
+/** The returned function stops everything that was started. It is idempotent. */
 export function newLife(role: string, data: string): { life: Life; end: () => Promise<void> } {
   const dataFolder = path.resolve(data);
   makeDataFolder(dataFolder);
   const ports = processPorts(fileLogger(path.join(dataFolder, `${role}.log`)), new Progress());
   const ends: Ends = [];
-  const stay = setInterval(() => {}, stayEveryMs); // While it waits for NATS or Redis, nothing else keeps the process.
+  const stay = setInterval(() => {}, stayEveryMs); // Nothing else holds the event loop open while waiting.
   const end = async () => {
     await endAll(ends);
     clearInterval(stay);
@@ -24,7 +27,7 @@ export function newLife(role: string, data: string): { life: Life; end: () => Pr
   return { life: { ...ports, dataFolder, ends }, end };
 }
 
-/** `command` runs until a signal ends it; what it throws is thrown after what was begun has ended. */
+/** Runs `command` and keeps running until a signal arrives. If `command` throws, shuts down first and then rethrows. */
 export async function livesUntilSignal(
   role: string,
   data: string,
@@ -50,7 +53,7 @@ function endOnSignals(role: string, progress: Progress, end: () => Promise<void>
   });
 }
 
-/** How long it took since the process began. */
+/** Formats the time since the process started. */
 export function sinceStart(): string {
-  return `${(performance.now() / 1000).toFixed(2)} s`; // performance.now() counts from the process's start.
+  return `${(performance.now() / 1000).toFixed(2)} s`;
 }

@@ -1,4 +1,7 @@
-/** Which cluster a process belongs to, and how it reaches NATS and Redis, as the command line, the environment and files say. */
+/**
+ * Which cluster a process belongs to and how it connects to NATS and Redis, from flags, environment variables and
+ * files.
+ */
 import { readFileSync } from 'node:fs';
 import type { BusCredentials } from '../../bus/nats/connect.js';
 import { userKeyOf } from '../../bus/user-keys.js';
@@ -6,17 +9,17 @@ import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import type { EncryptionOptions } from '../encryption.js';
 import { machineName } from '../machine.js';
 
-/** As commander gives them. */
+/** The options as commander parses them. */
 export interface ClusterOptions extends EncryptionOptions {
-  /** `nats://[user@]host:port`, several by commas. */
+  /** `nats://[user@]host:port`, comma-separated. */
   readonly bus: string;
-  /** `redis://[user@]host:port[/db]`; agents have none. */
+  /** `redis://[user@]host:port[/db]`. Agents do not use the store. */
   readonly store?: string;
   readonly cluster: string;
   readonly name?: string;
   readonly durability?: 'memory' | 'fsync' | 'replicated';
   readonly replicas?: number;
-  /** How long the certificates are good that this process makes; one year where it is absent. */
+  /** The validity of the certificates that this process issues. Defaults to one year. */
   readonly certificateYears?: number;
   readonly busPasswordFile?: string;
   readonly busNkeyFile?: string;
@@ -24,7 +27,7 @@ export interface ClusterOptions extends EncryptionOptions {
   readonly storePasswordFile?: string;
   readonly storeCaFile?: string;
   readonly caFile?: string;
-  /** This process takes faults on purpose, where its cluster does. */
+  /** Accept fault injection, if the cluster allows it. */
   readonly allowChaos?: boolean;
 }
 
@@ -42,17 +45,17 @@ export interface StoreSettings {
   readonly durability: Durability;
 }
 
-/** One line that says what to write instead. */
+/** An invalid setting. The message is one line and includes the fix. */
 export class SettingsError extends Error {
   override readonly name = 'SettingsError';
 }
 
-/** The process's name in the cluster: stable over restarts, unique among processes of its role. */
+/** The process's name in the cluster: stable across restarts, and unique among processes of its role. */
 export function processName({ name }: Pick<ClusterOptions, 'name'>): string {
   return name ?? machineName();
 }
 
-/** It becomes part of subjects and keys. Throws SettingsError. */
+/** The name becomes part of NATS subjects and Redis keys. Throws SettingsError. */
 export function assertClusterName(cluster: string): void {
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(cluster))
     throw new SettingsError(

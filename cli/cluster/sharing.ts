@@ -1,4 +1,7 @@
-/** How the processes of the cluster setting keep in step over NATS and Redis: the one place where they are put together differently from the embedded control plane. */
+/**
+ * How processes of a multi-process cluster stay in sync over NATS and Redis. This is the only part of their wiring that
+ * differs from the embedded control plane.
+ */
 import { SharedHeartbeats } from '../../actors/node-links/shared-heartbeats.js';
 import { askIds } from '../../runtime/actor/ask-ids.js';
 import { ChangePublisher } from '../../runtime/host/change-publisher.js';
@@ -18,24 +21,24 @@ export interface HostSharing extends ReaderSharing {
   readonly heartbeats: SharedHeartbeats;
 }
 
-/** For a process that owns no shard, a gateway. */
+/** For a gateway, which owns no shards. */
 export function readerSharing(ports: FeedPorts): ReaderSharing {
   const feeds = new ChangeFeeds(ports);
   ports.bus.onGap(() => feeds.lookAgain());
   return { feeds, caches: { soleWriter: false, feeds }, asking: { newId: askIds(ports.random) } };
 }
 
-/** Follows nothing of the cluster any more. */
+/** Stops following CRDs and change feeds. */
 export function stopFollowing(wiring: Wiring, { feeds }: ReaderSharing): void {
   wiring.get(DefinitionFollower).stop();
   feeds.stop();
 }
 
 export interface HostIdentity {
-  /** Stable over restarts and unique in the cluster: what ranks this host for shards. */
+  /** Stable across restarts and unique in the cluster. Shards are assigned by this name. */
   readonly host: string;
   readonly leases: HostLeases;
-  /** API clients watch through this process too: only then are former states kept for them. */
+  /** Whether API clients watch through this process. Only then do its caches keep past changes. */
   readonly isWatched: boolean;
 }
 

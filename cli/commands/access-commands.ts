@@ -1,4 +1,4 @@
-/** The command lines of `troupe access`: what access rules would refuse in a cluster of an older version, and their switch. */
+/** Defines `troupe access`, which reports and enforces access rules in a cluster created by an older version. */
 import type { Command } from 'commander';
 import { examples } from '../command-line.js';
 import { jsonOnly } from './shared-flags.js';
