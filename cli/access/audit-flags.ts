@@ -34,5 +34,5 @@ export async function auditIn(flags: AuditFlags, life: Life): Promise<Audit> {
 function assertNoAuditPlace({ auditLogPath, auditWebhookConfigFile }: AuditFlags): void {
   const place =
     auditLogPath === undefined ? auditWebhookConfigFile && '--audit-webhook-config-file' : '--audit-log-path';
-  if (place) throw new Error(`${place} says where, but not what to log: add --audit-policy FILE (docs/access.md)`);
+  if (place) throw new Error(`${place} requires an audit policy: add --audit-policy FILE (see docs/security/audit.md)`);
 }

@@ -22,7 +22,7 @@ export class AuditLosses {
       const now = this.life.clock.monotonic();
       if (now - (this.#complainedMs.get(plugin) ?? Number.NEGATIVE_INFINITY) < COMPLAIN_MS) return;
       this.#complainedMs.set(plugin, now);
-      this.life.logger.error({ place, lost, error }, 'audit events are lost');
+      this.life.logger.error({ place, lost, error }, 'failed to write audit events, dropping them');
     };
   }
 

@@ -14,7 +14,7 @@ const [WAIT, EVENTS_MAX, BUFFER_MAX] = ['30s', 400, 10_000];
 export function waitMsIn(wait: string): number {
   const duration = parseDuration(wait);
   if (duration && duration.nanos > 0n) return Number(duration.nanos / 1_000_000n);
-  throw new Error(`--audit-webhook-batch-max-wait ${wait}: it must be a duration, such as 5s or 1m`);
+  throw new Error(`--audit-webhook-batch-max-wait ${wait}: must be a positive duration, such as 5s or 1m`);
 }
 
 /** Throws if the kubeconfig is invalid. */

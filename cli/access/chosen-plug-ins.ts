@@ -16,7 +16,7 @@ function namesIn(flag: string, list = '', others: readonly string[] = []): reado
   const names = list.split(',').flatMap((name) => name.trim() || []);
   const unknown = names.filter((name) => !plugInNames.includes(name) && !others.includes(name));
   if (unknown.length === 0) return names;
-  throw new Error(`${flag}: there is no ${unknown.join(', ')} here, only ${plugInNames.join(', ')}`);
+  throw new Error(`${flag}: unknown admission plugin ${unknown.join(', ')}; valid names are ${plugInNames.join(', ')}`);
 }
 
 const read = (file: string): unknown => readSettings(readFileSync(file));
@@ -36,7 +36,7 @@ export function chosenPlugIns(flags: AdmissionFlags): PlugInChoice {
   const disabled = namesIn('--disable-admission-plugins', flags.disableAdmissionPlugins);
   const both = enabled.filter((name) => disabled.includes(name));
   if (both.length > 0)
-    throw new Error(`${both.join(', ')}: named by --enable-admission-plugins and --disable-admission-plugins`);
+    throw new Error(`${both.join(', ')}: listed in both --enable-admission-plugins and --disable-admission-plugins`);
   const { admissionControlConfigFile: file } = flags;
   try {
     const configurations = file === undefined ? new Map<string, unknown>() : configurationsIn(file);

@@ -7,7 +7,8 @@ import type { Destination } from '../../runtime/services/destination.js';
 import { parseRequestUrl } from '../../runtime/services/request-url.js';
 
 export const noPods: Pick<Bus, 'openStream'> = {
-  openStream: () => Promise.reject(new Error('it is reached by its address alone')),
+  openStream: () =>
+    Promise.reject(new Error('this server can only be reached directly by its address, not through a node')),
 };
 
 /** Throws if the URL's scheme is not in `schemes`. */

@@ -24,15 +24,17 @@ export async function enforce(options: ConnectOptions): Promise<void> {
 async function enforced(client: ClusterClient): Promise<string[]> {
   const place = `/api/v1/namespaces/${ENFORCED.namespace}`;
   if (isEnforced(await client.get<KubeObject>(place)))
-    return ['Access rules are enforced already.', ...(await openDoors(client))];
+    return ['Access rules are already enforced.', ...(await openDoors(client))];
   const { refusals } = await reported(client);
   const body = { metadata: { annotations: { [ENFORCED.annotation]: 'true' } } };
   await client.json('PATCH', place, { body, contentType: 'application/merge-patch+json' });
   const users = new Set(refusals.map(({ who }) => who)).size;
   return [
-    'Access rules are enforced from now on: roles, quotas, limits, pod security, webhooks and policies.',
+    'Access rules are now enforced: RBAC, quotas, limit ranges, Pod Security, admission webhooks and policies.',
     ...(users > 0
-      ? [`${users} user${users === 1 ? '' : 's'} or account${users === 1 ? '' : 's'} did things that are refused now.`]
+      ? [
+          `${users} user${users === 1 ? '' : 's'} or service account${users === 1 ? '' : 's'} made requests that will now be denied.`,
+        ]
       : []),
     ...(await openDoors(client)),
   ];
@@ -55,5 +57,5 @@ async function openDoors(client: ClusterClient): Promise<string[]> {
     if (!status.allowed) return [];
     await pause(askedEachMs);
   }
-  return ['But this gateway still lets everybody do everything: start it without --authorization-mode=AlwaysAllow.'];
+  return ['Warning: this gateway still allows all requests. Restart it without --authorization-mode=AlwaysAllow.'];
 }

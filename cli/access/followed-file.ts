@@ -24,13 +24,16 @@ export async function followFile(
       if (!bytes.equals(current)) {
         await apply(bytes, false);
         current = bytes;
-        logger.info({ file }, 'a configuration file has changed and counts now');
+        logger.info({ file }, 'reloaded configuration file');
       }
       failed = '';
     } catch (error) {
       const { message } = error as Error;
       if (message !== failed)
-        logger.error({ file, error: message }, 'a configuration file is of no use: the last one counts');
+        logger.error(
+          { file, error: message },
+          'failed to reload configuration file, keeping the previous configuration',
+        );
       failed = message;
     }
     if (!isOver) timer = clock.after(LOOK_EVERY_MS, () => void look());

@@ -58,17 +58,17 @@ export function shown(
   { since, dropped, refusals }: AccessReport,
   options: ConnectOptions,
 ): string[] {
-  if (enforces) return ['Access rules are enforced here: what they refuse is refused, so there is nothing to report.'];
+  if (enforces) return ['Access rules are enforced in this cluster, so there is nothing to report.'];
   const data = options.data === undefined ? [] : dataFlag(path.resolve(options.data));
-  const next = `\`${commandLine('access', ['enforce', ...data])}\` switches the rules on.`;
-  if (refusals.length === 0) return [`Nothing would have been refused so far. ${next}`];
+  const next = `\`${commandLine('access', ['enforce', ...data])}\` enforces the rules.`;
+  if (refusals.length === 0) return [`No request would have been denied so far. ${next}`];
   const rows = refusals.map(({ who, what, why, count, last }) => [who, what, why, String(count), last]);
   return [
-    `Would have been refused since ${since}:`,
+    `Requests that would have been denied since ${since}:`,
     '',
     ...columnsOf([['WHO', 'WHAT', 'WHY', 'TIMES', 'LAST'], ...rows]),
     '',
-    ...(dropped > 0 ? [`${dropped} more had no room in this list.`] : []),
-    `Give roles to those who need them (docs/access.md), then ${next}`,
+    ...(dropped > 0 ? [`${dropped} more were not recorded because the report is full.`] : []),
+    `Grant roles to the users who need them (see docs/security/rbac.md). Then ${next}`,
   ];
 }

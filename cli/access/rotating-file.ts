@@ -54,7 +54,7 @@ export class RotatingFile {
   /** Resolves once the line is written or dropped. */
   write(line: string): Promise<void> {
     if (this.#waitingChars + line.length > WAITING_MAX) {
-      this.#lose(1, new Error('the disk is too slow'));
+      this.#lose(1, new Error('the write queue is full because the disk is too slow'));
       return Promise.resolve();
     }
     this.#waiting.push(line);

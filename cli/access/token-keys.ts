@@ -12,7 +12,7 @@ const BLOCK = /-----BEGIN [A-Z ]+-----[^-]*-----END [A-Z ]+-----/g;
 function keysIn(flag: string, file: string, read: (pem: string) => KeyObject): readonly KeyObject[] {
   try {
     const keys = (readFileSync(file, 'utf8').match(BLOCK) ?? []).map(read);
-    if (keys.length === 0) throw new Error('there is no key in it');
+    if (keys.length === 0) throw new Error('no PEM-encoded key found');
     for (const key of keys) algorithmOf(key);
     return keys;
   } catch (error) {
@@ -23,7 +23,7 @@ function keysIn(flag: string, file: string, read: (pem: string) => KeyObject): r
 function checkUrl(flag: string, text: string, protocols?: readonly string[]): void {
   const url = parseUrl(text);
   if (typeof url === 'string' || (protocols && !protocols.includes(`${url.scheme}:`)))
-    throw new Error(`${flag} ${text}: it is no ${protocols ? 'https ' : ''}URL`);
+    throw new Error(`${flag} ${text}: not a valid ${protocols ? 'https ' : ''}URL`);
 }
 
 const [HOUR_SECONDS, SECONDS_MAX] = [3_600, 2 ** 32];
@@ -32,7 +32,7 @@ function secondsIn(text: string): number {
   const seconds = Number(parseDuration(text)?.nanos ?? 0n) / 1e9;
   if (seconds >= HOUR_SECONDS && seconds <= SECONDS_MAX) return Math.floor(seconds);
   throw new Error(
-    `--service-account-max-token-expiration ${text}: it must be between 1 hour and 2^32 seconds, such as 24h`,
+    `--service-account-max-token-expiration ${text}: must be between 1 hour and 2^32 seconds, such as 24h`,
   );
 }
 

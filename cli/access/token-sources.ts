@@ -58,7 +58,7 @@ async function reviewedBy(file: string, flags: AccessFlags, { clock, logger }: L
   const { authenticationTokenWebhookCacheTtl: kept = KEPT } = flags;
   const duration = parseDuration(kept);
   if (!duration)
-    throw new Error(`--authentication-token-webhook-cache-ttl ${kept}: it must be a duration, such as 30s or 2m`);
+    throw new Error(`--authentication-token-webhook-cache-ttl ${kept}: must be a duration, such as 30s or 2m`);
   const { WebhookTokens } = await import('../../gateway/access/webhook-tokens.js');
   const { reviewsBy } = await import('./posted-reviews.js');
   try {

@@ -23,7 +23,7 @@ function entryOf(config: JsonObject, list: string, part: string, name: unknown):
 /** Throws an Error that says what the kubeconfig lacks. */
 export function webhookConnection(file: string, schemes: readonly string[] = ['https:']): WebhookConnection {
   const config = readSettings(readFileSync(file));
-  if (!isJsonObject(config)) throw new Error(`${file} is no kubeconfig`);
+  if (!isJsonObject(config)) throw new Error(`${file} is not a valid kubeconfig`);
   const context = entryOf(config, 'contexts', 'context', config['current-context']);
   const cluster = entryOf(config, 'clusters', 'cluster', context['cluster']);
   const user = entryOf(config, 'users', 'user', context['user']);

@@ -60,7 +60,7 @@ class NoAuthorityError extends Error {
   readonly mayComeLater = true;
 
   constructor() {
-    super('no host has made or renewed the keys of this cluster yet: start one with `troupe host`');
+    super('no host has created or renewed the cluster certificates yet; start one with `troupe host`');
   }
 }
 

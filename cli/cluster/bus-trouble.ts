@@ -17,13 +17,13 @@ export function busTrouble(
   let isSaid = false;
   return (message) => {
     if (message.startsWith(`${REFUSED}${cluster}.${nodesSubject('')}`)) {
-      const why = 'the rights of this node are of an older release, so hosts send it such changes one by one';
+      const why = "this node's NATS permissions are from an older release, so hosts send it these changes individually";
       logger.warn({}, `${message}: ${why}; run troupe rights again`);
       return;
     }
     logger.warn({}, message);
     if (isSaid || !message.startsWith(REFUSED)) return;
     isSaid = true;
-    progress.say(`${message}: the user on NATS is not the one of ${role} ${name}; check --name`);
+    progress.say(`${message}: the NATS user does not belong to ${role} ${name}; check --name`);
   };
 }

@@ -35,7 +35,9 @@ export function whenAuthorityChanges(
       followed = kept;
     };
     const turn = async () => {
-      await compare().catch((error: Error) => logger.debug({ error: error.message }, 'the authority is not followed'));
+      await compare().catch((error: Error) =>
+        logger.debug({ error: error.message }, 'failed to check for a CA rotation'),
+      );
       if (timer) timer = later();
     };
     const later = (): Timer => clock.after(AUTHORITY_LOOK_MS, () => void turn());

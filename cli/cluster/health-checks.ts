@@ -20,8 +20,8 @@ interface Served {
 export function gatewayChecks({ bus, store, caches }: Served): readonly HealthCheck[] {
   const readyz = ['readyz'] as const;
   return [
-    { name: 'etcd', endpoints: readyz, failure: () => (store.connected ? undefined : 'Redis is away') },
-    { name: 'bus', endpoints: readyz, failure: () => (bus.isConnected() ? undefined : 'NATS is away') },
+    { name: 'etcd', endpoints: readyz, failure: () => (store.connected ? undefined : 'Redis is unavailable') },
+    { name: 'bus', endpoints: readyz, failure: () => (bus.isConnected() ? undefined : 'NATS is unavailable') },
     { name: 'store', endpoints: readyz, failure: () => whyUnread(store, caches) },
     { name: 'hosts', endpoints: readyz, failure: () => whyUnhosted(store) },
     ...keyChecks(store),
@@ -49,7 +49,7 @@ function keyChecks(store: SnapshotStore): readonly HealthCheck[] {
 
 /** A reply from Redis is not enough, because it may have lost the cluster's data. */
 async function whyUnread(store: RedisStore, caches: ResourceCaches): Promise<string | undefined> {
-  if (!store.connected) return 'Redis is away';
+  if (!store.connected) return 'Redis is unavailable';
   await (await caches.of(TYPE)).fresh();
   return undefined;
 }
@@ -59,5 +59,5 @@ async function whyUnhosted(store: RedisStore): Promise<string | undefined> {
   if (!store.connected) return undefined; // Reported by the `etcd` check.
   const slots = Array.from({ length: slotsOf(TYPE) }, (_, slot) => slot);
   const owners = await Promise.all(slots.map((slot) => store.owner(TYPE, slot)));
-  return owners.some(({ token, leaseEnded }) => token && !leaseEnded) ? undefined : 'no host is there';
+  return owners.some(({ token, leaseEnded }) => token && !leaseEnded) ? undefined : 'no host is running';
 }

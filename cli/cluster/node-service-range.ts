@@ -42,7 +42,7 @@ export async function tellOfOtherRange(link: Link, own: string, { progress, data
   if (range === own) return;
   const down = commandLine('down', ['--purge', ...dataFlag(dataFolder)]);
   progress.say(
-    `Addresses of Services lead nowhere: this node was of a cluster that has them in ${own}, and this one has ${range}. Make it anew: ${down}`,
+    `Services are unreachable from this node: it was set up for Service CIDR ${own}, but the cluster now uses ${range}. Reset the node with: ${down}`,
   );
 }
 
@@ -54,7 +54,7 @@ async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<st
     } catch (error) {
       const isDue = pauseMs >= PAUSE_MS.toSay;
       if (isDue && !isSaid && error instanceof Error)
-        progress.say(`Waiting: the node can't register: ${whyNotRegistered(error)}`);
+        progress.say(`Waiting: failed to register the node: ${whyNotRegistered(error)}`);
       isSaid = isDue;
     }
     await sleep(clock, pauseMs);

@@ -34,7 +34,7 @@ export async function livesUntilSignal(
   command: (life: Life) => Promise<void>,
 ): Promise<void> {
   const { life, end } = newLife(role, data);
-  life.logger.info({ version: release.version, format: release.format }, `the ${role} begins`);
+  life.logger.info({ version: release.version, format: release.format }, `starting ${role}`);
   keepOutputRotated([path.join(life.dataFolder, 'dockerd.log')]);
   endOnSignals(role, life.progress, end);
   try {
@@ -47,7 +47,7 @@ export async function livesUntilSignal(
 
 function endOnSignals(role: string, progress: Progress, end: () => Promise<void>): void {
   onStopSignal(async (signal) => {
-    progress.say(`\n${signal}: the ${role} leaves. (Once more to end at once.)`);
+    progress.say(`\n${signal}: stopping the ${role}. (Send it again to exit immediately.)`);
     await end();
     process.exit(0);
   });

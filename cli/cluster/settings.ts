@@ -59,7 +59,7 @@ export function processName({ name }: Pick<ClusterOptions, 'name'>): string {
 export function assertClusterName(cluster: string): void {
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(cluster))
     throw new SettingsError(
-      `--cluster ${JSON.stringify(cluster)} is no name: use lower-case letters, digits and dashes, at most 63`,
+      `--cluster ${JSON.stringify(cluster)} is not a valid name: use at most 63 lowercase letters, digits and dashes`,
     );
 }
 
@@ -90,7 +90,7 @@ export function busSettings(options: ClusterOptions): BusSettings {
 /** Throws SettingsError. */
 export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
   const { store, storePasswordFile, storeCaFile, durability = 'fsync', replicas } = options;
-  if (!store) throw new SettingsError('--store is missing: write --store redis://HOST:6379');
+  if (!store) throw new SettingsError('--store is required, for example --store redis://HOST:6379');
   const { protocol, host, pathname, username } = parsed(store, '--store', '--store-password-file');
   const password = secret(storePasswordFile, 'TROUPE_STORE_PASSWORD');
   return {
@@ -113,11 +113,11 @@ function parsed(text: string, flag: string, passwordFlag: string): ParsedUrl {
   const url = URL.parse(text.trim());
   if (!url?.hostname) {
     const example = flag === '--bus' ? 'nats://127.0.0.1:4222' : 'redis://127.0.0.1:6379';
-    throw new SettingsError(`${flag} ${JSON.stringify(text)} is no URL: write ${example}`);
+    throw new SettingsError(`${flag} ${JSON.stringify(text)} is not a valid URL, such as ${example}`);
   }
   if (url.password)
     throw new SettingsError(
-      `a password in ${flag} can be seen by every user of this machine: leave the user in the URL and put the password into a file for ${passwordFlag}`,
+      `a password in ${flag} is visible to every user of this machine: keep only the user name in the URL, and pass the password with ${passwordFlag}`,
     );
   const { protocol, host, pathname } = url;
   return { protocol, host, pathname, username: decodeURIComponent(url.username) };
@@ -133,7 +133,7 @@ function seedIn(file: string): string {
   } catch (error) {
     if (error instanceof SettingsError) throw error;
     throw new SettingsError(
-      'the file of --bus-nkey-file holds no seed of a NATS user (SU…), as `troupe rights` makes them',
+      '--bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
     );
   }
 }
@@ -142,10 +142,10 @@ function contents(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    throw new SettingsError(`${file} can't be read: ${(error as Error).message}`);
+    throw new SettingsError(`failed to read ${file}: ${(error as Error).message}`);
   }
 }
 
 function missing(user: string, flag: string, variable: string): never {
-  throw new SettingsError(`the password of ${user} is missing: name a file by ${flag}, or set ${variable}`);
+  throw new SettingsError(`no password for user ${user}: use ${flag} or set ${variable}`);
 }

@@ -5,23 +5,21 @@ import { jsonOnly } from './shared-flags.js';
 
 const ofKubeconfig = (command: Command): Command =>
   command
-    .option('--kubeconfig <file>', 'the kubeconfig (default: KUBECONFIG, else the data folder has one)')
-    .option('--data <dir>', 'the data folder whose kubeconfig is meant (default: ./.troupe)');
+    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)');
 
 export function addAccess(program: Command): void {
   const access = program
     .command('access')
-    .description(
-      'Access rules in a cluster that an older version founded, where they only report: roles, quotas, limits, pod security, webhooks, policies.',
-    )
+    .description('Preview and enforce access rules (RBAC, quotas, admission) in a cluster created by an older version')
     .helpCommand(false);
   ofKubeconfig(access.command('report'))
-    .description('Lists who would have been refused what, and by what, since the start.')
-    .option('-o, --output <format>', 'json: all rows', jsonOnly)
+    .description('List the requests that would have been denied, and by which rule')
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .addHelpText('after', examples('access', ['report']))
     .action(async (options) => (await import('../access/report.js')).report(options));
   ofKubeconfig(access.command('enforce'))
-    .description('Switches the rules on for good. Administrators go on as before; everybody else needs a role.')
+    .description('Enforce the rules permanently; every user except administrators then needs a role')
     .addHelpText('after', examples('access', ['enforce']))
     .action(async (options) => (await import('../access/enforce.js')).enforce(options));
 }
