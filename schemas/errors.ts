@@ -1,4 +1,4 @@
-/** The errors that may cross the bus and the API: each is a Kubernetes Status with the reason that Kubernetes gives it. */
+/** Errors that can cross the bus and the API. Each maps to a Kubernetes Status with the standard reason. */
 
 export interface StatusCause {
   reason?: string;
@@ -15,7 +15,7 @@ export interface StatusDetails {
   retryAfterSeconds?: number;
 }
 
-/** metav1.Status as it goes over the wire. */
+/** The wire format of metav1.Status. */
 export interface Status {
   kind: 'Status';
   apiVersion: 'v1';
@@ -27,14 +27,14 @@ export interface Status {
   code?: number;
 }
 
-/** Which resource an error is about, e.g. `{ group: 'apps', resource: 'deployments', name: 'web' }`. */
+/** Identifies the object that an error is about, e.g. `{ group: 'apps', resource: 'deployments', name: 'web' }`. */
 export interface About {
   group: string;
   resource: string;
   name: string;
 }
 
-/** Base of all errors that callers are meant to see. `code` is the HTTP status. */
+/** Base class of all errors that are returned to callers. `code` is the HTTP status code. */
 export class StatusError extends Error {
   constructor(
     readonly code: number,
@@ -59,7 +59,7 @@ export class StatusError extends Error {
     };
   }
 
-  /** The error that a Status received from elsewhere stands for. */
+  /** Converts a received Status back into an error. */
   static fromStatus(status: Status): StatusError {
     return new StatusError(status.code ?? 500, status.reason ?? '', status.message ?? '', status.details);
   }
@@ -86,7 +86,7 @@ export class UnauthorizedError extends StatusError {
 
 export class ForbiddenError extends StatusError {
   constructor(about: About, why: string, causes?: StatusCause[]) {
-    // Paths are no resource, and a list or a creation has no name.
+    // Non-resource URLs have no resource, and list and create requests have no name.
     const name = about.name ? ` ${JSON.stringify(about.name)}` : '';
     super(403, 'Forbidden', `${about.resource ? `${qualified(about)}${name} is ` : ''}forbidden: ${why}`, {
       ...aboutDetails(about),
@@ -112,7 +112,7 @@ export class AlreadyExistsError extends StatusError {
   }
 }
 
-/** No name that was made up for an object was free. The next try may be luckier. */
+/** Every name generated from `generateName` was already taken. The client may retry. */
 export class GeneratedNameError extends StatusError {
   constructor({ message, details }: AlreadyExistsError) {
     const why = 'the server was not able to generate a unique name for the object';
@@ -134,20 +134,23 @@ export class ConflictError extends StatusError {
   }
 }
 
-/** A watch or continue token from before what the log still holds. */
+/** The resourceVersion of a watch or continue token is older than the oldest entry in the change log. */
 export class GoneError extends StatusError {
   constructor(message: string) {
     super(410, 'Expired', message);
   }
 }
 
-/** One violated rule of an object, in Kubernetes' form. */
+/** One validation failure, like Kubernetes' `field.Error`. */
 export interface FieldError {
-  /** FieldValueRequired, FieldValueInvalid, FieldValueNotSupported, FieldValueDuplicate, FieldValueForbidden, FieldValueTooLong, FieldValueTooMany, FieldValueTypeInvalid, FieldValueNotFound */
+  /**
+   * FieldValueRequired, FieldValueInvalid, FieldValueNotSupported, FieldValueDuplicate, FieldValueForbidden,
+   * FieldValueTooLong, FieldValueTooMany, FieldValueTypeInvalid, FieldValueNotFound
+   */
   reason: string;
-  /** Path as Kubernetes writes it: `spec.containers[0].image`. */
+  /** The field path in Kubernetes' notation: `spec.containers[0].image`. */
   field: string;
-  /** Without the path: `Required value`, `Invalid value: "x": must be …`. */
+  /** The message without the path: `Required value`, `Invalid value: "x": must be …`. */
   message: string;
 }
 
@@ -156,7 +159,7 @@ export class InvalidError extends StatusError {
     const texts = [...new Set(errors.map((error) => `${error.field}: ${error.message}`))];
     const kind = about.group ? `${about.kind}.${about.group}` : about.kind;
     const list = texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`;
-    const name = about.name ?? ''; // Absent in an object that was refused for it.
+    const name = about.name ?? ''; // The missing name may be the validation error.
     super(422, 'Invalid', `${kind} ${JSON.stringify(name)} is invalid: ${list}`, {
       ...(name ? { name } : {}),
       ...(about.group ? { group: about.group } : {}),
@@ -193,7 +196,7 @@ export class ServiceUnavailableError extends StatusError {
   }
 }
 
-/** The outcome is not known: it may or may not have happened. Never reported as a failure of the request. */
+/** The request may or may not have taken effect. Callers must not treat this as a definite failure. */
 export class TimeoutError extends StatusError {
   constructor(message: string, details: StatusDetails = {}) {
     super(504, 'Timeout', message, details);

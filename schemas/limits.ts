@@ -1,263 +1,351 @@
-/** Every limit, deadline and interval, with its unit in the name and the reason for the number. Grouped by the parts that read them. */
+/**
+ * Shared limits, timeouts and intervals, grouped by the component that uses them. Each name includes its unit, and each
+ * comment explains the value.
+ */
 
-/** Caches of resource types in one process. */
+/** The per-process caches of resource types. */
 export const cache = {
-  /** Parsed forms kept beside the bytes: enough for a rollout's working set, too few to slow the collector (250 ms pauses at 100,000). */
+  /**
+   * Parsed objects cached in addition to their bytes: enough for a rollout's working set, but few enough not to slow
+   * garbage collection (100,000 cause pauses of 250 ms).
+   */
   parsedObjectsMax: 2_000,
-  /** How many of them may be new objects that nothing has read since the change was published. More would outlive garbage collections, which costs more than parsing an object again. */
+  /**
+   * How many of the parsed objects may be newly created ones that have not been read since. With more, they would
+   * survive garbage collections, which costs more than parsing them again.
+   */
   parsedCreatedMax: 64,
-  /** Changes kept in memory per type for watches that resume; older ones come from the store's log. */
+  /** Changes held in memory per type for resuming watches. Older changes are read from the store's log. */
   windowChangesMax: 10_000,
   windowBytesMax: 24 * 1024 * 1024,
 } as const;
 
-/** Lists at earlier revisions that are made from the store's log, in one process. */
+/** Per-process limits for lists at past revisions, which are reconstructed from the store's log. */
 export const pastLists = {
-  /** Lists that are continued at the same time after a restart; with more, what was read for the oldest is read again for its next page. */
+  /**
+   * Paginated lists that can continue concurrently after a restart. Beyond this, the oldest list's data is dropped and
+   * read again for its next page.
+   */
   listsMax: 8,
-  /** Of all of them together. A list since which more has changed has expired. */
+  /** Total for all lists. A list expires if the changes since its revision exceed this. */
   bytesMax: 80 * 1024 * 1024,
-  /** Since a page was asked for: a client takes less to ask for the next one. */
+  /** How long a list stays cached after a page request. Clients request the next page sooner than that. */
   keptMs: 30_000,
-  /** Entries of the log in one read of the store, few enough that nobody waits for it. */
+  /** Log entries per store read, few enough not to delay other requests. */
   logPageEntries: 500,
 } as const;
 
-/** Actors and their mailboxes. */
+/** Actor mailboxes. */
 export const mailbox = {
-  /** Messages waiting for one resource actor; more get 429. A flood on one object must not hold the memory of all. */
+  /**
+   * Messages queued for one resource actor; further ones get 429. A flood on one object must not exhaust shared memory.
+   */
   messagesMax: 256,
-  /** Users fill at most half, so that controllers and agents always get through. */
+  /** Users can fill at most half of a mailbox, so that controllers and agents always get through. */
   userMessagesMax: 128,
-  /** Asks under way in one host. */
+  /** In-flight asks per host. */
   hostMessagesMax: 20_000,
 } as const;
 
-/** One transaction or script call. docs/protocol.md, Commits. */
+/** Limits for one transaction or script call. See docs/concepts/protocol.md, Commits. */
 export const commit = {
   entriesMax: 128,
   bytesMax: 1024 * 1024,
-  /** Batches on their way to the disk at once: one being flushed, one being written. */
+  /** Batches in flight to the disk: one being flushed and one being written. */
   flushesMax: 2,
 } as const;
 
-/** Asks. */
+/** Asks: requests to an actor that expect a reply. */
 export const ask = {
-  /** Kubernetes' own default request timeout. */
+  /** The default request timeout of Kubernetes. */
   budgetMs: 60_000,
-  /** How long a first try waits where messages can be lost, and the longest that a later one does: a host that died is asked again as soon as its shards may be served elsewhere. */
+  /**
+   * Timeout of the first attempt on a lossy transport, and the maximum for later attempts. An ask to a dead host is
+   * retried as soon as another host can have taken over its shards.
+   */
   tryFirstMs: 1_000,
   tryMaxMs: 5_000,
-  /** After so long without an answer from an address, the store or the hosts are taken to be away, and the caller gets a 503 with Retry-After. No shard is without an owner for so long while a host lives. */
+  /**
+   * If an address has not replied for this long, the store or the hosts are considered unavailable and the caller gets
+   * a 503 with Retry-After. While any host is alive, no shard is unowned for this long.
+   */
   nobodyMs: 10_000,
-  /** How often a conflicting read-change-write is tried again. */
+  /** Attempts of a read-modify-write that conflicts. */
   conflictTriesMax: 5,
-  /** generateName collisions, as in Kubernetes. */
+  /** Attempts after generateName collisions, as in Kubernetes. */
   nameTriesMax: 8,
 } as const;
 
-/** What admission plug-ins wait for. */
+/** Limits of admission plugins. */
 export const admission = {
-  /** A new namespace gets its default account from a controller. Kubernetes waits for 1 to 2 s; this also covers a host that died in between. */
+  /**
+   * How long to wait for the controller to create a new namespace's default service account. Kubernetes waits 1 to 2 s;
+   * this value also covers the failure of a host.
+   */
   defaultAccountMs: 5_000,
-  /** So many pods of a namespace are judged by a stricter level, and so long, before its client is warned of them: as in Kubernetes. */
+  /**
+   * When a namespace gets a stricter Pod Security level, existing pods are checked in order to warn the client. These
+   * bound the number of pods and the time, as in Kubernetes.
+   */
   judgedPodsMax: 3_000,
   judgedPodsMs: 1_000,
-  /** Judged in one turn: a pod takes about 0.1 ms with its parsing. */
+  /** Pods checked per event loop turn. One pod takes about 0.1 ms, including parsing. */
   judgedPodsPerTurn: 100,
 } as const;
 
-/** What writes take of quotas. */
+/** Charges of writes against resource quotas. */
 export const quota = {
-  /** A write that was charged and isn't seen after so long doesn't happen any more: twice the budget of an ask. */
+  /** A charged write that has not been observed after this long can no longer happen: twice the budget of an ask. */
   chargeMs: 120_000,
-  /** Charges that a quota remembers until its controller has seen what came of them. The text of them all stays below what annotations may have. */
+  /**
+   * Pending charges per quota, held until the quota controller has observed their outcome. Their serialized form stays
+   * below the annotation size limit.
+   */
   chargesMax: 500,
-  /** Charges in one message: they share a commit. */
+  /** Charges per message. They share one commit. */
   batchMax: 200,
 } as const;
 
-/** Calls of admission webhooks. */
+/** Admission webhook calls. */
 export const admissionWebhooks = {
-  /** Where the configuration doesn't say it. */
+  /** The default if the webhook configuration sets no timeout. */
   timeoutSeconds: 10,
-  /** All webhooks of one write together, as in Kubernetes: most clients have given up by then. */
+  /** Total for all webhooks of one write, as in Kubernetes. Most clients have timed out by then. */
   requestMs: 34_000,
-  /** A patch that replaces the largest object takes a half of this in base64. */
+  /** A patch that replaces the largest possible object takes half of this in base64. */
   answerBytesMax: 8 * 1024 * 1024,
 } as const;
 
 /** Connections to webhooks. */
 export const webhookConnections = {
-  /** A Service's endpoints that one call tries: a pod that has just ended is still listed for a moment, but seldom several are. */
+  /** Service endpoints tried per call. A pod that has just terminated stays listed briefly, but rarely several do. */
   endpointsMax: 3,
-  /** A handshake costs more than a call, so a connection waits for the next one. It waits briefly, since one through an agent that was killed looks good for 15 s. */
+  /**
+   * Connections are reused because a handshake costs more than a call. The idle timeout is short because a connection
+   * through a killed agent still looks healthy for 15 s.
+   */
   idleMs: 2_000,
-  /** So many wait at one endpoint; those of a larger burst are closed. */
+  /** Idle connections per endpoint. Extra connections from a burst are closed. */
   idleMax: 16,
 } as const;
 
-/** Evictions through the API. */
+/** The Eviction API. */
 export const eviction = {
-  /** How often a pod or its disruption budget may change in between. */
+  /** Attempts when the pod or its PodDisruptionBudget changes concurrently. */
   triesMax: 20,
 } as const;
 
-/** YAML texts. Aliases let a short one stand for a huge value; these are the bounds of Kubernetes' own library. */
+/**
+ * Limits on YAML alias expansion, which can turn a short document into a huge value. They match those of Kubernetes'
+ * YAML library.
+ */
 export const yaml = {
-  /** So many nodes may come from aliases, whatever their share is, and so may those of a value that has no more nodes in all. */
+  /**
+   * The alias ratio is not checked while at most `aliasedFreely` nodes come from aliases, or while the value has at
+   * most `nodesFreely` nodes in total.
+   */
   aliasedFreely: 100,
   nodesFreely: 1_000,
-  /** The share that may come from aliases, which falls between these numbers of nodes. */
+  /** The allowed ratio of aliased nodes, which decreases between these two document sizes. */
   nodesSmall: 400_000,
   aliasedShareSmall: 0.99,
   nodesLarge: 4_000_000,
   aliasedShareLarge: 0.1,
 } as const;
 
-/** Controllers' retries: controller-runtime's and client-go's own figures. */
+/** Retry backoff of controllers. The values are those of controller-runtime and client-go. */
 export const reconcile = {
   backOffFirstMs: 5,
   backOffMaxMs: 60_000,
 } as const;
 
-/** Kubernetes Events. client-go's correlator: 25 at once per object and source, then one every 5 minutes. */
+/** Kubernetes Events. As in client-go's correlator: a burst of 25 per object and source, then one every 5 minutes. */
 export const events = {
   burstPerObject: 25,
   refillMs: 300_000,
   queueMax: 10_000,
   knownMax: 4_096,
-  /** Written in the background, so that a rollout's Events don't delay its pods. */
+  /** Events are written in the background, so that a rollout's Events don't delay its pods. */
   writtenPerTick: 64,
   tickMs: 50,
-  /** Pause after a batch for each ms that it took, so that Events get an eighth of a busy cluster's time; and the longest pause. */
+  /**
+   * After a batch, the writer pauses `restPerMs` for each millisecond that the batch took, up to `restMaxMs`. Events
+   * thus get an eighth of a busy cluster's time.
+   */
   restPerMs: 7,
   restMaxMs: 5_000,
-  /** Until an Event's name is one of this host's shards: nearly always found with a few hosts, and a microsecond's work with many. */
+  /**
+   * Attempts to generate an Event name that maps to one of this host's shards. This nearly always succeeds with few
+   * hosts, and costs only a microsecond with many.
+   */
   nameTriesMax: 16,
 } as const;
 
-/** Interleaving actors (bidders, the auctioneer, node-links). */
+/** Actors that process messages concurrently: bidders, the auctioneer and node links. */
 export const actors = {
-  /** Messages under way in one of them; more get 429. */
+  /** In-flight messages per actor; further ones get 429. */
   pendingMax: 4_096,
-  /** Back-off of a crashing actor, doubling: fast enough to be unnoticed once, slow enough not to burn a core on a poison message. */
+  /**
+   * Exponential restart backoff of a crashing actor: short enough that a single crash goes unnoticed, long enough that
+   * a poison message doesn't saturate a core.
+   */
   restartFirstMs: 20,
   restartMaxMs: 30_000,
-  /** An actor that can't start because the store is away: tried again this soon after it is back, at most. */
+  /** Retry interval for an actor that cannot start because the store is unavailable. */
   startAgainMs: 250,
 } as const;
 
-/** The change log of each type. docs/protocol.md, Revisions. */
+/** The change log of each type. See docs/concepts/protocol.md, Revisions. */
 export const log = {
-  /** Clients expect a continue token to expire and the next list to be at another revision, with no writes to that type. */
+  /**
+   * Interval of empty commits. Clients expect that a continue token expires and that the next list has a new revision,
+   * even if the type was not written to.
+   */
   markerIntervalMs: 5 * 60_000,
 } as const;
 
-/** What one request and one object may weigh: kube-apiserver's own figures, so that what fits there fits here. */
+/** Size limits of requests and objects. They match kube-apiserver's, so Troupe accepts whatever Kubernetes accepts. */
 export const api = {
   requestBytesMax: 3 * 1024 * 1024,
-  /** A list may be continued for this long: etcd's compaction interval, and that of markers, so that the next list is at another revision. */
+  /**
+   * Lifetime of a continue token: etcd's compaction interval. It equals the marker interval, so that the next list has
+   * a new revision.
+   */
   continueMs: log.markerIntervalMs,
-  /** All annotations of an object, keys and values. */
+  /** Total size of an object's annotation keys and values. */
   annotationsBytesMax: 256 * 1024,
-  /** All values of a ConfigMap or Secret. */
+  /** Total size of the values in a ConfigMap or Secret. */
   dataBytesMax: 1024 * 1024,
-  /** The greatest depth of values whose type is open. The code that runs after the decoder walks them too, and some of it has less stack left. */
+  /**
+   * Maximum nesting depth of untyped values. Code that runs after the decoder also recurses into them, sometimes with
+   * less stack available.
+   */
   anyDepthMax: 1_000,
   /** kube-apiserver's limit. It bounds the work of one request. */
   jsonPatchOperationsMax: 10_000,
-  /** What the copy operations of one JSON patch may add: a few hundred bytes could ask for gigabytes otherwise. */
+  /**
+   * Total size that the copy operations of one JSON patch may add. Without a limit, a patch of a few hundred bytes
+   * could allocate gigabytes.
+   */
   jsonPatchCopiedCharactersMax: 3 * 1024 * 1024,
 } as const;
 
-/** Hosts and their shards. docs/protocol.md, Ownership. */
+/** Hosts and their shards. See docs/concepts/protocol.md, Ownership. */
 export const hosts = {
-  /** A host that died is noticed after this; a pause of Node's collector or of a busy machine is shorter. */
+  /** Time to detect a dead host. Garbage collection pauses and stalls on a busy machine are shorter. */
   leaseTtlMs: 2_000,
-  /** Four tries within the lease. */
+  /** Allows four renewal attempts per lease. */
   renewIntervalMs: 500,
-  /** How often the leases are looked at while one belongs to a host that has missed an announcement: a dead one is seen to end a quarter of a second sooner. */
+  /**
+   * Interval of lease checks while a host has missed an announcement. It detects a dead host's expired lease a quarter
+   * of a second sooner.
+   */
   lookIntervalMs: 100,
-  /** After the store was away, or has voided all claims, living hosts are back after so long, each for its own shards. Who isn't may have gone with the machine that had the store. */
+  /**
+   * After a store outage, or after the store voided all claims, live hosts reclaim their own shards within this time. A
+   * host that does not may have failed together with the store's machine.
+   */
   backWithinMs: 500,
-  /** A host whose own echo has not come back over the bus for this long counts as deaf: a busy machine takes less. */
+  /**
+   * A host that has not received its own echo over the bus for this long is considered cut off from the bus. Delays on
+   * a busy machine are shorter.
+   */
   echoMaxMs: 1_000,
-  /** Renewals after which a deaf host gives its shards to those that are not: time enough for the others to find that they are deaf as well. */
+  /**
+   * Renewals after which a host that is cut off from the bus hands its shards to connected hosts. The delay lets the
+   * other hosts find out whether they are cut off too.
+   */
   deafRenewals: 4,
-  /** How long a host that is gone still counts in the ranking; without this the others would take over its shards at once. */
+  /**
+   * How long a departed host stays in the shard ranking. Otherwise the other hosts would take over its shards
+   * immediately.
+   */
   seenMs: 60_000,
-  /** Shards on the move to joining hosts at once, in the whole cluster: few enough that callers hardly notice. */
+  /** Shards moving to joining hosts at one time, cluster-wide. Few enough that callers hardly notice. */
   movesMax: 64,
 } as const;
 
-/** Following a type that other processes commit to. docs/protocol.md, Changes. */
+/** Following the changes that other processes commit to a type. See docs/concepts/protocol.md, Changes. */
 export const feed = {
-  /** How long a reader that waits for a revision expects it from the bus before it asks the store. Missing revisions are collected for as long, so that one read gets all of them. */
+  /**
+   * How long a reader waits for a revision to arrive on the bus before it reads the store. Missing revisions are
+   * collected during this time, so that one read fetches them all.
+   */
   holdMs: 20,
-  /** How long a hole in the revisions may be filled by events that other hosts have sent: they cross on the bus by less than this, also where the hosts are busy. */
+  /**
+   * How long to wait for events from other hosts to fill a gap in the revisions. The bus reorders events by less than
+   * this, even when hosts are busy.
+   */
   holeMs: 150,
-  /** Added by chance, so that not all readers of a type come to the store in the same millisecond. */
+  /** Random jitter, so that the readers of a type don't all query the store in the same millisecond. */
   holdJitterMs: 10,
-  /** Events that arrived ahead of their turn; what is beyond is read from the log. */
+  /** Buffer for events that arrived out of order. Any beyond it are read from the log. */
   heldEntriesMax: 4_096,
   heldBytesMax: 8 * 1024 * 1024,
   logPageEntries: 1_000,
-  /** Between tries while the store does not answer. */
+  /** Retry backoff while the store is unavailable. */
   retryFirstMs: 100,
   retryMaxMs: 5_000,
-  /** Object bytes in one message of changes: well below the 1 MiB that a NATS server takes by default. */
+  /** Object bytes per change message: well below the default NATS payload limit of 1 MiB. */
   messageBytesMax: 512 * 1024,
-  /** How often the owner of a type's slot 0 looks for its newest revision. */
+  /** How often the owner of a type's slot 0 checks the type's newest revision. */
   headIntervalMs: 1_000,
-  /** At most one wish for a raise per type in this time. */
+  /** Minimum interval between requests to raise a type's revision. */
   raiseWishMs: 250,
 } as const;
 
-/** Consistent reads. docs/protocol.md, Changes. */
+/** Consistent reads. See docs/concepts/protocol.md, Changes. */
 export const freshness = {
-  /** Reads of newest revisions under way at once; what comes meanwhile shares the next one. */
+  /** Concurrent reads of the newest revisions. Requests that arrive meanwhile share the next read. */
   newestReadsMax: 2,
-  /** A store that has not answered by then is not there: 503. */
+  /** If the store has not replied by then, it is considered unavailable and the read returns 503. */
   storeAnswerMs: 2_000,
-  /** How long one read waits for its cache, before it answers 503. */
+  /** How long a read waits for its cache to catch up before it returns 503. */
   catchUpMs: 5_000,
-  /** How long a read waits until its type is converted into another version: as long as a webhook may take. */
+  /** How long a read waits for its type to be converted to another version: the timeout of a conversion webhook. */
   conversionMs: 30_000,
 } as const;
 
-/** What nodes and pods use, which is measured only while somebody asks. */
+/** Resource usage of nodes and pods, which is measured only on demand. */
 export const usage = {
-  /** So old may an answer be: autoscalers ask every 15 s, and each look should see something new. */
+  /** Maximum age of a result. Autoscalers query every 15 s, and each query should get a new measurement. */
   freshMs: 10_000,
-  /** CPU is averaged over at least this; the first question after a pause is answered after so long. */
+  /** Minimum window for averaging CPU usage. The first query after an idle period takes this long. */
   windowMinMs: 1_000,
-  /** Of a sample that is older, an average would hide what happens now. It is forgotten. */
+  /** Older samples are discarded, because averaging over them would hide the current usage. */
   windowMaxMs: 60_000,
-  /** For an agent's answer: Docker takes up to two seconds where a machine's counters can't be read. */
+  /**
+   * Timeout for an agent's reply. Docker takes up to two seconds when the machine's counters can't be read directly.
+   */
   agentBudgetMs: 5_000,
-  /** For a node-link's, with two samples of its agent. */
+  /** Timeout for a node link's reply, which may need two samples from its agent. */
   linkBudgetMs: 12_000,
-  /** Nodes that are asked at once for one list: with 5,000 nodes it is there after a few seconds. */
+  /** Nodes queried concurrently for one list. With 5,000 nodes, the list takes a few seconds. */
   nodesAtOnceMax: 1_000,
 } as const;
 
-/** Who may do what. */
+/** Authorization. */
 export const access = {
-  /** Single rights (one verb on one resource) in a role that somebody writes or binds, each of which he must have himself. Kubernetes' largest roles have a few hundred; lists of five fields multiply. */
+  /**
+   * Individual permissions (one verb on one resource) in a role that a user writes or binds; the user must hold each
+   * one. Kubernetes' largest roles have a few hundred, but a rule's five lists multiply.
+   */
   rightsGrantedMax: 10_000,
 } as const;
 
-/** What access rules would refuse, in a cluster that doesn't enforce them. */
+/** The report of requests that access rules would deny, in a cluster that doesn't enforce them. */
 export const accessReport = {
-  /** Different refusals that a process tells apart. With 250 bytes each they fit into one object. */
+  /** Distinct denials tracked per process. At 250 bytes each, they fit into one object. */
   rowsMax: 1_000,
-  /** Of what a plug-in says. */
+  /** Maximum length of an admission plugin's denial message. */
   reasonLengthMax: 160,
-  /** Plug-ins that are asked beside the writes at the same time: a webhook that hangs keeps no more in memory. */
+  /**
+   * Concurrent report-only admission checks, which run alongside writes. This bounds the memory held by a hanging
+   * webhook.
+   */
   rehearsalsMax: 16,
-  /** A new row is written after this, with others that come meanwhile. */
+  /** Delay before a new row is written, so that rows are batched. */
   newRowMs: 2_000,
-  /** A mere count is: busy clients repeat what they do. */
+  /** Delay before a changed count alone is written, because busy clients repeat the same requests. */
   recountMs: 60_000,
 } as const;

@@ -1,15 +1,20 @@
 /**
- * What this version is, and with which others it works. A format is the number of a form in which hosts and gateways store things and tell them to each other. A cluster records the one
- * that it uses, every process keeps to that one, and only `troupe upgrade finish` makes it another.
+ * Describes this version of Troupe and its compatibility with others. A format numbers the way in which hosts and
+ * gateways store and exchange data. The cluster records its current format, every process uses that format, and only
+ * `troupe upgrade finish` changes it.
  *
- * Format 1 is that of processes which say none. In format 2 the API may have two authorities at a time, of which such processes would trust only one.
+ * Processes that report no format use format 1. In format 2 the API can have two CAs at once; format 1 processes would
+ * trust only one of them.
  */
 export interface Release {
-  /** As package.json has it. */
+  /** The version in package.json. */
   readonly version: string;
-  /** The newest that it knows, and the one of clusters that it founds. */
+  /** The newest supported format, which new clusters use. */
   readonly format: number;
-  /** The oldest that it can keep to. Stored data opens in every later version, so this grows only together with a tested migration. */
+  /**
+   * The oldest supported format. Every later version must open stored data, so increase this only together with a
+   * tested migration.
+   */
   readonly formatOldest: number;
 }
 
@@ -17,12 +22,15 @@ export const release: Release = { version: '0.1.0', format: 2, formatOldest: 1 }
 
 export const UNSAID_FORMAT = 1;
 
-/** Machines that run pods alone are many, so they may miss some upgrades. */
+/** There can be many worker nodes, so they may skip a few upgrades. */
 const AGENT_BEHIND_MAX = 3;
-/** The agent of the first control machine that was upgraded may be served by the host of another one. */
+/** The agent of the first upgraded control-plane node may be served by a host that is not upgraded yet. */
 const AGENT_AHEAD_MAX = 1;
 
-/** Why hosts and gateways of a release can't take part in a cluster of that format, as the rest of a sentence about the cluster; undefined where they can. */
+/**
+ * Explains why a release's hosts and gateways can't join a cluster of the given format, or returns undefined if they
+ * can. The text continues a sentence whose subject is the cluster.
+ */
 export function whyOtherFormat(format: number, own: Release = release): string | undefined {
   if (format > own.format)
     return `has format ${format}, and this version of Troupe knows formats up to ${own.format}: start the newer version that wrote it`;
@@ -31,7 +39,9 @@ export function whyOtherFormat(format: number, own: Release = release): string |
   return undefined;
 }
 
-/** Why a host refuses an agent that knows formats up to that one; undefined where it serves it. */
+/**
+ * Explains why a host rejects an agent whose newest format is `format`, or returns undefined if they are compatible.
+ */
 export function whyNoAgent(format = UNSAID_FORMAT, host: Release = release): string | undefined {
   const both = `its agent knows format ${format}, and the hosts of Troupe ${host.version} format ${host.format}`;
   if (format > host.format + AGENT_AHEAD_MAX) return `${both}: upgrade the control machines first`;

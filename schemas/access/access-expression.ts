@@ -1,4 +1,7 @@
-/** Expressions in the files that say who gets in: over the claims of a token, the user that they make, or a request. */
+/**
+ * CEL expressions in authentication and authorization configuration files. They are evaluated on a token's claims, the
+ * resulting user, or a request.
+ */
 import type { CompiledExpression } from '../cel/compile-expression.js';
 import type { Declared } from '../cel/types/declared.js';
 import type { CelType } from '../cel/types/type.js';
@@ -8,7 +11,7 @@ import { compiledFor } from '../kinds/admission/admission-expression.js';
 import { duplicate, invalid, required } from '../meta/field-errors.js';
 import type { FieldReader } from '../yaml/field-reader.js';
 
-/** Kubernetes' budget for one of them: about a tenth of a second. */
+/** Kubernetes' cost limit for one expression: about a tenth of a second. */
 const COST_MAX = 1_000_000;
 
 export interface AccessExpression {
@@ -16,7 +19,10 @@ export interface AccessExpression {
   readonly compiled: CompiledExpression;
 }
 
-/** Undefined, and said to the reader, where it is of no use. `results`: the types that it may answer; none: any. */
+/**
+ * Compiles an expression. If it is invalid, reports the error to `reader` and returns undefined. `results` lists the
+ * allowed result types; an empty list allows any.
+ */
 export function readExpression(
   reader: FieldReader,
   text: string,
@@ -31,13 +37,13 @@ export function readExpression(
   return undefined;
 }
 
-/** Says which stand there twice. */
+/** Reports each non-empty text that repeats an earlier one. */
 export function refuseTwins(reader: FieldReader, texts: readonly string[], path: (index: number) => string): void {
   for (const [i, text] of texts.entries())
     if (text !== '' && texts.indexOf(text) < i) reader.refuse(duplicate(path(i), text));
 }
 
-/** As JSON. Throws an Error where it fails. */
+/** Evaluates the expression and returns the result as JSON. Throws an Error if evaluation fails. */
 export function answerOf({ text, compiled }: AccessExpression, about: unknown): unknown {
   const answer = compiled.evaluate([plainValue(about)], COST_MAX);
   if ('failure' in answer) throw new Error(`expression '${text}' resulted in error: ${answer.failure}`);

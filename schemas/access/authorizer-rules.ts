@@ -1,4 +1,7 @@
-/** Who is asked whether somebody may do something, in turn: the entries of an AuthorizationConfiguration (apiserver.config.k8s.io). */
+/**
+ * The entries of an AuthorizationConfiguration (apiserver.config.k8s.io): the authorizers, in the order in which they
+ * are consulted.
+ */
 import type { AccessExpression } from './access-expression.js';
 
 export const plainAuthorizers = ['AlwaysAllow', 'AlwaysDeny', 'Node', 'RBAC'] as const;
@@ -6,16 +9,16 @@ export const plainAuthorizers = ['AlwaysAllow', 'AlwaysDeny', 'Node', 'RBAC'] as
 export interface WebhookAuthorizerRules {
   readonly type: 'Webhook';
   readonly name: string;
-  /** 0: answers aren't kept. */
+  /** How long an "allowed" response is cached; 0 disables caching. */
   readonly allowedMs: number;
   readonly refusedMs: number;
   readonly timeoutMs: number;
   readonly reviewVersion: 'v1' | 'v1beta1';
-  /** What a failed call means: a refusal, or that the next one is asked. */
+  /** Whether a failed call denies the request. Otherwise the next authorizer is consulted. */
   readonly refusesOnError: boolean;
-  /** Absolute. Says where the webhook is, and how both sides prove who they are. */
+  /** Absolute path of the kubeconfig with the webhook's address and the credentials of both sides. */
   readonly kubeconfig: string;
-  /** All must hold, or it isn't asked. */
+  /** The webhook is called only if all conditions match. */
   readonly conditions: readonly AccessExpression[];
 }
 

@@ -1,4 +1,4 @@
-/** AuthenticationConfiguration (apiserver.config.k8s.io) from a document that people wrote. */
+/** Parses and validates a user-written AuthenticationConfiguration (apiserver.config.k8s.io). */
 import { X509Certificate } from 'node:crypto';
 import { parseUrl } from '../go/url.js';
 import { duplicate, invalid, required, tooMany } from '../meta/field-errors.js';
@@ -9,25 +9,28 @@ import type { TokenIssuerRules } from './token-issuer.js';
 const VERSIONS: readonly unknown[] = ['v1', 'v1beta1', 'v1alpha1'].map((one) => `apiserver.config.k8s.io/${one}`);
 const ISSUERS_MAX = 64;
 
-/** One line for each problem. */
+/** The message has one line per problem. */
 class AuthenticationError extends Error {
   override readonly name = 'AuthenticationError';
 }
 
-/** Whether requests without a user are let in, as `system:anonymous`. */
+/** Whether unauthenticated requests are accepted, as user `system:anonymous`. */
 export interface AnonymousRules {
   readonly isEnabled: boolean;
-  /** Only there; everywhere where absent. */
+  /** The paths that allow anonymous requests; all paths if absent. */
   readonly paths?: readonly string[] | undefined;
 }
 
 interface AuthenticationRules {
   readonly issuers: readonly TokenIssuerRules[];
-  /** Absent where the file says nothing of it. */
+  /** Undefined if the file has no `anonymous` section. */
   readonly anonymous: AnonymousRules | undefined;
 }
 
-/** `document`: parsed YAML or JSON. `own`: the cluster's own issuers, whose tokens no other may make. Throws AuthenticationError, which names all that is wrong. */
+/**
+ * `document` is parsed YAML or JSON. `own` lists the cluster's own issuers, which an external issuer must not claim to
+ * be. Throws an AuthenticationError that lists all problems.
+ */
 export function authenticationConfiguration(document: unknown, own: readonly string[]): AuthenticationRules {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'jwt', 'anonymous']);

@@ -1,4 +1,4 @@
-/** AuthorizationConfiguration (apiserver.config.k8s.io) from a document that people wrote. */
+/** Parses and validates a user-written AuthorizationConfiguration (apiserver.config.k8s.io). */
 import { parseDuration } from '../cel/values/time.js';
 import { BOOL, listOf, mapOf, objectType, STRING } from '../cel/types/type.js';
 import { declared } from '../kinds/admission/admission-variables.js';
@@ -37,12 +37,12 @@ const REQUEST = typeOf('SubjectAccessReviewSpec', {
 });
 const VARIABLES = new Map([['request', declared(REQUEST)]]);
 
-/** One line for each problem. */
+/** The message has one line per problem. */
 class AuthorizationError extends Error {
   override readonly name = 'AuthorizationError';
 }
 
-/** `document`: parsed YAML or JSON. Throws AuthorizationError, which names all that is wrong. */
+/** `document` is parsed YAML or JSON. Throws an AuthorizationError that lists all problems. */
 export function authorizationConfiguration(document: unknown): readonly AuthorizerRules[] {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'authorizers']);

@@ -1,4 +1,4 @@
-/** What an issuer's tokens must hold, and how their claims become a user. */
+/** Parses a JWT issuer's validation rules and the mappings from token claims to a user. */
 import { parse } from '../cel/syntax/parser.js';
 import { walkExpression } from '../cel/syntax/children.js';
 import { BOOL, DYN, listOf, mapOf, objectType, STRING } from '../cel/types/type.js';
@@ -64,7 +64,7 @@ export function readUserRules(reader: FieldReader, value: unknown, path: string)
   return rules;
 }
 
-/** Undefined where no user can be made. */
+/** Returns undefined if the username mapping is missing or invalid. */
 export function readClaimMappings(
   reader: FieldReader,
   value: unknown,
@@ -131,7 +131,10 @@ function keyProblems(key: string): readonly string[] {
   return problems;
 }
 
-/** Anybody may write any address into an account of many issuers, so a name that is one must be looked at for its proof. */
+/**
+ * Many issuers let users set any email address on their account. A username taken from `email` therefore requires a
+ * check of `email_verified`.
+ */
 function checkEmail(
   reader: FieldReader,
   username: ClaimMapping,

@@ -1,25 +1,28 @@
-/** Somebody else's tokens (JWT), and which users they make: an entry of AuthenticationConfiguration (apiserver.config.k8s.io). */
+/**
+ * An external JWT issuer and how its tokens map to users: one entry of an AuthenticationConfiguration
+ * (apiserver.config.k8s.io).
+ */
 import type { AccessExpression } from './access-expression.js';
 
-/** A claim with what is put before it, or an expression over all claims. */
+/** Either a claim with a prefix, or an expression over all claims. */
 export type ClaimMapping =
   | { readonly claim: string; readonly prefix: string }
   | { readonly expression: AccessExpression };
 
-/** What must hold, and what is said where it doesn't. */
+/** A condition that must hold, and the error message if it doesn't. */
 export interface TokenRule {
   readonly expression: AccessExpression;
   readonly message: string;
 }
 
 export interface TokenIssuerRules {
-  /** As `iss` in its tokens. */
+  /** The `iss` claim of the issuer's tokens. */
   readonly url: string;
-  /** Where it says what it signs with. */
+  /** URL of the OIDC discovery document, which points to the signing keys. */
   readonly discoveryUrl: string;
-  /** PEM; the machine's authorities where absent. */
+  /** CA certificates in PEM; the system's root CAs if undefined. */
   readonly caPem: string | undefined;
-  /** A token must be for one of them. */
+  /** A token must be issued for at least one of these audiences. */
   readonly audiences: readonly string[];
   readonly username: ClaimMapping;
   readonly groups: ClaimMapping | undefined;

@@ -1,6 +1,6 @@
-/** What an audit policy says (audit.k8s.io/v1): which requests are logged, at which of their stages, and how much of them. */
+/** An audit policy (audit.k8s.io/v1): which requests are logged, at which stages, and in how much detail. */
 
-/** From little to much. */
+/** In order of increasing detail. */
 export const auditLevels = ['None', 'Metadata', 'Request', 'RequestResponse'] as const;
 export const auditStages = ['RequestReceived', 'ResponseStarted', 'ResponseComplete', 'Panic'] as const;
 
@@ -8,27 +8,27 @@ export type AuditLevel = (typeof auditLevels)[number];
 export type AuditStage = (typeof auditStages)[number];
 
 export interface AuditedResources {
-  /** '' is the core group, `*` all of them. */
+  /** '' is the core group, and `*` matches all groups. */
   readonly group: string;
-  /** `pods`, `pods/log`, `pods/*`, `*\/scale`, `*`; none means all of the group. */
+  /** `pods`, `pods/log`, `pods/*`, `*\/scale` or `*`. An empty list matches all resources of the group. */
   readonly resources: readonly string[];
   readonly resourceNames: readonly string[];
 }
 
-/** An empty list says nothing about its field. */
+/** An empty list matches every value of its field. */
 export interface AuditRule {
   readonly level: AuditLevel;
   readonly users: readonly string[];
   readonly userGroups: readonly string[];
   readonly verbs: readonly string[];
   readonly resources: readonly AuditedResources[];
-  /** '' stands for objects without a namespace. */
+  /** '' matches cluster-scoped objects. */
   readonly namespaces: readonly string[];
   readonly nonResourceURLs: readonly string[];
-  /** With those of the whole policy. */
+  /** Includes the stages that the policy as a whole omits. */
   readonly omitStages: readonly AuditStage[];
   readonly omitManagedFields: boolean;
 }
 
-/** The first rule that matches a request counts. */
+/** The first rule that matches a request applies. */
 export type AuditPolicy = readonly AuditRule[];

@@ -1,4 +1,7 @@
-/** An audit policy from a document that people wrote. Kubernetes reads on past unknown fields; here they are refused, since a misspelt one would log what it was meant to leave out. */
+/**
+ * Parses and validates a user-written audit policy. Unlike Kubernetes, it rejects unknown fields, because a misspelled
+ * field would log data that was meant to be omitted.
+ */
 import { invalid, notSupported, required } from '../meta/field-errors.js';
 import { dns1123Subdomain } from '../meta/names.js';
 import { child, FieldReader } from '../yaml/field-reader.js';
@@ -26,12 +29,12 @@ const RULE_FIELDS = [
   'omitManagedFields',
 ];
 
-/** What is wrong with the document, one problem a line. */
+/** The message has one line per problem. */
 class AuditPolicyError extends Error {
   override readonly name = 'AuditPolicyError';
 }
 
-/** `document`: parsed YAML or JSON. Throws AuditPolicyError, which names all that is wrong. */
+/** `document` is parsed YAML or JSON. Throws an AuditPolicyError that lists all problems. */
 export function auditPolicy(document: unknown): AuditPolicy {
   const reader = new FieldReader();
   const fields = reader.fields(document, '', POLICY_FIELDS);
@@ -98,7 +101,7 @@ function resourcesIn(reader: FieldReader, value: unknown, path: string): Audited
   const group = reader.text(fields['group'], child(path, 'group'));
   const resources = reader.texts(fields['resources'], child(path, 'resources'));
   const resourceNames = reader.texts(fields['resourceNames'], child(path, 'resourceNames'));
-  // `apps/v1` is the usual slip.
+  // A common mistake is to include the version, as in `apps/v1`.
   if (group !== '' && group !== '*')
     for (const why of dns1123Subdomain(group)) reader.refuse(invalid(child(path, 'group'), group, why));
   if (resourceNames.length > 0 && resources.length === 0) {

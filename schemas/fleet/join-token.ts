@@ -1,30 +1,33 @@
-/** What a machine needs to join a cluster, as one word: where to ask, how to know that it is the right one, and a secret that ends soon. */
+/**
+ * A join token encodes what a machine needs to join a cluster: the join servers' addresses, a hash of the CA to verify
+ * them, and a short-lived secret.
+ */
 import { crc32 } from 'node:zlib';
 
 export interface JoinToken {
   readonly isControl: boolean;
-  /** Whoever joins by it takes the place of another machine. */
+  /** Whether the joining machine replaces an existing one. */
   readonly isReplacing: boolean;
-  /** Six bytes in hex: names the token, and is no secret. */
+  /** The token's public identifier: six bytes in hex. */
   readonly id: string;
   /** Sixteen bytes in hex. */
   readonly secret: string;
-  /** SHA-256, in hex, of the public key of the fleet's authority, which stays when its certificate is renewed. */
+  /** Hex SHA-256 of the fleet CA's public key, which does not change when the CA certificate is renewed. */
   readonly authority: string;
-  /** A token keeps it to the second. */
+  /** Expiry time. The encoded token has a resolution of one second. */
   readonly untilMs: number;
-  /** `10.0.0.1:16443`, `[fd00::1]:16443`: all control machines. */
+  /** Join addresses of all control-plane nodes, such as `10.0.0.1:16443` or `[fd00::1]:16443`. */
   readonly places: readonly string[];
 }
 
 const PREFIX = 'troupe1.';
 const FIXED_BYTES = 1 + 4 + 6 + 16 + 32;
 const SUM_BYTES = 4;
-/** Bits of the first byte. */
+/** Flag bits of the first byte. */
 const CONTROL = 1;
 const REPLACING = 2;
 
-/** Its message is one line. */
+/** The message is a single line. */
 export class JoinTokenError extends Error {
   override readonly name = 'JoinTokenError';
 }
@@ -39,7 +42,7 @@ export function joinTokenText(token: JoinToken): string {
   return PREFIX + Buffer.concat([body, sumOf(body)]).toString('base64url');
 }
 
-/** Throws JoinTokenError for what is none, or not whole. */
+/** Throws JoinTokenError if the text is not a token, or is truncated or corrupted. */
 export function joinTokenIn(text: string): JoinToken {
   if (!text.startsWith(PREFIX)) throw new JoinTokenError(`it is no token: one begins with ${PREFIX}`);
   const bytes = Buffer.from(text.slice(PREFIX.length), 'base64url');
@@ -58,7 +61,7 @@ export function joinTokenIn(text: string): JoinToken {
   };
 }
 
-/** Finds what was lost in copying; it protects from nobody. */
+/** Detects copy-and-paste errors. It is not a security measure. */
 function sumOf(body: Uint8Array): Buffer {
   const sum = Buffer.alloc(SUM_BYTES);
   sum.writeUInt32BE(crc32(body));

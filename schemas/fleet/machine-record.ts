@@ -1,35 +1,39 @@
 /**
- * A machine of the cluster, as every control machine knows it: who may connect to NATS and Redis follows from these records. They are Secrets in `kube-system`, though nothing in
- * them is secret: whoever may write one lets a machine in.
+ * The record of a machine in the cluster, shared by all control-plane nodes. The users of NATS and Redis are derived
+ * from these records. They contain nothing secret, but are stored as Secrets in `kube-system` because writing one
+ * admits a machine to the cluster.
  */
 import { isIP } from 'node:net';
 import { isSettingFlags, type SettingFlags } from './settings.js';
 
-/** The public half of what one process shows. */
+/** The public part of one process's credentials. */
 export interface ProcessKeys {
-  /** The public key of its user on NATS: `U…` */
+  /** The public key of the process's NATS user: `U…` */
   readonly bus: string;
-  /** SHA-256, in hex, of its password in Redis; agents have none. */
+  /** Hex SHA-256 of the process's Redis password. Agents have none. */
   readonly store?: string;
 }
 
 export interface MachineRecord {
   readonly name: string;
-  /** A control machine has one. */
+  /** IP address; set for control-plane nodes. */
   readonly address?: string;
-  /** RFC 3339. */
+  /** When the machine joined, in RFC 3339 format. */
   readonly since: string;
-  /** How many nodes its agent simulates, which are called after it; absent where containers are real. */
+  /**
+   * Number of nodes that the machine's agent simulates, which are named after the machine. Absent if it runs real
+   * containers.
+   */
   readonly simulated?: number;
-  /** A control machine that was drained. */
+  /** Set on a control-plane node that has been drained. */
   readonly isLeaving?: boolean;
   /** The settings of its node agent that override or add to the cluster's. */
   readonly settings?: SettingFlags | undefined;
-  /** By the role of the process: `agent`, and on control machines `host`, `gateway` and `operator`. */
+  /** Credentials by process role: `agent`, and on control-plane nodes also `host`, `gateway` and `operator`. */
   readonly keys: Readonly<Partial<Record<MachineRole, ProcessKeys>>>;
 }
 
-/** Names of its nodes. */
+/** Returns the names of the machine's Nodes. */
 export const nodesOf = ({ name, simulated }: MachineRecord): readonly string[] =>
   simulated === undefined ? [name] : Array.from({ length: simulated }, (_, index) => `${name}-${index + 1}`);
 
@@ -37,18 +41,21 @@ export type MachineRole = 'agent' | 'host' | 'gateway' | 'operator';
 
 export const FLEET_LABEL = 'fleet.troupe.dev/record';
 export const RECORDS_PLACE = '/api/v1/namespaces/kube-system/secrets';
-/** Of the Secrets. */
+/** The name of the Secret that holds a machine's record. */
 export const machineSecretName = (machine: string): string => `machine.${machine}`;
 export const tokenSecretName = (id: string): string => `join-token.${id}`;
 
-/** Also a part of names of nodes and of users. */
+/** The name must be a DNS label, because it becomes part of node names and user names. */
 export const isMachineName = (name: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
 const SIMULATED_MAX = 1_000;
 const isBusKey = (key: unknown): boolean => typeof key === 'string' && /^U[A-Z2-7]{55}$/.test(key);
 const isHash = (hash: unknown): boolean => typeof hash === 'string' && /^[0-9a-f]{64}$/.test(hash);
 
-/** What a stranger has sent becomes part of the servers' files, so each word of it is looked at. */
+/**
+ * Validates every field, because records come from untrusted clients and are written into the servers' configuration
+ * files.
+ */
 export function isRecord(value: MachineRecord): boolean {
   const { name, address, since, simulated = 1, settings = {}, keys } = value;
   const roles = Object.entries(keys ?? {});

@@ -1,58 +1,73 @@
-/** What the control machines of a fleet agree on, and all that their voter holds: whose Redis is the store's master, and who has the API's address. */
+/**
+ * The failover state that the control-plane nodes agree on, and the only data in their etcd: which node runs the Redis
+ * primary, and which holds the API's virtual IP.
+ */
 
-/** An owner goes on being it while its beat changes. */
+/** A lease. The owner holds it for as long as `beat` keeps changing. */
 export interface Holding {
   readonly owner: string;
-  /** One more each time that the owner has said that it is there. */
+  /** Incremented by each heartbeat of the owner. */
   readonly beat: number;
 }
 
-/** A machine's Redis is the store's master, or is about to be. */
+/** A term in which the owner's Redis is the primary, or is being promoted. */
 export interface Reign extends Holding {
   readonly kind: 'reign';
-  /** The term of the data that it was elected with. Other data, such as an empty disk, doesn't begin this reign. */
+  /**
+   * The term of the data that the owner was elected with. With other data, such as an empty disk, it must not start
+   * this term.
+   */
   readonly basis: number;
-  /** Others may copy from it. */
+  /** Whether replicas may replicate from the primary. */
   readonly isOpen: boolean;
-  /** As in the election that it came from; 0 from the moment on in which it serves. */
+  /** Copied from the preceding election. Reset to 0 once the primary serves requests. */
   readonly fenceMs: number;
 }
 
-/** Nobody is the master, and nobody follows one: so no write can be confirmed that the next master would not have. */
+/**
+ * During an election there is no primary and no node replicates from one. No write can therefore be acknowledged that
+ * the next primary would lack.
+ */
 export interface Election {
   readonly kind: 'election';
-  /** The number of the last reign's view. */
+  /** The view number of the last term. */
   readonly last: number;
-  /** Its basis. */
+  /** The `basis` of the last term. */
   readonly basis: number;
-  /** The machine that gave up, or was given up: it is chosen again only if it has to be. */
+  /** The previous primary, which stepped down or was deposed. It is re-elected only if there is no alternative. */
   readonly deposed: string;
-  /** So long after this election was begun the old master may still have the address, and answer reads. Nothing new is confirmed by then, since nobody copies from it. */
+  /**
+   * For this long after the election starts, the old primary may still hold the virtual IP and serve reads. It cannot
+   * acknowledge writes, because it has no replicas.
+   */
   readonly fenceMs: number;
-  /** By machine. Each has taken its Redis off the old master before it answered. */
+  /** Votes by machine name. Each machine stops replicating from the old primary before it votes. */
   readonly answers: Readonly<Record<string, Answer>>;
 }
 
-/** What a machine's Redis has. */
+/** Describes how current the data in a machine's Redis is. */
 export interface Answer {
-  /** The number of the view whose master has written its newest data; 0: that of before there was a view. */
+  /** The view number of the primary that wrote the newest data; 0 for data from before the first view. */
   readonly term: number;
-  /** How far it has followed that master. Absent if it was restarted since, and can't tell. */
+  /** The replication offset within that term. Absent if Redis has restarted since and the offset is unknown. */
   readonly offset?: number;
 }
 
 export interface FleetView {
-  /** One more with each reign and each election. */
+  /** Incremented for each term and each election. */
   readonly number: number;
-  /** The machines whose data counts, at most three. */
+  /** The machines whose data counts in an election; at most three. */
   readonly members: readonly string[];
   readonly store: Reign | Election;
   readonly api?: Holding | undefined;
 }
 
-/** What a master writes into its data before anybody else may, and what everyone who copies from it then has, over restarts too. */
+/**
+ * A new primary writes this marker before it accepts other writes. Its replicas receive the marker and retain it across
+ * restarts.
+ */
 export interface Mark {
   readonly term: number;
-  /** Redis' name of that master's writes, in which offsets count. */
+  /** The primary's Redis replication ID, to which offsets refer. */
   readonly stream: string;
 }

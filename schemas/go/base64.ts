@@ -1,4 +1,6 @@
-/** Where Go's standard base64 decoder stops, for its error message. Line ends are skipped; nothing may follow padding. */
+/**
+ * Where Go's standard base64 decoder stops, for its error message. Line ends are skipped; nothing may follow padding.
+ */
 export function illegalBase64At(text: string): number | undefined {
   let inQuantum = 0;
   for (let at = 0; at < text.length; at++) {

@@ -1,7 +1,7 @@
 /**
  * The zones that Go's `time.LoadLocation` finds: the names and links of the IANA time zone database 2025c (public
- * domain), as in `lib/time/zoneinfo.zip` of Go 1.26. `Intl` cannot tell them: it ignores case, and also takes offsets,
- * abbreviations such as `PST`, and names that the database has dropped.
+ * domain), as in `lib/time/zoneinfo.zip` of Go 1.26. `Intl` is no substitute: it ignores case, and also accepts
+ * offsets, abbreviations such as `PST`, and names that the database has dropped.
  */
 
 const NAMES_BY_PREFIX: Readonly<Record<string, string>> = {
