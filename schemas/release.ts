@@ -33,9 +33,9 @@ const AGENT_AHEAD_MAX = 1;
  */
 export function whyOtherFormat(format: number, own: Release = release): string | undefined {
   if (format > own.format)
-    return `has format ${format}, and this version of Troupe knows formats up to ${own.format}: start the newer version that wrote it`;
+    return `has storage format ${format}, but this version of Troupe supports formats up to ${own.format}: run the newer version that wrote it`;
   if (format < own.formatOldest)
-    return `has format ${format}, and this version of Troupe knows formats from ${own.formatOldest} on: upgrade to a version between them first, and type \`troupe upgrade finish\``;
+    return `has storage format ${format}, but this version of Troupe requires format ${own.formatOldest} or later: upgrade to an intermediate version first, then run \`troupe upgrade finish\``;
   return undefined;
 }
 
@@ -43,8 +43,8 @@ export function whyOtherFormat(format: number, own: Release = release): string |
  * Explains why a host rejects an agent whose newest format is `format`, or returns undefined if they are compatible.
  */
 export function whyNoAgent(format = UNSAID_FORMAT, host: Release = release): string | undefined {
-  const both = `its agent knows format ${format}, and the hosts of Troupe ${host.version} format ${host.format}`;
-  if (format > host.format + AGENT_AHEAD_MAX) return `${both}: upgrade the control machines first`;
+  const both = `its node agent supports format ${format}, but the hosts (Troupe ${host.version}) support format ${host.format}`;
+  if (format > host.format + AGENT_AHEAD_MAX) return `${both}: upgrade the control-plane nodes first`;
   if (format < host.format - AGENT_BEHIND_MAX) return `${both}: upgrade this machine`;
   return undefined;
 }

@@ -36,7 +36,7 @@ export function authenticationConfiguration(document: unknown, own: readonly str
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'jwt', 'anonymous']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AuthenticationConfiguration')
     throw new AuthenticationError(
-      'begin it with "apiVersion: apiserver.config.k8s.io/v1" and "kind: AuthenticationConfiguration"',
+      'the file must have "apiVersion: apiserver.config.k8s.io/v1" and "kind: AuthenticationConfiguration"',
     );
   const anonymous = readAnonymous(reader, fields['anonymous']);
   const listed = reader.list(fields['jwt'], 'jwt');

@@ -48,7 +48,7 @@ export function authorizationConfiguration(document: unknown): readonly Authoriz
   const fields = reader.fields(document, '', ['apiVersion', 'kind', 'authorizers']);
   if (!VERSIONS.includes(fields['apiVersion']) || fields['kind'] !== 'AuthorizationConfiguration')
     throw new AuthorizationError(
-      'begin it with "apiVersion: apiserver.config.k8s.io/v1" and "kind: AuthorizationConfiguration"',
+      'the file must have "apiVersion: apiserver.config.k8s.io/v1" and "kind: AuthorizationConfiguration"',
     );
   const listed = reader.list(fields['authorizers'], 'authorizers');
   if (listed.length === 0) reader.refuse(required('authorizers', 'at least one authorization mode must be defined'));

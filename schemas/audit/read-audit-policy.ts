@@ -40,14 +40,16 @@ export function auditPolicy(document: unknown): AuditPolicy {
   const fields = reader.fields(document, '', POLICY_FIELDS);
   const { apiVersion, kind } = fields;
   if (apiVersion !== API_VERSION || kind !== 'Policy')
-    throw new AuditPolicyError(`it is no audit policy: begin it with "apiVersion: ${API_VERSION}" and "kind: Policy"`);
+    throw new AuditPolicyError(
+      `not an audit policy: the file must have "apiVersion: ${API_VERSION}" and "kind: Policy"`,
+    );
   const everywhere = {
     omitStages: stagesIn(reader, fields['omitStages'], 'omitStages'),
     omitManagedFields: reader.flag(fields['omitManagedFields'], 'omitManagedFields'),
   };
   const listed = reader.list(fields['rules'], 'rules');
   const rules = listed.map((rule, i) => ruleIn(reader, rule, `rules[${i}]`, everywhere));
-  if (listed.length === 0) reader.say('rules: Required value: without a rule nothing would be logged');
+  if (listed.length === 0) reader.say('rules: Required value: a policy without rules would log nothing');
   if (reader.problems.length > 0) throw new AuditPolicyError(reader.problems.join('\n'));
   return rules;
 }

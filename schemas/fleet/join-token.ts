@@ -44,11 +44,11 @@ export function joinTokenText(token: JoinToken): string {
 
 /** Throws JoinTokenError if the text is not a token, or is truncated or corrupted. */
 export function joinTokenIn(text: string): JoinToken {
-  if (!text.startsWith(PREFIX)) throw new JoinTokenError(`it is no token: one begins with ${PREFIX}`);
+  if (!text.startsWith(PREFIX)) throw new JoinTokenError(`invalid join token: a token starts with ${PREFIX}`);
   const bytes = Buffer.from(text.slice(PREFIX.length), 'base64url');
   const body = bytes.subarray(0, -SUM_BYTES);
   if (body.length <= FIXED_BYTES || !sumOf(body).equals(bytes.subarray(-SUM_BYTES)))
-    throw new JoinTokenError('the token is not whole: copy all of it, from `troupe1.` to its end');
+    throw new JoinTokenError('the join token is incomplete or corrupted: copy the whole token, including `troupe1.`');
   const hex = (start: number, end: number) => body.subarray(start, end).toString('hex');
   return {
     isControl: (body.readUInt8(0) & CONTROL) !== 0,

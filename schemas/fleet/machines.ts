@@ -102,7 +102,10 @@ export class FleetFileError extends Error {
 /** Parses the contents of the fleet file. Throws FleetFileError. */
 export function fleetIn(text: string): Fleet {
   const fleet = parsed(text);
-  if (fleet.format !== 1) throw new FleetFileError('it is of a newer version of Troupe, or no file of `troupe init`');
+  if (fleet.format !== 1)
+    throw new FleetFileError(
+      'unsupported format: the file was written by a newer version of Troupe, or not by `troupe init`',
+    );
   const { cluster, clusterId, machine, data, controlMachines, ports } = fleet;
   const isWhole =
     [cluster, clusterId, machine, data].every((name) => typeof name === 'string' && name !== '') &&
@@ -110,7 +113,9 @@ export function fleetIn(text: string): Fleet {
     controlMachines.length > 0 &&
     typeof ports === 'object';
   if (!isWhole)
-    throw new FleetFileError('something is missing in it: its cluster, this machine, or all control machines');
+    throw new FleetFileError(
+      'required fields are missing: cluster, clusterId, machine, data, ports or controlMachines',
+    );
   return fleet;
 }
 
@@ -148,6 +153,6 @@ function parsed(text: string): Fleet {
   try {
     return JSON.parse(text) ?? {};
   } catch (error) {
-    throw new FleetFileError(`it is no JSON: ${error instanceof Error ? error.message : ''}`);
+    throw new FleetFileError(`invalid JSON: ${error instanceof Error ? error.message : ''}`);
   }
 }
