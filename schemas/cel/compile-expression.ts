@@ -12,28 +12,32 @@ import type { CelType } from './types/type.js';
 import { Failure, OverBudget } from './values/failure.js';
 import type { Value } from './values/value.js';
 
-/** A failure's message is cel-go's (`no such key: x`). `cost` is also that of evaluations that failed. */
+/** Failure messages match cel-go's (`no such key: x`). Failed evaluations have a `cost` too. */
 export type Evaluation =
   | { readonly value: Value; readonly cost: number }
   | { readonly failure: string; readonly isOverBudget: boolean; readonly cost: number };
 
-/** An expression that is ready to be evaluated, as often as you like. */
+/** A compiled expression, which can be evaluated any number of times. */
 export interface CompiledExpression {
   readonly type: CelType;
-  /** The most that an evaluation can cost, as far as the declared types limit it. */
+  /** The estimated worst-case cost, based on the limits in the declared types. */
   readonly costMax: number;
-  /** The variables that it reads. */
+  /** The variables that the expression reads. */
   readonly mentions: ReadonlySet<string>;
-  /** `values` in the order of the variables; undefined for one that has none. Throws nothing but what an authorizer among them throws, and ends soon after `budget` units. */
+  /**
+   * `values` follows the order of the declared variables, with undefined for an unset one. Evaluation stops shortly
+   * after `budget` cost units. Throws only what an authorizer among the values throws.
+   */
   evaluate(values: readonly (Value | undefined)[], budget: number): Evaluation;
 }
 
 export type Compilation = { readonly expression: CompiledExpression } | { readonly errors: string };
 
 /**
- * Compiles CEL as Kubernetes 1.36 knows it, with all its libraries, against variables of declared types. Errors are worded as Kubernetes words them:
- * `ERROR: <input>:1:5: undefined field 'x'`, with the line and a caret. Variables of dynamic type are declared as `{ type: DYN, elementsMax, bytesMin: 1 }`.
- * `objectTypes`: what objects it may make; none where absent.
+ * Compiles a CEL expression against the declared variables, with all libraries of Kubernetes 1.36. Errors are formatted
+ * as in Kubernetes: `ERROR: <input>:1:5: undefined field 'x'`, followed by the source line and a caret. Declare a
+ * dynamically typed variable as `{ type: DYN, elementsMax, bytesMin: 1 }`. `objectTypes` resolves the types allowed in
+ * object literals; by default there are none.
  */
 export function compileExpression(
   text: string,
@@ -78,7 +82,7 @@ function makeReady(root: Expression, variables: ReadonlyMap<string, Declared>): 
 
 function failed(failure: unknown, { cost }: Frame): Evaluation {
   if (failure instanceof Failure) return { failure: failure.message, isOverBudget: false, cost: Math.floor(cost) };
-  // What JavaScript itself can't hold, a text of a gigabyte or too deep a call, is over any budget.
+  // A RangeError (a gigabyte string, a stack overflow) counts as exceeding the budget.
   if (!(failure instanceof OverBudget || failure instanceof RangeError)) throw failure;
   return { failure: new OverBudget().message, isOverBudget: true, cost: Math.floor(cost) };
 }

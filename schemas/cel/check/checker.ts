@@ -50,10 +50,10 @@ const REPEATED_MAX = 100;
 
 const literalType = (value: Value) => literalTypes[typeNameOf(value)] ?? DYN;
 
-/** The type of that name of which expressions may make objects (`Type{field: value}`). */
+/** Resolves the type name in an object literal (`Type{field: value}`). */
 export type ObjectTypes = (name: string) => CelType | undefined;
 
-/** Gives each node its type and each call the functions that it may mean. The errors are cel-go's. */
+/** Annotates each node with its type, and each call with its matching overloads. Error messages match cel-go's. */
 export function checkTypes(
   expression: Expression,
   variables: ReadonlyMap<string, CelType>,
@@ -69,7 +69,7 @@ class Checker {
   readonly errors: SourceError[] = [];
   private readonly bindings = new Bindings();
   private readonly nodes: Expression[] = [];
-  /** The errors within a node, as long as there are few. */
+  /** The errors inside each node. Recorded only while the total is below `REPEATED_MAX`. */
   private readonly failed = new Map<Expression, readonly SourceError[]>();
   private parameters = 0;
 
@@ -78,12 +78,15 @@ class Checker {
     private readonly objectTypes: ObjectTypes,
   ) {}
 
-  /** Types may still hold parameters while there is something left to learn about them. */
+  /** Resolves the type parameters that remain in node types once inference is complete. */
   settle(): void {
     for (const node of this.nodes) node.type = this.bindings.resolve(node.type!, true);
   }
 
-  /** A node that stands in two places (a target of `optMap`) is checked once, but its errors are reported twice, as in cel-go. */
+  /**
+   * A node that appears twice in the tree (the target of `optMap`) is checked once, but its errors are reported twice,
+   * as in cel-go.
+   */
   check(node: Expression): CelType {
     const before = this.errors.length;
     if (node.type) {
@@ -134,7 +137,7 @@ class Checker {
     return parameter(`_var${this.parameters++}`);
   }
 
-  /** A variable or the name of a type. */
+  /** Resolves an identifier as a variable or a type name. */
   private named(node: Identifier): CelType | undefined {
     const plain = node.name.replace(/^\./, '');
     const variable = this.variables.get(plain);
@@ -218,7 +221,7 @@ class Checker {
     );
   }
 
-  /** With parameters of its own for this one call. */
+  /** Instantiates a generic type with fresh type parameters for one call. */
   private instance(type: CelType, names: Map<string, CelType>): CelType {
     if (type.kind === 'parameter') {
       const known = names.get(type.name) ?? this.fresh();
@@ -230,7 +233,7 @@ class Checker {
       : composite(type.kind, type.name, ...type.of.map((part) => this.instance(part, names)));
   }
 
-  /** What `?` stands before must be an optional. */
+  /** An item marked with `?` must be an optional. */
   private optionalItem(node: Expression): CelType {
     const type = this.check(node);
     const inner = unwrapped(type);
@@ -299,7 +302,7 @@ class Checker {
     if (!this.bindings.assign(type, found)) this.mismatch(node.at, type, found);
   }
 
-  /** The types of the loop's variables. */
+  /** Returns the types of the comprehension's iteration variables. */
   private iterated(node: Fold, range: CelType): CelType[] {
     if (range.kind === 'list') return node.variables.length === 2 ? [INT, range.of[0]!] : [range.of[0]!];
     if (range.kind === 'map') return [...range.of];

@@ -20,14 +20,17 @@ function readable(parse: (text: string) => unknown): Test {
   };
 }
 
-/** Functions whose first argument is read at once if it is a literal. */
+/** Functions whose first argument is validated at compile time if it is a literal. */
 const readAtOnce: Readonly<Record<string, Test>> = {
   duration: readable(parseDuration),
   timestamp: readable(parseTimestamp),
   matches: (text) => whyNoPattern(text) === undefined,
 };
 
-/** Finds errors that the types don't show: literals that no call could read, and lists and maps of mixed types. `root` has been checked. */
+/**
+ * Finds the errors that type checking misses: malformed literal arguments, and lists and maps of mixed types. `root`
+ * must already be type-checked.
+ */
 export function checkLiterals(root: Expression): SourceError[] {
   const errors: SourceError[] = [];
   walkExpression(root, (node) => {
@@ -35,7 +38,7 @@ export function checkLiterals(root: Expression): SourceError[] {
       errors.push(...literalErrors(node));
       if (node.name === 'format') {
         errors.push(...checkFormatCall(node));
-        return false; // The values of a format may be of any types.
+        return false; // The arguments of `format` may have mixed types.
       }
     }
     if (node.kind === 'list') {
@@ -58,7 +61,7 @@ function literalErrors({ name, args }: Call): SourceError[] {
   return good ? [] : [{ at: first.at, message: `invalid ${name} argument` }];
 }
 
-/** The first that differs from those before it. */
+/** Reports the first item whose type differs from that of the earlier items. */
 function mixed(items: readonly { readonly item: Expression; readonly optional: boolean }[]): SourceError[] {
   let wanted: CelType | undefined;
   for (const { item, optional } of items) {

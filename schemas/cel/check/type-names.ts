@@ -21,7 +21,9 @@ const named = [
 
 const types = new Map(named.map((type) => [type.name, typeOf(type)]));
 
-/** The type of `int`, `google.protobuf.Timestamp` … as values in expressions; undefined for what names no type. */
+/**
+ * Returns the type of a type name used as a value (`int`, `google.protobuf.Timestamp`), or undefined for other names.
+ */
 export function typeOfName(name: string): CelType | undefined {
   return types.get(name);
 }

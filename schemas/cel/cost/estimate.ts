@@ -9,24 +9,25 @@ import { eitherSize, exactly, plus, type Size, times, UNKNOWN_SIZE } from './siz
 const NEW_LIST = 10;
 const NEW_MAP = 30;
 
-/** The sizes of the items of a list, or of the keys and values of a map, that an expression makes. */
+/** The sizes of the items of a list, or of the keys and values of a map, that an expression builds. */
 interface EntrySizes {
   readonly isList: boolean;
   readonly key: Size;
   readonly value: Size;
 }
 
-/** What is known of a variable, or of a node: where in the declared types it comes from, and sizes that follow from the expression. */
+/** What the estimator knows about a variable or node: its declaration, and sizes derived from the expression. */
 interface Known {
-  /** Null for what is declared nowhere, though a path leads there; undefined without a path. */
+  /** Null if the node has a field path that resolves to no declaration; undefined if it has no path. */
   readonly declared?: Declared | null;
   readonly size?: Size;
   readonly entries?: EntrySizes;
 }
 
 /**
- * The most that an expression can cost, from the limits that the types declare (maxItems, maxLength, maxProperties). The figures must be Kubernetes', since they decide which
- * definitions are taken: hence its oddities too (what a path leads to has the size that is declared there, 0 for numbers).
+ * Estimates an expression's worst-case cost from the declared limits (maxItems, maxLength, maxProperties). The result
+ * must equal Kubernetes', because it decides which CRDs are accepted. Its quirks are therefore reproduced: a field path
+ * has the size declared at that path, which is 0 for numbers.
  */
 export function estimateCost(root: Expression, variables: ReadonlyMap<string, Declared>): number {
   const known = new Map(Array.from(variables, ([name, declared]) => [name, { declared }]));
@@ -42,13 +43,13 @@ class Estimator {
   private readonly costs = new Map<Expression, number>();
   private readonly known = new Map<Expression, Known>();
 
-  /** `unnamed` is what the names of types count as. */
+  /** `unnamed` is used for identifiers that are type names. */
   constructor(
     private variables: ReadonlyMap<string, Known>,
     private readonly unnamed: Known,
   ) {}
 
-  /** A node that stands in two places is worked out once and costs twice. */
+  /** A node that appears twice in the tree is estimated once and charged twice. */
   cost(node: Expression): number {
     const before = this.costs.get(node);
     if (before !== undefined) return before;
@@ -84,7 +85,10 @@ class Estimator {
     }
   }
 
-  /** Where a field or an item is declared. Kubernetes leaves out the first step of a path, so one that begins at no variable begins at the root. */
+  /**
+   * Finds the declaration of a field or item. Kubernetes skips the first step of a path, so a path that does not start
+   * at a variable resolves to the root.
+   */
   private below(node: Expression, step: (type: Declared) => Declared | undefined): Declared | null | undefined {
     const declared = this.known.get(node)?.declared;
     return declared === undefined ? this.unnamed.declared : ((declared && step(declared)) ?? null);
@@ -122,13 +126,13 @@ class Estimator {
     return plus(cost, isList ? NEW_LIST : NEW_MAP);
   }
 
-  /** As far as it can be known: from the expression, else from what is declared, else from the type. */
+  /** Takes the size from the expression if possible, then from the declaration, then from the type. */
   private size(node: Expression): Size {
     const { size, declared } = this.known.get(node) ?? {};
     if (size) return size;
     if (node.kind === 'literal') return exactly(literalSize(node.value));
     if (declared) return { min: 0, max: declared.elementsMax };
-    if (isExtension(node.type!)) return exactly(10); // Comparing two of them costs one unit.
+    if (isExtension(node.type!)) return exactly(10); // Comparing two extension values costs one unit.
     return isScalar(node.type!) ? exactly(1) : UNKNOWN_SIZE;
   }
 

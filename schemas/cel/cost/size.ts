@@ -1,4 +1,6 @@
-/** How many characters, bytes, items or entries a value may have, or how many units an expression may cost. Everything ends at 2^64, as in Go. */
+/**
+ * A range of sizes (characters, bytes, items or entries) or of cost units. All arithmetic saturates at 2^64, as in Go.
+ */
 export interface Size {
   readonly min: number;
   readonly max: number;
@@ -12,7 +14,7 @@ const capped = (value: number) => Math.min(value, SIZE_MAX);
 export const exactly = (size: number): Size => ({ min: size, max: size });
 export const plus = (a: number, b: number) => capped(a + b);
 export const times = (a: number, b: number) => capped(a * b);
-/** `factor` units for each part of it, rounded up. */
+/** Multiplies a size by a cost factor, rounding up. */
 export const scaled = (size: number, factor: number) => capped(Math.ceil(size * factor));
 
 export const addSizes = (a: Size, b: Size): Size => ({ min: plus(a.min, b.min), max: plus(a.max, b.max) });

@@ -19,7 +19,7 @@ class Address extends Extension {
     return this.ip.value === ip.value && this.ip.family === ip.family;
   }
 
-  /** The one canonical form. */
+  /** Returns the canonical form. */
   override toString(): string {
     return ipText(this.ip);
   }
@@ -28,7 +28,7 @@ class Address extends Extension {
 class Cidr extends Extension {
   readonly typeName = 'net.CIDR';
 
-  /** The address may have bits beyond the prefix. */
+  /** The address may have host bits set. */
   constructor(
     readonly range: IpRange,
     readonly address: Address,
@@ -49,7 +49,7 @@ class Cidr extends Extension {
   }
 }
 
-/** Throws a Failure for what is none, for zones, and for IPv4 written as IPv6. */
+/** Throws a Failure for an invalid address, an address with a zone, or an IPv4-mapped IPv6 address. */
 function addressOf(text: string): Address {
   const address = parseAddr(text);
   if (typeof address === 'string') {
@@ -78,7 +78,7 @@ function cidrOf(text: string): Cidr {
   return new Cidr(parseIpRange(text)!, address);
 }
 
-/** Is there no Failure? */
+/** Whether `parse` accepts the text without throwing a Failure. */
 function succeeds(parse: (text: string) => unknown, text: string): boolean {
   try {
     parse(text);
@@ -102,7 +102,7 @@ const isGlobalUnicast = (ip: Ip) =>
   ip.value !== 0n && !(isV4(ip) && ip.value === 0xffffffffn) && !isLoopback(ip) && !isMulticast(ip) && !isLinkLocal(ip);
 
 const parsing = reading(0);
-/** Comparing two addresses, and reading the second if it is a text. */
+/** The cost of comparing two addresses, plus parsing the second if it is a string. */
 function within(base: number, isText: boolean): Cost {
   const text = reading(1);
   return {

@@ -12,11 +12,11 @@ const GROUP = 'kubernetes.authorization.GroupCheck';
 const RESOURCE = 'kubernetes.authorization.ResourceCheck';
 const DECISION = 'kubernetes.authorization.Decision';
 
-/** Kubernetes' figure for asking whoever decides. */
+/** The cost that Kubernetes assigns to one authorization check. */
 const CHECK_COST = 350_000;
 const checking: Cost = { actual: () => CHECK_COST, estimated: () => CHECK_COST };
 
-/** A selector is a list of requirements, of which each takes two characters or more, a structure and a list. */
+/** A selector is a list of requirements. Each takes at least two characters and allocates a struct and a list. */
 const selectorCost = (length: number): number =>
   10 + scaled(length, PER_CHARACTER) + scaled(scaled(length, 0.5), 10 + 40);
 const selecting: Cost = {

@@ -37,7 +37,7 @@ function bool(text: string): boolean {
   return trueTexts.has(text) || (falseTexts.has(text) ? false : badText('bool'));
 }
 
-/** Towards zero. As doubles, the limits of 64 bits equal the numbers just beyond them, so both are refused. */
+/** Truncates towards zero. As doubles, the 64-bit limits equal the values just beyond them, so both are rejected. */
 function truncated(value: number, type: 'int' | 'uint'): Value {
   const beyond = type === 'int' ? value <= -(2 ** 63) || value >= 2 ** 63 : value < 0 || value >= 2 ** 64;
   if (beyond || !Number.isFinite(value)) {
@@ -55,7 +55,7 @@ function textOf(bytes: Uint8Array): string {
   }
 }
 
-/** The length of a text is counted in code points. */
+/** String length is counted in code points. */
 function countOf(value: Value): number {
   if (typeof value === 'string') return codePoints(value);
   if (value instanceof Uint8Array) return value.length;
@@ -100,7 +100,8 @@ export const conversions: readonly Definition[] = [
   ['double(string): double', ([text], meter) => double(text, meter)],
   ['double(uint): double', ([value]) => Number((value as Uint).value)],
   ['duration(duration): duration', same],
-  ['duration(int): duration', () => badConversion('int', 'google.protobuf.Duration')], // Declared by CEL, done by nobody.
+  // CEL declares this overload but does not implement it.
+  ['duration(int): duration', () => badConversion('int', 'google.protobuf.Duration')],
   ['duration(string): duration', ([text]) => parseDuration(text) ?? badText('google.protobuf.Duration')],
   ['int(int): int', same],
   ['int(double): int', ([value]) => truncated(value, 'int')],

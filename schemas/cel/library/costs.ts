@@ -4,19 +4,19 @@ import { MapValue } from '../values/map-value.js';
 import { Optional, type Value } from '../values/value.js';
 import type { CallSizes, Cost } from './overload.js';
 
-/** Kubernetes' figures: a unit reads ten characters, or four characters of a regular expression. */
+/** Kubernetes' cost factors: one unit covers ten characters of a string, or four of a regular expression. */
 export const PER_CHARACTER = 0.1;
 const PER_PATTERN_CHARACTER = 0.25;
 const NEW_LIST = 10;
 
-/** Characters, bytes, items or entries; 1 for everything else. */
+/** The number of characters, bytes, items or entries; 1 for all other values. */
 export function sizeOf(value: Value): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return value.length;
   if (value instanceof ListValue || value instanceof MapValue) return value.size;
   return value instanceof Optional && value.value !== undefined ? sizeOf(value.value) : 1;
 }
 
-/** For reading an argument's text, `times` times. */
+/** The cost of traversing a string argument `times_` times. */
 export function reading(argument: number, times_ = 1, resultSize?: Cost['resultSize']): Cost {
   const factor = PER_CHARACTER * times_;
   return {
@@ -26,11 +26,11 @@ export function reading(argument: number, times_ = 1, resultSize?: Cost['resultS
   };
 }
 
-/** A text that is no longer than the first argument. */
+/** The result is no larger than the first argument. */
 export const sameSize = (call: CallSizes): Size => call.size(0);
 export const toSameSize = reading(0, 1, sameSize);
 
-/** `startsWith`, `endsWith`: estimated by what is looked for. */
+/** For `startsWith` and `endsWith`. The estimate is based on the prefix or suffix. */
 export const affix: Cost = { ...reading(0), estimated: reading(1).estimated };
 
 export const containing: Cost = {
@@ -48,7 +48,7 @@ export function matching(resultSize?: Cost['resultSize']): Cost {
   };
 }
 
-/** Equality, and order of texts. */
+/** The cost of equality tests and string comparisons. */
 export const comparing: Cost = {
   actual: ([a, b]) => Math.ceil(Math.min(sizeOf(a!), sizeOf(b!)) * PER_CHARACTER),
   estimated: (call) => scaled(Math.min(call.size(0).max, call.size(1).max), PER_CHARACTER),
@@ -62,10 +62,10 @@ export const joiningTexts: Cost = {
 
 export const joiningLists: Cost = { actual: () => 1, estimated: () => 1, resultSize: joiningTexts.resultSize };
 
-/** One for each item of an argument. */
+/** One unit per item of the second argument. */
 export const searching: Cost = { actual: ([, list]) => sizeOf(list!), estimated: (call) => call.size(1).max };
 
-/** All of a list looked at once (`sum`, `min`, `indexOf` …). */
+/** One pass over a list (`sum`, `min`, `indexOf` and similar). */
 export const scanning: Cost = {
   actual: ([list]) => weightOf(list!),
   estimated: (call) => {
@@ -75,7 +75,7 @@ export const scanning: Cost = {
   },
 };
 
-/** As Kubernetes counts, except that no item is free. What items contain is charged for when they are compared. */
+/** Counts as Kubernetes does, except that no item is free. The contents of items are charged when they are compared. */
 function weightOf(value: Value): number {
   if (typeof value === 'string' || value instanceof Uint8Array) return Math.floor(value.length * PER_CHARACTER);
   if (!(value instanceof ListValue)) return 1;
@@ -87,7 +87,7 @@ function weightOf(value: Value): number {
   return weight;
 }
 
-/** `factor` for each pair of items of two lists. */
+/** `factor` units for each pair of items from two lists. */
 export const pairing = (factor: number): Cost => ({
   actual: ([a, b]) => 1 + sizeOf(a!) * sizeOf(b!) * factor,
   estimated: (call) => plus(scaled(times(call.size(0).max, call.size(1).max), factor), 1),
@@ -104,7 +104,10 @@ export function makingList(actual: (args: readonly Value[]) => number, estimated
   };
 }
 
-/** A new list for which each item of the `argument` is compared with each. That texts cost more is not always in the estimate. */
+/**
+ * The cost of building a list by comparing all pairs of items in `argument`. Strings cost more, which Kubernetes'
+ * estimate ignores for some functions (`estimatesText`).
+ */
 export function comparingAll(argument: number, estimatesText = true): Cost {
   const factorOf = (isText: boolean) => (isText ? 2 + PER_CHARACTER : 2);
   return {

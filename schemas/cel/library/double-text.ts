@@ -1,4 +1,4 @@
-/** As Go's `%g` prints a double: `123456`, `1.234567e+06`, `0.0001`, `1e-05`, `+Inf`. */
+/** Formats a double like Go's `%g`: `123456`, `1.234567e+06`, `0.0001`, `1e-05`, `+Inf`. */
 export function formatDouble(value: number): string {
   if (Number.isNaN(value)) return 'NaN';
   if (!Number.isFinite(value)) return value > 0 ? '+Inf' : '-Inf';

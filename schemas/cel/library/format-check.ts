@@ -29,7 +29,9 @@ const takes: Readonly<Record<string, readonly Kind[]>> = {
   o: ['int', 'uint'],
 };
 
-/** Finds everything in a literal format with a literal list of arguments that is certain to fail at run time. */
+/**
+ * Reports `format` calls that are certain to fail at run time. The format string and argument list must be literals.
+ */
 export function checkFormatCall({ target, args, at }: Call): SourceError[] {
   const [list] = args;
   if (target?.kind !== 'literal' || typeof target.value !== 'string' || list?.kind !== 'list') return [];
@@ -52,7 +54,7 @@ export function checkFormatCall({ target, args, at }: Call): SourceError[] {
   return [{ at, message: `too many arguments supplied to string.format (expected ${used}, got ${count})` }];
 }
 
-/** The argument, or what is in it, if the clause doesn't take it. */
+/** Returns the argument, or the element nested in it, that the clause does not accept. */
 function unfit(node: Expression, clause: string): Expression | undefined {
   const { kind } = node.type!;
   if (kind !== 'dyn' && !takes[clause]!.includes(kind)) return node;

@@ -1,11 +1,14 @@
 import { Failure } from '../values/failure.js';
 
-/** Writes one clause of a format; `argument` counts from 0. */
+/** Renders one clause of a format string. `argument` is zero-based. */
 export type WriteClause = (clause: string, precision: number | undefined, argument: number) => string;
 
 const CLAUSE = /%(?:%|(\.\d*)?(.)?)/gsu;
 
-/** Go through a format as `'%d of %s'.format(…)` does. Throws Failures for what is malformed, and for clauses without arguments. */
+/**
+ * Expands a format string as `'%d of %s'.format(…)` does. Throws a Failure for a malformed clause or a missing
+ * argument.
+ */
 export function writeFormat(format: string, argumentsCount: number, write: WriteClause): string {
   let next = 0;
   return format.replace(CLAUSE, (whole, precision: string | undefined, clause: string | undefined) => {
@@ -39,7 +42,7 @@ const wants: Readonly<Record<string, string>> = {
   o: 'octal clause can only be used on integers',
 };
 
-/** What is said of an argument of the wrong type. */
+/** The message for an argument of the wrong type. */
 export function badArgument(clause: string, typeName: string): string {
   return `error during formatting: ${wants[clause.toLowerCase()]}, was given ${typeName}`;
 }

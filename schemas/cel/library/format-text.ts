@@ -12,7 +12,10 @@ const DEPTH_MAX = 100;
 const DIGITS_MAX = 100;
 const DIGITS = 6;
 
-/** `'%s has %d'.format([name, count])`. Charges for what it writes, as a short format can repeat a long text. */
+/**
+ * Implements `'%s has %d'.format([name, count])`. Charges for the output, since a short format can repeat a long
+ * string.
+ */
 export function format(text: string, values: ListValue, meter: Meter): string {
   return writeFormat(text, values.size, (clause, precision = DIGITS, argument) => {
     const written = writeClause(clause, Math.min(precision, DIGITS_MAX), values.at(argument), meter);
@@ -30,7 +33,7 @@ function writeClause(clause: string, precision: number, value: Value, meter: Met
     o: () => whole?.toString(8),
     x: () => whole?.toString(16) ?? hex(value),
     f: () => double(value, (number) => fixed(number, precision)),
-    e: () => double(value, scientific)?.padStart(precision), // cel-go takes the precision for a width.
+    e: () => double(value, scientific)?.padStart(precision), // cel-go treats the precision as a width.
   }[clause.toLowerCase() as 's']();
   if (written === undefined) throw new Failure(badArgument(clause, typeNameOf(value)));
   return clause === 'X' ? written.toUpperCase() : written;
@@ -53,7 +56,7 @@ function double(value: Value, write: (number: number) => string): string | undef
   return Number.isFinite(number) ? write(number) : Number.isNaN(number) ? 'NaN' : number > 0 ? '∞' : '-∞';
 }
 
-/** With commas at the thousands, as cel-go prints for en_US here; halves go to the even digit. */
+/** Uses thousands separators, as cel-go does for en_US, and rounds half to even. */
 function fixed(number: number, precision: number): string {
   const [whole = '', fraction] = roundedToEven(number, precision).split('.');
   const grouped = whole.replace(/\B(?=(\d{3})+$)/g, ',');
@@ -77,7 +80,7 @@ function scientific(number: number): string {
   return `${mantissa}×10${Number(exponent) < 0 ? '⁻' : ''}${raised}`;
 }
 
-/** `%s`, which takes nearly everything. Undefined for what it doesn't. */
+/** Implements `%s`. Returns undefined for the few unsupported types. */
 function plainText(value: Value, meter: Meter, depth: number): string | undefined {
   meter.charge(0.1);
   if (typeof value === 'string') return value;
@@ -98,7 +101,7 @@ function plainText(value: Value, meter: Meter, depth: number): string | undefine
   return `{${entries.map((entry) => entry.join(':')).join(', ')}}`;
 }
 
-/** Inside of lists and maps values are written as in an expression. */
+/** Values inside lists and maps are formatted as CEL literals. */
 function literal(value: Value, meter: Meter, depth: number): string {
   if (typeof value === 'number') return value.toFixed(DIGITS);
   const text = plainText(value, meter, depth + 1);

@@ -20,7 +20,7 @@ class NamedFormat extends Extension {
 
   constructor(
     readonly name: string,
-    /** How long the regular expression behind it is, or would be: what its use is charged by. */
+    /** The length of the equivalent regular expression, which determines the cost of a validation. */
     readonly patternLength: number,
     readonly rule: NameRule,
   ) {
@@ -32,7 +32,7 @@ class NamedFormat extends Extension {
   }
 }
 
-/** The rule of a schema format, with Kubernetes' message. */
+/** Wraps the rule of a schema format, with Kubernetes' message. */
 function schemaFormat(name: string, message: string): NameRule {
   const isValid = formatRuleOf(name)!;
   return (text) => (isValid(text) ? [] : [message]);

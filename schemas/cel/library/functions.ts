@@ -14,7 +14,7 @@ import { stringFunctions } from './strings.js';
 import { timeFunctions } from './time.js';
 import { urlFunctions } from './urls.js';
 
-/** All that Kubernetes 1.36 offers. */
+/** All function libraries of Kubernetes 1.36. */
 const tables: readonly (readonly Definition[])[] = [
   operators,
   conversions,
@@ -34,7 +34,7 @@ const tables: readonly (readonly Definition[])[] = [
 
 let known: Map<string, Overload[]> | undefined;
 
-/** Reads the signatures at the first call, so that a server without expressions doesn't. */
+/** Parses the signatures on first use, so a server that evaluates no CEL never does. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
   known ??= Map.groupBy(tables.flat().map(overloadOf), (overload) => overload.name);
   return known.get(name);

@@ -18,7 +18,7 @@ function isSorted(list: ListValue): boolean {
   return true;
 }
 
-/** The first of those that are furthest in one direction. */
+/** Returns the first maximum (`direction` 1) or minimum (-1). */
 function extreme(list: ListValue, name: string, direction: 1 | -1): Value {
   if (list.size === 0) throw new Failure(`${name} called on empty list`);
   return itemsOf(list).reduce((best, item) => (compare(item, best, '_<_') * direction > 0 ? item : best));
@@ -49,7 +49,7 @@ function flatten(list: ListValue, depth: bigint, meter: Meter, into: Value[] = [
   if (depth < 0n) throw new Failure('level must be non-negative');
   for (let i = 0; i < list.size; i++) {
     const item = list.at(i);
-    meter.charge(0.1); // A list can hold itself many times, so its size says little.
+    meter.charge(0.1); // Nested lists can repeat the same list many times, so the outer size does not bound the work.
     if (item instanceof ListValue && depth > 0n) flatten(item, depth - 1n, meter, into);
     else into.push(item);
   }
@@ -94,7 +94,8 @@ const sliced = makingList(
   ([list, start, end]) => Math.max(0, Math.min(Number(end), sizeOf(list!)) - Math.max(0, Number(start))),
   (call) => {
     const size = call.literal(2, call.size(0).max) - call.literal(1, 0);
-    return exactly(size < 0 ? SIZE_MAX + size : size); // As unsigned numbers do, in Kubernetes' estimate too.
+    // Wraps around like an unsigned integer, as in Kubernetes' estimate.
+    return exactly(size < 0 ? SIZE_MAX + size : size);
   },
 );
 const ranged = makingList(

@@ -62,7 +62,7 @@ const ordered = ['bool', 'int', 'uint', 'double', 'string', 'bytes', 'timestamp'
 const numeric = ['int', 'uint', 'double'];
 const mixed = numeric.flatMap((a) => numeric.filter((b) => a !== b).map((b) => `${a}, ${b}`));
 
-/** What is compared may turn out to be text after all, if its type is dynamic. */
+/** Dynamically typed operands may turn out to be strings at run time. */
 const ofScalars: Cost = { actual: comparing.actual, estimated: () => 1 };
 
 const relations: Definition[] = Object.entries(tests).flatMap(([name, test]) => {
@@ -86,7 +86,7 @@ export function isIn(item: Value, aggregate: Value, meter: Meter): boolean {
   return false;
 }
 
-/** What Kubernetes read from an object can't be compared with just anything; CEL's own lists and maps can. */
+/** Lists and maps read from a Kubernetes object are only comparable with their own kind, unlike CEL's native ones. */
 function isComparable(a: Value, b: Value): boolean {
   if (a instanceof DataList) return b === null || b instanceof ListValue;
   return !(a instanceof DataMap || a instanceof ObjectValue) || b === null || b instanceof MapValue;
@@ -96,7 +96,10 @@ const equals: Run = ([a, b], meter) => equal(a, b, meter) || (isComparable(a, b)
 
 const contains: Run = ([item, aggregate], meter) => isIn(item, aggregate, meter);
 
-/** `&&`, `||`, `?:`, `[]` and the loops' own `@not_strictly_false` are for the checker only: what they evaluate depends on what they see. */
+/**
+ * `&&`, `||`, `?:`, `[]` and `@not_strictly_false` are declared for the type checker only. The compiler implements
+ * them, because their operands are evaluated conditionally.
+ */
 const special: Run = noSuchOverload;
 
 export const operators: readonly Definition[] = [

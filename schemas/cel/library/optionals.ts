@@ -5,7 +5,7 @@ import { shortText } from '../values/short-text.js';
 import { Duration, NONE, Optional, Timestamp, Uint, type Value } from '../values/value.js';
 import type { Definition } from './overload.js';
 
-/** 0, "", false, null, nothing in it: what `optional.ofNonZeroValue` takes for no value. */
+/** The values that `optional.ofNonZeroValue` treats as absent: 0, "", false, null and empty collections. */
 function isZero(value: Value): boolean {
   if (value instanceof ListValue || value instanceof MapValue) return value.size === 0;
   if (value instanceof Uint) return value.value === 0n;
@@ -20,7 +20,7 @@ function valueOf(optional: Optional): Value {
   return optional.value;
 }
 
-/** Grows `map` itself: the loop that carries it is the only one to see it before it is done. */
+/** Mutates `map`. This is safe because only the comprehension that builds the map can see it. */
 function insert(map: EntryMap, key: Value, value: Value): EntryMap {
   const known = keyOf(key);
   if (map.entries.has(known)) throw new Failure(`insert failed: key ${shortText(key)} already exists`);
@@ -39,7 +39,7 @@ export const optionalFunctions: readonly Definition[] = [
   ['optional.none(): optional(V)', () => NONE],
   ['optional(V) value(): V', ([optional]) => valueOf(optional)],
   ['optional(V) hasValue(): bool', ([optional]) => optional.value !== undefined],
-  // What these are given second is evaluated only if it is needed: the compiler sees to it.
+  // The compiler evaluates the second argument of these two only when it is needed.
   ['optional(V) or(optional(V)): optional(V)', ([a, b]) => (a.value === undefined ? b : a)],
   ['optional(V) orValue(V): V', ([a, b]) => a.value ?? b],
   ['cel.@mapInsert(map(K, V), K, V): map(K, V)', ([map, key, value]) => insert(map, key, value)],

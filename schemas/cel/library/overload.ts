@@ -19,26 +19,26 @@ import {
 import type { Meter } from '../values/meter.js';
 import type { Value } from '../values/value.js';
 
-/** What the definition's estimate knows of a call. A receiver is argument 0. */
+/** What the cost estimator knows about a call. The receiver, if any, is argument 0. */
 export interface CallSizes {
   size(argument: number): Size;
-  /** The size of the items of a list; undefined if the argument is no list. */
+  /** The size of a list's items; undefined if the argument is not a list. */
   itemSize(argument: number): { readonly size: Size; readonly isText: boolean } | undefined;
-  /** A literal int, not below 0; `otherwise` if it is none. */
+  /** The value of an int literal, clamped to at least 0; `otherwise` if the argument is not one. */
   literal(argument: number, otherwise: number): number;
 }
 
 export interface Cost {
-  /** Charged before the function runs, so that none outruns the budget. */
+  /** Charged before the function runs, so that no call can overrun the budget. */
   readonly actual: (args: readonly Value[]) => number;
-  /** The most that it can be. */
+  /** The worst-case cost. */
   readonly estimated: (call: CallSizes) => number;
   readonly resultSize?: (call: CallSizes) => Size;
 }
 
 export interface Overload {
   readonly name: string;
-  /** Called as `a.f(b)`; `a` is the first of its parameters. */
+  /** Called as `a.f(b)`, where `a` is the first parameter. */
   readonly isMember: boolean;
   readonly parameters: readonly CelType[];
   readonly result: CelType;
@@ -46,7 +46,10 @@ export interface Overload {
   readonly cost: Cost;
 }
 
-/** `'list(T) indexOf(T): int'` (a member), `'size(string): int'`, `'optional.of(T): optional(T)'`; what it does; what it costs, if not one unit. */
+/**
+ * A signature, its implementation, and its cost (one unit by default). Example signatures: `'size(string): int'`,
+ * `'optional.of(T): optional(T)'` and the member function `'list(T) indexOf(T): int'`.
+ */
 // biome-ignore format: one line for the whole row
 export type Definition = readonly [signature: string, run: (args: readonly any[], meter: Meter) => Value, cost?: Cost];
 
@@ -73,7 +76,7 @@ export function overloadOf([signature, run, cost = ONE]: Definition): Overload {
   return { name, isMember: receiver !== undefined, parameters, result: typeFrom(result), run, cost };
 }
 
-/** At the commas outside of parentheses. */
+/** Splits at commas outside parentheses. */
 function splitTypes(list: string): string[] {
   return list === '' ? [] : list.split(/,\s*(?![^()]*\))/);
 }

@@ -6,13 +6,16 @@ import { reading } from './costs.js';
 import type { Definition } from './overload.js';
 
 const NANOS = 1_000_000_000n;
-/** What Kubernetes keeps in an int64 with a power of ten; it is exact about others, but never calls them integers. */
+/**
+ * The digits that Kubernetes stores as an int64 with a power of ten. Longer quantities are exact too, but never count
+ * as integers.
+ */
 const DIGITS_MAX = 18;
 
 class Quantity extends Extension {
   readonly typeName = 'kubernetes.Quantity';
 
-  /** `scale`: the power of ten that it was written with; undefined if it is too long to be an integer. */
+  /** `scale` is the power of ten that the quantity was written with; undefined if it is too long to be an integer. */
   constructor(
     readonly nanos: bigint,
     readonly scale: number | undefined,
@@ -24,7 +27,7 @@ class Quantity extends Extension {
     return this.nanos === other.nanos;
   }
 
-  /** Undefined for fractions, for what was written as thousandths (`2000m`), and beyond 64 bits. */
+  /** Undefined for fractions, for values written with a fractional suffix (`2000m`), and beyond 64 bits. */
   whole(): bigint | undefined {
     const value = this.nanos / NANOS;
     return this.scale === undefined || this.scale < 0 || value > INT_MAX || value < INT_MIN ? undefined : value;
@@ -51,10 +54,10 @@ function scaleOf(text: string): number | undefined {
 
 const WITH_ANY_SUFFIX = /^[+-]?\d*(\.\d*)?[eEinumkKMGTP]*[+-]?\d*$/;
 
-/** Kubernetes takes a missing number for 0: `k` and `+` are quantities too. */
+/** Kubernetes treats a missing number as 0, so `k` and `+` are valid quantities. */
 const completed = (text: string) => (text === '' ? text : text.replace(/^[+-]?(?![\d+-])/, '$&0'));
 
-/** Throws a Failure for what is none. */
+/** Throws a Failure for an invalid quantity. */
 function parse(given: string): Quantity {
   const text = completed(given);
   const why = whyNoQuantity(text);

@@ -6,7 +6,7 @@ import type { Meter } from '../values/meter.js';
 import { matching } from './costs.js';
 import type { Definition } from './overload.js';
 
-/** Throws a Failure for what RE2 refuses. */
+/** Throws a Failure for a pattern that RE2 rejects. */
 function patternOf(text: string, meter: Meter, prefix = ''): Pattern {
   try {
     return Pattern.of(text, meter);
@@ -25,7 +25,8 @@ const matches: Definition[1] = ([text, pattern], meter) => patternOf(pattern, me
 const finding = matching((call) => ({ min: 0, max: call.size(0).max }));
 
 export const regexFunctions: readonly Definition[] = [
-  ['matches(string, string): bool', matches, { ...matching(), estimated: () => 1 }], // Kubernetes' estimate overlooks it.
+  // Kubernetes' estimate ignores this overload.
+  ['matches(string, string): bool', matches, { ...matching(), estimated: () => 1 }],
   ['string matches(string): bool', matches, matching()],
   ['string find(string): string', ([text, pattern], meter) => findAll(text, pattern, 1n, meter)[0] ?? '', finding],
   [

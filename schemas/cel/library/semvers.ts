@@ -9,7 +9,7 @@ type Identifier = string | bigint;
 class Semver extends Extension {
   readonly typeName = 'kubernetes.Semver';
 
-  /** Build metadata have no order, so they aren't kept. */
+  /** Build metadata does not affect precedence, so it is dropped. */
   constructor(
     readonly numbers: readonly bigint[],
     readonly preRelease: readonly Identifier[],
@@ -21,7 +21,7 @@ class Semver extends Extension {
     return this.compareTo(other) === 0n;
   }
 
-  /** semver.org's precedence. */
+  /** Compares by semver.org's precedence rules. */
   compareTo(other: Semver): bigint {
     const order = compareAll(this.numbers, other.numbers);
     if (order !== 0n) return order;
@@ -69,7 +69,7 @@ function identifier(text: string): Identifier {
   return number(text, 'prerelease');
 }
 
-/** Throws a Failure for what is none. */
+/** Throws a Failure for an invalid version. */
 function parse(text: string): Semver {
   if (text === '') throw new Failure('Version string empty');
   const [major, minor, ...rest] = text.split('.');
@@ -83,7 +83,7 @@ function parse(text: string): Semver {
   return new Semver(numbers, identifiers);
 }
 
-/** Without the `v`, with all three numbers, without leading zeros. */
+/** Strips a leading `v` and leading zeros, and pads the version to three numbers. */
 function normalized(text: string): string {
   const [major = '', minor, ...rest] = text.replace(/^v/, '').split('.');
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(rest.length > 0 ? [rest.join('.')] : [])];
