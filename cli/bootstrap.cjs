@@ -12,7 +12,8 @@ const root = path.resolve(__dirname, '..');
 const buildFolder = path.join(root, 'build');
 const installStamp = path.join(root, 'node_modules', '.troupe-installed');
 const installState = () => hashOf([path.join(root, 'package-lock.json')]);
-const bundled = ['actors', 'bus', 'cli', 'gateway', 'node-agent', 'runtime', 'schemas'];
+const bundled = [
+'actors', 'admission', 'bus', 'cli', 'client', 'fleet', 'gateway', 'networking', 'node-agent', 'runtime', 'schemas', 'server', 'tools'];
 const others = ['bench', 'test'];
 
 /**
@@ -40,7 +41,7 @@ function main([command = 'up', ...rest]) {
   const node = pinnedNode();
   if (command === 'build') fs.rmSync(path.join(buildFolder, '.built'), { force: true });
   const program = {
-    test: [path.join(root, 'build', 'cli', 'run-tests.js')],
+    test: [path.join(root, 'build', 'tools', 'test-runner', 'run-tests.js')],
     simulate: [path.join(root, 'build', 'test', 'simulation', 'simulate.js')],
     'docs-api': [path.join(root, 'build', 'test', 'conformance', 'api-page', 'main.js')],
     'check-operators': [path.join(root, 'build', 'test', 'conformance', 'operators', 'main.js')],
@@ -57,8 +58,8 @@ function main([command = 'up', ...rest]) {
     'check-store': [path.join(root, 'build', 'test', 'store-faults', 'main.js')],
     'check-gateway': [path.join(root, 'build', 'test', 'gateway-api', 'main.js')],
     'check-network-load': [path.join(root, 'build', 'test', 'network-load', 'main.js')],
-    package: [path.join(root, 'build', 'cli', 'package', 'main.js')],
-    lab: [path.join(root, 'build', 'cli', 'lab', 'main.js')],
+    package: [path.join(root, 'build', 'tools', 'package', 'main.js')],
+    lab: [path.join(root, 'build', 'tools', 'lab', 'main.js')],
     bench: [...serverFlags, path.join(root, 'build', 'bench', 'main.js')],
     'bench-scheduler': [path.join(root, 'build', 'bench', 'scheduler', 'main.js')],
   }[command];
@@ -174,13 +175,13 @@ function build(node) {
   const modules = path.join(root, 'node_modules');
   step('Compiling TypeScript', () => mustRun(node, [path.join(modules, 'typescript', 'bin', 'tsc'), '-p', root]));
   step("Generating the API's type table and documents", () =>
-    mustRun(node, [path.join(buildFolder, 'schemas', 'openapi', 'generate.js')]),
+    mustRun(node, [path.join(buildFolder, 'tools', 'openapi', 'generate.js')]),
   );
   bundle(node);
 }
 
 function bundle(node) {
-  step('Bundling', () => mustRun(node, [path.join(root, 'cli', 'bundle.mjs')]));
+  step('Bundling', () => mustRun(node, [path.join(root, 'tools', 'bundle.mjs')]));
 }
 
 /** Compiled files whose source is gone would still be found by the test runner. */

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, statSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
-import { type OwnEngine, startTestEngine } from '../../cli/test-engine.js';
+import { type OwnEngine, startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { putBusyboxImage } from '../../node-agent/containers/docker-local-image.js';
 import { ownRoot } from '../../test/harness/checkout.js';

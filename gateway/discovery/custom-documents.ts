@@ -11,8 +11,8 @@ import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import { customPaths } from '../../schemas/openapi/custom-paths.js';
 import { customSchemas } from '../../schemas/openapi/custom-schemas.js';
 import { type OpenApiDocument, openApiDocument } from '../../schemas/openapi/documents.js';
-import { documentProtobuf } from '../../schemas/openapi/generator/document-protobuf.js';
-import type { Dialect, Json } from '../../schemas/openapi/generator/document-schemas.js';
+import { documentProtobuf } from '../../tools/openapi/document-protobuf.js';
+import type { Dialect, Json } from '../../schemas/openapi/paths/document-schemas.js';
 import { type DocumentPart, withMentioned } from './document-part.js';
 
 const pack = promisify(gzip);

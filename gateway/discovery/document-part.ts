@@ -1,5 +1,5 @@
 /** Extracts parts of OpenAPI documents for merging into other documents. */
-import type { Json } from '../../schemas/openapi/generator/document-schemas.js';
+import type { Json } from '../../schemas/openapi/paths/document-schemas.js';
 
 export interface DocumentPart {
   readonly paths: Json;

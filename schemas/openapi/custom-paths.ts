@@ -1,10 +1,10 @@
 /** What may be asked of custom types, as OpenAPI paths. */
 import type { KindDefinition } from '../kinds/kind.js';
 import { scaleSchema } from '../kinds/scale.js';
-import { pathItem } from './generator/document-paths.js';
-import type { Dialect, Json, Table } from './generator/document-schemas.js';
-import { pathsOf } from './generator/kind-paths.js';
-import { objectTypes, type Operation } from './generator/operation.js';
+import { pathItem } from './paths/document-paths.js';
+import type { Dialect, Json, Table } from './paths/document-schemas.js';
+import { pathsOf } from './paths/kind-paths.js';
+import { objectTypes, type Operation } from './paths/operation.js';
 
 export function customPaths(kind: KindDefinition, dialect: Dialect): Json {
   const { group, version, schema } = kind;

@@ -1,6 +1,6 @@
 /** The schemas of custom types in the OpenAPI documents: with apiVersion, kind and metadata, and for Swagger without what it can't express. */
 import type { KindDefinition } from '../kinds/kind.js';
-import { type Dialect, type Json, refTo, type SharedDescriptions } from './generator/document-schemas.js';
+import { type Dialect, type Json, refTo, type SharedDescriptions } from './paths/document-schemas.js';
 import { loadArtefact } from './load.js';
 
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';

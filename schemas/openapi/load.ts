@@ -15,7 +15,7 @@ export function loadArtefact(name: string): Buffer {
   try {
     return readFileSync(join(folder, name));
   } catch (error) {
-    throw new Error(`${join(folder, name)} can't be read: run the build's schemas/openapi/generate.js first`, {
+    throw new Error(`${join(folder, name)} can't be read: run the build's tools/openapi/generate.js first`, {
       cause: error,
     });
   }

@@ -28,7 +28,7 @@ for (const [program, module] of Object.entries(MODULES)) {
   if (module === CERT_MANAGER)
     cpSync(path.join(source, 'deploy', 'crds'), path.join(programs, 'crds'), { recursive: true });
 }
-const line = [path.join(buildFolder, 'cli', 'run-tests.js'), '--timeout=10m', 'test/acme'];
+const line = [path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=10m', 'test/acme'];
 execFileSync(process.execPath, line, { stdio: 'inherit', env: { ...process.env, TROUPE_ACME_PROGRAMS: programs } });
 
 /** Throws with what it said. */

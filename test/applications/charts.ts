@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import Docker from 'dockerode';
-import type { Lab } from '../../cli/lab/lab.js';
+import type { Lab } from '../../tools/lab/lab.js';
 import { CURL_IMAGE, makeCurlImage } from '../conformance/charts/server-images.js';
 import { aPod } from '../harness/a-workload.js';
 import { findHelms, runHelm } from '../harness/helm.js';

@@ -3,7 +3,7 @@
  * their names. So do charts that Helm installs, and an adapter of metrics where there is Go. `-- 3 redis adapter` names some of them.
  */
 import Docker from 'dockerode';
-import type { Lab } from '../../cli/lab/lab.js';
+import type { Lab } from '../../tools/lab/lab.js';
 import { makeServerImages, whyNoServers } from '../conformance/charts/server-images.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';

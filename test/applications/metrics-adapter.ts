@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { onPath } from '../../cli/docker-engine.js';
-import type { Lab } from '../../cli/lab/lab.js';
+import type { Lab } from '../../tools/lab/lab.js';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 import { goProgram } from '../harness/go-program.js';
 import type { KubectlSession } from '../harness/kubectl-session.js';

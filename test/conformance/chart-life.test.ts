@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import Docker from 'dockerode';
-import { startTestEngine } from '../../cli/test-engine.js';
+import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { deadlineFor } from '../harness/deadlines.js';
 import { until } from '../harness/kubectl-session.js';

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
 import { installDebianPackages } from '../../cli/debian-install.js';
 import { onPath } from '../../cli/docker-engine.js';
-import type { Lab } from '../../cli/lab/lab.js';
+import type { Lab } from '../../tools/lab/lab.js';
 import { Progress } from '../../cli/progress.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';

@@ -17,7 +17,7 @@ if (!onPath('go') || process.getuid?.() !== 0) {
 }
 buildSuite(path.join(programs, 'suite'));
 const flags = process.argv.slice(2).map((arg) => (arg.startsWith('-') ? arg : `-run-test=${arg}`));
-const line = [path.join(buildFolder, 'cli', 'run-tests.js'), '--timeout=60m', 'test/gateway-api'];
+const line = [path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=60m', 'test/gateway-api'];
 const env = { ...process.env, TROUPE_GATEWAY_API_PROGRAMS: programs, TROUPE_GATEWAY_API_FLAGS: JSON.stringify(flags) };
 execFileSync(process.execPath, line, { stdio: 'inherit', env });
 

@@ -1,9 +1,9 @@
 /** A lab for an npm script that checks something there: started with all that it takes, and removed whatever happens. */
 import path from 'node:path';
-import { Lab } from '../../cli/lab/lab.js';
+import { Lab } from '../../tools/lab/lab.js';
 import { Progress } from '../../cli/progress.js';
-import { ensureKubectl } from '../../cli/test-kubectl.js';
-import { ensureServer } from '../../cli/test-servers.js';
+import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
+import { ensureServer } from '../../tools/test-runner/test-servers.js';
 
 const buildFolder = path.resolve(import.meta.dirname, '..', '..');
 

@@ -1,4 +1,4 @@
-/** Where the real servers are, as `npm test` found them (or fetched them: cli/test-servers.ts). */
+/** Where the real servers are, as `npm test` found them (or fetched them: tools/test-runner/test-servers.ts). */
 import { spawnSync } from 'node:child_process';
 
 export type ServerProgram = 'haproxy' | 'nats-server' | 'nginx' | 'redis-server' | 'strace';

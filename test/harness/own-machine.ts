@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import test, { type ExecutionContext } from 'ava';
 import Docker from 'dockerode';
-import { startTestEngine } from '../../cli/test-engine.js';
+import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
 import { ensureTestImage } from './images.js';
 import { whyNot } from './on-cluster.js';

@@ -11,7 +11,7 @@ import { freePort } from '../harness/nats-server.js';
 import { whyNot } from '../harness/on-cluster.js';
 import { startTroupe } from '../harness/troupe-process.js';
 
-/** That of the tests' own network (cli/test-engine.ts), in which nobody else has the pool's addresses. */
+/** That of the tests' own network (tools/test-runner/test-engine.ts), in which nobody else has the pool's addresses. */
 const MACHINE = '192.168.77.2';
 const POOL = ['192.168.77.200', '192.168.77.201'] as const;
 

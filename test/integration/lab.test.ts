@@ -11,7 +11,7 @@ import { TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, RunningCommand, until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
 
-const program = fileURLToPath(new URL('../../cli/lab/main.js', import.meta.url));
+const program = fileURLToPath(new URL('../../tools/lab/main.js', import.meta.url));
 const why = process.getuid?.() === 0 ? ((await whyNot({ runtime: 'docker' })) ?? whyNoCluster()) : 'needs root';
 const inLab = why ? test.skip : test.serial;
 const skipped = why ? ` (skipped: ${why})` : '';

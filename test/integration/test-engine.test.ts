@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { startTestEngine } from '../../cli/test-engine.js';
+import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import { findDocker } from '../harness/images.js';
 

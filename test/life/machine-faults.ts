@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { BareLab } from '../../cli/lab/bare-lab.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { BareLab } from '../../tools/lab/bare-lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { freeze } from '../harness/freeze.js';
 
 export interface MachineFault {

@@ -1,7 +1,7 @@
 /** What `troupe reset` must leave as it was before `init` or `join`. check:packages looks at a whole Debian. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 
 export function tracesOn(machine: LabMachine): string {
   const addresses = execFileSync('nsenter', ['-n', '-t', machine.pid ?? '', 'busybox', 'ip', '-4', 'address'], {

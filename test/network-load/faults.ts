@@ -1,8 +1,8 @@
 /** What happens to a lab while clients are at work. */
 import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
-import type { Lab } from '../../cli/lab/lab.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { Lab } from '../../tools/lab/lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 
 /** The machine's agent ends at once, and its first shell starts another. What it had begun for the network goes on. */
 export function killAgent(machine: LabMachine): void {

@@ -1,6 +1,6 @@
 /** The address of a load balancer, asked from outside of the cluster while the machine that has it is cut off. */
 import { spawnSync } from 'node:child_process';
-import type { Lab } from '../../cli/lab/lab.js';
+import type { Lab } from '../../tools/lab/lab.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { plug } from './faults.js';
 

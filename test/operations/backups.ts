@@ -1,7 +1,7 @@
 /** A cluster whose only control machine is lost goes on elsewhere, from a backup that was made while it ran. */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, statSync, truncateSync } from 'node:fs';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { ask, cutPower, sees, simulated, type Story, write } from './story.js';
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { machineSuite, unpackPackage } from '../../cli/debian-package.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn } from '../harness/typed-in-machine.js';
 import { ask, create, cutPower, sees, simulated, type Story } from './story.js';
 

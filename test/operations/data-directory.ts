@@ -1,6 +1,6 @@
 /** The data directory is a mount point or a link to another disk, and `reset` leaves no key there. */
 import assert from 'node:assert/strict';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn } from '../harness/typed-in-machine.js';
 import { assertRefused, shell } from './machine-shell.js';
 import { sees, simulated, type Story } from './story.js';

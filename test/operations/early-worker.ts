@@ -1,6 +1,6 @@
 /** A worker that joined before the second and third control-plane node starts without the first one. */
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
-import { sharedApiAddress, sharedStoreAddress } from '../../cli/lab/addresses.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
+import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import { okIn, tokenIn } from '../harness/typed-in-machine.js';
 import { runsPod } from './clocks.js';
 import { eventually, reboot } from './reboot.js';

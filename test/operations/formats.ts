@@ -1,6 +1,6 @@
 /** A version with a newer format: the way back is open until the upgrade is finished, and what can't work is refused before anything is touched. */
 import assert from 'node:assert/strict';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { release } from '../../schemas/release.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { okIn, tokenIn, typedIn, typedOf } from '../harness/typed-in-machine.js';

@@ -1,7 +1,7 @@
 /** A control machine is drained and switched off, and another one is lost and replaced by one of the same name, while somebody writes. */
 import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { Writer } from '../life/writer.js';
 import { clientOf, cutPower, saysIn, sees, simulated, type Story, threeControlMachines } from './story.js';

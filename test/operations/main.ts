@@ -1,9 +1,9 @@
 /** `npm run check:operations -- STORY…`: what operators do to a cluster of `troupe init`, on machines of a lab whose containers are simulated unless the story is about them. Without a name all stories are told. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { BareLab } from '../../cli/lab/bare-lab.js';
+import { BareLab } from '../../tools/lab/bare-lab.js';
 import { Progress } from '../../cli/progress.js';
-import { ensureServer } from '../../cli/test-servers.js';
+import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { authority } from './authority.js';
 import { backups } from './backups.js';
 import { clocks, clocksSetAhead } from './clocks.js';

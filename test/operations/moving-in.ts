@@ -1,7 +1,7 @@
 /** A cluster of `troupe up` moves into a fleet, which another machine then joins. Whoever had a kubeconfig or a token notices nothing. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { sees, simulated, type Story } from './story.js';
 

@@ -1,6 +1,6 @@
 /** Power cycles in the lab, and waiting for what follows them. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { cutPower } from './story.js';
 
 const DEADLINE_MS = 120_000;

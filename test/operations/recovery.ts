@@ -1,7 +1,7 @@
 /** Two of three control machines are lost: the third goes on alone, and they can't come back as they were. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { ask, cutPower, saysIn, sees, simulated, type Story, threeControlMachines, write } from './story.js';
 

@@ -1,8 +1,8 @@
 /** Settings given to `init` and `join` reach the machines that need them, can be changed, and survive upgrade and restore. */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { sharedApiAddress, sharedStoreAddress } from '../../cli/lab/addresses.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { encryptionConfig } from '../harness/setting-samples.js';
 import { okIn, tokenIn, typedIn, typedOf } from '../harness/typed-in-machine.js';

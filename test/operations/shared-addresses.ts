@@ -1,8 +1,8 @@
 /** Shared addresses that cannot work are refused, and a control plane without them is not taken for highly available. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../cli/lab/addresses.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { machineAddress, sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { assertRefused, shell } from './machine-shell.js';
 import { simulated, type Story } from './story.js';

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ClusterClient } from '../../cli/k/cluster-client.js';
-import { sharedApiAddress, sharedStoreAddress } from '../../cli/lab/addresses.js';
-import type { BareLab } from '../../cli/lab/bare-lab.js';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
+import type { BareLab } from '../../tools/lab/bare-lab.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import type { Progress } from '../../cli/progress.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 

@@ -1,7 +1,7 @@
 /** A cluster recovers from a clock that was ahead or behind, after a reboot and while it runs. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { LabMachine } from '../../cli/lab/lab-machine.js';
+import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { runsPod, setAhead } from './clocks.js';
 import { eventually, reboot } from './reboot.js';

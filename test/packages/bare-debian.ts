@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } 
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import { debianMirror, withPackages } from '../../cli/debian-package.js';
+import { debianMirror, withPackages } from '../../tools/debian-package.js';
 
 const run = promisify(execFile);
 const SUITE = 'bookworm';

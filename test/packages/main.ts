@@ -61,7 +61,7 @@ async function main(names: readonly string[]): Promise<void> {
   if (process.getuid?.() !== 0) throw new Error('this starts machines, which takes root');
   const chosen = Object.entries(ways).filter(([name]) => names.length === 0 || names.includes(name));
   if (chosen.length < names.length) throw new Error(`the packages are ${Object.keys(ways).join(', ')}`);
-  const making = [path.join(build, 'cli/package/main.js'), ...chosen.map(([name]) => name)];
+  const making = [path.join(build, 'tools/package/main.js'), ...chosen.map(([name]) => name)];
   execFileSync(process.execPath, making, { stdio: 'inherit' });
   await progress.step('Making a bare Debian', () => makeDebian(debian));
   for (const [name, way] of chosen) await onMachine(name, way);

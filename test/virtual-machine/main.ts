@@ -3,10 +3,10 @@ import { spawn } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { installDebianPackages } from '../../cli/debian-install.js';
-import { machineSuite, unpackPackage } from '../../cli/debian-package.js';
+import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
 import { onPath, whyNotInstalled } from '../../cli/docker-engine.js';
 import { Progress } from '../../cli/progress.js';
-import { ensureKubectl } from '../../cli/test-kubectl.js';
+import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { debianKernel, type Kernel } from './debian-kernel.js';
 import { type Purpose, purposes } from './purposes.js';
 
@@ -61,7 +61,7 @@ async function fetchInside({ inside }: Purpose): Promise<void> {
 
 /** `asked`: what `npm test` takes, or a command after `--run`. */
 function commandFor({ environment }: Purpose, asked: readonly string[]): string {
-  const tests = [process.execPath, path.join(buildFolder, 'cli', 'run-tests.js'), '--timeout=2h'];
+  const tests = [process.execPath, path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=2h'];
   const line = asked[0] === '--run' ? asked.slice(1) : [...tests, ...asked];
   const variables = Object.entries({ ...environment, TROUPE_SLOWNESS: String(SLOWNESS) }).map(
     ([name, value]) => `${name}=${quoted(value)}`,

@@ -30,7 +30,7 @@ for (const isBundled of [false, true])
     const folder = mkdtempSync(path.join(tmpdir(), 'troupe-log-'));
     t.teardown(() => rmSync(folder, { recursive: true }));
     if (!isBundled) return logs(t, compiled, folder);
-    // As cli/bundle.mjs: a dynamic import becomes a chunk, in which a CommonJS package has a default export and no other.
+    // As tools/bundle.mjs: a dynamic import becomes a chunk, in which a CommonJS package has a default export and no other.
     const banner = { js: "import{createRequire as r}from'node:module';const require=r(import.meta.url);" };
     const options = { bundle: true, splitting: true, format: 'esm', platform: 'node' } as const;
     await build({ ...options, banner, entryPoints: [compiled], outdir: folder, outExtension: { '.js': '.mjs' } });

@@ -1,4 +1,4 @@
-/** The Lua files of this directory, by file name. The build generates this module (cli/bundle.mjs). */
+/** The Lua files of this directory, by file name. The build generates this module (tools/bundle.mjs). */
 export const sources: Readonly<
   Record<'paths.lua' | 'headers.lua' | 'limits.lua' | 'passwords.lua' | 'forward-auth.lua', string>
 >;

@@ -7,8 +7,8 @@ import { globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { dockerHostOf } from '../node-agent/containers/docker-address.js';
-import { Progress } from './progress.js';
+import { dockerHostOf } from '../../node-agent/containers/docker-address.js';
+import { Progress } from '../../cli/progress.js';
 import { countsOf } from './test-counts.js';
 import { testEngine } from './test-engine.js';
 import { fetchGoModules } from './test-go-modules.js';
@@ -17,7 +17,7 @@ import { ensureKubectl } from './test-kubectl.js';
 import { installTestPackages } from './test-packages.js';
 import { ensureServer, type TestServer } from './test-servers.js';
 
-const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
+const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..', '..');
 const root = path.resolve(buildFolder, '..');
 const isCi = Boolean(process.env['CI']);
 /** Room for the ticks of all tests, which are counted when one failed: 1,300 of them take 170 kB. */

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { countsOf } from '../../../cli/test-counts.js';
+import { countsOf } from '../../../../tools/test-runner/test-counts.js';
 
 test("the counts are those at the end of ava's report, and what crashed counts as failed", (t) => {
   t.deepEqual(

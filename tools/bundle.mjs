@@ -5,7 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
-/** What tsc wrote: `node cli/bundle.mjs [FOLDER]`. */
+/** What tsc wrote: `node tools/bundle.mjs [FOLDER]`. */
 const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
 
 /** tsc does not copy HAProxy's Lua scripts, so they become a module (lua/sources.d.mts declares it). */

@@ -10,7 +10,7 @@ import { address6Of, balancerAddresses, controlPlaneAddress, machineAddress, rou
 import type { LabNetwork } from './lab-network.js';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
-const script = path.join(root, 'cli', 'lab', 'machine.sh');
+const script = path.join(root, 'tools', 'lab', 'machine.sh');
 /** What the folder of each lab begins with. */
 export const labFolderPrefix = 'troupe-lab-';
 const startDeadlineMs = 360_000;

@@ -1,9 +1,9 @@
 /** Joins what the declarations say with the formats that the validators check, and with our own facts, into the type table. Build step only. */
 import { pathToFileURL } from 'node:url';
-import { goFacts } from '../go-types.js';
-import { mergeFacts } from '../merge-keys.js';
-import { structFields } from '../struct-fields.js';
-import type { FieldShape, ScalarType, TypeShape } from '../table.js';
+import { goFacts } from '../../schemas/openapi/go-types.js';
+import { mergeFacts } from '../../schemas/openapi/merge-keys.js';
+import { structFields } from '../../schemas/openapi/struct-fields.js';
+import type { FieldShape, ScalarType, TypeShape } from '../../schemas/openapi/table.js';
 import type { Model, ModelField, Models } from './read-models.js';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };

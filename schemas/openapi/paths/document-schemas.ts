@@ -1,6 +1,6 @@
 /** The type table and the descriptions as OpenAPI schemas, in the shape that Kubernetes' documents have. */
 import type { FieldShape, ScalarType, TypeShape } from '../table.js';
-import type { Models } from './read-models.js';
+import type { Models } from '../../../tools/openapi/read-models.js';
 import { unionOf } from './unions.js';
 
 /** 2 is Swagger's `definitions`, 3 is OpenAPI's `components`. */

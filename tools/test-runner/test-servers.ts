@@ -2,8 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { machineSuite, unpackPackage } from './debian-package.js';
-import type { Progress } from './progress.js';
+import { machineSuite, unpackPackage } from '../debian-package.js';
+import type { Progress } from '../../cli/progress.js';
 
 export type TestServer =
   | { readonly kind: 'found'; readonly binary: string }

@@ -2,7 +2,7 @@
 # One machine of the lab: a network, processes, mounts and a host name of its own. LAB_… say what it is like (lab-machine.ts).
 # It is on until its first process ends: whoever kills that cuts the power. A line on standard input switches it on again, and when standard input closes, nothing is left of it.
 set -eu
-. "$LAB_ROOT/cli/engine.sh"
+. "$LAB_ROOT/tools/engine.sh"
 
 # Outside of the machine. Says `off` when it is, and the machine says `on` with the number of its first process.
 supply_power() {

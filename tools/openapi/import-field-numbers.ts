@@ -1,12 +1,12 @@
 /**
- * Writes field-numbers.json anew: `node build/schemas/protobuf/import-field-numbers.js OUT API APIMACHINERY APIEXTENSIONS-APISERVER KUBE-AGGREGATOR`, after the build. The folders
+ * Writes field-numbers.json anew: `node build/tools/openapi/import-field-numbers.js OUT API APIMACHINERY APIEXTENSIONS-APISERVER KUBE-AGGREGATOR`, after the build. The folders
  * are checkouts of github.com/kubernetes/api and so on at the version that we serve (Copyright The Kubernetes Authors, Apache-2.0), whose generated.proto
  * files say which number each field of the API has; only these numbers are taken. Prints where those files and our type table disagree. Run by hand, once per version.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { loadArtefact } from '../openapi/load.js';
-import type { FieldShape, TypeShape } from '../openapi/table.js';
+import { loadArtefact } from '../../schemas/openapi/load.js';
+import type { FieldShape, TypeShape } from '../../schemas/openapi/table.js';
 
 interface ProtoField {
   readonly name: string;

@@ -5,11 +5,11 @@ import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import type { DockerAddress } from '../node-agent/containers/docker-address.js';
-import { chosenDocker } from './chosen-docker.js';
-import { answers, type Engine, ensureEngine, whyNotInstalled } from './docker-engine.js';
-import type { Progress } from './progress.js';
-import { isAnybodyThere } from './question.js';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { chosenDocker } from '../../cli/chosen-docker.js';
+import { answers, type Engine, ensureEngine, whyNotInstalled } from '../../cli/docker-engine.js';
+import type { Progress } from '../../cli/progress.js';
+import { isAnybodyThere } from '../../cli/question.js';
 
 /** Not below the build folder: the path of a unix socket has at most 107 characters. */
 const parentFolder = '/var/tmp';
@@ -17,7 +17,7 @@ const startTriesMax = 1_800;
 const startPauseMs = 100;
 const stopDeadlineMs = 30_000;
 
-const engineFunctions = fileURLToPath(new URL('../../cli/engine.sh', import.meta.url));
+const engineFunctions = fileURLToPath(new URL('../../../tools/engine.sh', import.meta.url));
 
 /** The engine ends, and its folder goes, when this shell's standard input closes: that happens at every end of the tests' process, also by SIGKILL. A line restarts it. */
 const script = `

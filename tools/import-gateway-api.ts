@@ -1,5 +1,5 @@
 /**
- * Regenerates gateway-api-packed.ts. After a build, run `node build/gateway/offered/import-gateway-api.js OUT FOLDER`
+ * Regenerates gateway-api-packed.ts. After a build, run `node build/tools/import-gateway-api.js OUT FOLDER`
  * by hand, once per Gateway API version. FOLDER is `config/crd/standard` in the Go module sigs.k8s.io/gateway-api
  * (Copyright The Kubernetes Authors, Apache-2.0).
  *
