@@ -9,7 +9,7 @@ import { commandLine, dataFlag } from './command-line.js';
 import { onPath } from './docker-engine.js';
 import { exampleFile } from './installation.js';
 import { apply } from './k/apply.js';
-import { openSession } from './k/session.js';
+import { openSession } from '../client/session.js';
 import type { Progress } from './progress.js';
 import { ReadyPods } from './ready-pods.js';
 

@@ -1,7 +1,7 @@
 /** The ready pods of a selector, kept current by a watch, and given out in turn. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { jsonLines, type WatchEvent } from './k/json-lines.js';
-import type { ApiObject, Session } from './k/session.js';
+import { jsonLines, type WatchEvent } from '../client/json-lines.js';
+import type { ApiObject, Session } from '../client/session.js';
 
 export interface ReadyPod {
   readonly name: string;

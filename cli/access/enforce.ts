@@ -5,7 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ENFORCED, isEnforced } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { reported } from './report.js';
 
 const heardWithinMs = 5_000;

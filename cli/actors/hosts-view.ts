@@ -1,6 +1,6 @@
 /** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
 import type { HostReport, LivingReport, ShardReport, TypeReport } from '../../schemas/messages/admin.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import type { HostsSnapshot } from './operator.js';
 
 const activeShownMax = 20;

@@ -1,5 +1,5 @@
 /** The externally observable invariants that are checked at the end of a chaos run. */
-import { type ClusterClient } from '../k/cluster-client.js';
+import { type ClusterClient } from '../../client/cluster-client.js';
 import type { ChaosLoad, ExpectedState } from './load.js';
 import type { Check } from './report.js';
 import type { Ownership, ShardChecker } from './shard-checker.js';

@@ -3,7 +3,7 @@
  * namespace, and each ConfigMap has a single writer.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterClient, ServerError } from '../k/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { text } from 'node:stream/consumers';
 
 /** The values that an object may have. There are two after a write with an unknown outcome. */

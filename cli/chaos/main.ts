@@ -2,7 +2,7 @@
 import { durationText } from './durations.js';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
 import { SystemRandom } from '../../runtime/process/random.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import { type Action, actionText, actionDurationMs } from './actions.js';
 import { ClusterFaults } from './cluster-faults.js';
 

@@ -1,5 +1,5 @@
 /** Formats the report of a chaos run: the injected faults and the results of the checks. */
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import type { LoadStats } from './load.js';
 
 export interface FaultRecord {

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../progress.js';
 import { actionText, actionDurationMs } from './actions.js';
 import * as checks from './checks.js';

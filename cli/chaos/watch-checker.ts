@@ -3,8 +3,8 @@
  * once and in order.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ClusterClient } from '../k/cluster-client.js';
-import { jsonLines, type WatchEvent } from '../k/json-lines.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
+import { jsonLines, type WatchEvent } from '../../client/json-lines.js';
 import type { Acknowledged } from './load.js';
 
 interface Watched {

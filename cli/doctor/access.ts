@@ -1,5 +1,5 @@
 /** What the API itself tells of who may do what. */
-import type { ClusterClient } from '../k/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
 import { bad, type Finding, ok, some } from './finding.js';
 import {
   adminFindings,

@@ -1,6 +1,6 @@
 /** When certificates expire. */
 import { X509Certificate } from 'node:crypto';
-import type { ClusterClient } from '../k/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
 import { bad, type Finding, look, ok } from './finding.js';
 import { authorityOf } from './nobody.js';
 

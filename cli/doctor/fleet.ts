@@ -10,7 +10,7 @@ import { encryptionConfigOf } from '../fleet/programs.js';
 import { hostIn } from '../fleet/server-files.js';
 import { availabilityWarning } from '../fleet/shared-addresses.js';
 import { nodeStates } from '../fleet/show-settings.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { runningCluster } from '../run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';

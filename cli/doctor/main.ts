@@ -4,7 +4,7 @@ import path from 'node:path';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../command-line.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { runningCluster } from '../run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';

@@ -2,7 +2,7 @@
 import type { EdgeAction, EdgeHost, EdgePath, EdgeServerName } from '../../schemas/edge/edge-table.js';
 import type { EdgeTold } from '../../schemas/edge/edge-told.js';
 import { parseTime } from '../../schemas/meta/time.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 
 const ROWS_MAX = 200;
 const DAY_MS = 86_400_000;

@@ -2,7 +2,7 @@
 import { text } from 'node:stream/consumers';
 import type { EdgeTold } from '../../schemas/edge/edge-told.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { withClient } from '../network/main.js';
 import { stepLines } from '../network/network-view.js';
 import { found } from '../network/trace-facts.js';

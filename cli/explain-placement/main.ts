@@ -4,7 +4,7 @@
  */
 import type { PlacementExplained } from '../../schemas/messages/placement.js';
 import type { DaemonSet, KubeObject, Node, Pod } from '../../schemas/meta/object.js';
-import { ClusterClient, ServerError } from '../k/cluster-client.js';
+import { ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { daemonPlacement } from './daemon-placement.js';
 import { daemonLines } from './daemon-view.js';
 import { placementLines } from './placement-view.js';

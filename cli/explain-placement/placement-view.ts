@@ -7,7 +7,7 @@ import type {
   ScoredNode,
 } from '../../schemas/messages/placement.js';
 import { isForOther } from '../../schemas/meta/node-hurdles.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import { requestsText } from './amounts.js';
 import { namesText, remedyRows } from './remedies.js';
 

@@ -2,8 +2,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, nodesOf } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../command-line.js';
-import { type ClusterClient, ServerError } from '../k/cluster-client.js';
-import type { ApiObject } from '../k/session.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import type { ApiObject } from '../../client/session.js';
 import { Progress } from '../progress.js';
 import { FleetFolder } from './fleet-folder.js';
 import type { FleetRecords } from './fleet-records.js';

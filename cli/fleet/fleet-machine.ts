@@ -15,7 +15,7 @@ import {
   storeHost,
 } from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { machineAddress } from '../machine-address.js';
 import type { Life } from '../process-ports.js';
 import { askStore } from './ask-store.js';

@@ -1,6 +1,6 @@
 /** Machines and join tokens as the cluster keeps them, read and written through its API. */
-import type { ClusterClient } from '../k/cluster-client.js';
-import { ServerError } from '../k/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import {
   FLEET_LABEL,
   isRecord,

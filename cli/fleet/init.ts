@@ -10,7 +10,7 @@ import { chooseServiceRange } from '../choose-service-range.js';
 import { assertClusterName } from '../cluster/settings.js';
 import { commandLine } from '../command-line.js';
 import { settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../progress.js';
 import { askedServiceRanges } from '../service-ranges.js';
 import { prepareMachine, startMachine } from './begin-machine.js';

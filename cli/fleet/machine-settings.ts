@@ -3,7 +3,7 @@ import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.j
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../commands/node-registration-flags.js';
 import { isNodeSetting, settingCatalog } from '../commands/setting-flags.js';
-import { type ClusterClient, ServerError } from '../k/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../progress.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../command-line.js';
-import { ClusterClient } from '../k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import type { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';
 import { hostIn } from './server-files.js';

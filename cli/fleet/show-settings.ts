@@ -3,7 +3,7 @@ import { ownControl } from '../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../command-line.js';
 import { excludedFlags, flagAliases, settingCatalog } from '../commands/setting-flags.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import { FleetFolder } from './fleet-folder.js';
 import type { MachinesOptions } from './machines.js';
 import { fetchStatus, SettingsNotServedError, type SettingsStatus } from './settings-client.js';

@@ -3,11 +3,11 @@
  * annotation, so that it can be used interchangeably with client-side `kubectl apply`.
  */
 import { remembering } from '../../schemas/apply/last-applied.js';
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { ManifestError, type ManifestTarget, targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
 import { serverSideApply } from './server-side-apply.js';
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface ApplyOptions {
   readonly filename: readonly string[];

@@ -1,11 +1,11 @@
 /**
  * `create`: creates objects from files, with support for `generateName`, or a one-off Job from an image or a CronJob.
  */
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { ManifestError, targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
-import { pathOf, shownName } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
+import { pathOf, shownName } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface CreateOptions {
   readonly filename?: readonly string[];

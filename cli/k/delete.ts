@@ -3,11 +3,11 @@
  * set.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { targetOf } from './manifest-target.js';
 import { readManifests } from './manifests.js';
-import type { ResourceType } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
+import type { ResourceType } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface DeleteOptions {
   readonly filename?: readonly string[];

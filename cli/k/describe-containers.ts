@@ -1,6 +1,6 @@
 /** The container section of `describe`, for a pod or a workload's pod template. */
 import { fieldLines, indented, titled } from './describe-fields.js';
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 interface Container {
   readonly name: string;

@@ -2,7 +2,7 @@
 import { metricsText } from '../../schemas/kinds/autoscaling/hpa-columns.js';
 import { formatLabelSelector, type LabelSelector } from '../../schemas/meta/label-selector.js';
 import { fieldLines } from './describe-fields.js';
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 type Facts = Readonly<Record<string, string | number | undefined>>;
 /** `pods` are the pods that the object owns, or undefined if they are unknown. */

@@ -2,14 +2,14 @@
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
 import { ageOf } from '../../schemas/meta/human-duration.js';
 import { selectorText } from '../../schemas/meta/label-selector.js';
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { containerLines } from './describe-containers.js';
 import { fieldLines, indented, titled } from './describe-fields.js';
 import { countedSelector, workloadLines } from './describe-workloads.js';
 import { podsOf } from './pod-choice.js';
-import type { Target } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
-import { columnsOf } from './table.js';
+import type { Target } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
+import { columnsOf } from '../output/table.js';
 
 interface Event {
   readonly type?: string;

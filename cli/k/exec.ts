@@ -1,9 +1,9 @@
 /** `exec`: runs a command in a container over the `v5.channel.k8s.io` WebSocket protocol, and returns its exit code. */
 import { WebSocketHandler } from '@kubernetes/client-node/dist/web-socket-handler.js';
 import WebSocket from 'ws';
-import { readServerError, type Status } from './cluster-client.js';
+import { readServerError, type Status } from '../../client/cluster-client.js';
 import { chooseContainer, choosePod } from './pod-choice.js';
-import type { Session } from './session.js';
+import type { Session } from '../../client/session.js';
 
 export interface ExecOptions {
   readonly container?: string;

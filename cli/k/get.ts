@@ -1,11 +1,11 @@
 /** `get`: prints server-side tables, or objects as YAML, JSON or names. */
 import { yamlText } from '../../schemas/openapi/yaml-text.js';
 import { apiVersionOf } from '../../schemas/meta/group-version.js';
-import { ServerError, type Status } from './cluster-client.js';
-import { jsonLines, type WatchEvent } from './json-lines.js';
-import { pathOf, type ResourceType, shownName, type Target } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
-import { type Table, TablePrinter, tableType, type TableView } from './table.js';
+import { ServerError, type Status } from '../../client/cluster-client.js';
+import { jsonLines, type WatchEvent } from '../../client/json-lines.js';
+import { pathOf, type ResourceType, shownName, type Target } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
+import { type Table, TablePrinter, tableType, type TableView } from '../output/table.js';
 
 export interface GetOptions {
   readonly allNamespaces?: boolean;

@@ -2,7 +2,7 @@
 import { pipeline } from 'node:stream/promises';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import { chooseContainer, choosePod, podsOf } from './pod-choice.js';
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 const second = 1_000_000_000n;
 

@@ -12,7 +12,7 @@ import type { GetOptions } from './get.js';
 import type { LogsOptions } from './logs.js';
 import { checkNpmFlags } from './npm-flags.js';
 import type { RolloutOptions } from './rollout.js';
-import type { CommonOptions, Session } from './session.js';
+import type { CommonOptions, Session } from '../../client/session.js';
 import type { WaitOptions } from './wait.js';
 
 type Work<O> = (session: Session, args: readonly string[], options: O) => Promise<number>;
@@ -71,7 +71,7 @@ export function programOf(finish: (code: number) => void): Command {
 type AddCommand = <O>(usage: string, description: string, lines: readonly string[], work: Work<O>) => Command;
 
 async function inSession<O>(args: readonly string[], options: O & CommonOptions, work: Work<O>): Promise<number> {
-  const session = await (await import('./session.js')).openSession(options);
+  const session = await (await import('../../client/session.js')).openSession(options);
   try {
     return await work(session, args, options);
   } finally {

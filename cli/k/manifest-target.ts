@@ -1,6 +1,6 @@
 /** Resolves a manifest to the API object that it describes. */
-import { pathOf, type ResourceType, shownName } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
+import { pathOf, type ResourceType, shownName } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface ManifestTarget {
   readonly type: ResourceType;

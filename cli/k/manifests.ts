@@ -4,7 +4,7 @@ import path from 'node:path';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readDocuments } from '../../schemas/yaml/read-documents.js';
 import { commandText, shellWord } from '../command-line.js';
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 /** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
 export function readManifests(files: readonly string[]): ApiObject[] {

@@ -1,5 +1,5 @@
 /** Selects the pod and container for `logs` and `exec`. */
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 const defaultContainer = 'kubectl.kubernetes.io/default-container';
 

@@ -9,7 +9,7 @@ import { UNKNOWN_VALUE } from '../../schemas/custom/ownership.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { ValueSchema } from '../../schemas/meta/value-schema.js';
 import { type PatchSchema, patchSchemaOf } from '../../schemas/openapi/patch-schema.js';
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 export interface PrunedFields {
   /** Fields that the last applied manifest had and the new one does not. */

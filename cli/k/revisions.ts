@@ -1,5 +1,5 @@
 /** A workload's revision history: from ReplicaSets for a Deployment, and from ControllerRevisions for other kinds. */
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface Revision {
   readonly number: number;

@@ -1,10 +1,10 @@
 /** `rollout history`, `undo` and `restart`. As in kubectl, the last two patch the pod template. */
 import { formatTime } from '../../schemas/meta/time.js';
-import { shownName } from './resource-types.js';
+import { shownName } from '../../client/resource-types.js';
 import { chosenRevision, revisionsOf } from './revisions.js';
 import { hasRollouts } from './rollout-progress.js';
-import type { ApiObject, Session } from './session.js';
-import { columnsOf } from './table.js';
+import type { ApiObject, Session } from '../../client/session.js';
+import { columnsOf } from '../output/table.js';
 
 interface Named {
   /** For example `deployment.apps/web`. */

@@ -1,5 +1,5 @@
 /** Computes the progress of a rollout, in kubectl's wording. */
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 export interface RolloutStatus {
   readonly done: boolean;

@@ -1,8 +1,8 @@
 /** `rollout status`: watches a workload until its rollout is complete. */
-import { ServerError, type Status } from './cluster-client.js';
-import { jsonLines, type WatchEvent } from './json-lines.js';
+import { ServerError, type Status } from '../../client/cluster-client.js';
+import { jsonLines, type WatchEvent } from '../../client/json-lines.js';
 import { hasRollouts, type RolloutStatus, rolloutStatusOf } from './rollout-progress.js';
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export async function rolloutStatus(
   session: Session,

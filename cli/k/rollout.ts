@@ -1,5 +1,5 @@
 /** `rollout`: dispatches to its subcommands. */
-import type { Session } from './session.js';
+import type { Session } from '../../client/session.js';
 
 export interface RolloutOptions {
   readonly watch: boolean;

@@ -1,6 +1,6 @@
 /** `scale`: sets the number of replicas through the scale subresource. */
-import { shownName } from './resource-types.js';
-import type { Session } from './session.js';
+import { shownName } from '../../client/resource-types.js';
+import type { Session } from '../../client/session.js';
 
 export async function scale(session: Session, args: readonly string[], replicas: number): Promise<number> {
   for (const { type, names } of session.types.targets(args)) {

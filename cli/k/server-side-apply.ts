@@ -8,10 +8,10 @@ import { UNKNOWN_VALUE } from '../../schemas/custom/ownership.js';
 import { kindByGvk } from '../../schemas/kinds/registry.js';
 import { ask } from '../../schemas/limits.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { fieldsToPrune } from './pruned-fields.js';
 import type { ManifestTarget } from './manifest-target.js';
-import type { ApiObject, Session } from './session.js';
+import type { ApiObject, Session } from '../../client/session.js';
 import { transferOwnership } from './transfer-ownership.js';
 
 export type Outcome = 'created' | 'configured' | 'unchanged';

@@ -6,7 +6,7 @@
 import { difference, EMPTY, type FieldSet, fieldSet, isEmpty, union } from '../../schemas/apply/field-set.js';
 import { idOf, type ManagedEntry, managedOfSent } from '../../schemas/apply/managed-fields.js';
 import type { PrunedFields } from './pruned-fields.js';
-import type { ApiObject } from './session.js';
+import type { ApiObject } from '../../client/session.js';
 
 /**
  * Returns the object's `managedFields` after the transfer, or undefined if nothing needs to change. `applier` is the

@@ -1,10 +1,10 @@
 /** `wait`: waits until objects have a condition or are deleted. Messages follow kubectl's. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseDuration } from '../../schemas/cel/values/time.js';
-import { ServerError } from './cluster-client.js';
+import { ServerError } from '../../client/cluster-client.js';
 import { type DeleteOptions, type ObjectRef, resolveArguments } from './delete.js';
-import { shownName } from './resource-types.js';
-import type { ApiObject, Session } from './session.js';
+import { shownName } from '../../client/resource-types.js';
+import type { ApiObject, Session } from '../../client/session.js';
 
 export interface WaitOptions extends Pick<DeleteOptions, 'selector' | 'all'> {
   readonly for: string;

@@ -1,6 +1,6 @@
 /** `troupe network`: what a node does with addresses of Services, and why a connection goes where it goes. By way of the API. */
 import type { KubeObject, Pod } from '../../schemas/meta/object.js';
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { askedService } from './asked-service.js';
 import { networkLines, traceLines } from './network-view.js';
 import { traceConnection } from './trace.js';

@@ -1,7 +1,7 @@
 /** What a node tells of its network, and the way of a connection, as lines of text. */
 import type { Front } from '../../schemas/network/fronts.js';
 import { frontsToldMax, type NetworkTold } from '../../schemas/network/network-told.js';
-import { columnsOf } from '../k/table.js';
+import { columnsOf } from '../output/table.js';
 import type { Step, Trace } from './trace.js';
 
 const endsShownMax = 3;

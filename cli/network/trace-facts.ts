@@ -6,7 +6,7 @@ import type { End } from '../../schemas/network/chosen-ends.js';
 import type { NetworkTold } from '../../schemas/network/network-told.js';
 import { enforcesPolicies } from '../../schemas/network/policies/enforcement.js';
 import type { NetworkPolicy } from '../../schemas/network/policies/passages.js';
-import { type ClusterClient, ServerError } from '../k/cluster-client.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import type { AskedService } from './asked-service.js';
 import type { KnownPolicies } from './policy-verdict.js';
 

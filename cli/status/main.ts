@@ -7,8 +7,8 @@ import { commandLine, dataFlag, shownPath } from '../command-line.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { describeStopped, machineProblems } from '../fleet/machine-health.js';
 import { hostIn } from '../fleet/server-files.js';
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
-import { columnsOf } from '../k/table.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
+import { columnsOf } from '../output/table.js';
 import { type RunningCluster, runningClusters } from './running-clusters.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 

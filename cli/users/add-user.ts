@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../gateway/access/kubeconfig.js';
 import { type Person, personKey } from '../../schemas/kinds/access/people.js';
 import { commandLine, shellWord, shownPath } from '../command-line.js';
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { issueCertificate, type Issued, type Wanted } from './issued-certificate.js';
 import { readPeople, writePerson } from './people-record.js';
 import { userLine } from './user-line.js';

@@ -5,8 +5,8 @@ import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import { makeSigningRequest } from '../../gateway/access/signing-request.js';
 import { BACKDATED_MS } from '../../schemas/kinds/access/people.js';
 import { CLIENT_SIGNER } from '../../schemas/kinds/access/signer-checks.js';
-import type { ClusterClient } from '../k/cluster-client.js';
-import type { ApiObject } from '../k/session.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
+import type { ApiObject } from '../../client/session.js';
 
 const REQUESTS = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
 const SIGNED_WITHIN_MS = 30_000;

@@ -1,6 +1,6 @@
 /** `troupe user list`: who has a certificate, in which groups, and until when. */
-import { ClusterClient, type ConnectOptions } from '../k/cluster-client.js';
-import { columnsOf } from '../k/table.js';
+import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
+import { columnsOf } from '../output/table.js';
 import { readPeople } from './people-record.js';
 import { userLine } from './user-line.js';
 

@@ -8,8 +8,8 @@ import {
   type Person,
   personKey,
 } from '../../schemas/kinds/access/people.js';
-import { type ClusterClient, ServerError } from '../k/cluster-client.js';
-import type { ApiObject } from '../k/session.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import type { ApiObject } from '../../client/session.js';
 
 const MAPS = `/api/v1/namespaces/${PEOPLE.namespace}/configmaps`;
 const MAP = `${MAPS}/${PEOPLE.name}`;

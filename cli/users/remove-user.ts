@@ -1,7 +1,7 @@
 /** `troupe user remove`: certificates with this name are refused from the next request on, and its bindings go. */
 import { type Person, personKey } from '../../schemas/kinds/access/people.js';
-import { ClusterClient, type ConnectOptions, ServerError } from '../k/cluster-client.js';
-import type { ApiObject } from '../k/session.js';
+import { ClusterClient, type ConnectOptions, ServerError } from '../../client/cluster-client.js';
+import type { ApiObject } from '../../client/session.js';
 import { clusterTimeMs, readPeople, writePerson } from './people-record.js';
 import { userLine } from './user-line.js';
 

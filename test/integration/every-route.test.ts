@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { ExecutionContext } from 'ava';
 import { parse } from 'yaml';
-import { ClusterClient } from '../../cli/k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { issueCertificate } from '../../cli/users/issued-certificate.js';
 import { everyRoute, titleOf, type Try, wronglyAnswered } from '../harness/every-route.js';
 import { until } from '../harness/kubectl-session.js';

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ClusterClient } from '../../cli/k/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
 
 /** What a client has asked, and the answer: a status, with the message of a server that could not do it, or the word for a connection that failed. */
 export interface Asked {

@@ -1,5 +1,5 @@
 /** The steps of a life in orders that seeds give, under the eyes of clients on all sides. */
-import type { ClusterClient } from '../../cli/k/cluster-client.js';
+import type { ClusterClient } from '../../client/cluster-client.js';
 import type { Progress } from '../../cli/progress.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 import { LifeClients, type StepVerdict } from './life-clients.js';

@@ -10,7 +10,7 @@ import { Command } from 'commander';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import { ClusterClient } from '../../cli/k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../cli/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { anotherVersion } from '../harness/another-version.js';

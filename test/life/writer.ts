@@ -1,6 +1,6 @@
 /** Somebody who writes to the API without a pause, and remembers what was acknowledged. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterClient } from '../../cli/k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 
 const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
 const EVERY_MS = 50;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ClusterClient } from '../../cli/k/cluster-client.js';
+import { ClusterClient } from '../../client/cluster-client.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';

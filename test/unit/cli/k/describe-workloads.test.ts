@@ -1,6 +1,6 @@
 import test from 'ava';
 import { workloadLines } from '../../../../cli/k/describe-workloads.js';
-import type { ApiObject } from '../../../../cli/k/session.js';
+import type { ApiObject } from '../../../../client/session.js';
 
 const selector = { matchLabels: { app: 'web' } };
 const aPod = (phase: string, uid = 'own'): ApiObject => ({

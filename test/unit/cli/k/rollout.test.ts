@@ -1,6 +1,6 @@
 import test from 'ava';
 import { rolloutStatusOf } from '../../../../cli/k/rollout-progress.js';
-import type { ApiObject } from '../../../../cli/k/session.js';
+import type { ApiObject } from '../../../../client/session.js';
 
 const deployment = (status: object, replicas = 3): ApiObject => ({
   apiVersion: 'apps/v1',

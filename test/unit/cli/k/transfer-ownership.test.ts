@@ -1,6 +1,6 @@
 import test from 'ava';
 import { fieldsToPrune } from '../../../../cli/k/pruned-fields.js';
-import type { ApiObject } from '../../../../cli/k/session.js';
+import type { ApiObject } from '../../../../client/session.js';
 import { transferOwnership } from '../../../../cli/k/transfer-ownership.js';
 import { EMPTY } from '../../../../schemas/apply/field-set.js';
 import { textOfSet } from '../../../../schemas/apply/field-set-text.js';

@@ -1,5 +1,5 @@
 /** API discovery, and resolution of resource arguments such as `po`, `deploy/web` and `pods,nodes`. */
-import { apiVersionOf } from '../../schemas/meta/group-version.js';
+import { apiVersionOf } from '../schemas/meta/group-version.js';
 import type { ClusterClient } from './cluster-client.js';
 
 export interface ResourceType {

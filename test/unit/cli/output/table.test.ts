@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type Table, TablePrinter } from '../../../../cli/k/table.js';
+import { type Table, TablePrinter } from '../../../../cli/output/table.js';
 
 const columnDefinitions = [
   { name: 'Name', priority: 0 },
