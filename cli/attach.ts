@@ -1,12 +1,12 @@
 /** A second start: says where the cluster is, and shows its log until Ctrl-C, which leaves the cluster alone. */
 import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
-import { chosenDocker } from './chosen-docker.js';
-import { commandLine, dataFlag } from './command-line.js';
-import { keptMachine } from './kept-machine.js';
+import { chosenDocker } from '../server/node/chosen-docker.js';
+import { commandLine, dataFlag } from '../server/process/command-line.js';
+import { keptMachine } from '../server/node/kept-machine.js';
 import { sayNextSteps } from './next-steps.js';
-import type { Progress } from './progress.js';
-import { isOwnBuild, type RunFile, runningCluster } from './run-file.js';
+import type { Progress } from '../server/process/progress.js';
+import { isOwnBuild, type RunFile, runningCluster } from '../server/process/run-file.js';
 import { flagsNotTaken } from './start-flags.js';
 import type { UpOptions } from './up.js';
 
@@ -26,7 +26,7 @@ export async function attach(run: RunFile, dataFolder: string, options: UpOption
     );
   const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
   sayNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
-  if (options.kubeconfigMerge) await (await import('./kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  if (options.kubeconfigMerge) await (await import('../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
   if (options.demo) {
     const docker = run.runtime === 'docker' ? chosenDocker(keptMachine(dataFolder)?.docker) : undefined;
     await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });

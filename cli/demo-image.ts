@@ -3,10 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../node-agent/containers/docker-address.js';
 import { putBusyboxImage } from '../node-agent/containers/docker-local-image.js';
-import { installDebianPackages } from './debian-install.js';
-import { onPath } from './docker-engine.js';
-import type { Progress } from './progress.js';
-import { agreed, isAnybodyThere } from './question.js';
+import { installDebianPackages } from '../server/process/debian-install.js';
+import { onPath } from '../server/node/docker-engine.js';
+import type { Progress } from '../server/process/progress.js';
+import { agreed, isAnybodyThere } from '../server/process/question.js';
 
 const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox'];
 

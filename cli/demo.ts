@@ -5,12 +5,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { buildDemoImage } from './demo-image.js';
 import { type StandIn, startForwarder } from './demo-forwarder.js';
 import type { DockerAddress } from '../node-agent/containers/docker-address.js';
-import { commandLine, dataFlag } from './command-line.js';
-import { onPath } from './docker-engine.js';
-import { exampleFile } from './installation.js';
+import { commandLine, dataFlag } from '../server/process/command-line.js';
+import { onPath } from '../server/node/docker-engine.js';
+import { exampleFile } from '../server/process/installation.js';
 import { apply } from './k/apply.js';
 import { openSession } from '../client/session.js';
-import type { Progress } from './progress.js';
+import type { Progress } from '../server/process/progress.js';
 import { ReadyPods } from './ready-pods.js';
 
 export interface DemoOptions {

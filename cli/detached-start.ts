@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { commandLine, dataFlag, shownPath } from './command-line.js';
-import { makeDataFolder } from './data-folder.js';
-import type { Progress } from './progress.js';
+import { commandLine, dataFlag, shownPath } from '../server/process/command-line.js';
+import { makeDataFolder } from '../server/node/data-folder.js';
+import type { Progress } from '../server/process/progress.js';
 
 /** Prints what the new process has said by then. Where it ends instead, its code is ours. */
 export async function startDetached(dataFolder: string, logName: string, progress: Progress): Promise<void> {

@@ -1,6 +1,6 @@
 /** `npm start --demo` gives `--demo` to npm and not to Troupe, which would start without it and say nothing. */
 import type { Command } from 'commander';
-import { commandLine } from './command-line.js';
+import { commandLine } from '../server/process/command-line.js';
 
 /** npm has a flag of this name itself, which may also come from its configuration. */
 const ofNpm = ['--yes'];

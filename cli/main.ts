@@ -3,7 +3,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { setGeneratedFolder } from '../schemas/openapi/load.js';
-import { examples } from './command-line.js';
+import { examples } from '../server/process/command-line.js';
 import { addAccess } from './commands/access-commands.js';
 import { addChaos } from './commands/chaos-commands.js';
 import { addDoctor } from './commands/doctor-command.js';
@@ -19,7 +19,7 @@ import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
 import { outlivesItsReader } from './left-reader.js';
-import { troupeVersion } from './version.js';
+import { troupeVersion } from '../server/process/version.js';
 
 const buildFolder = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 
@@ -126,7 +126,7 @@ function addDown(program: Command): void {
     )
     .option('--yes', 'deletes a running cluster without asking', false)
     .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
-    .action(async (options) => (await import('./down.js')).down(options));
+    .action(async (options) => (await import('../server/lifecycle/down.js')).down(options));
 }
 
 function addStatus(program: Command): void {
@@ -156,5 +156,5 @@ function addAboutTroupe(program: Command): void {
   program
     .command('version')
     .description('Prints the versions of Troupe, of the API that it serves, and of Node.')
-    .action(async () => (await import('./version.js')).printVersions());
+    .action(async () => (await import('../server/process/version.js')).printVersions());
 }

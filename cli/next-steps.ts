@@ -1,9 +1,9 @@
 /** Where a cluster is, and what to try with it: the end of every start. */
 import path from 'node:path';
-import { commandLine, dataFlag, shellWord, shownPath } from './command-line.js';
-import { onPath } from './docker-engine.js';
-import { shownExample } from './installation.js';
-import type { Progress } from './progress.js';
+import { commandLine, dataFlag, shellWord, shownPath } from '../server/process/command-line.js';
+import { onPath } from '../server/node/docker-engine.js';
+import { shownExample } from '../server/process/installation.js';
+import type { Progress } from '../server/process/progress.js';
 
 export interface ClusterPlace {
   readonly url: string;

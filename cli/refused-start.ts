@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { lockFolder } from '../runtime/snapshots/folder-lock.js';
-import { isClusterFolder } from './data-folder.js';
+import { isClusterFolder } from '../server/node/data-folder.js';
 
 /** The message of a Docker Engine that didn't start names it. */
 const engineLog = 'dockerd.log';

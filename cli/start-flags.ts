@@ -1,8 +1,8 @@
 /** Flags that make a cluster what it is. They can't change while it runs, so a second start says which of its own are not taken. Pure. */
-import { accessFlagsIn } from './access/access-flags.js';
+import { accessFlagsIn } from '../server/api/access-flags.js';
 import { edgeFlagsByName } from './commands/edge-flags.js';
-import type { MachineOptions } from './machine.js';
-import type { RunFile } from './run-file.js';
+import type { MachineOptions } from '../server/node/machine.js';
+import type { RunFile } from '../server/process/run-file.js';
 import type { UpOptions } from './up.js';
 
 type Flags = Readonly<Record<string, string>>;

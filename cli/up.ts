@@ -1,29 +1,29 @@
 /** `npm start`: the embedded cluster with a terminal in front of it. */
 import path from 'node:path';
-import type { AccessFlags } from './access/access-flags.js';
-import { apiPortsOf } from './api-ports.js';
-import type { AuthorizationMode } from './authorization.js';
-import { chooseMachine, type MachineChoice } from './choose-machine.js';
+import type { AccessFlags } from '../server/api/access-flags.js';
+import { apiPortsOf } from '../server/api/api-ports.js';
+import type { AuthorizationMode } from '../server/auth/authorization.js';
+import { chooseMachine, type MachineChoice } from '../server/node/choose-machine.js';
 import { type BalancerPoolFlag, balancerPoolIn } from './commands/balancer-pool-flag.js';
 import { type NodeGraceFlag, nodeGraceIn } from './commands/node-grace-flag.js';
-import { commandLine, dataFlag, shownPath } from './command-line.js';
-import { makeDataFolder } from './data-folder.js';
-import { startEmbeddedCluster } from './embedded-cluster.js';
-import { fileLogger } from './file-logger.js';
-import { keepMachine, keptMachine } from './kept-machine.js';
-import { keepOutputRotated } from './log-rotation.js';
-import type { MachineOptions } from './machine.js';
+import { commandLine, dataFlag, shownPath } from '../server/process/command-line.js';
+import { makeDataFolder } from '../server/node/data-folder.js';
+import { startEmbeddedCluster } from '../server/embedded/embedded-cluster.js';
+import { fileLogger } from '../server/process/file-logger.js';
+import { keepMachine, keptMachine } from '../server/node/kept-machine.js';
+import { keepOutputRotated } from '../server/process/log-rotation.js';
+import type { MachineOptions } from '../server/node/machine.js';
 import type { EdgeSwitch } from '../schemas/edge/edge-record.js';
-import type { NetworkSwitch } from './machine-network.js';
+import type { NetworkSwitch } from '../server/node/machine-network.js';
 import { sayNextSteps } from './next-steps.js';
-import { Progress } from './progress.js';
+import { Progress } from '../server/process/progress.js';
 import type { ResourceCaches } from '../runtime/views/resource-cache.js';
 import type { SchedulerConfiguration } from '../actors/scheduler/profiles/default-profile.js';
-import { removeRunFile, runningCluster, writeRunFile } from './run-file.js';
-import { askedServiceRanges } from './service-ranges.js';
+import { removeRunFile, runningCluster, writeRunFile } from '../server/process/run-file.js';
+import { askedServiceRanges } from '../server/control-plane/service-ranges.js';
 import { flagsInForce } from './start-flags.js';
-import { onStopSignal } from './stop-signals.js';
-import { runningTwin } from './twin-cluster.js';
+import { onStopSignal } from '../server/process/stop-signals.js';
+import { runningTwin } from '../server/lifecycle/twin-cluster.js';
 
 export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
   readonly data: string;
@@ -100,7 +100,7 @@ async function startHere(
   // Nobody is to be reached from elsewhere by a flag of another day, so the address isn't kept as the port is.
   if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
     progress.say(`The API listens on ${defaultHost} only. The last start had --api ${kept.apiHost}:${kept.apiPort}`);
-  if (options.kubeconfigMerge) await (await import('./kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  if (options.kubeconfigMerge) await (await import('../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
@@ -119,7 +119,7 @@ function refuseTwin(dataFolder: string): void {
 /** Loaded only where it is asked for. */
 async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration | undefined> {
   if (options.schedulerConfig === undefined && !options.rebalance) return undefined;
-  return (await import('./scheduler-config.js')).schedulingOf(options);
+  return (await import('../server/control-plane/scheduler-config.js')).schedulingOf(options);
 }
 
 /** Embedded, or over the servers that were named. */
@@ -134,7 +134,7 @@ async function startCluster(
   const { bus, store, storeCaFile, cluster, allowChaos, authorizationMode, encryptionConfig } = options;
   const apiHost = options.api?.host ?? defaultHost;
   if (bus && store) {
-    const { startAllInOne } = await import('./cluster/all-in-one.js');
+    const { startAllInOne } = await import('../server/cluster/all-in-one.js');
     return startAllInOne(
       {
         bus,

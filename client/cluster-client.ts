@@ -10,7 +10,7 @@ import { buffer, text } from 'node:stream/consumers';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { parseJson } from '../schemas/decoding/parse-json.js';
 import { decodeText } from '../schemas/yaml/decode-text.js';
-import { commandLine } from '../cli/command-line.js';
+import { commandLine } from '../server/process/command-line.js';
 
 export interface Status {
   readonly kind?: string;

@@ -1,6 +1,6 @@
 /** The bench's control plane with the real API in front of it: pods come by requests of another process. */
-import { apiServer, listen } from '../../cli/api-server.js';
-import { writeKubeconfig } from '../../cli/kubeconfig-file.js';
+import { apiServer, listen } from '../../server/api/api-server.js';
+import { writeKubeconfig } from '../../server/auth/kubeconfig-file.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
 import { targetOf } from '../harness/kubeconfig.js';

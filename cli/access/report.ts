@@ -2,7 +2,7 @@
 import { isEnforced } from '../../schemas/kinds/core/enforcement.js';
 import { ACCESS_REPORT, type AccessReport, type ReportedRefusal } from '../../schemas/messages/access-report.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { commandLine, dataFlag } from '../command-line.js';
+import { commandLine, dataFlag } from '../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { columnsOf } from '../output/table.js';
 import path from 'node:path';

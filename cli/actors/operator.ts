@@ -7,8 +7,8 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { HostReport, OwnedActorReport, ActorReport } from '../../schemas/messages/admin.js';
-import { busSettings, type ClusterOptions } from '../cluster/settings.js';
-import { commandLine } from '../command-line.js';
+import { busSettings, type ClusterOptions } from '../../server/cluster/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
 
 export interface OperatorOptions extends Omit<ClusterOptions, 'bus' | 'store'> {
   readonly bus?: string;

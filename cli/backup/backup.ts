@@ -7,8 +7,8 @@ import { askStore } from '../fleet/ask-store.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { describeLostAddress } from '../fleet/own-address.js';
 import { adminStoreHost, storeAccess, withFormat } from '../fleet/store-access.js';
-import { Progress } from '../progress.js';
-import { troupeVersion } from '../version.js';
+import { Progress } from '../../server/process/progress.js';
+import { troupeVersion } from '../../server/process/version.js';
 import { writeBackup } from './backup-file.js';
 
 export interface BackupOptions {

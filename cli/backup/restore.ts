@@ -10,7 +10,7 @@ import { makeFolder } from '../../runtime/process/make-folder.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { UNSAID_FORMAT, whyOtherFormat } from '../../schemas/release.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { prepareMachine, startMachine } from '../fleet/begin-machine.js';
 import { keepCertificates } from '../fleet/fleet-authority.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
@@ -20,7 +20,7 @@ import { emptyDirectory } from '../fleet/machine-directories.js';
 import { planMachine, summaryOf } from '../fleet/machine-plan.js';
 import { ownProcesses } from '../fleet/own-keys.js';
 import { programUsers } from '../fleet/programs.js';
-import { Progress } from '../progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { type Backup, type BackupFacts, checkedBackup, keptSecrets } from './backup-file.js';
 
 const run = promisify(execFile);

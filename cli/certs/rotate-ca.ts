@@ -9,14 +9,14 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import type { Durability } from '../../runtime/snapshots/redis/durability.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
 import { hasKeepers } from '../../schemas/fleet/machines.js';
-import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../cluster/follow-authority.js';
-import { commandLine } from '../command-line.js';
-import { type EncryptionOptions, encryptionOf } from '../encryption.js';
+import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../../server/cluster/follow-authority.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { type EncryptionOptions, encryptionOf } from '../../server/control-plane/encryption.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { encryptionConfigOf } from '../fleet/programs.js';
 import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../fleet/store-access.js';
-import { type ProcessPorts, processPorts } from '../process-ports.js';
-import { Progress } from '../progress.js';
+import { type ProcessPorts, processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
 import { afterStep, dueStep, type RotationStep, rotationStatus } from './rotation-steps.js';
 
 /** The first storage format in which all processes can trust two CAs. */

@@ -1,7 +1,7 @@
 /** The three steps of a CA key rotation, and the instructions for the operator between them. Pure. */
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import { firstPemOf, type KeptAuthority } from '../../gateway/access/kept-authority.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 
 export type RotationStep = 'begin' | 'switch' | 'finish';
 

@@ -4,7 +4,7 @@
  */
 import type { BusEffect, BusFault } from '../../schemas/messages/chaos.js';
 import { ChaosError } from './chaos-error.js';
-import { durationMs, durationText } from './durations.js';
+import { durationMs, durationText } from '../../server/process/durations.js';
 
 export type KillTarget = 'actor' | 'shard' | 'host' | 'gateway' | 'agent';
 export type PauseTarget = 'host' | 'gateway' | 'agent';

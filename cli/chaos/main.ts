@@ -1,5 +1,5 @@
 /** `troupe chaos`: injects faults into a running cluster that allows it. */
-import { durationText } from './durations.js';
+import { durationText } from '../../server/process/durations.js';
 import { Operator, type OperatorOptions } from '../actors/operator.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { columnsOf } from '../output/table.js';

@@ -5,8 +5,8 @@
 import { readSettings } from '../../schemas/yaml/read-settings.js';
 import { type Action, parseAction } from './actions.js';
 import { ChaosError } from './chaos-error.js';
-import { durationMs } from './durations.js';
-import type { SeededRandom } from './seeded-random.js';
+import { durationMs } from '../../server/process/durations.js';
+import type { SeededRandom } from '../../server/process/seeded-random.js';
 
 export interface Plan {
   readonly seed: number | undefined;

@@ -1,6 +1,6 @@
 /** Defines `troupe access`, which reports and enforces access rules in a cluster created by an older version. */
 import type { Command } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { jsonOnly } from './shared-flags.js';
 
 const ofKubeconfig = (command: Command): Command =>

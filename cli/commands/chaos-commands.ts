@@ -1,7 +1,7 @@
 /** The command line of `troupe chaos`. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { examples } from '../command-line.js';
-import { shownExample } from '../installation.js';
+import { examples } from '../../server/process/command-line.js';
+import { shownExample } from '../../server/process/installation.js';
 import { asOperator, jsonOnly } from './shared-flags.js';
 
 export function addChaos(program: Command): void {

@@ -1,6 +1,6 @@
 /** `troupe doctor`, whose code is loaded when it is chosen. */
 import { type Command, Option } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { folderName, jsonOnly } from './shared-flags.js';
 
 export function addDoctor(program: Command): void {

@@ -1,6 +1,6 @@
 /** The command lines of `troupe edge`. */
 import type { Command } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { ofKubeconfig, standIn } from './network-command.js';
 
 export function addEdge(program: Command): void {

@@ -3,7 +3,7 @@ import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { addEncryptionFlag } from './encryption-flag.js';
 import { isNodeSetting, processCommands, withSettings } from './setting-flags.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';

@@ -1,6 +1,6 @@
 /** The command line of `troupe keeper`. */
 import type { Command } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { folderName } from './shared-flags.js';
 

@@ -1,6 +1,6 @@
 /** The command lines of `troupe network`. */
 import type { Command } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { jsonOnly } from './shared-flags.js';
 
 export const ofKubeconfig = (command: Command): Command =>

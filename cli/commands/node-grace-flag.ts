@@ -1,6 +1,6 @@
 /** How long a node may be silent: a flag of whoever runs controllers, with kube-controller-manager's name. */
 import type { Command } from 'commander';
-import { durationMs } from '../chaos/durations.js';
+import { durationMs } from '../../server/process/durations.js';
 
 export interface NodeGraceFlag {
   readonly nodeMonitorGracePeriod?: string | undefined;

@@ -1,6 +1,6 @@
 /** The command lines of those who look into a cluster: `troupe actors` and `troupe explain-placement`. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { asOperator, jsonOnly } from './shared-flags.js';
 
 export function addActors(program: Command): void {

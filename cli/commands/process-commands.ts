@@ -1,8 +1,8 @@
 /** The commands that run a cluster's processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { examples } from '../command-line.js';
-import { evictionDefaults } from '../eviction-defaults.js';
-import { shownExample } from '../installation.js';
+import { examples } from '../../server/process/command-line.js';
+import { evictionDefaults } from '../../server/node/eviction-defaults.js';
+import { shownExample } from '../../server/process/installation.js';
 import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
 import { withBalancerPool } from './balancer-pool-flag.js';
 import { withEdgeFlags } from './edge-flags.js';
@@ -153,7 +153,7 @@ export function addRoles(program: Command): void {
       'after',
       examples('host', ['--name host-1 --bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379']),
     )
-    .action(async (options) => (await import('../cluster/host.js')).host(options));
+    .action(async (options) => (await import('../../server/cluster/host.js')).host(options));
   withAccessFlags(ofCluster(program.command('gateway'), true))
     .description('Serves the Kubernetes API; start as many as you like.')
     .option('--data <dir>', 'where its log and the kubeconfig go', folderName, './.troupe/gateway')
@@ -171,7 +171,7 @@ export function addRoles(program: Command): void {
       'after',
       examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
     )
-    .action(async (options) => (await import('../cluster/gateway.js')).gateway(options));
+    .action(async (options) => (await import('../../server/cluster/gateway.js')).gateway(options));
   withNodeRegistration(withEdgeFlags(ofCluster(program.command('node'), false)))
     .description("Runs this machine's containers; it dials out to NATS, and nothing dials in.")
     .option('--data <dir>', 'what it keeps: its pods, volumes and log', folderName, './.troupe/node')
@@ -201,7 +201,7 @@ export function addRoles(program: Command): void {
         '--bus nats://10.0.0.1:4222 --runtime simulated --nodes 50 --name sim',
       ]),
     )
-    .action(async (options) => (await import('../cluster/node.js')).node(options));
+    .action(async (options) => (await import('../../server/cluster/node.js')).node(options));
 }
 
 function durability(text: string): string {

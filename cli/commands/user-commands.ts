@@ -1,6 +1,6 @@
 /** The command lines of `troupe user`: people with certificates of their own. */
 import { type Command, InvalidArgumentError } from 'commander';
-import { examples } from '../command-line.js';
+import { examples } from '../../server/process/command-line.js';
 import { jsonOnly } from './shared-flags.js';
 
 const DAYS_MAX = 365;

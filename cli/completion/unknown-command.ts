@@ -1,5 +1,5 @@
 /** Says what somebody may have meant who typed a command that isn't there. */
-import { commandText } from '../command-line.js';
+import { commandText } from '../../server/process/command-line.js';
 import { nearestWord } from './nearest-word.js';
 
 /** They need sources, a compiler and test tools, which the package leaves out. */

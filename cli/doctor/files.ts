@@ -1,6 +1,6 @@
 /** Looks whether others may read files that hold keys. */
 import { statSync } from 'node:fs';
-import { shownPath, shellWord } from '../command-line.js';
+import { shownPath, shellWord } from '../../server/process/command-line.js';
 import { bad, type Finding, ok } from './finding.js';
 
 const others = 0o077;

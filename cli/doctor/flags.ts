@@ -1,6 +1,6 @@
 /** What the cluster was started with, and what of it an administrator should know. */
 import { isMeant } from '../../runtime/snapshots/encryption/resource-names.js';
-import { encryptionFile } from '../encryption-file.js';
+import { encryptionFile } from '../../server/control-plane/encryption-file.js';
 import { bad, type Finding, look, ok } from './finding.js';
 import { modeFinding } from './files.js';
 

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { askForFacts } from '../fleet/ask-to-join.js';
 import type { FleetFolder } from '../fleet/fleet-folder.js';
 import { describeStopped, machineProblems } from '../fleet/machine-health.js';
@@ -11,7 +11,7 @@ import { hostIn } from '../fleet/server-files.js';
 import { availabilityWarning } from '../fleet/shared-addresses.js';
 import { nodeStates } from '../fleet/show-settings.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { runningCluster } from '../run-file.js';
+import { runningCluster } from '../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';

@@ -2,10 +2,10 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
-import { commandLine, dataFlag, shownPath } from '../command-line.js';
+import { commandLine, dataFlag, shownPath } from '../../server/process/command-line.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { runningCluster } from '../run-file.js';
+import { runningCluster } from '../../server/process/run-file.js';
 import { accessFindings } from './access.js';
 import { certificateFindings } from './certificates.js';
 import { modeFinding } from './files.js';

@@ -1,6 +1,6 @@
 /** The rules for moving a control-plane node to another IP address. Pure. */
 import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { leftBehindBy } from './fleet-news.js';
 import { controlOf, hasOnlyMaster } from './sparing-rules.js';
 

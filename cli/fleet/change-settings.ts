@@ -1,9 +1,9 @@
 /** `troupe settings set` and `troupe settings unset`. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
-import { Progress } from '../progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { checkSettings } from './check-settings.js';
 import { FleetFolder } from './fleet-folder.js';
 import { refuse } from './init.js';

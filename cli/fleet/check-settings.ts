@@ -10,24 +10,24 @@ import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../..
 import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
 import { overlaps, parseIpRange } from '../../schemas/meta/ip-address.js';
 import { dns1123Subdomain } from '../../schemas/meta/names.js';
-import { openGates } from '../access/api-gates.js';
-import { waitMsIn } from '../access/audit-webhook.js';
-import { durationMs } from '../chaos/durations.js';
-import type { GatewayOptions } from '../cluster/gateway.js';
-import type { HostOptions } from '../cluster/host.js';
-import type { NodeOptions } from '../cluster/node.js';
+import { openGates } from '../../server/api/api-gates.js';
+import { waitMsIn } from '../../server/audit/audit-webhook.js';
+import { durationMs } from '../../server/process/durations.js';
+import type { GatewayOptions } from '../../server/cluster/gateway.js';
+import type { HostOptions } from '../../server/cluster/host.js';
+import type { NodeOptions } from '../../server/cluster/node.js';
 import { type BalancerPoolFlag, balancerPoolIn } from '../commands/balancer-pool-flag.js';
 import { nodeGraceIn } from '../commands/node-grace-flag.js';
 import { CONTROL_PLANE_LABEL, type NodeLabels } from '../commands/node-registration-flags.js';
 import { podRangesIn } from '../commands/pod-range-flags.js';
 import { processCommands, type ProcessRole } from '../commands/setting-flags.js';
-import { readCredentialProviders } from '../credential-provider-config.js';
-import { encryptionOf } from '../encryption.js';
-import { endAll, type Life, processPorts } from '../process-ports.js';
-import { Progress } from '../progress.js';
-import { reservedIn } from '../reserved-resources.js';
-import { schedulingOf } from '../scheduler-config.js';
-import { askedServiceRanges } from '../service-ranges.js';
+import { readCredentialProviders } from '../../server/node/credential-provider-config.js';
+import { encryptionOf } from '../../server/control-plane/encryption.js';
+import { endAll, type Life, processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
+import { reservedIn } from '../../server/node/reserved-resources.js';
+import { schedulingOf } from '../../server/control-plane/scheduler-config.js';
+import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
 import { processSettings } from './process-settings.js';
 
 /** Throws an Error that names the flag. `typed` are the flags as the user gave them, for the file names in messages. */

@@ -1,10 +1,10 @@
 /** `troupe machines drain` and `uncordon`: prepares a machine for shutdown, and returns it to service. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MachineRecord, nodesOf } from '../../schemas/fleet/machine-record.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import type { ApiObject } from '../../client/session.js';
-import { Progress } from '../progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { FleetFolder } from './fleet-folder.js';
 import type { FleetRecords } from './fleet-records.js';
 import { assertSpared, handOver, hasWholeStore, setLeaving } from './hand-over.js';

@@ -4,7 +4,7 @@
  */
 import type { StoreUser } from '../../runtime/snapshots/redis/connection-names.js';
 import { release } from '../../schemas/release.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { columnsOf } from '../output/table.js';
 import { type StoreOptions, storeAccess, withFormat } from './store-access.js';
 

@@ -6,7 +6,7 @@ import { makeFolder } from '../../runtime/process/make-folder.js';
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, fleetIn, ownControl, secretsBeside } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { type AuditFiles, auditFiles, settingsInAuditFiles, splitAuditFiles } from './audit-files.js';
 
 export class FleetFolder {

@@ -14,10 +14,10 @@ import {
   servesApi,
   storeHost,
 } from '../../schemas/fleet/machines.js';
-import { AUTHORITY_LOOK_MS } from '../cluster/follow-authority.js';
+import { AUTHORITY_LOOK_MS } from '../../server/cluster/follow-authority.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { machineAddress } from '../machine-address.js';
-import type { Life } from '../process-ports.js';
+import { machineAddress } from '../../server/process/machine-address.js';
+import type { Life } from '../../server/process/process-ports.js';
 import { askStore } from './ask-store.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
 import { hasInvalidCertificate, keepCertificates } from './fleet-authority.js';

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { storeHost } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { registerOf } from '../keeper/register-of.js';
 import { askStore } from './ask-store.js';
 import { FleetFolder } from './fleet-folder.js';

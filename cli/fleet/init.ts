@@ -6,13 +6,13 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
-import { chooseServiceRange } from '../choose-service-range.js';
-import { assertClusterName } from '../cluster/settings.js';
-import { commandLine } from '../command-line.js';
+import { chooseServiceRange } from '../../server/control-plane/choose-service-range.js';
+import { assertClusterName } from '../../server/cluster/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { Progress } from '../progress.js';
-import { askedServiceRanges } from '../service-ranges.js';
+import { Progress } from '../../server/process/progress.js';
+import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
 import { prepareMachine, startMachine } from './begin-machine.js';
 import { checkSettings } from './check-settings.js';
 import { authorityHash, keepCertificates } from './fleet-authority.js';
@@ -113,7 +113,7 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
   const token = await firstToken(folder, fleet, ports);
-  if (options.kubeconfigMerge) await (await import('../kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
+  if (options.kubeconfigMerge) await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
   process.stdout.write(`
 The cluster ${fleet.cluster} runs.
 

@@ -2,9 +2,9 @@
 import { hostname } from 'node:os';
 import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
 import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../commands/setting-flags.js';
-import { Progress } from '../progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { askToJoin, type Door, findDoor } from './ask-to-join.js';
 import { prepareMachine, restartMachine, startMachine } from './begin-machine.js';
 import { checkSettings } from './check-settings.js';

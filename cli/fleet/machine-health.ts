@@ -1,6 +1,6 @@
 /** What `troupe status` and `troupe doctor` report about the processes of this machine. */
 import { type Fleet, ownControl, servesApi } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { hasSystemd } from './machine-plan.js';
 import { describeLostAddress } from './own-address.js';
 import { readTold } from './told.js';

@@ -4,7 +4,7 @@ import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.j
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../commands/node-registration-flags.js';
 import { isNodeSetting, settingCatalog } from '../commands/setting-flags.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
-import { Progress } from '../progress.js';
+import { Progress } from '../../server/process/progress.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';
 import { FleetFolder } from './fleet-folder.js';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import type { ApiObject } from '../../client/session.js';
 import { columnsOf } from '../output/table.js';

@@ -1,6 +1,6 @@
 /** Whether this machine's NATS is fit to be one of several (nats-io/nats-server#4130). It isn't refused, since Debian 12 has no other. */
 import { spawnSync } from 'node:child_process';
-import { programOnPath } from '../docker-engine.js';
+import { programOnPath } from '../../server/node/docker-engine.js';
 
 const FIRST_FIT = '2.9.17';
 const ANSWER_MS = 5_000;

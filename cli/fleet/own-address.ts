@@ -1,8 +1,8 @@
 /** Where this machine is on the network that the fleet's machines share. */
 import { networkInterfaces } from 'node:os';
 import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
-import { machineAddress } from '../machine-address.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { machineAddress } from '../../server/process/machine-address.js';
 
 const localAddresses = () => Object.values(networkInterfaces()).flatMap((list) => list ?? []);
 

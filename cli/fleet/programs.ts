@@ -6,7 +6,7 @@ import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { CONTROL_PLANE_LABEL } from '../commands/node-registration-flags.js';
 import { isNodeSetting } from '../commands/setting-flags.js';
-import { programOnPath } from '../docker-engine.js';
+import { programOnPath } from '../../server/node/docker-engine.js';
 import { readFileSync } from 'node:fs';
 import { redisSettings, voterConfig } from '../keeper/server-settings.js';
 import type { FleetFolder } from './fleet-folder.js';

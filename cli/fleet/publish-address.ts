@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import type { FleetFolder } from './fleet-folder.js';
 import { FleetRecords } from './fleet-records.js';

@@ -1,9 +1,9 @@
 /** `troupe run`: everything that belongs on this machine, started and kept by one process. The systemd unit has this command, and where no systemd runs, `init` and `join` start it. */
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { livesUntilSignal } from '../cluster/process-life.js';
-import { keepOutputRotated } from '../log-rotation.js';
-import { runningCluster, removeRunFile, writeRunFile } from '../run-file.js';
+import { livesUntilSignal } from '../../server/cluster/process-life.js';
+import { keepOutputRotated } from '../../server/process/log-rotation.js';
+import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
 import { FleetFolder } from './fleet-folder.js';
 import { FleetMachine } from './fleet-machine.js';
 import { becomeChosen, KeptPrograms } from './kept-programs.js';

@@ -2,7 +2,7 @@
 import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { settingCatalog } from '../commands/setting-flags.js';
-import { encryptionFile } from '../encryption-file.js';
+import { encryptionFile } from '../../server/control-plane/encryption-file.js';
 import { changedFlags } from './process-settings.js';
 
 export const ENCRYPTION_FLAG = '--encryption-config';

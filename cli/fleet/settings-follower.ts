@@ -4,7 +4,7 @@ import { ownControl, servesApi } from '../../schemas/fleet/machines.js';
 import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from '../commands/setting-flags.js';
-import type { Life } from '../process-ports.js';
+import type { Life } from '../../server/process/process-ports.js';
 import type { FleetFolder } from './fleet-folder.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
 import { readTold } from './told.js';

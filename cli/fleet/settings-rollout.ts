@@ -1,6 +1,6 @@
 /** Takes new settings to the control-plane nodes one at a time, and goes back where a process refuses them. */
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog } from '../commands/setting-flags.js';
 import { changedFlags } from './process-settings.js';
 import type { SettingsStatus } from './settings-client.js';

@@ -1,7 +1,7 @@
 /** `troupe settings` and `troupe settings get`. */
 import { ownControl } from '../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { excludedFlags, flagAliases, settingCatalog } from '../commands/setting-flags.js';
 import { columnsOf } from '../output/table.js';
 import { FleetFolder } from './fleet-folder.js';

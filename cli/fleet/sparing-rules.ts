@@ -1,6 +1,6 @@
 /** Which control machines a cluster can do without; if not, why, in a sentence for whoever typed it. Pure. */
 import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import { leftBehindBy } from './fleet-news.js';
 
 /** The control machines of a cluster, the first one first, and whether keepers choose the master among them. */

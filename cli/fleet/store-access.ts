@@ -3,9 +3,9 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
 import { type Fleet, hasKeepers, ownControl, storeHost } from '../../schemas/fleet/machines.js';
-import { assertClusterName, storeSettings } from '../cluster/settings.js';
-import { processPorts } from '../process-ports.js';
-import { Progress } from '../progress.js';
+import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
+import { processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
 import { FleetFolder } from './fleet-folder.js';
 import { hostIn } from './server-files.js';
 

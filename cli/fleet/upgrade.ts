@@ -1,8 +1,8 @@
 /** `troupe upgrade`: this machine's programs go over to the version that is installed, or back to the one before. Pods run on. */
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { type Release, whyOtherFormat } from '../../schemas/release.js';
-import { commandLine } from '../command-line.js';
-import { Progress } from '../progress.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { Progress } from '../../server/process/progress.js';
 import { allReady, restartMachine } from './begin-machine.js';
 import { FleetFolder } from './fleet-folder.js';
 import { handOver, hasWholeStore, setLeaving } from './hand-over.js';

@@ -1,8 +1,8 @@
 /** `troupe k`: a small client for machines without kubectl. Its output and messages follow kubectl's. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-import { commandStart, commandText } from '../command-line.js';
+import { commandStart, commandText } from '../../server/process/command-line.js';
 import { helpAsFlag } from '../help-word.js';
-import { shownExample } from '../installation.js';
+import { shownExample } from '../../server/process/installation.js';
 import type { ApplyOptions } from './apply.js';
 import { normalizeArgs, checkCommand } from './command-words.js';
 import type { CreateOptions } from './create.js';

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
 import { readDocuments } from '../../schemas/yaml/read-documents.js';
-import { commandText, shellWord } from '../command-line.js';
+import { commandText, shellWord } from '../../server/process/command-line.js';
 import type { ApiObject } from '../../client/session.js';
 
 /** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */

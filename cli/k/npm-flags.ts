@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import type { Command } from 'commander';
-import { commandStart } from '../command-line.js';
+import { commandStart } from '../../server/process/command-line.js';
 
 /** Not checked: users may have these in their npm configuration, and losing them only makes a command do less. */
 const ignoredFlags = ['--force', '--all'];

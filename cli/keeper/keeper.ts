@@ -4,9 +4,9 @@ import type { AddressName, HeldAddresses } from '../../runtime/keeper/held-addre
 import { Keeper } from '../../runtime/keeper/keeper.js';
 import { keeperTimes } from '../../runtime/keeper/keeper-times.js';
 import { RedisStoreServer } from '../../runtime/keeper/redis-store-server.js';
-import { livesUntilSignal } from '../cluster/process-life.js';
+import { livesUntilSignal } from '../../server/cluster/process-life.js';
 import { type ControlMachine, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
-import type { Life } from '../process-ports.js';
+import type { Life } from '../../server/process/process-ports.js';
 import { ApiWatch } from './api-watch.js';
 import { FleetFile } from './fleet-file.js';
 import { endQuiet, quietPort } from './quiet-port.js';

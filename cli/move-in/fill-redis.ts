@@ -6,8 +6,8 @@ import { silentLogger } from '../../runtime/process/logger.js';
 import { copyStore, type Rewrite } from '../../runtime/snapshots/copy-store.js';
 import type { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { RedisStore } from '../../runtime/snapshots/redis-store.js';
-import { processPorts } from '../process-ports.js';
-import { Progress } from '../progress.js';
+import { processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
 
 export interface NewRedis {
   readonly program: string;

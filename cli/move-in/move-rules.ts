@@ -1,6 +1,6 @@
 /** Which cluster of `npm start` can become the one of a fleet as it is. Pure. */
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
-import { commandLine, dataFlag } from '../command-line.js';
+import { commandLine, dataFlag } from '../../server/process/command-line.js';
 import type { OldFacts } from './old-cluster.js';
 
 /** Each is one line with its remedy. `nodes` are those that the fleet's first machine will have. */

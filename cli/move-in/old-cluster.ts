@@ -8,11 +8,11 @@ import { isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js'
 import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
 import { ENFORCED } from '../../schemas/kinds/core/enforcement.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { commandLine, dataFlag, shownPath } from '../command-line.js';
-import { type KeptMachine, keptMachine } from '../kept-machine.js';
-import { machineName } from '../machine.js';
-import { POLICIES_RECORD } from '../policy-switch.js';
-import { runningCluster } from '../run-file.js';
+import { commandLine, dataFlag, shownPath } from '../../server/process/command-line.js';
+import { type KeptMachine, keptMachine } from '../../server/node/kept-machine.js';
+import { machineName } from '../../server/node/machine.js';
+import { POLICIES_RECORD } from '../../server/control-plane/policy-switch.js';
+import { runningCluster } from '../../server/process/run-file.js';
 import { isSimulated } from './moved-objects.js';
 
 export interface OldFacts extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {

@@ -10,7 +10,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { assertClusterName } from '../cluster/settings.js';
+import { assertClusterName } from '../../server/cluster/settings.js';
 import { type Member, type Members, memberId, membersOf, merged, RightsError } from './members.js';
 import { natsAccount } from './nats-account.js';
 import { serverUserLines, storeUserLine } from './redis-users.js';

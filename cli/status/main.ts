@@ -3,13 +3,13 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FLEET_FILE, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
-import { commandLine, dataFlag, shownPath } from '../command-line.js';
+import { commandLine, dataFlag, shownPath } from '../../server/process/command-line.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
 import { describeStopped, machineProblems } from '../fleet/machine-health.js';
 import { hostIn } from '../fleet/server-files.js';
 import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { columnsOf } from '../output/table.js';
-import { type RunningCluster, runningClusters } from './running-clusters.js';
+import { type RunningCluster, runningClusters } from '../../server/lifecycle/running-clusters.js';
 import { type RunningFleet, runningFleets } from './running-fleets.js';
 
 const answerDeadlineMs = 3_000;

@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { FleetFolder } from '../fleet/fleet-folder.js';
-import { runningCluster } from '../run-file.js';
-import { troupeProcesses } from './running-clusters.js';
+import { runningCluster } from '../../server/process/run-file.js';
+import { troupeProcesses } from '../../server/lifecycle/running-clusters.js';
 
 export interface RunningFleet {
   readonly folder: FleetFolder;

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../gateway/access/kubeconfig.js';
 import { type Person, personKey } from '../../schemas/kinds/access/people.js';
-import { commandLine, shellWord, shownPath } from '../command-line.js';
+import { commandLine, shellWord, shownPath } from '../../server/process/command-line.js';
 import { ClusterClient, type ConnectOptions } from '../../client/cluster-client.js';
 import { issueCertificate, type Issued, type Wanted } from './issued-certificate.js';
 import { readPeople, writePerson } from './people-record.js';

@@ -1,5 +1,5 @@
 /** `troupe user …` for the same cluster, as its messages suggest it. */
-import { commandLine } from '../command-line.js';
+import { commandLine } from '../../server/process/command-line.js';
 import type { ConnectOptions } from '../../client/cluster-client.js';
 
 export function userLine(words: readonly string[], { data, kubeconfig }: ConnectOptions): string {

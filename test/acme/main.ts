@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../cli/docker-engine.js';
+import { onPath } from '../../server/node/docker-engine.js';
 
 const CERT_MANAGER = 'github.com/cert-manager/cert-manager@v1.11.5';
 /** By the names of the programs. Later versions of cert-manager can't be had as a module that builds its controller. */

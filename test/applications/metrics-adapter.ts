@@ -1,7 +1,7 @@
 /** Kubernetes' own sample of an adapter, made of the library that those of Prometheus and KEDA are made of, runs as a pod and tells autoscalers its metrics. */
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { onPath } from '../../cli/docker-engine.js';
+import { onPath } from '../../server/node/docker-engine.js';
 import type { Lab } from '../../tools/lab/lab.js';
 import { buildBusyboxImage } from '../../node-agent/containers/local-image.js';
 import { goProgram } from '../harness/go-program.js';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
-import { onPath } from '../../cli/docker-engine.js';
+import { onPath } from '../../server/node/docker-engine.js';
 
 const VENDORS = 'github.com/kubernetes-csi';
 /** By the names of the programs. */

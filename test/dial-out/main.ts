@@ -4,10 +4,10 @@
  */
 import { spawnSync } from 'node:child_process';
 import Docker from 'dockerode';
-import { installDebianPackages } from '../../cli/debian-install.js';
-import { onPath } from '../../cli/docker-engine.js';
+import { installDebianPackages } from '../../server/process/debian-install.js';
+import { onPath } from '../../server/node/docker-engine.js';
 import type { Lab } from '../../tools/lab/lab.js';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage, TEST_IMAGE } from '../harness/images.js';
 import { KubectlSession, until } from '../harness/kubectl-session.js';

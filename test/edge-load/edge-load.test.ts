@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
-import { machineAddress } from '../../cli/machine-address.js';
+import { machineAddress } from '../../server/process/machine-address.js';
 import { ClusterProcesses, whyNoCluster } from '../harness/cluster-processes.js';
 import { findServer } from '../harness/debian-binary.js';
 import { askEdge } from '../harness/edge-stand.js';

@@ -2,7 +2,7 @@
 import { NodeFolders } from '../../runtime/reconcile/node-folders.js';
 import { controllers } from '../../actors/controllers/registry.js';
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
-import { StoreNamespaceGuards } from '../../cli/cluster-controllers.js';
+import { StoreNamespaceGuards } from '../../server/wiring/cluster-controllers.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
 import { authenticated } from '../../gateway/access/user.js';
 import { GatewayCore, type GatewayOptions } from '../../gateway/gateway-server.js';

@@ -1,7 +1,7 @@
 /** A lab for an npm script that checks something there: started with all that it takes, and removed whatever happens. */
 import path from 'node:path';
 import { Lab } from '../../tools/lab/lab.js';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
 

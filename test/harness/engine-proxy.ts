@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { chmodSync, chownSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { chosenDocker } from '../../cli/chosen-docker.js';
+import { chosenDocker } from '../../server/node/chosen-docker.js';
 
 interface Test {
   teardown(end: () => void): void;

@@ -9,7 +9,7 @@ import type Docker from 'dockerode';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { ControlPlane } from '../../cli/control-plane.js';
+import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { FileAgentState } from '../../node-agent/agent/agent-state.js';
 import { NodeAgent } from '../../node-agent/agent/node-agent.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';

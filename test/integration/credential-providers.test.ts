@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import test, { type ExecutionContext } from 'ava';
-import { readCredentialProviders } from '../../cli/credential-provider-config.js';
+import { readCredentialProviders } from '../../server/node/credential-provider-config.js';
 import { CredentialProviders } from '../../node-agent/containers/credential-providers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { aPod } from '../harness/a-workload.js';

@@ -18,7 +18,7 @@ test('Ctrl-C during an installation ends the process, and leaves no policy behin
       process.kill(process.pid, 'SIGINT');
       return pause(60_000);
     }, '${file}');`;
-  const words = ['--input-type=module', '-e', script, import.meta.resolve('../../cli/debian-install.js')];
+  const words = ['--input-type=module', '-e', script, import.meta.resolve('../../server/process/debian-install.js')];
   const { signal, stdout } = spawnSync(process.execPath, words, { encoding: 'utf8' });
   t.regex(stdout, /exit 101/);
   t.is(signal, 'SIGINT');

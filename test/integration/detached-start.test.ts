@@ -2,7 +2,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { runningCluster } from '../../cli/run-file.js';
+import { runningCluster } from '../../server/process/run-file.js';
 import { whyNot } from '../harness/on-cluster.js';
 import { newDataFolder, runTroupe } from '../harness/troupe-process.js';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import path from 'node:path';
 import test from 'ava';
-import { machineAddress } from '../../cli/machine-address.js';
+import { machineAddress } from '../../server/process/machine-address.js';
 import { findServer } from '../harness/debian-binary.js';
 import { askEdge } from '../harness/edge-stand.js';
 import { until } from '../harness/kubectl-session.js';

@@ -10,7 +10,7 @@ import Docker from 'dockerode';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { ControlPlane } from '../../cli/control-plane.js';
+import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { startTestEngine } from '../../tools/test-runner/test-engine.js';
 import { FileAgentState } from '../../node-agent/agent/agent-state.js';
 import type { MachineCare } from '../../node-agent/agent/late-care.js';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { connect } from 'node:tls';
 import test from 'ava';
-import { keepCertificates, tlsOf } from '../../cli/served-certificates.js';
+import { keepCertificates, tlsOf } from '../../server/auth/served-certificates.js';
 import { Certificates, serverNames } from '../../gateway/access/certificates.js';
 import type { ApiServer } from '../../gateway/core.js';
 import { HttpsServer } from '../../gateway/http/https-server.js';

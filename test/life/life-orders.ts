@@ -1,6 +1,6 @@
 /** The steps of a life in orders that seeds give, under the eyes of clients on all sides. */
 import type { ClusterClient } from '../../client/cluster-client.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 import { LifeClients, type StepVerdict } from './life-clients.js';
 import { type Cluster, stepsOf } from './life-steps.js';

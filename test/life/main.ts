@@ -11,7 +11,7 @@ import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.
 import { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { anotherVersion } from '../harness/another-version.js';
 import { until } from '../harness/kubectl-session.js';

@@ -6,7 +6,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import Docker from 'dockerode';
 import type { Lab } from '../../tools/lab/lab.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 import { checkInLab } from '../harness/check-in-lab.js';
 import { ensureTestImage } from '../harness/images.js';
 import { KubectlSession } from '../harness/kubectl-session.js';

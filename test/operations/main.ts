@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { BareLab } from '../../tools/lab/bare-lab.js';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { ensureServer } from '../../tools/test-runner/test-servers.js';
 import { authority } from './authority.js';
 import { backups } from './backups.js';

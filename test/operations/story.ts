@@ -7,7 +7,7 @@ import { ClusterClient } from '../../client/cluster-client.js';
 import { sharedApiAddress, sharedStoreAddress } from '../../tools/lab/addresses.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 
 /** Rejects where something isn't as it was promised. */

@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import path from 'node:path';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { BareDebian, makeDebian } from './bare-debian.js';
 
 const build = path.resolve(import.meta.dirname, '..', '..');

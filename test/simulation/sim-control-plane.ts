@@ -1,8 +1,8 @@
 /** One life of the control plane's process: everything between the store and the gateway's core, as `npm start` puts it together, but for sockets and disks. */
-import { apiOptions } from '../../cli/api-server.js';
-import { clusterControllers } from '../../cli/cluster-controllers.js';
-import { actorTypes, clusterActors } from '../../cli/cluster-parts.js';
-import { ControlPlane } from '../../cli/control-plane.js';
+import { apiOptions } from '../../server/api/api-server.js';
+import { clusterControllers } from '../../server/wiring/cluster-controllers.js';
+import { actorTypes, clusterActors } from '../../server/wiring/cluster-parts.js';
+import { ControlPlane } from '../../server/control-plane/control-plane.js';
 import { GatewayCore } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { CommitEntry, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';

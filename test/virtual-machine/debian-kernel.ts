@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 
 const MODULES = ['virtio_pci', '9pnet_virtio', '9p', 'overlay'];
 

@@ -2,10 +2,10 @@
 import { spawn } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { installDebianPackages } from '../../cli/debian-install.js';
+import { installDebianPackages } from '../../server/process/debian-install.js';
 import { machineSuite, unpackPackage } from '../../tools/debian-package.js';
-import { onPath, whyNotInstalled } from '../../cli/docker-engine.js';
-import { Progress } from '../../cli/progress.js';
+import { onPath, whyNotInstalled } from '../../server/node/docker-engine.js';
+import { Progress } from '../../server/process/progress.js';
 import { ensureKubectl } from '../../tools/test-runner/test-kubectl.js';
 import { debianKernel, type Kernel } from './debian-kernel.js';
 import { type Purpose, purposes } from './purposes.js';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { apiPortsOf } from '../../cli/api-ports.js';
+import { apiPortsOf } from '../../server/api/api-ports.js';
 
 export interface LabNetwork {
   /** Of the process that holds it. */

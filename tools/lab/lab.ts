@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { controlPlaneAddress } from './addresses.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 import {
   controlPlanePlan,
   LabMachine,

@@ -1,10 +1,10 @@
 /** `npm run lab -- 2`: a cluster of machines that are namespaces of this one, each with a Docker Engine and an agent. */
 import path from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { chosenDocker } from '../../cli/chosen-docker.js';
-import { onPath, whyNotInstalled } from '../../cli/docker-engine.js';
-import { Progress } from '../../cli/progress.js';
-import { onStopSignal } from '../../cli/stop-signals.js';
+import { chosenDocker } from '../../server/node/chosen-docker.js';
+import { onPath, whyNotInstalled } from '../../server/node/docker-engine.js';
+import { Progress } from '../../server/process/progress.js';
+import { onStopSignal } from '../../server/process/stop-signals.js';
 import { ensureServer } from '../test-runner/test-servers.js';
 import { guideTo, turnOf } from './guide.js';
 import { copyImages } from './images.js';

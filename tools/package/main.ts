@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Progress } from '../../cli/progress.js';
+import { Progress } from '../../server/process/progress.js';
 import { debianArchitecture } from './architecture.js';
 import { makeDebianArchive } from './debian-archive.js';
 import { makeImageArchive } from './image-archive.js';

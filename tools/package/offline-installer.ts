@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { machineSuite, withPackages } from '../debian-package.js';
-import { enginePackages } from '../../cli/docker-engine.js';
+import { enginePackages } from '../../server/node/docker-engine.js';
 import { makeDebianArchive } from './debian-archive.js';
 import type { Source } from './program-tree.js';
 import { makeScriptArchive } from './script-archive.js';

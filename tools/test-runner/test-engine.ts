@@ -6,10 +6,10 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
-import { chosenDocker } from '../../cli/chosen-docker.js';
-import { answers, type Engine, ensureEngine, whyNotInstalled } from '../../cli/docker-engine.js';
-import type { Progress } from '../../cli/progress.js';
-import { isAnybodyThere } from '../../cli/question.js';
+import { chosenDocker } from '../../server/node/chosen-docker.js';
+import { answers, type Engine, ensureEngine, whyNotInstalled } from '../../server/node/docker-engine.js';
+import type { Progress } from '../../server/process/progress.js';
+import { isAnybodyThere } from '../../server/process/question.js';
 
 /** Not below the build folder: the path of a unix socket has at most 107 characters. */
 const parentFolder = '/var/tmp';

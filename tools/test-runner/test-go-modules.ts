@@ -2,8 +2,8 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { onPath } from '../../cli/docker-engine.js';
-import type { Progress } from '../../cli/progress.js';
+import { onPath } from '../../server/node/docker-engine.js';
+import type { Progress } from '../../server/process/progress.js';
 
 const run = promisify(execFile);
 

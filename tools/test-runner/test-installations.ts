@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 
 const run = promisify(execFile);
 

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { hasDebianPackages, unpackPackage } from '../debian-package.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 
 export type Kubectl =
   | { readonly kind: 'found'; readonly binary: string; readonly version: string }

@@ -1,8 +1,8 @@
 /** On CI, all Debian packages that tests need are installed at once, which takes less time than unpacking each into the build folder. */
 import { spawnSync } from 'node:child_process';
-import { installDebianPackages } from '../../cli/debian-install.js';
-import { enginePackages, onPath } from '../../cli/docker-engine.js';
-import type { Progress } from '../../cli/progress.js';
+import { installDebianPackages } from '../../server/process/debian-install.js';
+import { enginePackages, onPath } from '../../server/node/docker-engine.js';
+import type { Progress } from '../../server/process/progress.js';
 
 const packages = [...enginePackages, 'haproxy', 'nats-server', 'nginx', 'redis-server', 'postgresql', 'strace'];
 

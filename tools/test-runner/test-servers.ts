@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { machineSuite, unpackPackage } from '../debian-package.js';
-import type { Progress } from '../../cli/progress.js';
+import type { Progress } from '../../server/process/progress.js';
 
 export type TestServer =
   | { readonly kind: 'found'; readonly binary: string }

@@ -1,5 +1,5 @@
 /** Schedules, zones and times from a seed, many of them near a change of the clocks. */
-import { SeededRandom } from '../../../cli/chaos/seeded-random.js';
+import { SeededRandom } from '../../../server/process/seeded-random.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 
 /** As a line for the Go program: `Europe/Berlin 2026-03-28T23:10:05Z 30 2 * * *`. */

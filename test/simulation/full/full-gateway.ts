@@ -1,8 +1,8 @@
 /** A gateway as `troupe gateway` puts it together, but for sockets, and a client's requests to it: the answer, or what may have become of them. */
-import { apiOptions } from '../../../cli/api-server.js';
-import { readerSharing } from '../../../cli/cluster/sharing.js';
-import { ensureObjects } from '../../../cli/ensure-objects.js';
-import { Wiring } from '../../../cli/wiring.js';
+import { apiOptions } from '../../../server/api/api-server.js';
+import { readerSharing } from '../../../server/cluster/sharing.js';
+import { ensureObjects } from '../../../server/control-plane/ensure-objects.js';
+import { Wiring } from '../../../server/wiring/wiring.js';
 import type { ApiRequest } from '../../../gateway/api-request.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
 import { DefinitionFollower } from '../../../runtime/kinds/definition-follower.js';

@@ -1,8 +1,8 @@
 /** One host with everything that a host has: the same parts as `troupe host` puts together, on other ports. Its process may die, freeze and come again. */
-import { type ClusterHost, startClusterHost } from '../../../cli/cluster/cluster-host.js';
-import { type HostSharing, hostSharing } from '../../../cli/cluster/sharing.js';
-import { Wiring } from '../../../cli/wiring.js';
-import type { WiringPorts } from '../../../cli/wiring-ports.js';
+import { type ClusterHost, startClusterHost } from '../../../server/cluster/cluster-host.js';
+import { type HostSharing, hostSharing } from '../../../server/cluster/sharing.js';
+import { Wiring } from '../../../server/wiring/wiring.js';
+import type { WiringPorts } from '../../../server/wiring/wiring-ports.js';
 import type { RunningHost } from '../../../runtime/host/start-host.js';
 import type { Controller } from '../../../runtime/reconcile/controller.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';

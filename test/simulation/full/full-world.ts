@@ -4,7 +4,7 @@ import { controllerType, slotsOf } from '../../../runtime/shards/slots.js';
 import { hostOf } from '../../../runtime/shards/host-leases.js';
 import { firstRanked } from '../../../runtime/shards/ranking.js';
 import { storedKinds } from '../../../schemas/kinds/registry.js';
-import { actorTypes } from '../../../cli/cluster-parts.js';
+import { actorTypes } from '../../../server/wiring/cluster-parts.js';
 import type { Phase } from '../hosts/host-faults.js';
 import { StoreServer } from '../hosts/store-server.js';
 import { FaultyBus } from '../world/faulty-bus.js';

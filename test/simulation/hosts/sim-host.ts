@@ -1,7 +1,7 @@
 /** One host, whose process may die, freeze and come again: resource actors of two types, an interleaving actor and a controller, as a role puts them together. */
-import { type Hosted, takePart } from '../../../cli/cluster/cluster-host.js';
-import { hostSharing } from '../../../cli/cluster/sharing.js';
-import { Wiring } from '../../../cli/wiring.js';
+import { type Hosted, takePart } from '../../../server/cluster/cluster-host.js';
+import { hostSharing } from '../../../server/cluster/sharing.js';
+import { Wiring } from '../../../server/wiring/wiring.js';
 import type { Actor, ActorContext } from '../../../runtime/actor/actor.js';
 import { Admission } from '../../../runtime/admission/admission.js';
 import { BatchingEventRecorder } from '../../../runtime/admission/batching-event-recorder.js';

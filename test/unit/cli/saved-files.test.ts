@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { schedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { planOf } from '../../../cli/chaos/plan.js';
-import { nodeShapesOf } from '../../../cli/shapes/node-shapes.js';
+import { nodeShapesOf } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/decoding/body-type.js';
 import { decodeObject } from '../../../schemas/decoding/decode-object.js';
 import { formatOf } from '../../../schemas/decoding/media-types.js';

@@ -2,7 +2,7 @@
 import { ResourceActor } from '../../../actors/resources/resource-actor.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
 import { GatewayCore, type GatewayOptions } from '../../../gateway/gateway-server.js';
-import type { ControlPlane } from '../../../cli/control-plane.js';
+import type { ControlPlane } from '../../../server/control-plane/control-plane.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { SystemTurn } from '../../../runtime/process/turn.js';

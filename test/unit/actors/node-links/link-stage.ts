@@ -3,7 +3,7 @@ import { nodeLinkDefinitions } from '../../../../actors/node-links/definitions.j
 import { Heartbeats } from '../../../../actors/node-links/heartbeats.js';
 import type { TokenIssuer } from '../../../../actors/node-links/token-issuer.js';
 import type { MemoryBus } from '../../../../bus/memory-bus.js';
-import type { ControlPlane } from '../../../../cli/control-plane.js';
+import type { ControlPlane } from '../../../../server/control-plane/control-plane.js';
 import type { OpenCare } from '../../../../node-agent/agent/late-care.js';
 import { SimulatedFleet } from '../../../../node-agent/agent/simulated-fleet.js';
 import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';

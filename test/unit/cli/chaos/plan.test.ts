@@ -3,7 +3,7 @@ import path from 'node:path';
 import test from 'ava';
 import { actionText } from '../../../../cli/chaos/actions.js';
 import { planOf, buildSchedule } from '../../../../cli/chaos/plan.js';
-import { SeededRandom } from '../../../../cli/chaos/seeded-random.js';
+import { SeededRandom } from '../../../../server/process/seeded-random.js';
 import { root } from '../../../harness/source-rules.js';
 
 const whole = `

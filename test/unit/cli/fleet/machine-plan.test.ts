@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { enginePrograms } from '../../../../cli/docker-engine.js';
+import { enginePrograms } from '../../../../server/node/docker-engine.js';
 import { missingPackages } from '../../../../cli/fleet/machine-plan.js';
 import { root } from '../../../harness/source-rules.js';
 

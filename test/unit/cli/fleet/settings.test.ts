@@ -4,7 +4,7 @@ import { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { webhookConnection } from '../../../../cli/access/webhook-connection.js';
+import { webhookConnection } from '../../../../server/auth/webhook-connection.js';
 import { settingCatalog } from '../../../../cli/commands/setting-flags.js';
 import { checkSettings } from '../../../../cli/fleet/check-settings.js';
 import { FleetFolder } from '../../../../cli/fleet/fleet-folder.js';

@@ -1,6 +1,6 @@
 /** Writes of the cluster's own parts, and the lines that they leave in an audit log. */
 import test, { type ExecutionContext } from 'ava';
-import { systemOriginator } from '../../../../cli/system-originator.js';
+import { systemOriginator } from '../../../../server/wiring/system-originator.js';
 import { AuditedClient } from '../../../../gateway/audit/audited-client.js';
 import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
 import type { Originator } from '../../../../runtime/admission/resource-client.js';

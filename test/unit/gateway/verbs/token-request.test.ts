@@ -1,7 +1,7 @@
 import test from 'ava';
-import { tokensOf } from '../../../../cli/cluster/authority.js';
-import { processPorts } from '../../../../cli/process-ports.js';
-import { Progress } from '../../../../cli/progress.js';
+import { tokensOf } from '../../../../server/cluster/authority.js';
+import { processPorts } from '../../../../server/process/process-ports.js';
+import { Progress } from '../../../../server/process/progress.js';
 import type { TokenRules } from '../../../../gateway/access/token-rules.js';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';

@@ -1,6 +1,6 @@
 /** Originators of writes to Services who may die or sleep between two of their asks, and a look at who has which address and port. */
 import { ReservationController } from '../../../../actors/controllers/networking/reservation-controller.js';
-import { StoreNamespaceGuards } from '../../../../cli/cluster-controllers.js';
+import { StoreNamespaceGuards } from '../../../../server/wiring/cluster-controllers.js';
 import type { AskParameters } from '../../../../runtime/actor/bus-directory.js';
 import type { AskingClient } from '../../../../runtime/admission/asking-client.js';
 import { ADDRESS_TYPE, holdingsOf, NODE_PORT_TYPE } from '../../../../schemas/kinds/networking/service-holdings.js';

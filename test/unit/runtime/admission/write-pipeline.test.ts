@@ -1,5 +1,5 @@
 import test from 'ava';
-import { Wiring } from '../../../../cli/wiring.js';
+import { Wiring } from '../../../../server/wiring/wiring.js';
 import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../../../runtime/admission/plug-in.js';
 import { TypeCaches } from '../../../../runtime/views/type-caches.js';
 import {

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { parse } from 'yaml';
 import { schedulerConfiguration } from '../../../../../actors/scheduler/profiles/scheduler-configuration.js';
-import { SeededRandom } from '../../../../../cli/chaos/seeded-random.js';
+import { SeededRandom } from '../../../../../server/process/seeded-random.js';
 import { aNode, aPod, Hall } from '../auction/hall.js';
 
 const configured = (profiles: string) =>

@@ -1,0 +1,70 @@
+/**
+ * Keeps every live gateway among the endpoints of default/kubernetes, so that pods still reach the API when one of
+ * them is down. Each gateway adds its own address and removes those that no longer accept connections.
+ */
+import { connect } from 'node:net';
+import type { Timer } from '../../runtime/process/clock.js';
+import { apiServiceObjects, readyEndpointsOf } from '../../schemas/kinds/core/api-service-objects.js';
+import type { BootstrapFacts } from '../../schemas/kinds/core/bootstrap-objects.js';
+import type { KeeperParts } from '../control-plane/object-keeper.js';
+
+const CHECK_EVERY_MS = 5_000;
+const CONNECT_TIMEOUT_MS = 3_000;
+const FAILURES_MAX = 2;
+/** The list can be edited through the API, and each address costs a connection. */
+const PEERS_MAX = 16;
+
+/** Resolves with whether the address accepts a TCP connection. Never rejects. */
+type Probe = (host: string, port: number) => Promise<boolean>;
+
+const acceptsConnections: Probe = (host, port) =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: CONNECT_TIMEOUT_MS }).unref();
+    const finish = (isOpen: boolean) => () => {
+      socket.destroy();
+      resolve(isOpen);
+    };
+    socket.on('connect', finish(true)).on('timeout', finish(false)).on('error', finish(false));
+  });
+
+/** Does nothing for a gateway that pods cannot reach. Returns the function that stops it. */
+export function reconcileApiEndpoints(
+  parts: KeeperParts,
+  facts: BootstrapFacts,
+  probe = acceptsConnections,
+): () => void {
+  const { caches, clock, logger, ensure } = parts;
+  const own = readyEndpointsOf(apiServiceObjects(facts)[1]);
+  const [ownAddress] = own.addresses;
+  if (ownAddress === undefined) return () => {};
+  let failures = new Map<string, number>();
+  let timer: Timer | undefined;
+  let isStopped = false;
+
+  const reconcile = async (): Promise<void> => {
+    const slices = await caches.of('endpointslices.discovery.k8s.io');
+    const { addresses, port, family } = readyEndpointsOf(slices.get('default/kubernetes')?.object);
+    const others = addresses.filter((address) => address !== ownAddress || port !== own.port).slice(0, PEERS_MAX);
+    const count = async (address: string) => ((await probe(address, port)) ? 0 : (failures.get(address) ?? 0) + 1);
+    failures = new Map(await Promise.all(others.map(async (address) => [address, await count(address)] as const)));
+    const peerAddresses = others.filter((address) => failures.get(address)! < FAILURES_MAX);
+    // A slice has one port and one family. Gateways with others keep it for as long as they are up.
+    const canJoin = peerAddresses.length === 0 || (port === own.port && family === own.family);
+    if (canJoin && !isStopped) await ensure(apiServiceObjects({ ...facts, peerAddresses }));
+  };
+  const schedule = (): void => {
+    if (isStopped) return;
+    timer = clock.after(CHECK_EVERY_MS, () => {
+      void reconcile()
+        .catch((error: Error) =>
+          logger.warn({ error: error.message }, 'failed to update the endpoints of default/kubernetes'),
+        )
+        .finally(schedule);
+    });
+  };
+  schedule();
+  return () => {
+    isStopped = true;
+    timer?.cancel();
+  };
+}

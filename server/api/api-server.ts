@@ -1,0 +1,157 @@
+/** The API of a process: its gateway, put together from the parts that the composition root makes. */
+import { ResourceActor } from '../../actors/resources/resource-actor.js';
+import { AccessLease } from '../../gateway/access/access-lease.js';
+import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
+import { BootstrapTokens } from '../../gateway/access/bootstrap-tokens.js';
+import type { ClusterCertificates } from '../../gateway/access/certificates.js';
+import { trustedPem } from '../../gateway/access/kept-authority.js';
+import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
+import { TokenChain } from '../../gateway/access/token-chain.js';
+import type { HealthCheck } from '../../gateway/discovery/health.js';
+import { versionInfo } from '../../gateway/discovery/version.js';
+import { Fairness } from '../../gateway/fairness/fairness.js';
+import { type GatewayOptions, GatewayServer } from '../../gateway/gateway-server.js';
+import { OfferedTypes } from '../../gateway/offered/offered-types.js';
+import { HttpProxy } from '../../gateway/streams/proxy/http-proxy.js';
+import { LateStreams } from '../../gateway/streams/late-streams.js';
+import { BusDirectory } from '../../runtime/actor/bus-directory.js';
+import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
+import { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
+import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import { UsageReader } from '../../runtime/usage/usage-reader.js';
+import { LiveViews } from '../../runtime/views/live-views.js';
+import { TypeCaches } from '../../runtime/views/type-caches.js';
+import { postJsonOver } from '../../runtime/webhooks/post-json.js';
+import { ProcessRights } from '../../runtime/admission/rights/process-rights.js';
+import { RefusalBook } from '../../runtime/admission/refusal-book.js';
+import type { Draft } from '../../runtime/admission/resource-client.js';
+import { PEOPLE } from '../../schemas/kinds/access/people.js';
+import type { ApiGates } from './api-gates.js';
+import { bootstrapObjects } from '../../schemas/kinds/core/bootstrap-objects.js';
+import { joinHostPort, localHostOf } from '../../schemas/network/listen-address.js';
+import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { reconcileApiEndpoints } from './api-endpoint-reconciler.js';
+import { type ApiServiceKeeper, keepApiService } from './api-service-keeper.js';
+import type { Authorization } from '../auth/authorization.js';
+import { keepFlowControl } from './flow-control-keeper.js';
+import { addressForPods } from '../process/machine-address.js';
+import { PodAwards } from './pod-awards.js';
+import type { Ends } from '../process/process-ports.js';
+import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
+import { troupeVersion } from '../process/version.js';
+import type { Wiring } from '../wiring/wiring.js';
+
+/** What the API is served from, with sockets or without. */
+export function apiOptions(wiring: Wiring): GatewayOptions {
+  const { clock, random, turn, logger } = wiring.ports;
+  const caches = wiring.get(TypeCaches);
+  const awards = new PodAwards(wiring.get(BusDirectory), caches);
+  return {
+    catalog: wiring.get(KindCatalog),
+    rules: wiring.get(ResourceActor),
+    clock,
+    random,
+    turn,
+    logger,
+    caches,
+    accessLease: caches.isSoleWriter ? undefined : new AccessLease(caches, clock),
+    client: wiring.clientFor('gateway'),
+    version: versionInfo(troupeVersion, platform(), process.versions.node),
+    podBinder: awards,
+    placements: awards,
+    usage: wiring.get(UsageReader),
+  };
+}
+
+export interface ApiAccess {
+  readonly tokens: ServiceAccountTokens;
+  readonly certificates: ClusterCertificates;
+  readonly healthChecks?: readonly HealthCheck[];
+  readonly authorization?: Authorization | undefined;
+  readonly gates?: ApiGates;
+}
+
+/** Not listening yet. */
+export function apiServer(wiring: Wiring, access: ApiAccess): GatewayServer {
+  const { certificates, authorization, gates } = access;
+  const roles = authorization?.authorizer;
+  const authorizer = roles && gates?.authorizers ? gates.authorizers(roles, authorization.nodes) : roles;
+  wiring.get(ProcessRights).follow(authorizer ?? new AllowAuthenticated());
+  const { bus, clock } = wiring.ports;
+  const others = new BootstrapTokens(wiring.get(TypeCaches), clock, gates?.issued);
+  const tokens = new TokenChain(access.tokens, others);
+  const proxy = new HttpProxy(bus);
+  const fairness = new Fairness({ ...wiring.ports, caches: wiring.get(TypeCaches) });
+  const podStreams = new LateStreams(async () => {
+    const { StreamGateway } = await import('../../gateway/streams/stream-gateway.js');
+    return new StreamGateway(bus, clock);
+  });
+  const streams = { podStreams, proxy, post: postJsonOver(bus), fairness };
+  const aggregation = { apis: wiring.get(RemoteApis), servers: wiring.get(RemoteServers), proxy };
+  const healthChecks = [...(access.healthChecks ?? []), ...(authorization ? [authorization.healthCheck] : [])];
+  const parts = apiOptions(wiring);
+  const offered = new OfferedTypes(parts);
+  const options = { ...parts, offered, tokens, tokenVerifier: tokens, ...streams, aggregation, healthChecks };
+  const { audited, anonymous, proxies } = gates ?? {};
+  return new GatewayServer({ ...options, audited, anonymous, authorizer }, { ...tlsOf(certificates), proxies });
+}
+
+export interface ApiFacts extends ApiAccess {
+  readonly host: string;
+  /** Tried in order; 0 picks a free one. */
+  readonly ports: readonly number[];
+  readonly serviceRange: string;
+  readonly serviceRange6?: string | undefined;
+  /** Creates those that are missing. */
+  readonly ensure: (objects: readonly Draft[]) => Promise<void>;
+}
+
+/** Listens, and makes the objects that every cluster has. Throws ListenError. */
+export async function serveApi(
+  wiring: Wiring,
+  facts: ApiFacts,
+  ends: Ends,
+): Promise<ServedApi & { server: GatewayServer; port: number; apiService: ApiServiceKeeper }> {
+  const { certificates, host, ports, ensure, authorization, serviceRange, serviceRange6 } = facts;
+  const server = apiServer(wiring, facts);
+  await wiring.get(RemoteApis).start();
+  await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
+  await wiring.get(TypeCaches).of(PEOPLE.type); // Whose certificates are refused must be known before the first request.
+  const machineAddress = addressForPods();
+  const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
+  ends.push(() => server.stop());
+  const caCertificatePem = trustedPem(certificates.ca);
+  const place = {
+    apiHost: host,
+    apiPort: port,
+    machineAddress,
+    serviceAddress: apiServiceOf(serviceRange).host,
+  };
+  const known = { caCertificatePem, serviceRange, serviceRange6, ...place };
+  await ensure(bootstrapObjects(known));
+  const keeping = { ...wiring.ports, caches: wiring.get(TypeCaches), ensure };
+  const apiService = await keepApiService(keeping, known);
+  ends.push(() => apiService.stop(), await keepFlowControl(keeping));
+  if (!keeping.caches.isSoleWriter) ends.push(reconcileApiEndpoints(keeping, known));
+  return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
+}
+
+/** Tries the ports in order; the last one's error is thrown. Resolves with the one that it listens on. */
+export async function listen(
+  server: Pick<GatewayServer, 'start'>,
+  host: string,
+  ports: readonly number[],
+): Promise<number> {
+  for (const port of ports.slice(0, -1)) {
+    try {
+      return await server.start(host, port);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
+    }
+  }
+  return server.start(host, ports.at(-1)!);
+}
+
+function platform(): string {
+  return `${process.platform}/${process.arch === 'x64' ? 'amd64' : process.arch}`;
+}

@@ -1,0 +1,17 @@
+/** The port on which Kubernetes' tools look for a node's kubelet. A gateway in the node's process serves it. */
+import type { GatewayServer } from '../../gateway/gateway-server.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { listen } from './api-server.js';
+
+const kubeletPort = 10250;
+
+/** Opens a node's port at an address of its machine, another than usual where that is taken. Resolves with undefined where none can be opened. */
+export type OpenNodePort = (node: string, address: string) => Promise<number | undefined>;
+
+export const nodePortsOf =
+  (server: Pick<GatewayServer, 'serverOfNode'>, logger: Logger): OpenNodePort =>
+  (node, address) =>
+    listen(server.serverOfNode(node), address, [kubeletPort, 0]).catch((error: Error) => {
+      logger.warn({ node, address, error: error.message }, "the node's own port could not be opened");
+      return undefined;
+    });

@@ -1,0 +1,53 @@
+/**
+ * The API's listener for this machine's pods. It is bound to their gateway address, so that an API on the loopback
+ * address need not be opened to the network.
+ */
+import type { ClusterCertificates } from '../../gateway/access/certificates.js';
+import type { GatewayServer } from '../../gateway/gateway-server.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { BootstrapFacts } from '../../schemas/kinds/core/bootstrap-objects.js';
+import { listen } from './api-server.js';
+import type { ApiServiceKeeper } from './api-service-keeper.js';
+import { tlsOf } from '../auth/served-certificates.js';
+
+const usualPort = 6443;
+
+/** Resolves with the port, or with undefined where none can be opened. */
+export type OpenPodsApi = (address: string) => Promise<number | undefined>;
+
+type Listener = NonNullable<BootstrapFacts['podListener']>;
+
+/** `publish` is called with the listener's address once it is open. */
+export const podsApiOf =
+  (
+    server: Pick<GatewayServer, 'serverForPods'>,
+    logger: Logger,
+    publish?: (listener: Listener) => Promise<void>,
+  ): OpenPodsApi =>
+  async (address) => {
+    const port = await listen(server.serverForPods(), address, [usualPort, 0]).catch((error: Error) => {
+      logger.warn({ address, error: error.message }, 'pods of this machine do not reach the API');
+      return undefined;
+    });
+    if (port === undefined) return undefined;
+    publish?.({ address, port }).catch((error: Error) => {
+      logger.warn(
+        { address, error: error.message },
+        'failed to publish the endpoint of the Service default/kubernetes',
+      );
+    });
+    return port;
+  };
+
+/**
+ * Makes the listener the endpoint of default/kubernetes. Clients such as Prometheus dial that address and verify it,
+ * and the first start issues the server's certificate before the address exists, so the certificate is checked again.
+ */
+export async function publishPodListener(
+  api: { readonly server: Pick<GatewayServer, 'renewCertificates'>; readonly apiService: ApiServiceKeeper },
+  listener: Listener,
+  ensureCertificates: () => Promise<ClusterCertificates>,
+): Promise<void> {
+  api.server.renewCertificates(tlsOf(await ensureCertificates()));
+  await api.apiService.publishPodListener(listener);
+}

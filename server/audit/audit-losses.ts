@@ -1,0 +1,39 @@
+/** Counts audit events that a backend dropped, for `/metrics`, and reports them in the process log. */
+import type { Life } from '../process/process-ports.js';
+
+/** Limits how often drops are logged, because a full disk would otherwise flood the process log too. */
+const COMPLAIN_MS = 60_000;
+
+/** The values of the `plugin` label in Kubernetes' audit metrics. */
+type Plugin = 'log' | 'webhook';
+
+export class AuditLosses {
+  readonly #lost = new Map<Plugin, number>();
+  readonly #complainedMs = new Map<Plugin, number>();
+
+  constructor(private readonly life: Pick<Life, 'clock' | 'logger'>) {}
+
+  /** Returns the callback through which a backend reports dropped events. `place` is the backend's destination. */
+  of(plugin: Plugin, place: string): (events: number, why: Error) => void {
+    this.#lost.set(plugin, 0);
+    return (events, { message: error }) => {
+      const lost = this.#lost.get(plugin)! + events;
+      this.#lost.set(plugin, lost);
+      const now = this.life.clock.monotonic();
+      if (now - (this.#complainedMs.get(plugin) ?? Number.NEGATIVE_INFINITY) < COMPLAIN_MS) return;
+      this.#complainedMs.set(plugin, now);
+      this.life.logger.error({ place, lost, error }, 'failed to write audit events, dropping them');
+    };
+  }
+
+  /** Uses Kubernetes' metric name. */
+  metricsText(): string {
+    const lines = Array.from(
+      this.#lost,
+      ([plugin, lost]) => `apiserver_audit_error_total{plugin="${plugin}"} ${lost}\n`,
+    );
+    return `# HELP apiserver_audit_error_total Events that were lost.
+# TYPE apiserver_audit_error_total counter
+${lines.join('')}`;
+  }
+}

@@ -1,0 +1,47 @@
+/** Authenticates tokens from external OIDC issuers (`--authentication-config`), in addition to the cluster's own. */
+import type { TokenVerifier } from '../../gateway/access/authenticator.js';
+import { IssuedTokens } from '../../gateway/access/jwt/issued-tokens.js';
+import type { GetJson } from '../../gateway/access/jwt/issuer-keys.js';
+import { ISSUER } from '../../gateway/access/service-account-claims.js';
+import { httpsCall } from '../../runtime/services/https-call.js';
+import { type AnonymousRules, authenticationConfiguration } from '../../schemas/access/read-authentication.js';
+import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { readSettings } from '../../schemas/yaml/read-settings.js';
+import type { Life } from '../process/process-ports.js';
+import { addressIn, noPods } from './direct-connection.js';
+import { followFile } from '../process/followed-file.js';
+
+/** Discovery documents and key sets are only a few kB. */
+const LIMITS = { timeoutMs: 10_000, answerBytesMax: 1_048_576 };
+
+const getJson: GetJson = async (url, ca) => {
+  const { status, body } = await httpsCall(noPods, { method: 'GET', url, to: addressIn(url), tls: { ca }, ...LIMITS });
+  if (status !== 200) throw new Error(`Get "${url}": status ${status}`);
+  return parseJson(body).value;
+};
+
+/** Throws an Error that names the file, with one line per problem. */
+export async function authenticationOf(
+  file: string,
+  life: Pick<Life, 'clock' | 'logger' | 'ends'>,
+  ownIssuers: readonly string[] = [],
+): Promise<{ readonly issued: TokenVerifier; readonly anonymous: AnonymousRules | undefined }> {
+  let tokens: IssuedTokens | undefined;
+  let anonymous: AnonymousRules | undefined;
+  try {
+    await followFile(file, life, async (bytes, isFirst) => {
+      const rules = authenticationConfiguration(readSettings(bytes), [...ownIssuers, ISSUER]);
+      if (isFirst) anonymous = rules.anonymous;
+      else if (!deepEqual(anonymous, rules.anonymous))
+        throw new Error('anonymous: Forbidden: changed from initial configuration file');
+      const next = new IssuedTokens(rules.issuers, { ...life, get: getJson });
+      // At startup an issuer may not be up yet. On reload, the old issuers stay in effect until the new ones respond.
+      if (!isFirst) await next.areReachable();
+      tokens = next;
+    });
+  } catch (error) {
+    throw new Error(`--authentication-config ${file}: ${(error as Error).message}`);
+  }
+  return { issued: { verify: (token) => tokens?.verify(token) }, anonymous };
+}

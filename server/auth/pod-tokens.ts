@@ -1,0 +1,23 @@
+/** Issues tokens for pods and Secrets. Who asks for one names the service account, and a pod's node, and the signer also needs their uids, which are looked up here. */
+import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
+import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
+import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
+import { nodeClaim } from '../../gateway/access/node-claim.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { NotFoundError } from '../../schemas/errors.js';
+import { keyOf } from '../../schemas/meta/object.js';
+
+type Asked = Parameters<TokenIssuer['issue']>[0] | Parameters<SecretTokens['issue']>[0];
+
+export function podTokens(tokens: ServiceAccountTokens, caches: ResourceCaches): TokenIssuer & SecretTokens {
+  return {
+    async issue({ namespace, serviceAccount, ...rest }: Asked) {
+      const entry = (await caches.of('serviceaccounts')).get(keyOf(namespace, serviceAccount));
+      if (!entry) throw new NotFoundError({ group: '', resource: 'serviceaccounts', name: serviceAccount });
+      const node = 'nodeName' in rest ? await nodeClaim(rest.nodeName, caches) : undefined;
+      const isLasting = 'secret' in rest;
+      const identity = { name: serviceAccount, uid: entry.uid };
+      return tokens.issue({ namespace, serviceAccount: identity, node, isLasting, ...rest });
+    },
+  };
+}

@@ -1,0 +1,89 @@
+/** What a running API and its administrator show each other: replaced in time, because a process may live longer than its certificates. */
+import type { ClusterCertificates } from '../../gateway/access/certificates.js';
+import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
+import { trustedPem } from '../../gateway/access/kept-authority.js';
+import type { GatewayServer } from '../../gateway/gateway-server.js';
+import type { TlsFiles } from '../../gateway/http/https-server.js';
+import type { Clock, Timer } from '../../runtime/process/clock.js';
+import { eachDay } from '../../runtime/process/each-day.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { type ServedCluster, writeKubeconfig } from './kubeconfig-file.js';
+
+export interface ServedApi extends ServedCluster {
+  readonly server: Pick<GatewayServer, 'renewCertificates'>;
+  readonly certificates: ClusterCertificates;
+}
+
+interface Process {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly dataFolder: string;
+  readonly ends: (() => void)[];
+}
+
+export function tlsOf({ server, ca }: ClusterCertificates): TlsFiles {
+  return { certificatePem: server.certificatePem, keyPem: server.keyPem, caPem: trustedPem(ca) };
+}
+
+/** Triggers renewals besides the daily one. `areValid` tells whether the certificates in use are valid now. */
+export type AlsoWhen = (renew: () => Promise<void>, areValid: () => boolean) => void;
+
+const VALIDITY_CHECK_MS = 5_000;
+
+/** Renews within seconds after the clock was set to a time at which the certificates in use are not valid. */
+export function whenInvalid({ clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>): AlsoWhen {
+  return (renew, areValid) => {
+    const schedule = (): Timer =>
+      clock.after(VALIDITY_CHECK_MS, () => {
+        timer = schedule();
+        if (areValid()) return;
+        renew().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
+      });
+    let timer = schedule();
+    ends.push(() => timer.cancel());
+  };
+}
+
+/** Looks every day, so that what ends soon is renewed while the process runs. `changed` is told of others than before. */
+export function followCertificates(
+  certificates: ClusterCertificates,
+  { clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>,
+  changed: (next: ClusterCertificates) => unknown = () => {},
+  alsoWhen?: AlsoWhen,
+): void {
+  let current = certificates;
+  let periods = periodsOf(current);
+  const look = async () => {
+    const next = await current.renewed();
+    if (!isSame(next, current)) await changed(next);
+    current = next;
+    periods = periodsOf(next);
+  };
+  const end = eachDay(clock, () => {
+    look().catch((error: Error) => logger.warn({ error: error.message }, 'failed to renew certificates'));
+  });
+  ends.push(end);
+  alsoWhen?.(look, () => periods.every((period) => isValidAt(period, clock.now())));
+}
+
+const periodsOf = ({ ca, server, admin }: ClusterCertificates) =>
+  [ca, server, admin].map(({ certificatePem }) => validityOf(certificatePem));
+
+/** Writes the kubeconfig, and again whenever there are other certificates, which the server shows from then on. Returns its path. */
+export function keepCertificates(served: ServedApi, process: Process, alsoWhen?: AlsoWhen): string {
+  const { server, certificates } = served;
+  followCertificates(
+    certificates,
+    process,
+    (next) => {
+      server.renewCertificates(tlsOf(next));
+      writeKubeconfig(process.dataFolder, served, next);
+    },
+    alsoWhen,
+  );
+  return writeKubeconfig(process.dataFolder, served, certificates);
+}
+
+const isSame = (a: ClusterCertificates, b: ClusterCertificates): boolean =>
+  trustedPem(a.ca) === trustedPem(b.ca) &&
+  (['server', 'admin'] as const).every((name) => a[name].certificatePem === b[name].certificatePem);

@@ -1,0 +1,98 @@
+/** The cluster's keys and certificates. The first host creates them; gateways only read them. */
+import { isIP } from 'node:net';
+import {
+  Certificates,
+  type ClusterCertificates,
+  type RecordStore,
+  serverNames,
+} from '../../gateway/access/certificates.js';
+import type { TokenRules } from '../../gateway/access/token-rules.js';
+import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
+import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { boundObjects } from '../auth/bound-objects.js';
+import type { ProcessPorts } from '../process/process-ports.js';
+import { keptServiceRange } from '../control-plane/service-ranges.js';
+import type { Wiring } from '../wiring/wiring.js';
+import { untilThere } from './connections.js';
+
+const recordsOfHosts = ['certificates/ca', 'certificates/admin', 'keys/service-accounts'];
+
+/** Creates any keys and certificates that are missing. */
+export function hostAuthority(records: RecordStore, ports: ProcessPorts, years?: number): Promise<ClusterCertificates> {
+  return ensured(records, serverNames('localhost', undefined), ports, years);
+}
+
+/**
+ * Waits until a host has created the shared certificates, and leaves their renewal to hosts. The gateway issues its own
+ * serving certificate.
+ */
+export async function gatewayAuthority(
+  records: Pick<RecordStore, 'getRecord'>,
+  listen: string,
+  ports: ProcessPorts,
+  moreNames: readonly string[] = [],
+  years?: number,
+): Promise<ClusterCertificates> {
+  await untilThere(ports, async () => {
+    for (const name of recordsOfHosts) if (!(await records.getRecord(name))) throw new NoAuthorityError();
+  });
+  const serviceRange = await untilThere(ports, () => keptServiceRange(records));
+  const own = serverNames(listen, apiServiceOf(serviceRange).host);
+  const names = {
+    dnsNames: [...own.dnsNames, ...moreNames.filter((name) => isIP(name) === 0)],
+    addresses: [...own.addresses, ...moreNames.filter((name) => isIP(name) > 0)],
+  };
+  return ensured(onlyRead(records), names, ports, years);
+}
+
+const ensured = (
+  records: RecordStore,
+  names: ReturnType<typeof serverNames>,
+  ports: ProcessPorts,
+  years?: number,
+): Promise<ClusterCertificates> => {
+  const certificates = new Certificates(withOwnServer(records), ports.clock, ports.random, years);
+  return untilThere(ports, () => certificates.ensure(names));
+};
+
+class NoAuthorityError extends Error {
+  override readonly name = 'NoAuthorityError';
+  readonly mayComeLater = true;
+
+  constructor() {
+    super('no host has created or renewed the cluster certificates yet; start one with `troupe host`');
+  }
+}
+
+export function tokensOf(
+  records: RecordStore,
+  wiring: Wiring,
+  ports: ProcessPorts,
+  rules?: TokenRules,
+): Promise<ServiceAccountTokens> {
+  const isThere = boundObjects(wiring);
+  const { clock, random } = ports;
+  return untilThere(ports, () => ServiceAccountTokens.open(records, clock, random, isThere, rules));
+}
+
+/** A view of the records that rejects every write. */
+function onlyRead(records: Pick<RecordStore, 'getRecord'>): RecordStore {
+  const refuse = () => Promise.reject(new NoAuthorityError());
+  return { getRecord: (name) => records.getRecord(name), putRecord: refuse, keepRecord: refuse };
+}
+
+/** Keeps the serving certificate in memory instead of in the store, because it names this machine's addresses. */
+function withOwnServer(records: RecordStore): RecordStore {
+  let server: Uint8Array | undefined;
+  const isServer = (name: string) => name === 'certificates/server';
+  return {
+    getRecord: async (name) => (isServer(name) ? server : records.getRecord(name)),
+    async putRecord(name, bytes) {
+      if (isServer(name)) server = bytes;
+      else await records.putRecord(name, bytes);
+    },
+    async keepRecord(name, bytes) {
+      return isServer(name) ? (server = bytes) : records.keepRecord(name, bytes);
+    },
+  };
+}

@@ -1,0 +1,72 @@
+/**
+ * Finds the Service CIDR for a standalone node agent. Pods are given addresses from it, so it must be known before the
+ * first pod starts.
+ */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { UpLink } from '../../node-agent/agent/up-link.js';
+import { sleep } from '../../runtime/process/clock.js';
+import { StatusError } from '../../schemas/errors.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import { commandLine, dataFlag } from '../process/command-line.js';
+import { type MachineParts, whyNotRegistered } from '../node/machine.js';
+import { keepServiceRange, serviceRangeIn } from '../node/machine-network.js';
+
+type Link = Pick<UpLink, 'ask'>;
+type Parts = Pick<MachineParts, 'clock' | 'progress' | 'dataFolder'>;
+
+/** The first request activates the node link, which is then ready within milliseconds. */
+const PAUSE_MS = { first: 25, max: 2_000, toSay: 1_000 };
+
+/**
+ * An agent that has run here before reads the CIDR from disk. A new agent has no pods yet, and waits for a host.
+ * `connected` resolves when the bus is connected.
+ */
+export async function nodeServiceRange(link: Link, connected: Promise<unknown>, parts: Parts): Promise<string> {
+  const { dataFolder } = parts;
+  const kept = serviceRangeIn(dataFolder);
+  if (kept !== undefined) return kept;
+  if (existsSync(path.join(dataFolder, 'agent.json'))) return USUAL_SERVICE_RANGE;
+  await connected;
+  const range = await untilAnswered(link, parts);
+  keepServiceRange(dataFolder, range);
+  return range;
+}
+
+/**
+ * Warns if the cluster's Service CIDR differs from `own`, as it may after the cluster was recreated under the same
+ * name. Never rejects.
+ */
+export async function tellOfOtherRange(link: Link, own: string, { progress, dataFolder }: Parts): Promise<void> {
+  const range = await askedOnce(link).catch(() => own);
+  if (range === own) return;
+  const down = commandLine('down', ['--purge', ...dataFlag(dataFolder)]);
+  progress.say(
+    `Services are unreachable from this node: it was set up for Service CIDR ${own}, but the cluster now uses ${range}. Reset the node with: ${down}`,
+  );
+}
+
+async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<string> {
+  let isSaid = false;
+  for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+    try {
+      return await askedOnce(link);
+    } catch (error) {
+      const isDue = pauseMs >= PAUSE_MS.toSay;
+      if (isDue && !isSaid && error instanceof Error)
+        progress.say(`Waiting: failed to register the node: ${whyNotRegistered(error)}`);
+      isSaid = isDue;
+    }
+    await sleep(clock, pauseMs);
+  }
+}
+
+/** Hosts of older releases reject this request. Their clusters use the default CIDR. */
+async function askedOnce(link: Link): Promise<string> {
+  try {
+    return await link.ask('serviceRange', {});
+  } catch (error) {
+    if (error instanceof StatusError && error.code === 400) return USUAL_SERVICE_RANGE;
+    throw error;
+  }
+}

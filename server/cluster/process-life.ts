@@ -1,0 +1,59 @@
+/**
+ * The lifecycle that hosts, gateways and agents share: a log file, graceful shutdown, and a timer that keeps the
+ * process alive while it waits for NATS or Redis.
+ */
+import path from 'node:path';
+import { release } from '../../schemas/release.js';
+import { makeDataFolder } from '../node/data-folder.js';
+import { fileLogger } from '../process/file-logger.js';
+import { keepOutputRotated } from '../process/log-rotation.js';
+import { Progress } from '../process/progress.js';
+import { endAll, type Ends, type Life, processPorts } from '../process/process-ports.js';
+import { onStopSignal } from '../process/stop-signals.js';
+
+const stayEveryMs = 60_000;
+
+/** The returned function stops everything that was started. It is idempotent. */
+export function newLife(role: string, data: string): { life: Life; end: () => Promise<void> } {
+  const dataFolder = path.resolve(data);
+  makeDataFolder(dataFolder);
+  const ports = processPorts(fileLogger(path.join(dataFolder, `${role}.log`)), new Progress());
+  const ends: Ends = [];
+  const stay = setInterval(() => {}, stayEveryMs); // Nothing else holds the event loop open while waiting.
+  const end = async () => {
+    await endAll(ends);
+    clearInterval(stay);
+  };
+  return { life: { ...ports, dataFolder, ends }, end };
+}
+
+/** Runs `command` and keeps running until a signal arrives. If `command` throws, shuts down first and then rethrows. */
+export async function livesUntilSignal(
+  role: string,
+  data: string,
+  command: (life: Life) => Promise<void>,
+): Promise<void> {
+  const { life, end } = newLife(role, data);
+  life.logger.info({ version: release.version, format: release.format }, `starting ${role}`);
+  keepOutputRotated([path.join(life.dataFolder, 'dockerd.log')]);
+  endOnSignals(role, life.progress, end);
+  try {
+    await command(life);
+  } catch (error) {
+    await end();
+    throw error;
+  }
+}
+
+function endOnSignals(role: string, progress: Progress, end: () => Promise<void>): void {
+  onStopSignal(async (signal) => {
+    progress.say(`\n${signal}: stopping the ${role}. (Send it again to exit immediately.)`);
+    await end();
+    process.exit(0);
+  });
+}
+
+/** Formats the time since the process started. */
+export function sinceStart(): string {
+  return `${(performance.now() / 1000).toFixed(2)} s`;
+}

@@ -1,0 +1,151 @@
+/**
+ * Which cluster a process belongs to and how it connects to NATS and Redis, from flags, environment variables and
+ * files.
+ */
+import { readFileSync } from 'node:fs';
+import type { BusCredentials } from '../../bus/nats/connect.js';
+import { userKeyOf } from '../../bus/user-keys.js';
+import type { Durability } from '../../runtime/snapshots/redis/durability.js';
+import type { EncryptionOptions } from '../control-plane/encryption.js';
+import { machineName } from '../node/machine.js';
+
+/** The options as commander parses them. */
+export interface ClusterOptions extends EncryptionOptions {
+  /** `nats://[user@]host:port`, comma-separated. */
+  readonly bus: string;
+  /** `redis://[user@]host:port[/db]`. Agents do not use the store. */
+  readonly store?: string;
+  readonly cluster: string;
+  readonly name?: string;
+  readonly durability?: 'memory' | 'fsync' | 'replicated';
+  readonly replicas?: number;
+  /** The validity of the certificates that this process issues. Defaults to one year. */
+  readonly certificateYears?: number;
+  readonly busPasswordFile?: string;
+  readonly busNkeyFile?: string;
+  readonly busCredsFile?: string;
+  readonly storePasswordFile?: string;
+  readonly storeCaFile?: string;
+  readonly caFile?: string;
+  /** Accept fault injection, if the cluster allows it. */
+  readonly allowChaos?: boolean;
+}
+
+export interface BusSettings {
+  readonly servers: readonly string[];
+  readonly credentials: BusCredentials | undefined;
+  readonly tls: { readonly ca: string } | undefined;
+}
+
+export interface StoreSettings {
+  readonly url: string;
+  readonly username: string | undefined;
+  readonly password: string | undefined;
+  readonly ca: string | undefined;
+  readonly durability: Durability;
+}
+
+/** An invalid setting. The message is one line and includes the fix. */
+export class SettingsError extends Error {
+  override readonly name = 'SettingsError';
+}
+
+/** The process's name in the cluster: stable across restarts, and unique among processes of its role. */
+export function processName({ name }: Pick<ClusterOptions, 'name'>): string {
+  return name ?? machineName();
+}
+
+/** The name becomes part of NATS subjects and Redis keys. Throws SettingsError. */
+export function assertClusterName(cluster: string): void {
+  if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(cluster))
+    throw new SettingsError(
+      `--cluster ${JSON.stringify(cluster)} is not a valid name: use at most 63 lowercase letters, digits and dashes`,
+    );
+}
+
+/** Throws SettingsError. */
+export function busSettings(options: ClusterOptions): BusSettings {
+  assertClusterName(options.cluster);
+  const { bus, busPasswordFile, busNkeyFile, busCredsFile, caFile } = options;
+  const urls = bus.split(',').map((url) => parsed(url, '--bus', '--bus-password-file'));
+  const user = urls.find(({ username }) => username)?.username;
+  const password = secret(busPasswordFile, 'TROUPE_BUS_PASSWORD');
+  return {
+    servers: urls.map(({ protocol, host }) => `${protocol}//${host}`),
+    credentials: busCredsFile
+      ? { kind: 'creds', text: contents(busCredsFile) }
+      : busNkeyFile
+        ? { kind: 'nkey', seed: seedIn(busNkeyFile) }
+        : user
+          ? {
+              kind: 'password',
+              user,
+              password: password ?? missing(user, '--bus-password-file', 'TROUPE_BUS_PASSWORD'),
+            }
+          : undefined,
+    tls: caFile ? { ca: contents(caFile) } : undefined,
+  };
+}
+
+/** Throws SettingsError. */
+export function storeSettings(options: Partial<ClusterOptions>): StoreSettings {
+  const { store, storePasswordFile, storeCaFile, durability = 'fsync', replicas } = options;
+  if (!store) throw new SettingsError('--store is required, for example --store redis://HOST:6379');
+  const { protocol, host, pathname, username } = parsed(store, '--store', '--store-password-file');
+  const password = secret(storePasswordFile, 'TROUPE_STORE_PASSWORD');
+  return {
+    url: `${protocol}//${host}${pathname}`,
+    username: username || undefined,
+    password: username && !password ? missing(username, '--store-password-file', 'TROUPE_STORE_PASSWORD') : password,
+    ca: storeCaFile ? contents(storeCaFile) : undefined,
+    durability: durability === 'replicated' ? { level: durability, replicas: replicas ?? 1 } : { level: durability },
+  };
+}
+
+interface ParsedUrl {
+  readonly protocol: string;
+  readonly host: string;
+  readonly pathname: string;
+  readonly username: string;
+}
+
+function parsed(text: string, flag: string, passwordFlag: string): ParsedUrl {
+  const url = URL.parse(text.trim());
+  if (!url?.hostname) {
+    const example = flag === '--bus' ? 'nats://127.0.0.1:4222' : 'redis://127.0.0.1:6379';
+    throw new SettingsError(`${flag} ${JSON.stringify(text)} is not a valid URL, such as ${example}`);
+  }
+  if (url.password)
+    throw new SettingsError(
+      `a password in ${flag} is visible to every user of this machine: keep only the user name in the URL, and pass the password with ${passwordFlag}`,
+    );
+  const { protocol, host, pathname } = url;
+  return { protocol, host, pathname, username: decodeURIComponent(url.username) };
+}
+
+function secret(file: string | undefined, variable: string): string | undefined {
+  return file ? contents(file).trim() : process.env[variable];
+}
+
+function seedIn(file: string): string {
+  try {
+    return userKeyOf(contents(file)).seed;
+  } catch (error) {
+    if (error instanceof SettingsError) throw error;
+    throw new SettingsError(
+      '--bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
+    );
+  }
+}
+
+function contents(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    throw new SettingsError(`failed to read ${file}: ${(error as Error).message}`);
+  }
+}
+
+function missing(user: string, flag: string, variable: string): never {
+  throw new SettingsError(`no password for user ${user}: use ${flag} or set ${variable}`);
+}

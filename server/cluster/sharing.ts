@@ -1,0 +1,57 @@
+/**
+ * How processes of a multi-process cluster stay in sync over NATS and Redis. This is the only part of their wiring that
+ * differs from the embedded control plane.
+ */
+import { SharedHeartbeats } from '../../actors/node-links/shared-heartbeats.js';
+import { askIds } from '../../runtime/actor/ask-ids.js';
+import { ChangePublisher } from '../../runtime/host/change-publisher.js';
+import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
+import type { HostLeases } from '../../runtime/shards/host-leases.js';
+import { HostMembership } from '../../runtime/shards/host-membership.js';
+import { ChangeFeeds, type FeedPorts } from '../../runtime/views/change-feeds.js';
+import type { Wiring } from '../wiring/wiring.js';
+import type { Sharing } from '../wiring/wiring-ports.js';
+
+export interface ReaderSharing extends Sharing {
+  readonly feeds: ChangeFeeds;
+}
+
+export interface HostSharing extends ReaderSharing {
+  readonly membership: HostMembership;
+  readonly heartbeats: SharedHeartbeats;
+}
+
+/** For a gateway, which owns no shards. */
+export function readerSharing(ports: FeedPorts): ReaderSharing {
+  const feeds = new ChangeFeeds(ports);
+  ports.bus.onGap(() => feeds.lookAgain());
+  return { feeds, caches: { soleWriter: false, feeds }, asking: { newId: askIds(ports.random) } };
+}
+
+/** Stops following CRDs and change feeds. */
+export function stopFollowing(wiring: Wiring, { feeds }: ReaderSharing): void {
+  wiring.get(DefinitionFollower).stop();
+  feeds.stop();
+}
+
+export interface HostIdentity {
+  /** Stable across restarts and unique in the cluster. Shards are assigned by this name. */
+  readonly host: string;
+  readonly leases: HostLeases;
+  /** Whether API clients watch through this process. Only then do its caches keep past changes. */
+  readonly isWatched: boolean;
+}
+
+export function hostSharing(ports: FeedPorts, { host, leases, isWatched }: HostIdentity): HostSharing {
+  const { bus, clock, logger } = ports;
+  const { feeds, caches, asking } = readerSharing(ports);
+  const membership = new HostMembership({ ...ports, host, leases });
+  return {
+    feeds,
+    caches: isWatched ? caches : { ...caches, windowChangesMax: 0 },
+    asking: { ...asking, mayAct: () => membership.mayAct() },
+    onCommits: new ChangePublisher(bus, logger, feeds),
+    heartbeats: new SharedHeartbeats(bus, clock),
+    membership,
+  };
+}

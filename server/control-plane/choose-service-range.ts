@@ -1,0 +1,20 @@
+/** The range of Services for a cluster that is being founded on this machine: one that none of its networks has addresses of. */
+import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
+import { parseIpRange } from '../../schemas/meta/ip-address.js';
+import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import type { FoundingParts } from './service-ranges.js';
+
+/** Where nothing is free it is the usual one, and the start goes on without the network. Throws an Error of one line where the asked one is in use. */
+export async function chooseServiceRange({ asked, pods, progress }: Omit<FoundingParts, 'store'>): Promise<string> {
+  const routes = await machineRoutes();
+  const free = freeServiceRange([...ownNetworks(routes).map(({ range }) => range), ...(pods ? [pods] : [])]);
+  const wanted = asked ?? USUAL_SERVICE_RANGE;
+  const other = networkInTheWay(parseIpRange(wanted)!, routes);
+  if (asked !== undefined && other)
+    throw new Error(
+      `--service-cidr: a network of this machine has addresses of ${asked} (${other}): choose ${free ?? 'others'}`,
+    );
+  if (free && other)
+    progress.say(`Services get addresses of ${free}: a network of this machine has the usual ones (${other}).`);
+  return asked ?? free ?? USUAL_SERVICE_RANGE;
+}

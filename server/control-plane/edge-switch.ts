@@ -1,0 +1,39 @@
+/** Whether Ingresses lead to their Services. Earlier versions only stored them, and ports of the machine would open with an update: their owner says when. */
+import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import { EDGE_RECORD, type EdgeSwitch, edgeSwitchIn } from '../../schemas/edge/edge-record.js';
+import { shownNames } from './policy-switch.js';
+import type { Progress } from '../process/progress.js';
+
+export interface EdgeFlag {
+  readonly edge?: EdgeSwitch;
+}
+
+/** A cluster without an authority is new. */
+export const isFounded = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
+  (await store.getRecord('certificates/ca')) !== undefined;
+
+/** Call before the cluster has its authority. `asked`: the `--edge` of this start. */
+export async function keepEdgeSwitch(
+  store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
+  asked: EdgeSwitch | undefined,
+): Promise<void> {
+  const edge = asked ?? ((await isFounded(store)) ? undefined : 'on');
+  if (edge) await store.putRecord(EDGE_RECORD, Buffer.from(edge));
+}
+
+export const edgeIsOff = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
+  (await edgeSwitchIn(store)) === 'off';
+
+/** `stored`: the keys of Ingresses. */
+export async function tellOfStoredIngresses(
+  store: Pick<SnapshotStore, 'getRecord'>,
+  stored: () => Promise<readonly string[]>,
+  progress: Pick<Progress, 'say'>,
+): Promise<void> {
+  if (await edgeSwitchIn(store)) return;
+  const names = await stored();
+  if (names.length === 0) return;
+  progress.say(
+    `Ingresses lead nowhere, as an earlier version only stored them: ${shownNames(names)}. --edge on changes that.`,
+  );
+}

@@ -1,0 +1,33 @@
+/** The file of `--encryption-config`, in YAML or JSON. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { encryptionConfiguration } from '../../runtime/snapshots/encryption/encryption-configuration.js';
+import { ConfigurationError } from '../../runtime/snapshots/encryption/field-errors.js';
+import type { EncryptionFile } from '../../runtime/snapshots/encryption/open-encryption.js';
+import { readSettings } from '../../schemas/yaml/read-settings.js';
+
+/** A key's name and secret may look like numbers. */
+const texts = ['name', 'secret'];
+
+/** Its methods throw an Error with one line for each problem, the file's name before the first. */
+export function encryptionFile(name: string): EncryptionFile {
+  const file = path.resolve(name);
+  return {
+    name: file,
+    read() {
+      try {
+        return readFileSync(file, 'utf8');
+      } catch (error) {
+        throw new Error(`--encryption-config ${name} can't be read: ${(error as Error).message}`);
+      }
+    },
+    parse(text) {
+      try {
+        return encryptionConfiguration(readSettings(text, texts));
+      } catch (error) {
+        const problems = error instanceof ConfigurationError ? error.problems : [(error as Error).message];
+        throw new Error(problems.map((problem, i) => (i === 0 ? `${file}: ${problem}` : `  ${problem}`)).join('\n'));
+      }
+    },
+  };
+}

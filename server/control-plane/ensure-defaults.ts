@@ -1,0 +1,29 @@
+/** The roles and bindings of RBAC, the APIServices and the priority levels that every cluster has: more than a hundred objects, which a start doesn't wait for. */
+import type { Authorization } from '../auth/authorization.js';
+import { ensureDnsService } from './ensure-dns-service.js';
+import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { Turn } from '../../runtime/process/turn.js';
+import { defaultRoles } from '../../schemas/kinds/access/default-roles.js';
+import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-control-objects.js';
+import { localApiServices } from '../../schemas/kinds/extensions/local-api-services.js';
+import { groupVersions } from '../../schemas/kinds/registry.js';
+
+/** Begins after this turn, in which the cluster says that it is ready. What fails is made at the next start. */
+export function ensureDefaults(
+  { turn, logger }: { readonly turn: Turn; readonly logger: Logger },
+  ensure: (objects: readonly Draft[]) => Promise<void>,
+  authorization: Pick<Authorization, 'rolesMade'> | undefined,
+  serviceRange: string,
+): void {
+  turn.afterThisTurn(() => {
+    void ensureDnsService(logger, ensure, serviceRange);
+    ensure([...defaultRoles(), ...flowControlObjects, ...localApiServices(groupVersions())]).then(
+      () => authorization?.rolesMade(true),
+      (error: Error) => {
+        logger.warn({ error: error.message }, 'default roles are missing');
+        authorization?.rolesMade(false);
+      },
+    );
+  });
+}

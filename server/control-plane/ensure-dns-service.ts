@@ -1,0 +1,15 @@
+/** Makes the Service of the cluster's DNS. In a cluster that is older than it, somebody may have its address: DNS answers there all the same, and the log says so. */
+import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { dnsServiceObjects } from '../../schemas/kinds/core/dns-service-objects.js';
+import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+
+export async function ensureDnsService(
+  logger: Logger,
+  ensure: (objects: readonly Draft[]) => Promise<void>,
+  serviceRange: string,
+) {
+  await ensure(dnsServiceObjects(apiServiceOf(serviceRange).host)).catch((error: Error) =>
+    logger.warn({ error: error.message }, 'the Service kube-system/kube-dns is missing'),
+  );
+}

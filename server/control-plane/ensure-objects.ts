@@ -1,0 +1,55 @@
+/** Creates what is missing of the objects that exist from the first start, completes the roles among them, and says in the others where the API is now. */
+import type { Draft, ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
+import { relocated } from '../../schemas/kinds/core/api-service-objects.js';
+import { type NewObject, withDialableServer } from '../../schemas/kinds/core/bootstrap-objects.js';
+import { reconciledRole } from '../../schemas/kinds/access/reconciled-role.js';
+import { reconciledFlow } from '../../schemas/kinds/flow-control/reconciled-flow.js';
+import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js';
+import { kindByGvk } from '../../schemas/kinds/registry.js';
+import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
+
+/** What others need comes first: namespaces, and the range that Services get addresses from. */
+const FIRST = ['Namespace', 'ServiceCIDR'];
+
+/** All of a kind in one commit. Repeatable, also by several processes at once. */
+export async function ensureObjects(
+  caches: ResourceCaches,
+  client: ResourceClient,
+  objects: readonly Draft[],
+): Promise<void> {
+  const isFirst = ({ kind }: Draft) => FIRST.includes(kind);
+  const ensureAll = (some: readonly Draft[]) => Promise.all(some.map((object) => ensure(caches, client, object)));
+  await ensureAll(objects.filter(isFirst));
+  await ensureAll(objects.filter((object) => !isFirst(object)));
+}
+
+async function ensure(caches: ResourceCaches, client: ResourceClient, object: Draft): Promise<void> {
+  const [group, version] = object.apiVersion.includes('/') ? object.apiVersion.split('/') : ['', object.apiVersion];
+  const definition = kindByGvk(group!, version!, object.kind)!;
+  const cache = await caches.of(definition.type);
+  const existing = cache.get(keyOf(object.metadata.namespace, object.metadata.name!))?.object;
+  try {
+    if (existing) await update(client, definition.type, existing, object);
+    else await client.create(definition.type, object);
+  } catch (error) {
+    if (!(error instanceof AlreadyExistsError || error instanceof ConflictError)) throw error; // Another process was faster.
+  }
+}
+
+async function update(client: ResourceClient, type: string, existing: KubeObject, object: Draft): Promise<void> {
+  const role = reconciledRole(existing, object as NewObject);
+  const flow = reconciledFlow(existing, object);
+  const ranges = withSecondRange(existing, object);
+  const info = withDialableServer(existing, object as NewObject);
+  const wanted = [role, flow, ranges, info].find((one) => one !== existing) ?? relocated(existing, object);
+  if (wanted === existing) return;
+  const { uid, resourceVersion } = existing.metadata;
+  if (wanted !== object) {
+    await client.replace(type, wanted as KubeObject, { preconditions: { uid, resourceVersion } });
+    return;
+  }
+  await client.delete(type, keyOf(existing.metadata.namespace, existing.metadata.name), { preconditions: { uid } });
+  await client.create(type, object);
+}

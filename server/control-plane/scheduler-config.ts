@@ -1,0 +1,33 @@
+/** `--scheduler-config FILE`: a KubeSchedulerConfiguration in YAML or JSON. */
+import { readFileSync } from 'node:fs';
+import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
+import {
+  schedulerConfiguration,
+  SchedulerConfigurationError,
+} from '../../actors/scheduler/profiles/scheduler-configuration.js';
+import { defaultRebalancing } from '../../actors/scheduler/rebalancing/rebalance-settings.js';
+import { readSettings } from '../../schemas/yaml/read-settings.js';
+
+export interface SchedulingOptions {
+  readonly schedulerConfig?: string;
+  readonly rebalance?: boolean;
+}
+
+/** Undefined: as it is where nobody says anything. Throws as readSchedulerConfig does. */
+export function schedulingOf({ schedulerConfig, rebalance }: SchedulingOptions): SchedulerConfiguration | undefined {
+  const configuration = schedulerConfig === undefined ? undefined : readSchedulerConfig(schedulerConfig);
+  return rebalance ? { ...(configuration ?? defaultConfiguration), rebalancing: defaultRebalancing } : configuration;
+}
+
+/** Throws an Error with one line for each problem, the file's name before the first. */
+export function readSchedulerConfig(file: string): SchedulerConfiguration {
+  try {
+    return schedulerConfiguration(readSettings(readFileSync(file)));
+  } catch (error) {
+    if (error instanceof SchedulerConfigurationError) {
+      const [first = '', ...more] = error.problems;
+      throw new Error([`${file}: ${first}`, ...more.map((problem) => `  ${problem}`)].join('\n'));
+    }
+    throw new Error(`--scheduler-config ${file}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,215 @@
+/** One cluster in one process: LMDB, memory bus, control plane, gateway and the machine's agent. Starts in order, stops in reverse. */
+import path from 'node:path';
+import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
+import { MemoryBus } from '../../bus/memory-bus.js';
+import { Certificates, serverNames } from '../../gateway/access/certificates.js';
+import { KeptFrontProxy } from '../../gateway/access/front-proxy.js';
+import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
+import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
+import type { Draft } from '../../runtime/admission/resource-client.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import { StoreUnusableError } from '../../runtime/snapshots/snapshot-store.js';
+import { LmdbStore } from '../../runtime/snapshots/lmdb-store.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { EdgeSwitch } from '../../schemas/edge/edge-record.js';
+import type { BalancerSetting } from '../../schemas/network/balancer-pool.js';
+import { apiServiceOf, type ServiceRanges } from '../../schemas/network/service-ranges.js';
+import type { AccessFlags } from '../api/access-flags.js';
+import { openGates } from '../api/api-gates.js';
+import { serveApi } from '../api/api-server.js';
+import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/authorization.js';
+import { boundObjects } from '../auth/bound-objects.js';
+import { embeddedChecks } from '../api/health-checks.js';
+import { actorTypes, type ClusterFacts, clusterActors } from '../wiring/cluster-parts.js';
+import { certificateAuthority } from '../auth/certificate-authority.js';
+import { ControlPlane } from '../control-plane/control-plane.js';
+import { type EncryptionOptions, encryptionOf } from '../control-plane/encryption.js';
+import { edgeIsOff, keepEdgeSwitch, tellOfStoredIngresses } from '../control-plane/edge-switch.js';
+import { ensureDefaults } from '../control-plane/ensure-defaults.js';
+import { loadMachine, type MachineOptions, startMachine } from '../node/machine.js';
+import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
+import { nodePortsOf } from '../api/node-port.js';
+import { foundServiceRange, keptServiceRange6 } from '../control-plane/service-ranges.js';
+import { podTokens } from '../auth/pod-tokens.js';
+import { podsApiOf, publishPodListener } from '../api/pods-api.js';
+import { endAll, type Life, processPorts } from '../process/process-ports.js';
+import { policiesAreOn } from '../control-plane/policy-switch.js';
+import type { Progress } from '../process/progress.js';
+import type { WiringPorts } from '../wiring/wiring-ports.js';
+import { keepCertificates, whenInvalid } from '../auth/served-certificates.js';
+
+export interface EmbeddedOptions extends EncryptionOptions {
+  readonly dataFolder: string;
+  readonly apiHost: string;
+  /** Tried in order; 0 picks a free one. */
+  readonly apiPorts: readonly number[];
+  readonly machine: MachineOptions;
+  readonly logger: Logger;
+  readonly progress: Progress;
+  readonly onFatal: (error: Error) => void;
+  readonly scheduler?: SchedulerConfiguration | undefined;
+  /** What its kubeconfig calls it; the data folder gives the name where it is absent. */
+  readonly cluster?: string | undefined;
+  readonly authorizationMode?: AuthorizationMode | undefined;
+  readonly access?: AccessFlags | undefined;
+  readonly network?: NetworkSwitch | undefined;
+  readonly edge?: EdgeSwitch | undefined;
+  readonly balancerPool?: BalancerSetting | undefined;
+  readonly nodeGraceMs?: number | undefined;
+  readonly serviceRanges?: ServiceRanges | undefined;
+  /** See writes after the cluster's own. */
+  readonly plugIns?: readonly AdmissionPlugIn[];
+}
+
+export interface EmbeddedCluster {
+  readonly url: string;
+  readonly port: number;
+  readonly kubeconfigPath: string;
+  readonly controlPlane: ControlPlane;
+  readonly caches: ResourceCaches;
+  /** What the user must know of who may do what. */
+  readonly notice: string | undefined;
+  stop(): Promise<void>;
+}
+
+/** Throws StoreUnusableError or ListenError, each one clear line; nothing is left running then. */
+export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
+  const { dataFolder, logger, progress } = options;
+  const life: Life = { ...processPorts(logger, progress), dataFolder, ends: [] };
+  const stop = () => endAll(life.ends);
+  try {
+    return { ...(await started(options, life)), stop };
+  } catch (error) {
+    await stop();
+    throw error;
+  }
+}
+
+async function started(options: EmbeddedOptions, life: Life): Promise<Omit<EmbeddedCluster, 'stop'>> {
+  const { clock, random, ends } = life;
+  const { apiHost: host, apiPorts: ports, scheduler } = options;
+  const gates = await openGates(options.access ?? {}, life);
+  const [bus, incarnation] = [new MemoryBus(), random.uuid()];
+  const store = await openStore(options, life, incarnation);
+  loadMachine(options.machine).catch(() => undefined); // What fails is said by startMachine.
+  await keepEdgeSwitch(store, options.edge);
+  const { range: asked, range6: serviceRange6 } = options.serviceRanges ?? {};
+  const serviceRange = await foundServiceRange({ store, asked, progress: options.progress });
+  const issuer = new Certificates(store, clock, random);
+  const ensureCertificates = () => issuer.ensure(serverNames(host, apiServiceOf(serviceRange).host));
+  const certificates = await ensureCertificates();
+  const authorization = await authorizationOf(gates.authorizers ? 'RBAC' : options.authorizationMode);
+  const plugIns = [...(authorization?.plugIns ?? []), ...(options.plugIns ?? [])];
+  const { plugInChoice, auditedClient } = gates;
+  const writing = { plugIns, plugInChoice, auditedClient };
+  const controlPlane = await startControlPlane({ ...life, bus, store, incarnation, ...writing }, life);
+  const { wiring, caches } = controlPlane;
+  const tokens = await ServiceAccountTokens.open(store, clock, random, boundObjects(wiring), gates.tokenRules);
+  const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
+  const healthChecks = embeddedChecks(caches, store);
+  const access = { tokens, certificates, healthChecks, authorization, gates };
+  const served = await serveApi(wiring, { ...access, host, ports, serviceRange, serviceRange6, ensure }, ends);
+  const services6 = await keptServiceRange6(caches, serviceRange6);
+  const facts = {
+    caCertificatePem: certificates.ca.certificatePem,
+    rangesSeed: certificates.ca.firstPem,
+    tokens: podTokens(tokens, caches),
+    authority: certificateAuthority(wiring, () => certificates.ca),
+    frontProxy: wiring.get(KeptFrontProxy),
+    scheduler,
+    balancerPool: options.balancerPool,
+    nodeGraceMs: options.nodeGraceMs,
+    serviceRange,
+  };
+  await controlPlane.run(clusterActors(wiring, facts), []);
+  const { clusterId, isNew } = await keptClusterId(store, random.uuid(), life.dataFolder);
+  const network = networkSwitch(life.dataFolder, options.network, isNew);
+  const storedOf = (type: string) => async () => (await caches.of(type)).list().map(({ key }) => key);
+  const stored = storedOf('networkpolicies.networking.k8s.io');
+  const policies = await policiesAreOn({ store, asked: options.network, stored, progress: options.progress });
+  await tellOfStoredIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
+  const openPort = nodePortsOf(served.server, life.logger);
+  // Where whoever is authenticated may do everything, no pod gets there unless the user has opened a way.
+  const openPodsApi = authorization?.isClosed
+    ? podsApiOf(served.server, life.logger, (listener) => publishPodListener(served, listener, ensureCertificates))
+    : undefined;
+  const edge = { host, isOff: await edgeIsOff(store) };
+  const place = {
+    clusterId,
+    serviceRange,
+    openPort,
+    openPodsApi,
+    isControlPlane: true,
+    network,
+    services6,
+    policies,
+    edge,
+  };
+  const machine = await startMachine(options.machine, { ...life, bus, ...place });
+  ends.push(() => machine.stop());
+  await forgetSimulated(controlPlane, machine.nodeNames);
+  ensureDefaults(life, ensure, authorization, serviceRange);
+  life.turn.afterThisTurn(() => void control(controlPlane, facts).catch(options.onFatal));
+  const kubeconfigPath = keepCertificates({ ...served, cluster: options.cluster }, life, whenInvalid(life));
+  const notice = openNotice(authorization);
+  return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
+}
+
+/** Comes when the cluster has said that it is ready: the code of all controllers is a fifth of a server's. */
+async function control(controlPlane: ControlPlane, facts: ClusterFacts): Promise<void> {
+  const { clusterControllers } = await import('../wiring/cluster-controllers.js');
+  await controlPlane.control(clusterControllers(controlPlane.wiring, facts).flatMap(({ create }) => create()));
+}
+
+const storeFolder = (dataFolder: string): string => path.join(dataFolder, 'store');
+
+async function openStore(
+  options: EmbeddedOptions,
+  { clock, random, turn, logger, dataFolder, ends }: Life,
+  incarnation: string,
+): Promise<LmdbStore> {
+  const directory = storeFolder(dataFolder);
+  const generationFile = `${directory}.next`;
+  const { onFatal } = options;
+  const encryption = await encryptionOf(options);
+  const { limits } = encryption;
+  const store = await LmdbStore.open({ directory, generationFile, incarnation, clock, turn, limits, onFatal });
+  try {
+    const encrypted = await encryption.before(store, { clock, random, logger });
+    ends.push(() => encrypted.close());
+    return encrypted;
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
+}
+
+async function startControlPlane(ports: WiringPorts, { dataFolder, ends }: Life): Promise<ControlPlane> {
+  const controlPlane = new ControlPlane(ports);
+  await controlPlane.start(actorTypes).catch((error: unknown) => {
+    if (!(error instanceof StoreUnusableError)) throw error;
+    const file = path.join(storeFolder(dataFolder), 'data.mdb');
+    throw new StoreUnusableError(`${file}: ${error.message}. Restore a copy of it, or start with another --data`);
+  });
+  ends.push(() => controlPlane.stop());
+  return controlPlane;
+}
+
+/** Chosen at the first start; also in a file, so that `down` can tell this cluster's containers without opening the store. */
+async function keptClusterId(store: LmdbStore, fresh: string, dataFolder: string) {
+  const kept = await store.getRecord('cluster/id');
+  const id = kept ? Buffer.from(kept).toString() : fresh;
+  if (!kept) await store.putRecord('cluster/id', Buffer.from(id));
+  writeFileAtomicSync(path.join(dataFolder, 'cluster-id'), `${id}\n`, 0o644);
+  return { clusterId: id, isNew: !kept };
+}
+
+/** Simulated nodes of an earlier start exist no more: nothing may wait for them, and their pods go with them. */
+async function forgetSimulated(controlPlane: ControlPlane, nodeNames: readonly string[]): Promise<void> {
+  const nodes = (await controlPlane.caches.of('nodes')).list();
+  const gone = nodes.filter(
+    ({ name, labels }) => labels?.['node.troupe.dev/simulated'] === 'true' && !nodeNames.includes(name),
+  );
+  await Promise.all(gone.map(({ key }) => controlPlane.wiring.clientFor('embedded').delete('nodes', key)));
+}

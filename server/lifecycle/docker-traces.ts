@@ -1,0 +1,74 @@
+/** What a cluster has in its Docker Engine, and what is left of its pods on this machine's disk, which may belong to root. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { removeClusterFromDocker } from '../../node-agent/containers/docker-cleanup.js';
+import { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
+import { performRootTask, type RootWork } from '../../node-agent/root-work/root-tasks.js';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { chosenDocker } from '../node/chosen-docker.js';
+import { knownClusterId } from '../node/cluster-id.js';
+import { shownPath } from '../process/command-line.js';
+import { whySilent } from '../node/docker-engine.js';
+import { keptMachine } from '../node/kept-machine.js';
+import { removeLogLinks } from '../node/log-roots.js';
+import { removeEdgeOf } from '../node/machine-edge.js';
+import { removeNetworkOf } from '../node/machine-network.js';
+import type { Progress } from '../process/progress.js';
+import { runningTwin } from './twin-cluster.js';
+
+export class DockerTraces {
+  private readonly clock = new SystemClock();
+  #root: ContainedRoot | undefined;
+
+  constructor(
+    private readonly dataFolder: string,
+    private readonly progress: Progress,
+  ) {}
+
+  /** Root's work on files, once `remove` is done. */
+  readonly asRoot: RootWork = (task) => (this.#root ? this.#root.run(task) : performRootTask(task));
+
+  /**
+   * Removes containers and networks; pods end in order before that, unless they are to be killed. Where the engine is silent that has them, they stay; `mustAnswer` makes that an Error, before
+   * their id is forgotten.
+   */
+  async remove(mustAnswer: boolean, kills: boolean): Promise<void> {
+    const [clusterId, kept] = [knownClusterId(this.dataFolder), keptMachine(this.dataFolder)];
+    // Agents of real nodes keep that file; earlier versions left no other trace of what ran the pods.
+    const hadNone = kept && !kept.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
+    if (!clusterId || hadNone) return;
+    const twin = runningTwin(this.dataFolder);
+    if (twin !== undefined)
+      return this.progress.say(`No container was touched: they belong to ${shownPath(twin)}, of which this is a copy.`);
+    const docker = kept?.docker ?? chosenDocker();
+    const why = await whySilent(docker);
+    if (why === undefined) return this.#removeFrom(docker, clusterId, kills);
+    if (kept && mustAnswer)
+      throw new Error(
+        `${why}, and this cluster's containers are there. Start it and repeat this, or add --yes to delete the state all the same`,
+      );
+    this.progress.say(`Containers (if there are any) were left as they are: ${why}.`);
+  }
+
+  end(): void {
+    this.#root?.end();
+  }
+
+  async #removeFrom(docker: DockerAddress, clusterId: string, kills: boolean): Promise<void> {
+    const { clock, progress, asRoot } = this;
+    if (process.geteuid?.() !== 0) this.#root = new ContainedRoot({ docker, clusterId, clock });
+    if (!kills) {
+      const { endPods } = await import('./pod-shutdown.js');
+      await endPods({ docker, clusterId, clock, asRoot, progress, dataFolder: this.dataFolder });
+    }
+    const removed = await progress.step('Removing containers', () =>
+      removeClusterFromDocker({ docker, clusterId, clock, asRoot }),
+    );
+    await removeEdgeOf(this.dataFolder);
+    await removeNetworkOf(this.dataFolder, clusterId);
+    await removeLogLinks(docker, this.dataFolder, clock);
+    const counts = Object.entries(removed).filter(([, count]) => count > 0);
+    if (counts.length > 0) progress.say(`Removed ${counts.map(([what, count]) => `${count} ${what}`).join(', ')}.`);
+  }
+}

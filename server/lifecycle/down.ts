@@ -1,0 +1,143 @@
+/** `npm run down`: ends the cluster of a data folder and removes what it has on this machine. */
+import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { mountsBelow } from '../../node-agent/volumes/mounts.js';
+import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
+import { commandLine, dataFlag, shownPath } from '../process/command-line.js';
+import { claimsWithVolumes, deletionOrder, isClusterFolder, isOwn, refuseForeign } from '../node/data-folder.js';
+import { DockerTraces } from './docker-traces.js';
+import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../../cli/fleet/machine-directories.js';
+import { Progress } from '../process/progress.js';
+import { agreed, isAnybodyThere } from '../process/question.js';
+import { type RunFile, removeRunFile, runningCluster } from '../process/run-file.js';
+
+export interface DownOptions {
+  readonly data: string;
+  readonly purge: boolean;
+  /** Only the process ends. */
+  readonly keepPods?: boolean;
+  /** Deletes what runs, and what has containers that can't be reached, without asking. */
+  readonly yes: boolean;
+}
+
+const stopDeadlineMs = 30_000;
+const stopPollMs = 100;
+
+/** Repeatable, also where it stopped halfway. Throws an Error of one line when something can't be removed. */
+export async function down(options: DownOptions): Promise<void> {
+  const progress = new Progress();
+  progress.say(await takeDown(options, progress));
+}
+
+/** The same for a command that goes on: answers what came of it instead of saying so. */
+export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
+  const dataFolder = path.resolve(data);
+  const shown = shownPath(dataFolder);
+  if (existsSync(dataFolder)) refuseForeign(dataFolder);
+  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn)) return `There is no cluster in ${shown}.`;
+  if (!isClusterFolder(dataFolder)) throw new Error(`${shown} is no data folder of Troupe; nothing was touched`);
+  if (purge && isWithin(process.cwd(), dataFolder))
+    throw new Error(`${shown} can't be deleted from inside; nothing was touched`);
+  const running = runningCluster(dataFolder);
+  const claims = purge ? claimsWithVolumes(dataFolder) : [];
+  if (claims.length > 0) progress.say(`The state has the volumes of these claims: ${shortList(claims)}.`);
+  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return 'Nothing was touched.';
+  if (!running && claims.length > 0 && !yes && isAnybodyThere() && !(await agreed('Delete them too?', false)))
+    return 'Nothing was touched.';
+  if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataFolder));
+  removeRunFile(dataFolder);
+  if (keepPods)
+    return `Pods run on. \`${commandLine('up', dataFlag(dataFolder))}\` takes them over, also with other flags.`;
+  await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
+  const traces = new DockerTraces(dataFolder, progress);
+  await traces.remove(purge && !yes, purge); // What is deleted with its volumes has nothing to save.
+  try {
+    await traces.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
+    await leavePlugins(dataFolder, purge);
+    if (purge)
+      await (await import('./kubeconfig-removal.js')).removeSaying(path.join(dataFolder, 'admin.kubeconfig'), progress);
+    return purge ? await deleteState(dataFolder, traces.asRoot) : whatStays(dataFolder);
+  } finally {
+    traces.end();
+  }
+}
+
+/** Only root's clusters have anything in the kubelet's directory. */
+async function leavePlugins(dataFolder: string, purge: boolean | undefined): Promise<void> {
+  if (process.geteuid?.() !== 0) return;
+  const { removePodDirectories } = await import('../../node-agent/csi/kubelet-pod-directories.js');
+  const { kubeletFolder, leaveKubeletFolder } = await import('../../node-agent/csi/kubelet-folder.js');
+  await removePodDirectories(kubeletFolder, dataFolder);
+  if (purge) await leaveKubeletFolder(kubeletFolder, dataFolder);
+}
+
+/** Asks whoever sits at the terminal. Throws where nobody does. */
+async function mayDelete({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
+  const cluster = `cluster in ${shownPath(dataFolder)} runs (process ${pid}, ${url})`;
+  if (isAnybodyThere()) return agreed(`The ${cluster}. Stop it and delete its state?`, false);
+  const stopping = commandLine('down', dataFlag(dataFolder));
+  throw new Error(`the ${cluster}: stop it first (${stopping}), or add --yes; nothing was touched`);
+}
+
+function whatStays(dataFolder: string): string {
+  const ofCluster = dataFlag(dataFolder);
+  const [again, purge] = [commandLine('up', ofCluster), commandLine('down', [...ofCluster, '--purge'])];
+  return `The state stays in ${shownPath(dataFolder)}: \`${again}\` runs it again, \`${purge}\` deletes it.`;
+}
+
+/** Answers what was done. */
+async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string> {
+  const names = readdirSync(dataFolder);
+  const own = deletionOrder(names).map((name) => path.join(dataFolder, name));
+  // The store has the cluster's keys, so it is emptied also where it is a mount point or a link to another disk.
+  const store = path.join(dataFolder, 'store');
+  const isStoreElsewhere =
+    existsSync(store) && (lstatSync(store).isSymbolicLink() || isMountPoint(realpathSync(store)));
+  if (isStoreElsewhere) own.splice(own.indexOf(store), 1);
+  await refuseMounts(own);
+  const left = isStoreElsewhere ? emptyDirectory(store) : [];
+  if (left.length > 0) throw new Error(left.join('; '));
+  for (const file of own) await asRoot({ kind: 'remove', path: file });
+  const others = names.filter((name) => !isOwn(name) && name !== LOST_AND_FOUND);
+  if (others.length > 0)
+    return `The cluster is deleted. In ${shownPath(dataFolder)} stays what isn't its: ${others.join(', ')}.`;
+  return removedEmpty(dataFolder)
+    ? `${shownPath(dataFolder)} is deleted.`
+    : `The cluster in ${shownPath(dataFolder)} is deleted.`;
+}
+
+/** False where the folder has to stay: something may be mounted there, or it is in a folder of somebody else's. */
+function removedEmpty(folder: string): boolean {
+  try {
+    rmdirSync(folder);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** What is mounted inside belongs to others and would be deleted as well. */
+async function refuseMounts(paths: readonly string[]): Promise<void> {
+  const inside = (await Promise.all(paths.map((one) => mountsBelow(one)))).flat();
+  if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
+}
+
+const listedMax = 20;
+
+const shortList = (names: readonly string[]): string =>
+  [...names.slice(0, listedMax), ...(names.length > listedMax ? ['…'] : [])].join(', ');
+
+function isWithin(folder: string, outer: string): boolean {
+  return folder === outer || folder.startsWith(outer.endsWith('/') ? outer : `${outer}/`);
+}
+
+/** Asks once, waits, and kills what doesn't end: what was acknowledged is on disk either way. */
+async function stop({ pid }: RunFile, dataFolder: string): Promise<void> {
+  process.kill(pid, 'SIGTERM');
+  for (let waitedMs = 0; runningCluster(dataFolder); waitedMs += stopPollMs) {
+    if (waitedMs === stopDeadlineMs) process.kill(pid, 'SIGKILL');
+    if (waitedMs > stopDeadlineMs * 2) throw new Error(`process ${pid} doesn't end, not even by SIGKILL`);
+    await pause(stopPollMs);
+  }
+}

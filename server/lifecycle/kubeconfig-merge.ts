@@ -1,0 +1,111 @@
+/** `--kubeconfig-merge`: adds a cluster to the kubeconfig that the user's kubectl reads. Everything else in that file stays, comments and the current context among it. */
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { type Document, isMap, isSeq, parseDocument, type YAMLMap } from 'yaml';
+import { makeFolder } from '../../runtime/process/make-folder.js';
+import { shellWord } from '../process/command-line.js';
+import { changeFile } from '../process/locked-file.js';
+import type { Progress } from '../process/progress.js';
+
+const sections = { clusters: 'cluster', contexts: 'context', users: 'user' } as const;
+type Section = keyof typeof sections;
+
+export const authority = 'certificate-authority-data';
+
+/** Everything is text to it, so that numbers and dates stay as they were written. */
+const asWritten = { schema: 'failsafe' } as const;
+
+export interface Merged {
+  readonly file: string;
+  readonly context: string;
+}
+
+/** Says what is wrong instead of throwing: the cluster runs all the same. */
+export async function mergeSaying(clusterFile: string, progress: Progress): Promise<void> {
+  try {
+    const { file, context } = await mergeKubeconfig(clusterFile);
+    progress.say(`\n${file} has the cluster now: kubectl --context ${shellWord(context)} get nodes`);
+  } catch (error) {
+    progress.say(`\nYour kubeconfig stays as it is: ${(error as Error).message}`);
+  }
+}
+
+/** Repeatable: the entries of the same cluster are brought up to date. Throws an Error of one line where the user's file can't be read or changed, which leaves it as it is. */
+export async function mergeKubeconfig(clusterFile: string, environment = process.env): Promise<Merged> {
+  const source = parseDocument(readFileSync(clusterFile, 'utf8'), asWritten);
+  const file = userFile(environment);
+  let context = '';
+  makeFolder(path.dirname(file), 0o700);
+  await changeFile(file, (text) => {
+    const target = readConfig(text, file);
+    context = add(source, target);
+    return writtenLike(text, target);
+  });
+  return { file, context };
+}
+
+/** The first file of KUBECONFIG that isn't a cluster's own, else kubectl's default. */
+export function userFile({ KUBECONFIG, HOME }: NodeJS.ProcessEnv): string {
+  const named = (KUBECONFIG ?? '').split(path.delimiter).filter(Boolean);
+  const own = named.filter((file) => path.basename(file) !== 'admin.kubeconfig');
+  return own.find((file) => existsSync(file)) ?? own[0] ?? path.join(HOME || homedir(), '.kube', 'config');
+}
+
+/** kubectl writes lists without indentation. */
+export const writtenLike = (text: string, config: Document): string =>
+  config.toString({ lineWidth: 0, indentSeq: text !== '' && !/^- /m.test(text) });
+
+export function readConfig(text: string, file: string): Document {
+  const config = parseDocument(text.trim() === '' ? 'apiVersion: v1\nkind: Config\n' : text, asWritten);
+  const [error] = config.errors;
+  if (error) throw new Error(`${file} can't be read: ${error.message.split('\n')[0]}`);
+  if (!isMap(config.contents)) throw new Error(`${file} is no kubeconfig`);
+  return config;
+}
+
+/** Answers the name under which the cluster is there now. */
+function add(source: Document, target: Document): string {
+  const name = freeName(source, target);
+  const names: Readonly<Record<Section, string>> = { clusters: name, contexts: name, users: `${name}-admin` };
+  source.setIn(['contexts', 0, 'context', 'cluster'], names.clusters);
+  source.setIn(['contexts', 0, 'context', 'user'], names.users);
+  for (const section of ['clusters', 'contexts', 'users'] as const) put(section, names[section], source, target);
+  source.set('current-context', name);
+  if (!target.get('current-context')) target.set('current-context', source.get('current-context', true));
+  return name;
+}
+
+/** Its own, unless another cluster has that. Clusters are told apart by their certificate authority. */
+function freeName(source: Document, target: Document): string {
+  const wanted = String(source.get('current-context'));
+  const ca = source.getIn(['clusters', 0, 'cluster', authority]);
+  for (let i = 1; ; i++) {
+    const name = i === 1 ? wanted : `${wanted}-${i}`;
+    const taken = [entry(target, 'clusters', name), entry(target, 'contexts', name)];
+    if (taken.every((one) => one === undefined) || taken[0]?.getIn(['cluster', authority]) === ca) return name;
+  }
+}
+
+/** Fields of an existing entry that the cluster's own kubeconfig doesn't have stay, such as the namespace of a context. */
+function put(section: Section, name: string, source: Document, target: Document): void {
+  const part = sections[section];
+  const given = source.getIn([section, 0]);
+  const there = entry(target, section, name);
+  if (!isMap(given)) return;
+  if (there) {
+    const fields = given.get(part);
+    if (isMap(fields)) for (const { key, value } of fields.items) there.setIn([part, String(key)], value);
+    return;
+  }
+  given.set('name', name);
+  const list = target.get(section);
+  if (isSeq(list) && list.items.length > 0) list.add(given);
+  else target.set(section, target.createNode([given]));
+}
+
+function entry(config: Document, section: Section, name: string): YAMLMap | undefined {
+  const list = config.get(section);
+  const found = isSeq(list) ? list.items.find((item) => isMap(item) && item.get('name') === name) : undefined;
+  return isMap(found) ? found : undefined;
+}

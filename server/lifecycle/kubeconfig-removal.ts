@@ -1,0 +1,60 @@
+/** `down --purge`: takes a deleted cluster out of the kubeconfig that the user's kubectl reads. Everything else in that file stays. */
+import { existsSync, readFileSync } from 'node:fs';
+import { type Document, isMap, isSeq, type YAMLMap } from 'yaml';
+import { authority, readConfig, userFile, writtenLike } from './kubeconfig-merge.js';
+import { changeFile, readText } from '../process/locked-file.js';
+import type { Progress } from '../process/progress.js';
+
+/** Says what is wrong instead of throwing: the cluster is deleted all the same. */
+export async function removeSaying(clusterFile: string, progress: Progress): Promise<void> {
+  try {
+    const contexts = await removeFromKubeconfig(clusterFile);
+    if (contexts.length > 0) progress.say(`Removed from ${userFile(process.env)}: context ${contexts.join(', ')}.`);
+  } catch (error) {
+    progress.say(`Your kubeconfig stays as it is: ${(error as Error).message}`);
+  }
+}
+
+/** Answers the names of the contexts that are gone. The cluster is known by its certificate authority, whatever it is called there. */
+export async function removeFromKubeconfig(clusterFile: string, environment = process.env): Promise<string[]> {
+  const file = userFile(environment);
+  if (!existsSync(clusterFile) || !existsSync(file)) return [];
+  const own = readConfig(readFileSync(clusterFile, 'utf8'), clusterFile);
+  const ca = own.getIn(['clusters', 0, 'cluster', authority]);
+  if (typeof ca !== 'string' || !readText(file).includes(ca)) return [];
+  let contexts: string[] = [];
+  await changeFile(file, (text) => {
+    const config = readConfig(text, file);
+    contexts = remove(config, ca);
+    return writtenLike(text, config);
+  });
+  return contexts;
+}
+
+/** A user whom a context of another cluster names stays. */
+function remove(config: Document, ca: string): string[] {
+  const clusters = take(config, 'clusters', (entry) => entry.getIn(['cluster', authority]) === ca).map(nameOf);
+  const contexts = take(config, 'contexts', (entry) => clusters.includes(String(entry.getIn(['context', 'cluster']))));
+  const users = contexts.map(userOf);
+  const needed = entries(config, 'contexts').map(userOf);
+  take(config, 'users', (entry) => users.includes(nameOf(entry)) && !needed.includes(nameOf(entry)));
+  const names = contexts.map(nameOf);
+  if (names.includes(String(config.get('current-context')))) config.delete('current-context');
+  return names;
+}
+
+const nameOf = (entry: YAMLMap): string => String(entry.get('name'));
+const userOf = (context: YAMLMap): string => String(context.getIn(['context', 'user']));
+
+function entries(config: Document, section: string): YAMLMap[] {
+  const list = config.get(section);
+  return isSeq(list) ? list.items.filter((item) => isMap(item)) : [];
+}
+
+/** Removes the entries that match, and answers them. */
+function take(config: Document, section: string, matches: (entry: YAMLMap) => boolean): YAMLMap[] {
+  const list = config.get(section);
+  const taken = entries(config, section).filter(matches);
+  if (isSeq(list)) list.items = list.items.filter((item) => !taken.some((one) => one === item));
+  return taken;
+}

@@ -1,0 +1,58 @@
+/** `down`: the pods of a cluster whose process has ended get to end in order. */
+import path from 'node:path';
+import { FileAgentState } from '../../node-agent/agent/agent-state.js';
+import type { KillerServices } from '../../node-agent/agent/container-killer.js';
+import { NodeShutdown } from '../../node-agent/agent/node-shutdown.js';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { nodesInDocker } from '../../node-agent/containers/docker-cleanup.js';
+import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';
+import { NetworkProbeTransport } from '../../node-agent/probes/network-probe-transport.js';
+import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+import type { Progress } from '../process/progress.js';
+
+export interface PodShutdownOptions {
+  readonly docker: DockerAddress;
+  readonly clusterId: string;
+  readonly clock: Clock;
+  readonly asRoot: RootWork;
+  readonly progress: Progress;
+  /** Where the agent has kept what it knows of its pods. */
+  readonly dataFolder: string;
+}
+
+const tellEveryMs = 5_000;
+const namedMax = 5;
+
+/** Says beforehand how long it may take, and every few seconds for whom it waits. Throws RuntimeError. */
+export async function endPods(options: PodShutdownOptions): Promise<void> {
+  const { docker, clusterId, clock, asRoot, dataFolder, progress } = options;
+  const known = (await new FileAgentState(path.join(dataFolder, 'agent.json')).load())?.pods ?? [];
+  const logger = silentLogger;
+  const event: KillerServices['event'] = ({ metadata: { namespace, name } }, type, _reason, message, container) => {
+    if (type === 'Warning') progress.say(`${namespace}/${name}, container ${container}: ${message}`);
+  };
+  for (const nodeName of await nodesInDocker(docker, clusterId, clock)) {
+    const runtime = new DockerRuntime({ docker, nodeName, clusterId, clock, logger, asRoot });
+    const services = { runtime, clock, logger, transport: new NetworkProbeTransport(), event };
+    await told(await NodeShutdown.of(services, known), progress);
+    await runtime.close();
+  }
+}
+
+async function told(shutdown: NodeShutdown, progress: Progress): Promise<void> {
+  const { length } = shutdown.left;
+  if (length === 0) return;
+  // It also keeps this process alive, which the clock's timers don't.
+  const telling = setInterval(() => progress.say(`Still ending: ${shortened(shutdown.left)}`), tellEveryMs);
+  const what = length === 1 ? 'Ending 1 pod' : `Ending ${length} pods`;
+  await progress.step(`${what} (${shutdown.secondsMax} s at most)`, () => shutdown.run());
+  clearInterval(telling);
+  if (shutdown.left.length > 0) progress.say(`Killing what has not ended: ${shortened(shutdown.left)}`);
+}
+
+const shortened = (names: readonly string[]): string =>
+  names.length > namedMax
+    ? `${names.slice(0, namedMax).join(', ')} and ${names.length - namedMax} more`
+    : names.join(', ');

@@ -1,0 +1,116 @@
+/** What runs containers here: Docker where it answers or can be installed, else nothing real. */
+import { thresholdsIn } from '../../node-agent/care/thresholds.js';
+import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
+import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
+import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
+import type { ServiceDriver } from '../../node-agent/network/services/service-driver.js';
+import { chosenDocker } from './chosen-docker.js';
+import { type EdgeFlags, edgeFlagsIn } from '../../cli/commands/edge-flags.js';
+import { ensureEngine } from './docker-engine.js';
+import { type KeptMachine, keptMachine, withKept } from './kept-machine.js';
+import type { MachineOptions } from './machine.js';
+import type { DnsChoice } from './node-dns.js';
+import { reservedIn } from './reserved-resources.js';
+import type { Progress } from '../process/progress.js';
+
+export interface MachineChoice extends EdgeFlags {
+  readonly runtime?: 'docker' | 'simulated';
+  /** Simulated ones; one, or as many as the shapes count, where absent. */
+  readonly nodes?: number;
+  /** A file that says what simulated nodes are like. */
+  readonly nodeShapes?: string;
+  /** By commas. */
+  readonly allowedUnsafeSysctls?: string;
+  readonly seccompDefault?: boolean;
+  readonly systemReserved?: string;
+  readonly imageCredentialProviderConfig?: string;
+  readonly imageCredentialProviderBinDir?: string;
+  /** As a kubelet's, by commas. */
+  readonly evictionHard?: string;
+  /** `30s`. */
+  readonly shutdownGracePeriod?: string;
+  /** Which servers pods' DNS asks for names outside the cluster; by commas. */
+  readonly dnsUpstream?: string;
+  readonly dns?: DnsChoice;
+  readonly serviceDriver?: ServiceDriver;
+  /** Installs what is missing without asking. */
+  readonly yes: boolean;
+}
+
+/** What the flags leave open is as the folder's cluster had it. Throws where Docker is wanted and does not answer, and ShapesError. */
+export async function chooseMachine(
+  choice: MachineChoice,
+  dataFolder: string,
+  progress: Progress,
+): Promise<MachineOptions> {
+  const kept = keptMachine(dataFolder);
+  const options = withKept(choice, kept, dataFolder);
+  const upstream = await upstreamOf(options);
+  const reserved = options.systemReserved === undefined ? undefined : reservedIn(options.systemReserved);
+  const thresholds = options.evictionHard === undefined ? undefined : thresholdsIn(options.evictionHard);
+  const shutdownSeconds = await secondsOf(options);
+  const providers = await providersOf(options);
+  const { nodes = 1, nodeShapes } = options;
+  if (nodeShapes !== undefined) return shaped(options, nodeShapes);
+  if (nodes > 1 && choice.runtime === undefined && choice.nodes !== undefined) sayOnlySimulated(nodes, kept, progress);
+  if (options.runtime === 'simulated' || (nodes > 1 && options.runtime === undefined))
+    return { runtime: 'simulated', nodes };
+  const engine = await ensureEngine(chosenDocker(kept?.docker), { assumeYes: options.yes, dataFolder, progress });
+  if (engine.kind === 'answers') {
+    sayWhere(engine.docker, kept, progress);
+    if (nodes > 1) progress.say(`Docker runs one node, not ${nodes}. More are only simulated: --runtime simulated`);
+    const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
+    const { seccompDefault, serviceDriver, dns, yes } = options;
+    const edge = { ...edgeFlagsIn(options), yes };
+    const own = { unsafeSysctls, seccompDefault, reserved, thresholds, shutdownSeconds, upstream, serviceDriver, edge };
+    return { runtime: 'docker', docker: engine.docker, providers, dns, ...own };
+  }
+  if (options.runtime === 'docker')
+    throw new Error(
+      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.why}. (--runtime simulated needs no engine)`,
+    );
+  progress.say(`Containers are only simulated: ${engine.why}. (--runtime docker insists on real ones.)`);
+  return { runtime: 'simulated', nodes, isStandIn: true };
+}
+
+/** Refused before anything is started. */
+async function upstreamOf({ dnsUpstream }: MachineChoice): Promise<UpstreamChoice | undefined> {
+  if (dnsUpstream === undefined) return undefined;
+  return (await import('../../node-agent/dns/upstream-servers.js')).upstreamChoice(dnsUpstream);
+}
+
+async function providersOf(choice: MachineChoice): Promise<readonly CredentialProvider[] | undefined> {
+  const { imageCredentialProviderConfig: file, imageCredentialProviderBinDir: folder } = choice;
+  if (file === undefined && folder === undefined) return undefined;
+  return (await import('./credential-provider-config.js')).readCredentialProviders(file, folder);
+}
+
+async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promise<number | undefined> {
+  if (period === undefined) return undefined;
+  return Math.ceil((await import('../process/durations.js')).durationMs(period) / 1_000);
+}
+
+/** People who come from other tools expect that `--nodes 3` makes real nodes. */
+function sayOnlySimulated(nodes: number, kept: KeptMachine | undefined, progress: Progress): void {
+  const left =
+    kept?.runtime === 'docker'
+      ? " This cluster's pods in Docker stay without an agent until a start with --runtime docker."
+      : '';
+  progress.say(`--nodes ${nodes} makes simulated nodes: their containers aren't real.${left}`);
+}
+
+/** Where that isn't as expected. */
+function sayWhere(docker: DockerAddress, kept: KeptMachine | undefined, progress: Progress): void {
+  const place = dockerHostOf(docker);
+  if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))
+    progress.say(`The engine at ${place} must run on this machine: pods' volumes are folders here.`);
+  const before = kept?.docker && dockerHostOf(kept.docker);
+  if (before !== undefined && before !== place)
+    progress.say(`Containers go to ${place}; what is at ${before} stays there.`);
+}
+
+async function shaped({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {
+  if (runtime === 'docker') throw new Error('--node-shapes is for simulated nodes: leave --runtime docker out');
+  const shapes = (await import('./shapes/shaped-nodes.js')).shapedNodesOf(file, nodes);
+  return { runtime: 'simulated', nodes: shapes.length, shapes, shapesFile: file };
+}

@@ -1,0 +1,130 @@
+/** Makes sure that a Docker Engine answers: asks the chosen one, or (as root on Debian) installs docker.io and starts dockerd, with and without systemd. */
+import { spawn } from 'node:child_process';
+import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import http from 'node:http';
+import path from 'node:path';
+import { type DockerAddress, dockerHostOf, dockerOptions } from '../../node-agent/containers/docker-address.js';
+import { machineSocket } from './chosen-docker.js';
+import { installDebianPackages, runVisibly } from '../process/debian-install.js';
+import type { Progress } from '../process/progress.js';
+import { agreed, isAnybodyThere } from '../process/question.js';
+
+export type Engine =
+  | { readonly kind: 'answers'; readonly docker: DockerAddress }
+  | { readonly kind: 'absent'; readonly why: string };
+
+interface Installing {
+  /** Installs without asking; where nobody can be asked, nothing is installed without it. */
+  readonly assumeYes: boolean;
+  readonly progress: Progress;
+  /** Whether a program is there. */
+  readonly has?: (program: string) => boolean;
+}
+
+/** The engine, and what it, the service network and the demo call. By Debian's package: a program that shows it to be there, wherever that came from. */
+export const enginePrograms: Readonly<Record<string, string>> = {
+  'docker.io': 'dockerd',
+  iptables: 'iptables',
+  'busybox-static': 'busybox',
+  iproute2: 'ip',
+  nftables: 'nft',
+  ipvsadm: 'ipvsadm',
+};
+export const enginePackages = Object.keys(enginePrograms);
+
+const startTriesMax = 100;
+const startPauseMs = 300;
+const answerDeadlineMs = 3_000;
+
+/** Only the machine's own engine is installed or started; any other is as its owner wants it. */
+export async function ensureEngine(
+  docker: DockerAddress,
+  options: Installing & { readonly dataFolder: string },
+): Promise<Engine> {
+  const why = await whySilent(docker);
+  if (why === undefined) return { kind: 'answers', docker };
+  const isOurs = 'socketPath' in docker && docker.socketPath.replace(/^\/run\//, '/var/run/') === machineSocket;
+  if (!isOurs || process.platform !== 'linux') return { kind: 'absent', why };
+  if (process.getuid?.() !== 0) return { kind: 'absent', why: withoutRoot(why) };
+  const whyMissing = await whyNotInstalled(options);
+  return whyMissing === undefined ? startDaemon(docker, options) : { kind: 'absent', why: whyMissing };
+}
+
+const withoutRoot = (why: string): string =>
+  why.startsWith('no ') ? `${why}, and only root may install or start one` : why;
+
+/** Installs Debian's packages where that is wanted. Undefined once dockerd is there; starts nothing. */
+export async function whyNotInstalled({ assumeYes, progress, has = onPath }: Installing): Promise<string | undefined> {
+  if (has('dockerd')) return undefined;
+  const why = 'dockerd is not installed';
+  if (!has('apt-get')) return why;
+  if (!assumeYes && !isAnybodyThere()) return `${why} (--yes installs Debian's docker.io)`;
+  const question = "No Docker Engine is installed. Install Debian's docker.io with apt-get?";
+  if (!assumeYes && !(await agreed(question, true))) return why;
+  await installDebianPackages(enginePackages, progress);
+  return has('dockerd') ? undefined : why;
+}
+
+async function startDaemon(
+  docker: DockerAddress,
+  { dataFolder, progress }: { dataFolder: string; progress: Progress },
+): Promise<Engine> {
+  const logPath = path.join(dataFolder, 'dockerd.log');
+  const hasSystemd = existsSync('/run/systemd/system');
+  await progress.step('Starting dockerd', async () => {
+    if (hasSystemd) await runVisibly('systemctl', ['start', 'docker']);
+    else startDetached(logPath);
+    for (let tries = 0; tries < startTriesMax && !(await answers(docker)); tries++) await pause(startPauseMs);
+  });
+  if (await answers(docker)) return { kind: 'answers', docker };
+  return { kind: 'absent', why: `dockerd did not come up; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
+}
+
+const DAEMON_FILE = '/etc/docker/daemon.json';
+
+function startDetached(logPath: string): void {
+  const log = openSync(logPath, 'a');
+  // Nobody rotates this log, and dockerd has ten lines to say of each container. It refuses a flag that its file has, too.
+  const hasLevel = existsSync(DAEMON_FILE) && readFileSync(DAEMON_FILE, 'utf8').includes('"log-level"');
+  spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], { detached: true, stdio: ['ignore', log, log] }).unref();
+  closeSync(log);
+}
+
+export const answers = async (docker: DockerAddress): Promise<boolean> => (await whySilent(docker)) === undefined;
+
+/** Undefined where the engine answers a ping. */
+export async function whySilent(docker: DockerAddress): Promise<string | undefined> {
+  const { protocol, ...connection } = dockerOptions(docker);
+  const { get } = protocol === 'https' ? await import('node:https') : http;
+  return new Promise((resolve) => {
+    const request = get({ ...connection, path: '/_ping', timeout: answerDeadlineMs }, (response) => {
+      response.resume();
+      resolve(response.statusCode === 200 ? undefined : `${dockerHostOf(docker)} answers as no Docker Engine does`);
+    });
+    request.on('error', (error) => resolve(whyFailed(docker, error)));
+    request.on('timeout', () => request.destroy());
+  });
+}
+
+/** An engine that this user may not talk to is there all the same. */
+function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
+  const place = dockerHostOf(docker);
+  if (code === 'EACCES')
+    return `this user may not use the Docker Engine at ${place}: root can add them to its group (usermod -aG docker USER), which counts from the next login on`;
+  const isPlain = code === undefined || ['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes(code);
+  return `no Docker Engine answers at ${place}${isPlain ? '' : ` (${message})`}`;
+}
+
+export const onPath = (program: string): boolean => programOnPath(program) !== undefined;
+
+/** Its whole path. Those that npm puts there don't count: its `nft` is a tool for JavaScript. */
+export function programOnPath(program: string): string | undefined {
+  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
+    .split(':')
+    .filter((one) => !one.endsWith('/node_modules/.bin'));
+  return folders.map((folder) => path.resolve(folder, program)).find((file) => existsSync(file));
+}
+
+function pause(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}

@@ -1,0 +1,235 @@
+/** The agent of this machine, over its Docker Engine, put together. */
+import { availableParallelism, totalmem } from 'node:os';
+import path from 'node:path';
+import { FileAgentState } from '../../node-agent/agent/agent-state.js';
+import type { NodeAgentOptions } from '../../node-agent/agent/agent-parts.js';
+import type { NodeAgent } from '../../node-agent/agent/node-agent.js';
+import type { RootProcessOptions } from '../../node-agent/containers/docker-root-process.js';
+import type { NodePlugins, NodePluginsParts } from '../../node-agent/csi/node-plugins.js';
+import type { ApiDoor } from '../../node-agent/network/machines/api-door.js';
+import type { ContainedRoot } from '../../node-agent/root-work/contained-root.js';
+import type { PublishedVolumes } from '../../node-agent/volumes/published-volumes.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { ApiPlace } from '../../schemas/network/fronts.js';
+import { networkSaid } from '../../schemas/network/node-network-condition.js';
+import { policyAnnotation } from '../../schemas/network/policies/enforcement.js';
+import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { valueOf } from '../../schemas/meta/quantity.js';
+import { loginFiles } from './chosen-docker.js';
+import type { Machine, MachineOptions, MachineParts } from './machine.js';
+import { machineAddress, machineAddress6 } from '../process/machine-address.js';
+import { careOf, defaultThresholds } from './machine-care.js';
+import { openEdge } from './machine-edge.js';
+import { addressesOf, diskOf, machineIds, podsMaxOf } from './machine-facts.js';
+import { guardedLinksOf, hostPortsOf, openNetwork } from './machine-network.js';
+import { CLUSTER_DOMAIN, externalDnsAddress, openNodeDns } from './node-dns.js';
+import { reservedOf } from './reserved-resources.js';
+
+type DockerOptions = Extract<MachineOptions, { runtime: 'docker' }>;
+
+/** A node's usual range has 256 addresses. */
+const RANGE_PODS_MAX = 250;
+
+/** Reads the agent's code. Repeatable. */
+export async function loadDocker() {
+  const [{ DockerRuntime }, { DiskVolumes }, { NetworkProbeTransport }, { NodeAgent }, { LinuxHost }] =
+    await Promise.all([
+      import('../../node-agent/containers/docker-runtime.js'),
+      import('../../node-agent/volumes/disk-volumes.js'),
+      import('../../node-agent/probes/network-probe-transport.js'),
+      import('../../node-agent/agent/node-agent.js'),
+      import('../../node-agent/endpoints/linux-host.js'),
+    ]);
+  return { DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
+}
+
+async function credentialsOf({ providers }: DockerOptions, { clock, logger }: MachineParts) {
+  if (!providers) return undefined;
+  const { CredentialProviders } = await import('../../node-agent/containers/credential-providers.js');
+  return new CredentialProviders(providers, clock, logger);
+}
+
+export async function startDocker(
+  machine: DockerOptions,
+  nodeName: string,
+  parts: MachineParts,
+  agents: NodeAgentOptions,
+): Promise<Machine> {
+  const {
+    docker,
+    upstream,
+    reserved,
+    thresholds: chosen,
+    shutdownSeconds,
+    serviceDriver,
+    edge: edgeFlags = {},
+  } = machine;
+  const [{ DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost }, network] = await Promise.all([
+    loadDocker(),
+    openNetwork(parts, serviceDriver),
+  ]);
+  const { bus, clock, random, turn, logger, clusterId, policies = true } = parts;
+  const thresholds = chosen ?? defaultThresholds(parts.isControlPlane);
+  const root = await containedRoot({ docker, clusterId, clock });
+  const asRoot = root && { asRoot: root.run };
+  const guarded = await guardedLinksOf({ ...parts, policies }, network);
+  const hostPorts = await hostPortsOf(parts, network);
+  const runtime = new DockerRuntime({
+    docker,
+    nodeName,
+    clusterId,
+    clock,
+    logger,
+    interfaces: guarded ?? network?.links,
+    hostPorts,
+    loginFiles: loginFiles(),
+    credentials: await credentialsOf(machine, parts),
+    ...(root && { ...asRoot, startAsRoot: root.start }),
+  });
+  const plugins = root ? undefined : await nodePlugins(parts, (drivers) => agent.tellDrivers(drivers));
+  const volumes = new DiskVolumes({
+    plugins,
+    published: root ? undefined : await publishedVolumes(parts),
+    root: path.join(parts.dataFolder, 'pods'),
+    clock,
+    ...asRoot,
+    allocatable: () => ({
+      cpuMillis: availableParallelism() * 1_000,
+      memoryBytes: totalmem(),
+      ephemeralStorageBytes: valueOf(diskOf(parts.dataFolder)),
+    }),
+  });
+  const addresses = addressesOf(nodeName);
+  const capacity = { 'ephemeral-storage': diskOf(parts.dataFolder) };
+  const isDnsExternal = machine.dns === 'external';
+  const dns = isDnsExternal ? undefined : await openNodeDns(docker, parts, upstream);
+  const dnsServer = isDnsExternal ? await externalDnsAddress(parts, network !== undefined) : dns?.address;
+  const options: NodeAgentOptions = {
+    ...agents,
+    clusterDns: dnsServer === undefined ? undefined : { servers: [dnsServer], domain: CLUSTER_DOMAIN },
+    serviceLinks: true,
+    ...machineIds(),
+    addresses,
+    podsMax: Math.min(podsMaxOf(totalmem()), parts.isOneOfMany && network ? RANGE_PODS_MAX : Number.POSITIVE_INFINITY),
+    network: () => networkSaid(network?.taken),
+    edge: () => edge.said,
+    volumesInUse: () => plugins?.volumesInUse,
+    devices: () => plugins?.devices?.counts,
+    annotations: {
+      ...agents.annotations,
+      ...network?.annotations,
+      ...policyAnnotation(network !== undefined && policies),
+    },
+    capacity,
+    reserved: reservedOf(
+      { memoryBytes: totalmem(), diskBytes: valueOf(capacity['ephemeral-storage']) },
+      thresholds,
+      reserved,
+    ),
+    agentPort: await parts.openPort?.(nodeName, addresses[0]!.address),
+  };
+  const dataStore = new FileAgentState(path.join(parts.dataFolder, 'agent.json'));
+  const door = network && parts.isOneOfMany && !parts.openPodsApi ? await apiDoor(random, () => agent) : undefined;
+  const edge = openEdge(nodeName, edgeFlags, parts);
+  const agent: NodeAgent = new NodeAgent({
+    nodeName,
+    bus,
+    runtime,
+    volumes,
+    transport: new NetworkProbeTransport(),
+    clock,
+    random,
+    turn,
+    logger,
+    dataStore,
+    devices: () => plugins?.devices,
+    isCountedOn: (address) => network?.links.getsClients?.(address) || edge.countsOn(address),
+    host: new LinuxHost(
+      addresses[0]!.address,
+      parts.dataFolder,
+      (id) => runtime.stats(id),
+      { network: network?.told, edge: edge.told, edgeMetrics: edge.metrics, edgeRequests: edge.lastRequests },
+      door && ((id, stream) => door.join(id, stream)),
+    ),
+    care: careOf(docker, parts, { thresholds, shutdownSeconds }),
+    options,
+  });
+  await dns?.answerFrom(agent.feeds, edge.placeFor);
+  await network?.follow(agent.feeds, nodeName, async ({ gateway, hasIpv6 }) => {
+    edge.openToPods(gateway);
+    return {
+      node: nodeName,
+      addresses: [machineAddress(), hasIpv6 ? machineAddress6() : undefined].filter((address) => address !== undefined),
+      api: await apiEndOf(gateway, parts, door),
+      isDnsExternal,
+    };
+  });
+  guarded?.follow(agent.feeds);
+  edge.follow(agent, parts.edge?.isOff);
+  await plugins?.resume();
+  const isUndecided = parts.network === 'undecided';
+  const tellOfSwitch = isUndecided && (await import('./switching-on.js')).listenForSwitch(agent.feeds, parts);
+  return {
+    nodeNames: [nodeName],
+    registered: tellOfSwitch ? agent.start().then(tellOfSwitch) : agent.start(),
+    async stop() {
+      await agent.stop();
+      await edge.stop();
+      plugins?.stop();
+      await dns?.stop();
+      door?.close();
+      await network?.stop();
+      await guarded?.stop();
+      await hostPorts?.stop();
+      root?.end();
+      await runtime.close();
+    },
+  };
+}
+
+/** Storage drivers run as root, and so has to be who asks them. */
+async function nodePlugins(
+  { dataFolder, clock, logger }: MachineParts,
+  tell: NodePluginsParts['tell'],
+): Promise<NodePlugins> {
+  const { bootId = '' } = machineIds();
+  const [{ NodePlugins: Plugins }, { performRootTask: asRoot }] = await Promise.all([
+    import('../../node-agent/csi/node-plugins.js'),
+    import('../../node-agent/root-work/root-tasks.js'),
+  ]);
+  return new Plugins({ dataFolder: path.resolve(dataFolder), clock, logger, bootId, tell, asRoot });
+}
+
+async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<PublishedVolumes> {
+  const [{ PublishedVolumes: Volumes }, { kubeletFolder }] = await Promise.all([
+    import('../../node-agent/volumes/published-volumes.js'),
+    import('../../node-agent/csi/kubelet-folder.js'),
+  ]);
+  return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
+}
+
+/** For pods of a machine without a gateway. */
+async function apiDoor(random: Random, agent: () => NodeAgent): Promise<ApiDoor> {
+  const { ApiDoor: Door } = await import('../../node-agent/network/machines/api-door.js');
+  return new Door(random, (id) => agent().connectApi(id));
+}
+
+async function apiEndOf(
+  gateway: string,
+  { serviceRange, openPodsApi, logger }: MachineParts,
+  door: ApiDoor | undefined,
+): Promise<ApiPlace | undefined> {
+  const port = await (openPodsApi?.(gateway) ??
+    door?.open(gateway).catch((error: Error) => {
+      logger.warn({ gateway, error: error.message }, 'pods of this machine may not reach the API');
+      return undefined;
+    }));
+  if (port === undefined) return undefined;
+  return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(door && { isSpare: true }) };
+}
+
+/** For an agent that isn't root itself. */
+async function containedRoot(options: RootProcessOptions): Promise<ContainedRoot | undefined> {
+  if (process.geteuid?.() === 0) return undefined;
+  return new (await import('../../node-agent/root-work/contained-root.js')).ContainedRoot(options);
+}

@@ -1,0 +1,25 @@
+/** HAProxy, which serves Ingresses: the machine's own, or Debian's, installed when an Ingress first needs it. */
+import { installDebianPackages } from '../process/debian-install.js';
+import { onPath, programOnPath } from './docker-engine.js';
+import { Progress } from '../process/progress.js';
+import { agreed, isAnybodyThere } from '../process/question.js';
+
+const MISSING = 'Ingresses lead nowhere until HAProxy is installed';
+
+/** Somebody who has said no isn't asked again. */
+let hasAsked = false;
+
+export async function haproxyProgram(
+  assumeYes: boolean,
+): Promise<{ readonly path: string } | { readonly why: string }> {
+  const found = programOnPath('haproxy');
+  if (found !== undefined) return { path: found };
+  const why = `${MISSING} (Debian: apt-get install haproxy)`;
+  if (hasAsked || process.getuid?.() !== 0 || !onPath('apt-get')) return { why };
+  hasAsked = true;
+  const question = "An Ingress wants HTTP from outside, which takes HAProxy. Install Debian's haproxy with apt-get?";
+  if (!assumeYes && !(isAnybodyThere() && (await agreed(question, true)))) return { why };
+  await installDebianPackages(['haproxy'], new Progress());
+  const installed = programOnPath('haproxy');
+  return installed === undefined ? { why } : { path: installed };
+}

@@ -1,0 +1,24 @@
+/** Below which folder containers' logs are linked: `/var/log`, where collectors look, belongs to the machine's own engine. */
+import path from 'node:path';
+import { logsFolder } from '../../node-agent/care/care-files.js';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import type { Clock } from '../../runtime/process/clock.js';
+
+const machinesSocket = /^(\/var)?\/run\/docker\.sock$/;
+
+/** The second one is for a machine where another kubelet has the first. */
+export function logRootsOf(docker: DockerAddress, dataFolder: string): readonly [wanted: string, spare: string] {
+  const spare = path.join(dataFolder, logsFolder);
+  const isMachines = 'socketPath' in docker && machinesSocket.test(docker.socketPath) && process.geteuid?.() === 0;
+  return [isMachines ? '/var/log' : spare, spare];
+}
+
+/** Those to containers that are gone. Never rejects. */
+export async function removeLogLinks(docker: DockerAddress, dataFolder: string, clock: Clock): Promise<void> {
+  const [{ removeDeadLinks }, { logFolderIn }] = await Promise.all([
+    import('../../node-agent/care/log-links.js'),
+    import('../../node-agent/containers/docker-cleanup.js'),
+  ]);
+  const folder = await logFolderIn(docker, clock).catch(() => undefined);
+  if (folder) for (const root of new Set(logRootsOf(docker, dataFolder))) await removeDeadLinks(root, folder);
+}

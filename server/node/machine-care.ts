@@ -1,0 +1,34 @@
+/** How an agent looks after its machine: as a kubelet does, but on the machine of `troupe up`, which is its user's own, too. */
+import type { OpenCare } from '../../node-agent/agent/late-care.js';
+import type { UpkeepOptions } from '../../node-agent/care/machine-upkeep.js';
+import { type Threshold, thresholdsIn } from '../../node-agent/care/thresholds.js';
+import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
+import { evictionDefaults } from './eviction-defaults.js';
+import { logRootsOf } from './log-roots.js';
+import type { Progress } from '../process/progress.js';
+
+/** A laptop's disk of which little is free is nothing special. */
+const LAPTOP_FREE_BYTES = { least: 2 * 1024 ** 3, enough: 3 * 1024 ** 3 };
+
+export const defaultThresholds = (isControlPlane = false): readonly Threshold[] =>
+  thresholdsIn(evictionDefaults[isControlPlane ? 'up' : 'node']);
+
+export interface CaredMachine {
+  readonly dataFolder: string;
+  readonly isControlPlane?: boolean;
+  readonly progress: Pick<Progress, 'say'>;
+}
+
+/** Its code is loaded when there is something to look at. */
+export function careOf(
+  docker: DockerAddress,
+  { dataFolder, isControlPlane, progress }: CaredMachine,
+  more: Pick<UpkeepOptions, 'thresholds' | 'shutdownSeconds'>,
+): OpenCare {
+  const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
+  const logs = { roots: logRootsOf(docker, dataFolder), say: progress.say.bind(progress) };
+  return async (agent) => {
+    const { MachineUpkeep } = await import('../../node-agent/care/machine-upkeep.js');
+    return new MachineUpkeep({ dataFolder, images, logs, ...more }, agent);
+  };
+}

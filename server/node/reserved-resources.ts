@@ -1,0 +1,43 @@
+/** What of a machine its pods don't get. */
+import { leastOf, type Threshold } from '../../node-agent/care/thresholds.js';
+import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
+
+type Quantities = Readonly<Record<string, string>>;
+
+const KEPT: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
+
+/** `cpu=500m,memory=1Gi` → quantities by name. Throws Error for what is none. */
+export function reservedIn(text: string): Quantities {
+  const entries = text.split(',').map((pair): [string, string] => {
+    const [name = '', quantity = ''] = pair.split('=').map((part) => part.trim());
+    if (KEPT.includes(name) && isAmount(name, quantity)) return [name, quantity];
+    throw new Error(
+      `--system-reserved: ${JSON.stringify(pair)} is no amount of ${KEPT.join(', ')}, such as memory=1Gi`,
+    );
+  });
+  return Object.fromEntries(entries);
+}
+
+function isAmount(name: string, quantity: string): boolean {
+  try {
+    return quantity !== '' && amountsOf({ [name]: quantity })[name]! >= 0;
+  } catch {
+    return false;
+  }
+}
+
+/** With what its thresholds keep free: pods that use it would be evicted. */
+export function reservedOf(
+  whole: { readonly memoryBytes: number; readonly diskBytes: number },
+  thresholds: readonly Threshold[],
+  asked: Quantities = {},
+): Quantities {
+  const { memory = 0, 'ephemeral-storage': disk = 0, ...others } = amountsOf(asked);
+  const kept = (wanted: Threshold['signal'], capacity: number) =>
+    thresholds.filter(({ signal }) => signal === wanted).reduce((sum, one) => sum + leastOf(one, capacity), 0);
+  return {
+    ...(others['cpu'] ? { cpu: `${others['cpu']}m` } : {}),
+    memory: String(memory + kept('memory.available', whole.memoryBytes)),
+    'ephemeral-storage': String(disk + kept('nodefs.available', whole.diskBytes)),
+  };
+}

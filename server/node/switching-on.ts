@@ -1,0 +1,37 @@
+/** What `--network on` would change in a cluster that an earlier version founded, so that its owner can look before anything opens or is cut. */
+import type { HeardFeeds } from '../../node-agent/agent/feeds/heard-feeds.js';
+import { heardOnce } from '../../node-agent/agent/feeds/heard-once.js';
+import { policyFeed, readPolicies } from '../../schemas/messages/policy-feed.js';
+import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import { portText } from '../../schemas/network/fronts.js';
+import type { MachineParts } from './machine.js';
+import { shownNames } from '../control-plane/policy-switch.js';
+
+/**
+ * Call before the agent starts, and call the answer once it has registered. An embedded cluster lists all of its policies itself; a node among others knows those of its own
+ * pods.
+ */
+export function listenForSwitch(
+  feeds: Pick<HeardFeeds, 'hear'>,
+  { clock, progress, isOneOfMany }: Pick<MachineParts, 'clock' | 'progress' | 'isOneOfMany'>,
+): () => Promise<void> {
+  const [services, policies] = [feeds.hear(serviceFeed), isOneOfMany ? feeds.hear(policyFeed) : undefined];
+  return async () => {
+    await Promise.all([heardOnce(services, clock), policies && heardOnce(policies, clock)]);
+    const ports = [...services.items].flatMap(([key, service]) => openingText(key, service) ?? []).sort();
+    if (ports.length > 0) progress.say(`--network on would open ports of this machine: ${shownNames(ports)}.`);
+    const chains = [...readPolicies(policies?.items ?? new Map()).policies.keys()];
+    const names = [...new Set(chains.map((chain) => chain.replace(/^(?:in|out)\//, '')))].sort();
+    if (names.length > 0) progress.say(`--network on would put network policies in force: ${shownNames(names)}.`);
+  };
+}
+
+/** `shop/web (30080/TCP, 80/TCP)`: node ports, then those of a load balancer and of external addresses. Undefined where nothing would open. */
+function openingText(key: string, { type, ports, externalIPs = [] }: ServiceItem): string | undefined {
+  const opening = [
+    ...ports.flatMap(({ nodePort, protocol }) => (nodePort ? portText({ port: nodePort, protocol }) : [])),
+    ...(type === 'LoadBalancer' ? ports.map(portText) : []),
+    ...externalIPs.flatMap((address) => ports.map((port) => `${portText(port)} at ${address}`)),
+  ];
+  return opening.length > 0 ? `${key} (${opening.join(', ')})` : undefined;
+}

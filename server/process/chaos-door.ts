@@ -1,0 +1,148 @@
+/**
+ * The endpoint through which a process accepts injected faults. It exists only in a process started with
+ * `--allow-chaos`. Hosts and gateways also check that the cluster allows it (see chaos-permission.ts).
+ */
+import { spawn } from 'node:child_process';
+import type { Ask, Bus, Subscription } from '../../bus/bus.js';
+import { chaosAgentsSubject, chaosProcessSubject, chaosSubject, nodeChaosSubject } from '../../bus/subjects.js';
+import type { AdminFaults } from '../../runtime/host/admin-faults.js';
+import { ChaosBus } from '../../runtime/process/chaos-bus.js';
+import { ChaosFaults } from '../../runtime/process/chaos-faults.js';
+import { BadRequestError } from '../../schemas/errors.js';
+import {
+  type AgentRelay,
+  type BusFault,
+  chaosLimits,
+  type Done,
+  type ProcessReport,
+} from '../../schemas/messages/chaos.js';
+import type { ProcessPorts } from './process-ports.js';
+
+/** Delays a kill or pause so that the reply can be sent first. */
+const replyGraceMs = 100;
+
+type Identity = Pick<ProcessReport, 'role' | 'name'>;
+type Methods = Readonly<Record<string, (message: unknown) => unknown>>;
+
+export class ChaosDoor {
+  /** A bus that applies the injected faults. The rest of the process must use it instead of the real one. */
+  readonly bus: Bus;
+  readonly #faults: ChaosFaults;
+  readonly #subscriptions: Subscription[] = [];
+
+  constructor(
+    private readonly real: Bus,
+    private readonly identity: Identity,
+    private readonly ports: ProcessPorts,
+  ) {
+    this.#faults = new ChaosFaults(ports.clock, ports.random);
+    this.bus = new ChaosBus(real, this.#faults, ports.clock);
+  }
+
+  openHost(host: AdminFaults): void {
+    this.#open({
+      ...this.#methods(),
+      killActor: (message) => host.killActor(stringIn(message, 'address')),
+      killShard: (message) => host.killShard(stringIn(message, 'type'), numberIn(message, 'slot', 1_024)),
+    });
+    this.#subscriptions.push(
+      this.real.serveQueue(chaosAgentsSubject, ({ message, budgetMs, id }) => this.#relay(message, budgetMs, id)),
+    );
+  }
+
+  openGateway(): void {
+    this.#open(this.#methods());
+  }
+
+  /** Agents accept faults only from hosts, which relay them on each node's subject. */
+  openAgent(nodes: readonly string[]): void {
+    const methods = this.#methods();
+    for (const node of nodes)
+      this.#subscriptions.push(this.real.serve(nodeChaosSubject(node), (ask) => this.#answer(methods, ask)));
+  }
+
+  close(): void {
+    for (const subscription of this.#subscriptions.splice(0)) subscription.end();
+  }
+
+  #open(methods: Methods): void {
+    const { role, name } = this.identity;
+    const handler = (ask: Ask) => this.#answer(methods, ask);
+    this.#subscriptions.push(
+      this.real.serveGather(chaosSubject, handler),
+      this.real.serve(chaosProcessSubject(`${role}_${name}`), handler),
+    );
+  }
+
+  async #answer(methods: Methods, { method, message }: Ask): Promise<unknown> {
+    const handle = Object.hasOwn(methods, method) ? methods[method] : undefined;
+    if (!handle) throw new BadRequestError(`${this.identity.role}s know no fault ${method}`);
+    if (method !== 'describe') this.ports.logger.warn({ method, message }, 'a fault on purpose');
+    return handle(message);
+  }
+
+  #methods(): Methods {
+    return {
+      describe: () => this.#describe(),
+      fault: (message) => this.#fault(message as BusFault),
+      calm: () => this.#calm(),
+      kill: () => this.#kill(),
+      pause: (message) => this.#pause(numberIn(message, 'forMs', chaosLimits.forMsMax)),
+    };
+  }
+
+  #describe(): ProcessReport {
+    return { ...this.identity, pid: process.pid, faults: this.#faults.active() };
+  }
+
+  #fault(fault: BusFault): Done {
+    this.#faults.add(fault);
+    return this.#done(`${fault.effect} ${fault.subject}`);
+  }
+
+  #calm(): Done {
+    const struck = this.#faults.calm().reduce((sum, fault) => sum + fault.struck, 0);
+    return this.#done(`calm; ${struck} messages had been struck`);
+  }
+
+  #kill(): Done {
+    setTimeout(() => process.kill(process.pid, 'SIGKILL'), replyGraceMs);
+    return this.#done('killed');
+  }
+
+  /**
+   * Stops this process with SIGSTOP. A detached child sends SIGCONT, so it resumes even if the operator disconnects.
+   */
+  #pause(forMs: number): Done {
+    const wake = `setTimeout(() => process.kill(${process.pid}, 'SIGCONT'), ${forMs + replyGraceMs})`;
+    const waker = spawn(process.execPath, ['-e', wake], { detached: true, stdio: 'ignore' });
+    waker.unref();
+    waker.once('error', (error) => this.ports.logger.error({ error: error.message }, 'no pause: nobody could end it'));
+    waker.once('spawn', () => setTimeout(() => process.kill(process.pid, 'SIGSTOP'), replyGraceMs));
+    return this.#done(`paused for ${forMs / 1_000} s`);
+  }
+
+  #relay(message: unknown, budgetMs: number, id: string): Promise<unknown> {
+    const { node, method, message: inner } = message as AgentRelay;
+    const ask: Ask = { id: `${id}.relayed`, address: `node/${node}`, method, message: inner, budgetMs, from: 'system' };
+    return this.real.ask(nodeChaosSubject(stringIn(message, 'node')), ask);
+  }
+
+  #done(what: string): Done {
+    return { isDone: true, what: `${this.identity.role} ${this.identity.name}: ${what}` };
+  }
+}
+
+function stringIn(message: unknown, field: string): string {
+  const value = (message as Record<string, unknown> | undefined)?.[field];
+  if (typeof value !== 'string' || value === '' || value.length > 1_000)
+    throw new BadRequestError(`${field} is missing`);
+  return value;
+}
+
+function numberIn(message: unknown, field: string, most: number): number {
+  const value = (message as Record<string, unknown> | undefined)?.[field];
+  if (typeof value !== 'number' || !(value >= 0 && value <= most))
+    throw new BadRequestError(`${field} is a number from 0 to ${most}`);
+  return value;
+}

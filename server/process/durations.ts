@@ -1,0 +1,16 @@
+/** Parses and formats durations such as 500ms, 10s and 2m. */
+import { ChaosError } from '../../cli/chaos/chaos-error.js';
+
+const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
+
+/** Throws ChaosError if `text` is not a duration. */
+export function durationMs(text: string): number {
+  const match = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text.trim());
+  if (!match) throw new ChaosError(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
+  return Number(match[1]) * units[match[2]!]!;
+}
+
+export function durationText(ms: number): string {
+  if (ms >= 60_000 && ms % 60_000 === 0) return `${ms / 60_000}m`;
+  return ms >= 1_000 && ms % 100 === 0 ? `${ms / 1_000}s` : `${Math.round(ms)}ms`;
+}

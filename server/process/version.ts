@@ -1,0 +1,12 @@
+/** What runs here, in which version. */
+import { versionInfo } from '../../gateway/discovery/version.js';
+import { release } from '../../schemas/release.js';
+
+/** Troupe's own version, as package.json has it. */
+export const troupeVersion = release.version;
+
+/** `troupe version` */
+export function printVersions(): void {
+  const [kubernetes] = versionInfo(troupeVersion, process.platform, process.version).gitVersion.split('+');
+  process.stdout.write(`troupe ${troupeVersion}\nKubernetes API ${kubernetes}\nNode ${process.version}\n`);
+}

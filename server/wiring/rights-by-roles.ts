@@ -1,0 +1,11 @@
+/** What roles allow, in a process that serves no API. */
+import type { Rights } from '../../runtime/admission/rights/process-rights.js';
+import type { Views } from '../../runtime/views/view.js';
+
+/** Throws ServiceUnavailableError. */
+export async function rightsByRoles(views: Views): Promise<Rights> {
+  const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
+  const roles = new RbacAuthorizer();
+  await roles.follow(views);
+  return roles;
+}

@@ -1,0 +1,74 @@
+import test, { type ExecutionContext } from 'ava';
+import { reconcileApiEndpoints } from '../../../../server/api/api-endpoint-reconciler.js';
+import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
+import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
+import { settle } from '../../../harness/manual-clock.js';
+import { startStage } from '../../../harness/stage.js';
+
+async function aCluster(t: ExecutionContext) {
+  const { clock, controlPlane } = await startStage();
+  const { caches } = controlPlane;
+  const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
+  const live = new Set<string>();
+  const probe = async (host: string, port: number) => live.has(`${host}:${port}`);
+  /** Resolves with the function that kills it. */
+  const startGateway = async (apiHost: string, apiPort = 6443) => {
+    const facts = {
+      caCertificatePem: 'PEM',
+      serviceAddress: '10.96.0.1',
+      machineAddress: '192.0.2.9',
+      apiHost,
+      apiPort,
+    };
+    live.add(`${apiHost}:${apiPort}`);
+    await ensure(bootstrapObjects(facts));
+    const stop = reconcileApiEndpoints({ caches, clock, logger: silentLogger, ensure }, facts, probe);
+    t.teardown(stop);
+    return () => {
+      stop();
+      live.delete(`${apiHost}:${apiPort}`);
+    };
+  };
+  const entry = (type: string) => caches.loaded(type)!.get('default/kubernetes')!;
+  const afterChecks = async () => {
+    for (let round = 0; round < 4; round++) {
+      await clock.advance(5_000);
+      for (let i = 0; i < 30; i++) await settle();
+    }
+    const { endpoints, ports } = entry('endpointslices.discovery.k8s.io').object;
+    const addresses: string[] = endpoints.map((endpoint: { addresses: string[] }) => endpoint.addresses[0]);
+    t.deepEqual(entry('endpoints').object['subsets'], [{ addresses: addresses.map((ip) => ({ ip })), ports }]);
+    return addresses.map((address) => `${address}:${ports[0].port}`);
+  };
+  return { startGateway, afterChecks, version: () => entry('endpoints').resourceVersion };
+}
+
+test('the endpoints list every live gateway, and nothing is written while that stays true', async (t) => {
+  const { startGateway, afterChecks, version } = await aCluster(t);
+  await startGateway('192.0.2.1');
+  await startGateway('192.0.2.2');
+  const killLast = await startGateway('192.0.2.3');
+  t.deepEqual(await afterChecks(), ['192.0.2.1:6443', '192.0.2.2:6443', '192.0.2.3:6443']);
+  const before = version();
+  await afterChecks();
+  t.is(version(), before);
+  killLast();
+  t.deepEqual(await afterChecks(), ['192.0.2.1:6443', '192.0.2.2:6443']);
+});
+
+test('a gateway at another port takes over only when the listed one is down', async (t) => {
+  const { startGateway, afterChecks } = await aCluster(t);
+  await startGateway('192.0.2.1');
+  const kill = await startGateway('192.0.2.1', 7443);
+  t.deepEqual(await afterChecks(), ['192.0.2.1:7443']);
+  kill();
+  t.deepEqual(await afterChecks(), ['192.0.2.1:6443']);
+});
+
+test('a gateway on the loopback address does not displace one that pods can reach', async (t) => {
+  const { startGateway, afterChecks } = await aCluster(t);
+  await startGateway('192.0.2.1');
+  await startGateway('127.0.0.1');
+  t.deepEqual(await afterChecks(), ['192.0.2.1:6443']);
+});

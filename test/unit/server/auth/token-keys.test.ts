@@ -1,0 +1,46 @@
+import { generateKeyPairSync } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { tokenRules } from '../../../../server/auth/token-keys.js';
+
+test('keys come from files of any kind, and what is of no use is refused with its flag', (t) => {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-keys-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  const file = (name: string, text: string) => {
+    writeFileSync(path.join(folder, name), text);
+    return path.join(folder, name);
+  };
+  const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-384' });
+  const secret = file('sa.key', privateKey.export({ type: 'sec1', format: 'pem' }) as string);
+  const open = publicKey.export({ type: 'spki', format: 'pem' }) as string;
+  const known = file('sa.pub', `${open}\n${open}`);
+  const rules = tokenRules({ serviceAccountSigningKeyFile: secret, serviceAccountKeyFile: [known, secret] });
+  t.is(rules.signer?.type, 'private');
+  t.deepEqual(
+    rules.verifiers?.map(({ type }) => type),
+    ['public', 'public', 'public'],
+  );
+
+  const weak = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
+  const flag = '--service-account-signing-key-file';
+  for (const [name, why] of [
+    [file('empty', 'x'), 'there is no key in it'],
+    [
+      file('ed25519', weak),
+      'a key of type ed25519 signs no tokens: it must be of RSA, or of EC with P-256, P-384 or P-521',
+    ],
+  ] as const)
+    t.throws(() => tokenRules({ serviceAccountSigningKeyFile: name }), { message: `${flag} ${name}: ${why}` });
+  t.throws(() => tokenRules({ serviceAccountIssuer: ['https://x y'] }), {
+    message: '--service-account-issuer https://x y: it is no URL',
+  });
+  t.is(tokenRules({ serviceAccountMaxTokenExpiration: '24h' }).secondsMax, 86_400);
+  t.throws(() => tokenRules({ serviceAccountMaxTokenExpiration: '5m' }), {
+    message: /between 1 hour and 2\^32 seconds/,
+  });
+  t.throws(() => tokenRules({ serviceAccountJwksUri: 'http://a' }), {
+    message: '--service-account-jwks-uri http://a: it is no https URL',
+  });
+});

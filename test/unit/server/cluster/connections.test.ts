@@ -1,0 +1,28 @@
+import test from 'ava';
+import { untilThere } from '../../../../server/cluster/connections.js';
+import {
+  StoreAwayError,
+  StoreUnusableError,
+  UnknownOutcomeError,
+} from '../../../../runtime/snapshots/snapshot-store.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+test('a start waits for a store that goes away meanwhile, and says so, but not for one that can never be it', async (t) => {
+  const clock = new ManualClock(0);
+  const said: string[] = [];
+  const ports = { clock, progress: { say: (text: string) => said.push(text) } } as never;
+  const troubles = [new StoreAwayError('it is away'), new UnknownOutcomeError('no answer'), undefined];
+  const opened = untilThere(ports, async () => {
+    const trouble = troubles.shift();
+    if (trouble) throw trouble;
+    return 'open';
+  });
+  await clock.advance(1_000);
+  await clock.advance(1_000);
+  t.is(await opened, 'open');
+  t.deepEqual(said, ['Waiting: it is away']);
+  await t.throwsAsync(
+    untilThere(ports, () => Promise.reject(new StoreUnusableError('no Redis'))),
+    { message: 'no Redis' },
+  );
+});

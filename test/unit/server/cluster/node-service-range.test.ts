@@ -1,0 +1,57 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { MemoryBus } from '../../../../bus/memory-bus.js';
+import { nodeUpSubject } from '../../../../bus/subjects.js';
+import { nodeServiceRange, tellOfOtherRange } from '../../../../server/cluster/node-service-range.js';
+import { networkSwitch } from '../../../../server/node/machine-network.js';
+import { UpLink } from '../../../../node-agent/agent/up-link.js';
+import { BadRequestError } from '../../../../schemas/errors.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+import { SeededRandom } from '../../../simulation/world/seeded-random.js';
+
+function aNode(t: ExecutionContext) {
+  const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-node-range-'));
+  t.teardown(() => rmSync(dataFolder, { recursive: true }));
+  networkSwitch(dataFolder, undefined, true);
+  const [bus, clock, said] = [new MemoryBus(), new ManualClock(), new Array<string>()];
+  const link = new UpLink(bus, 'a', new SeededRandom(1));
+  const parts = { clock, dataFolder, progress: { say: (line: string) => void said.push(line) } };
+  return {
+    ...parts,
+    said,
+    start: () => nodeServiceRange(link, Promise.resolve(), parts),
+    compare: (own: string) => tellOfOtherRange(link, own, parts),
+    host: (answer: () => Promise<string>) => bus.serve(nodeUpSubject('a'), answer),
+  };
+}
+
+test('a new node waits for a host and says so once, and its next start needs none', async (t) => {
+  const node = aNode(t);
+  const starting = node.start();
+  await node.clock.advance(20_000);
+  const host = node.host(async () => '172.28.0.0/16');
+  await node.clock.advance(2_000);
+  t.is(await starting, '172.28.0.0/16');
+  t.deepEqual(node.said, ["Waiting: the node can't register: no host answers"]);
+  host.end();
+  t.is(await node.start(), '172.28.0.0/16');
+});
+
+test('hosts of an earlier release mean the usual range', async (t) => {
+  const node = aNode(t);
+  node.host(() => Promise.reject(new BadRequestError('an agent may not ask serviceRange')));
+  t.is(await node.start(), '10.96.0.0/12');
+});
+
+test('a node that an earlier release has run needs no host, and says where the cluster has another range', async (t) => {
+  const node = aNode(t);
+  writeFileSync(path.join(node.dataFolder, 'agent.json'), '{}');
+  t.is(await node.start(), '10.96.0.0/12');
+  node.host(async () => '172.28.0.0/16');
+  await node.compare('172.28.0.0/16');
+  t.deepEqual(node.said, []);
+  await node.compare('10.96.0.0/12');
+  t.regex(node.said.join(), /this one has 172\.28\.0\.0\/16\. Make it anew: .*down .*--purge/);
+});

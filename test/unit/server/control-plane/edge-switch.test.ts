@@ -1,0 +1,32 @@
+import test from 'ava';
+import { edgeIsOff, keepEdgeSwitch, tellOfStoredIngresses } from '../../../../server/control-plane/edge-switch.js';
+
+function startOf(founded: boolean) {
+  const records = new Map<string, Uint8Array>(founded ? [['certificates/ca', Buffer.from('{}')]] : []);
+  const said: string[] = [];
+  const store = {
+    getRecord: async (name: string) => records.get(name),
+    putRecord: async (name: string, bytes: Uint8Array) => void records.set(name, bytes),
+  };
+  const tell = () => tellOfStoredIngresses(store, async () => ['shop/web'], { say: (text) => said.push(text) });
+  return { store, said, tell };
+}
+
+test('a new cluster serves Ingresses, and one of an earlier version names them until it was told to', async (t) => {
+  const fresh = startOf(false);
+  await keepEdgeSwitch(fresh.store, undefined);
+  await fresh.tell();
+  t.deepEqual(fresh.said, []);
+  const old = startOf(true);
+  await keepEdgeSwitch(old.store, undefined);
+  await old.tell();
+  t.deepEqual(old.said, [
+    'Ingresses lead nowhere, as an earlier version only stored them: shop/web. --edge on changes that.',
+  ]);
+  await keepEdgeSwitch(old.store, 'on');
+  await old.tell();
+  t.is(old.said.length, 1);
+  t.false(await edgeIsOff(old.store));
+  await keepEdgeSwitch(old.store, 'off');
+  t.true(await edgeIsOff(old.store));
+});

@@ -1,0 +1,37 @@
+import test from 'ava';
+import { policiesAreOn } from '../../../../server/control-plane/policy-switch.js';
+
+function startCluster(stored: readonly string[]) {
+  const records = new Map<string, Uint8Array>();
+  const store = {
+    getRecord: async (name: string) => records.get(name),
+    putRecord: async (name: string, bytes: Uint8Array) => void records.set(name, bytes),
+  };
+  const said: string[] = [];
+  return async (asked?: 'on' | 'off') => {
+    const progress = { say: (line: string) => void said.push(line) };
+    const areOn = await policiesAreOn({ store, asked, stored: async () => stored, progress });
+    return [areOn, said.splice(0).length];
+  };
+}
+
+test('policies that were only stored cut nothing until somebody has said so once', async (t) => {
+  const start = startCluster(['shop/closed']);
+  t.deepEqual(
+    [await start(), await start('off'), await start('on'), await start()],
+    [
+      [false, 1],
+      [false, 1],
+      [true, 0],
+      [true, 0],
+    ],
+  );
+});
+
+test('where there are none, those of later days are in force', async (t) => {
+  const stored: string[] = [];
+  const start = startCluster(stored);
+  t.deepEqual(await start(), [true, 0]);
+  stored.push('shop/new');
+  t.deepEqual(await start(), [true, 0]);
+});

@@ -1,0 +1,47 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { readSchedulerConfig } from '../../../../server/control-plane/scheduler-config.js';
+import { root } from '../../../harness/source-rules.js';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'troupe-scheduler-'));
+test.after.always(() => rmSync(folder, { recursive: true }));
+
+const written = (name: string, text: string): string => {
+  const file = path.join(folder, name);
+  writeFileSync(file, text);
+  return file;
+};
+
+test('the example of a packing profile is read', (t) => {
+  const { profiles } = readSchedulerConfig(path.join(root, 'deploy', 'examples', 'scheduler.yaml'));
+  t.deepEqual([...profiles.keys()], ['default-scheduler', 'packer']);
+  t.is(profiles.get('packer')?.scoring.type, 'MostAllocated');
+  t.is(profiles.get('packer')?.scores['NodeResourcesFit'], 5);
+});
+
+test('JSON is read too', (t) => {
+  const file = written('a.json', '{"apiVersion":"kubescheduler.config.k8s.io/v1","kind":"KubeSchedulerConfiguration"}');
+  t.deepEqual([...readSchedulerConfig(file).profiles.keys()], ['default-scheduler']);
+});
+
+test('each problem is a line, and the first names the file', (t) => {
+  const file = written(
+    'b.yaml',
+    'apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\nprofiles: [{schedulerName: a}, {schedulerName: a, plugin: {}}]',
+  );
+  t.throws(() => readSchedulerConfig(file), {
+    message: `${file}: strict decoding error: unknown field "profiles[1].plugin"\n  profiles[1].schedulerName: Duplicate value: "a"`,
+  });
+});
+
+test('a file that is missing, or no YAML, is one line', (t) => {
+  const missing = path.join(folder, 'none.yaml');
+  t.throws(() => readSchedulerConfig(missing), {
+    message: `--scheduler-config ${missing}: ENOENT: no such file or directory, open '${missing}'`,
+  });
+  const broken = written('c.yaml', 'profiles: [');
+  const { message } = t.throws(() => readSchedulerConfig(broken));
+  t.regex(message, /^--scheduler-config .*c\.yaml: [^\n]+$/);
+});

@@ -1,0 +1,21 @@
+import test from 'ava';
+import { foundServiceRange } from '../../../../server/control-plane/service-ranges.js';
+
+function aStore(kept: Readonly<Record<string, string>>) {
+  const records = new Map<string, Uint8Array>(Object.entries(kept).map(([name, text]) => [name, Buffer.from(text)]));
+  const store = {
+    getRecord: async (name: string) => records.get(name),
+    keepRecord: async (name: string, bytes: Uint8Array) => records.get(name) ?? records.set(name, bytes).get(name)!,
+  };
+  return (asked?: string) => foundServiceRange({ store, asked, progress: { say() {} } });
+}
+
+test('a cluster that an earlier version founded has the usual range, and no flag changes it', async (t) => {
+  const start = aStore({ 'certificates/ca': 'old' });
+  await t.throwsAsync(start('172.28.0.0/16'), { message: /of 10\.96\.0\.0\/12, which can't change/ });
+  t.deepEqual([await start(), await start('10.96.0.0/12')], ['10.96.0.0/12', '10.96.0.0/12']);
+});
+
+test('of hosts that found a cluster at once, the later takes what the first has chosen', async (t) => {
+  t.is(await aStore({ 'cluster/service-range': '172.28.0.0/16' })(), '172.28.0.0/16');
+});

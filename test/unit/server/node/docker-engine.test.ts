@@ -1,0 +1,60 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer as createPlainServer, type RequestListener, type Server } from 'node:http';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { ensureEngine, whyNotInstalled, whySilent } from '../../../../server/node/docker-engine.js';
+import { Progress } from '../../../../server/process/progress.js';
+import { tlsFiles } from '../../../harness/tls-files.js';
+
+async function listening(t: ExecutionContext, server: Server): Promise<{ host: string; port: number }> {
+  server.listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.teardown(() => void server.close());
+  return { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+}
+
+const ping: RequestListener = ({ url }, response) => response.writeHead(url === '/_ping' ? 200 : 404).end('OK');
+
+test('an engine with TLS is asked with the certificates of its folder, and trusted only by them', async (t) => {
+  const { certificatePem, keyPem, admin } = await tlsFiles();
+  const options = { cert: certificatePem, key: keyPem, ca: admin.ca, requestCert: true, rejectUnauthorized: true };
+  const address = await listening(t, createServer(options, ping));
+  const certificates = mkdtempSync(path.join(tmpdir(), 'troupe-certificates-'));
+  t.teardown(() => rmSync(certificates, { recursive: true }));
+  t.regex((await whySilent({ ...address, certificates })) ?? '', /^no Docker Engine answers at tcp:.* \(.*certificate/);
+  writeFileSync(path.join(certificates, 'ca.pem'), admin.ca);
+  writeFileSync(path.join(certificates, 'cert.pem'), admin.cert);
+  writeFileSync(path.join(certificates, 'key.pem'), admin.key);
+  t.is(await whySilent({ ...address, certificates }), undefined);
+  t.regex((await whySilent(address)) ?? '', /^no Docker Engine answers/);
+});
+
+test('a server that is no engine, and a port where nobody listens, are told apart', async (t) => {
+  const other = await listening(
+    t,
+    createPlainServer((_, response) => response.writeHead(404).end()),
+  );
+  t.regex((await whySilent(other)) ?? '', /answers as no Docker Engine does$/);
+  const gone = createPlainServer();
+  const address = await listening(t, gone);
+  gone.close();
+  t.is(await whySilent(address), `no Docker Engine answers at tcp://127.0.0.1:${address.port}`);
+});
+
+test('an engine that was named and is silent is neither installed nor started', async (t) => {
+  const dataFolder = mkdtempSync(path.join(tmpdir(), 'troupe-engine-'));
+  t.teardown(() => rmSync(dataFolder, { recursive: true }));
+  const docker = { socketPath: path.join(dataFolder, 'none.sock') };
+  const engine = await ensureEngine(docker, { assumeYes: false, dataFolder, progress: new Progress() });
+  t.deepEqual(engine, { kind: 'absent', why: `no Docker Engine answers at unix://${docker.socketPath}` });
+});
+
+test('where nobody sits at a terminal, nothing is installed without --yes', async (t) => {
+  const onDebian = { progress: new Progress(), has: (program: string) => program === 'apt-get' };
+  const why = await whyNotInstalled({ ...onDebian, assumeYes: false });
+  t.is(why, "dockerd is not installed (--yes installs Debian's docker.io)");
+});

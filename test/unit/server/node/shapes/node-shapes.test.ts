@@ -1,0 +1,126 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { nodeShapesOf } from '../../../../../server/node/shapes/node-shapes.js';
+import { shapedNodes, shapedNodesOf } from '../../../../../server/node/shapes/shaped-nodes.js';
+import { root } from '../../../../harness/source-rules.js';
+
+const whole = `
+seed: 7
+shapes:
+  - name: small
+    weight: 3
+    cpu: 500m
+    memory: 1Gi
+    pods: 20
+    zones: [a, b]
+    labels: { disk: ssd }
+    startDelay: 100ms-1s
+    stopDelay: 50ms
+  - name: big
+    weight: 1
+    resources: { example.com/gpu: 2 }
+    taints: [{ key: gpu, effect: NoSchedule }]
+  - name: odd
+    count: 2
+    failureRate: 0.25
+`;
+
+const shapeNames = (nodes: ReturnType<typeof shapedNodes>) =>
+  nodes.map(({ node }) => node?.labels?.['node.troupe.dev/shape'] ?? '');
+
+test('a node gets the size, labels, taints and delays of its shape', (t) => {
+  const nodes = shapedNodes(nodeShapesOf(whole), 10);
+  const small = nodes.find(({ node }) => node?.labels?.['disk'] === 'ssd');
+  t.deepEqual(small?.node, {
+    capacity: { cpu: '500m', memory: '1Gi', pods: '20' },
+    labels: { 'node.troupe.dev/shape': 'small', 'topology.kubernetes.io/zone': 'a', disk: 'ssd' },
+  });
+  const { draw: _, ...machine } = small!.machine!;
+  t.deepEqual(machine, {
+    cpuCores: 0.5,
+    memoryBytes: 1024 ** 3,
+    startDelayMs: { minMs: 100, maxMs: 1_000 },
+    stopDelayMs: 50,
+    failureRate: 0,
+  });
+  const big = nodes.find(({ node }) => node?.taints);
+  t.deepEqual(big?.node?.capacity, { 'example.com/gpu': '2' });
+  t.deepEqual(big?.node?.taints, [{ key: 'gpu', effect: 'NoSchedule' }]);
+});
+
+test('counted shapes have their count, weights share the rest, and shapes are mixed', (t) => {
+  const names = shapeNames(shapedNodes(nodeShapesOf(whole), 10));
+  t.deepEqual(
+    ['small', 'big', 'odd'].map((shape) => names.filter((name) => name === shape).length),
+    [6, 2, 2],
+  );
+  t.deepEqual(new Set(names.slice(0, 5)).size, 3, 'the first half has some of each');
+});
+
+test('what rounding leaves over is not lost', (t) => {
+  const thirds = nodeShapesOf('shapes: [{ name: a }, { name: b }, { name: c }]');
+  t.deepEqual(shapeNames(shapedNodes(thirds, 5)).sort(), ['a', 'a', 'b', 'b', 'c']);
+});
+
+test('zones are taken by turns', (t) => {
+  const nodes = shapedNodes(nodeShapesOf('shapes: [{ name: a, count: 5, zones: [x, y] }]'), undefined);
+  t.deepEqual(
+    nodes.map(({ node }) => node?.labels?.['topology.kubernetes.io/zone']),
+    ['x', 'y', 'x', 'y', 'x'],
+  );
+});
+
+test('the same file makes each node draw the same, and nodes draw differently', (t) => {
+  const draws = () => shapedNodes(nodeShapesOf(whole), 10).map(({ machine }) => machine!.draw!());
+  t.deepEqual(draws(), draws());
+  t.is(new Set(draws()).size, 10);
+});
+
+test('the example is a file of shapes', (t) => {
+  const file = path.join(root, 'deploy', 'examples', 'node-shapes.yaml');
+  t.is(nodeShapesOf(readFileSync(file, 'utf8')).shapes.length, 3);
+  t.is(shapedNodesOf(file, 1_000).length, 1_000);
+});
+
+const refusals: readonly [string, RegExp][] = [
+  ['shapes: []', /shapes is empty/],
+  ['shapes: [', /no YAML/],
+  ['- 1', /the file must have fields: seed, shapes/],
+  ['shapes: [{ cpu: 1 }]', /shapes\[0\]\.name is missing/],
+  ['shapes: [{ name: a b }]', /shapes\[0\]\.name: a valid label/],
+  ['shapes: [{ name: a, ram: 1 }]', /shapes\[0\] has no field ram/],
+  ['shapes: [{ name: a, cpu: much }]', /shapes\[0\]\.cpu: quantities must match/],
+  ['shapes: [{ name: a, cpu: -1 }]', /shapes\[0\]\.cpu is negative/],
+  ['shapes: [{ name: a, cpu: 1, resources: { cpu: 2 } }]', /resources\[cpu\] is given twice/],
+  ['shapes: [{ name: a, count: 1, weight: 1 }]', /a count or a weight, not both/],
+  ['shapes: [{ name: a, count: 1.5 }]', /shapes\[0\]\.count is a whole number/],
+  ['shapes: [{ name: a, weight: "8" }]', /shapes\[0\]\.weight is a number, which is written without quotes: 8/],
+  ['shapes: [{ name: a, failureRate: 2 }]', /failureRate is a number from 0 to 1/],
+  ['shapes: [{ name: a, startDelay: soon }]', /shapes\[0\]\.startDelay: "soon" is no duration/],
+  ['shapes: [{ name: a, startDelay: 2s-1s }]', /ends before it begins/],
+  ['shapes: [{ name: a, startDelay: 90m }]', /at most 60 minutes/],
+  [
+    'shapes: [{ name: a, taints: [{ key: a, effect: Never }] }]',
+    /shapes\[0\]\.taints\[0\]\.effect: Unsupported value: "Never"/,
+  ],
+  ['shapes: [{ name: a, labels: { "a/b/c": d } }]', /shapes\[0\]\.labels: a\/b\/c/],
+  ['shapes: [{ name: a }, { name: a }]', /two of the name a/],
+];
+
+for (const [text, message] of refusals)
+  test(`a file is refused in one line that says why: ${text}`, (t) => {
+    const error = t.throws(() => nodeShapesOf(text), { name: 'ShapesError', message });
+    t.false(error.message.includes('\n'));
+  });
+
+test('numbers that do not fit together are refused', (t) => {
+  const make = (text: string, nodes?: number) => () => shapedNodes(nodeShapesOf(text), nodes);
+  t.throws(make('shapes: [{ name: a }]'), { message: /--nodes is missing/ });
+  t.throws(make('shapes: [{ name: a, count: 3 }]', 2), { message: '--nodes is 2, but the shapes count 3' });
+  t.throws(make('shapes: [{ name: a, count: 3 }]', 4), { message: '--nodes is 4, but the shapes count 3' });
+  t.throws(make('shapes: [{ name: a, count: 9000 }, { name: b, count: 9000 }]'), {
+    message: /18000 nodes: it is 1 to 10000/,
+  });
+  t.throws(() => shapedNodesOf('/nowhere.yaml', 1), { message: /^\/nowhere\.yaml: ENOENT/ });
+});

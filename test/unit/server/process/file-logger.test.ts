@@ -1,0 +1,49 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import test, { type ExecutionContext } from 'ava';
+import { build } from 'esbuild';
+import type { Logger } from '../../../../runtime/process/logger.js';
+import { waitFor } from '../../../harness/deadlines.js';
+
+const compiled = fileURLToPath(new URL('../../../../server/process/file-logger.js', import.meta.url));
+
+async function logs(t: ExecutionContext, module: string, folder: string): Promise<void> {
+  const file = path.join(folder, 'troupe.log');
+  const { fileLogger } = (await import(module)) as { fileLogger: (file: string) => Logger };
+  fileLogger(file).warn({ type: 'pods' }, 'it is late');
+  const line = () => {
+    try {
+      return readFileSync(file, 'utf8');
+    } catch {
+      return '';
+    }
+  };
+  await waitFor(() => line() !== '');
+  t.like(JSON.parse(line()), { level: 40, type: 'pods', msg: 'it is late' });
+}
+
+for (const isBundled of [false, true])
+  test(`a line goes to the file, ${isBundled ? 'also from the bundle' : 'as compiled'}`, async (t) => {
+    const folder = mkdtempSync(path.join(tmpdir(), 'troupe-log-'));
+    t.teardown(() => rmSync(folder, { recursive: true }));
+    if (!isBundled) return logs(t, compiled, folder);
+    // As tools/bundle.mjs: a dynamic import becomes a chunk, in which a CommonJS package has a default export and no other.
+    const banner = { js: "import{createRequire as r}from'node:module';const require=r(import.meta.url);" };
+    const options = { bundle: true, splitting: true, format: 'esm', platform: 'node' } as const;
+    await build({ ...options, banner, entryPoints: [compiled], outdir: folder, outExtension: { '.js': '.mjs' } });
+    await logs(t, path.join(folder, 'file-logger.mjs'), folder);
+  });
+
+for (const file of ['/dev/full', '/nowhere/at/all/troupe.log'])
+  test(`what can't be written to ${file} is lost, and nothing else`, async (t) => {
+    const { fileLogger } = (await import(compiled)) as { fileLogger: (file: string) => Logger };
+    const log = fileLogger(file);
+    for (let i = 0; i < 3; i++) {
+      log.warn({}, 'the disk is full');
+      await pause(100); // An unhandled rejection would end this process, as it ended hosts.
+    }
+    t.pass();
+  });

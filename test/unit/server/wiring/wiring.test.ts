@@ -1,0 +1,36 @@
+import test from 'ava';
+import { Wiring } from '../../../../server/wiring/wiring.js';
+import { MemoryBus } from '../../../../bus/memory-bus.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+import { SystemTurn } from '../../../../runtime/process/turn.js';
+import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import { MemoryStore } from '../../../../runtime/snapshots/memory-store.js';
+import { TypeCaches } from '../../../../runtime/views/type-caches.js';
+import { UnservedTypeError } from '../../../../runtime/kinds/unserved-type-error.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+import { sourceFiles } from '../../../harness/source-rules.js';
+
+const root = 'server/wiring/wiring.ts';
+
+test('what the composition root makes is made by no other file of cli/', (t) => {
+  const files = sourceFiles().filter(({ name }) => name.startsWith('cli/'));
+  const { text } = files.find(({ name }) => name === root)!;
+  const parts = [...text.matchAll(/#provide\((\w+),/g)].map(([, part]) => part!);
+  t.true(parts.length > 15);
+  const makers = files.filter(({ name }) => name !== root);
+  const again = makers.flatMap((file) =>
+    parts.filter((part) => file.text.includes(`new ${part}(`)).map((part) => `${file.name} makes ${part}`),
+  );
+  t.deepEqual(again, []);
+});
+
+test('a process has one of each part, and one that is put in its place is what the others are made with', async (t) => {
+  const [clock, turn, incarnation] = [new ManualClock(), new SystemTurn(), 'a'];
+  const store = new MemoryStore({ clock, turn, incarnation });
+  const ports = { clock, turn, store, incarnation, bus: new MemoryBus(), random: new SystemRandom() };
+  const wiring = new Wiring({ ...ports, logger: silentLogger });
+  wiring.replace(KindCatalog, new KindCatalog([]));
+  t.is(wiring.get(TypeCaches), wiring.get(TypeCaches));
+  await t.throwsAsync(wiring.get(TypeCaches).of('pods'), { instanceOf: UnservedTypeError });
+});
