@@ -5,7 +5,7 @@ import { Argument, type Command, InvalidArgumentError, Option } from 'commander'
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { examples } from '../../server/process/command-line.js';
 import { addEncryptionFlag } from './encryption-flag.js';
-import { isNodeSetting, processCommands, withSettings } from './setting-flags.js';
+import { isNodeSetting, processCommands, withSettings } from '../../fleet/settings/setting-flags.js';
 import { folderName, jsonOnly, upTo, withCertificateYears } from './shared-flags.js';
 
 const dataFolder = '/var/lib/troupe-machine';
@@ -24,21 +24,21 @@ export function addFleet(program: Command): void {
     .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1', '--from ./.troupe']))
     .action(async (options) =>
       options.from === undefined
-        ? (await import('../fleet/init.js')).init(options)
-        : (await import('../move-in/move-in.js')).moveIn(options.from, options),
+        ? (await import('../../fleet/install/init.js')).init(options)
+        : (await import('../../fleet/move-in/move-in.js')).moveIn(options.from, options),
     );
   withSettings(beginning(program.command('join')), ({ flag }) => isNodeSetting(flag))
     .description('Makes this machine one of a cluster; it dials out, and nothing dials in.')
     .argument('<token>', 'what `troupe init` or `troupe machines token` has printed')
-    .action(async (token, options) => (await import('../fleet/join.js')).join(token, options));
+    .action(async (token, options) => (await import('../../fleet/install/join.js')).join(token, options));
   onMachine(program.command('run'))
     .description('Runs what `troupe init` or `troupe join` has put on this machine: its unit does so, or a container.')
     .addOption(runtimeOption('what runs containers (default: as at the last start)'))
-    .action(async (options) => (await import('../fleet/run.js')).run(options));
+    .action(async (options) => (await import('../../fleet/supervisor/run.js')).run(options));
   onMachine(program.command('reset'))
     .description('Removes from this machine what `troupe init` or `troupe join` has made, and nothing else.')
     .option('--yes', 'without asking', false)
-    .action(async (options) => (await import('../fleet/reset.js')).reset(options));
+    .action(async (options) => (await import('../../fleet/install/reset.js')).reset(options));
   withSharedAddresses(onMachine(program.command('change-address')), ' (default: as before)')
     .description(
       'Moves this control-plane node to a new IP address, or tells this machine that another node has moved.',
@@ -46,7 +46,7 @@ export function addFleet(program: Command): void {
     .argument('[address]', "the new address (default: this machine's first address)", ipAddress)
     .option('--node <name>', 'the control-plane node that has moved (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
-    .action(async (address, options) => (await import('../fleet/change-address.js')).changeAddress(address, options));
+    .action(async (address, options) => (await import('../../fleet/address/change-address.js')).changeAddress(address, options));
   addMachines(program);
   addSettings(program);
   addBackup(program);
@@ -61,7 +61,7 @@ export function addFleet(program: Command): void {
     )
     .option('--yes', 'without asking', false)
     .option('--address <address>', "this machine's new IP address, if that has changed", ipAddress)
-    .action(async (options) => (await import('../fleet/recover-store.js')).recoverStore(options));
+    .action(async (options) => (await import('../../fleet/store/recover-store.js')).recoverStore(options));
 }
 
 function addSettings(program: Command): void {
@@ -76,23 +76,23 @@ function addSettings(program: Command): void {
   onMachine(settings.command('list', { isDefault: true }))
     .description('Lists the settings, and the revision that each control-plane node runs.')
     .option('-o, --output <format>', 'json', jsonOnly)
-    .action(async (options) => (await import('../fleet/show-settings.js')).listSettings(options));
+    .action(async (options) => (await import('./fleet/show-settings.js')).listSettings(options));
   onMachine(settings.command('get'))
     .description('Prints the value of a cluster-wide setting, or the content of its file.')
     .argument('<name>', 'a flag without its dashes, such as encryption-config')
-    .action(async (name, options) => (await import('../fleet/show-settings.js')).getSetting(name, options));
+    .action(async (name, options) => (await import('./fleet/show-settings.js')).getSetting(name, options));
   withSettings(changing(settings.command('set')))
     .description('Changes settings, and restarts the processes that use them, one control-plane node at a time.')
     .addHelpText(
       'after',
       examples('settings', ['set --authentication-config oidc.yaml', 'set --machine m2 --node-labels disk=ssd']),
     )
-    .action(async (options) => (await import('../fleet/change-settings.js')).setSettings(options));
+    .action(async (options) => (await import('../../fleet/settings/change-settings.js')).setSettings(options));
   changing(settings.command('unset'))
     .description('Returns settings to their defaults.')
     .argument('<names...>', 'flags without their dashes, such as load-balancer-pool')
     .allowUnknownOption()
-    .action(async (names, options) => (await import('../fleet/change-settings.js')).unsetSettings(names, options));
+    .action(async (names, options) => (await import('../../fleet/settings/change-settings.js')).unsetSettings(names, options));
 }
 
 function addUpgrade(program: Command): void {
@@ -103,9 +103,9 @@ function addUpgrade(program: Command): void {
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
-      if (step === 'status') return (await import('../fleet/finish-upgrade.js')).upgradeStatus(options);
-      if (step === 'finish') return (await import('../fleet/finish-upgrade.js')).finishUpgrade(options);
-      return (await import('../fleet/upgrade.js')).upgrade(step === 'back', options);
+      if (step === 'status') return (await import('../../fleet/upgrade/finish-upgrade.js')).upgradeStatus(options);
+      if (step === 'finish') return (await import('../../fleet/upgrade/finish-upgrade.js')).finishUpgrade(options);
+      return (await import('../../fleet/upgrade/upgrade.js')).upgrade(step === 'back', options);
     });
 }
 
@@ -123,12 +123,12 @@ function addBackup(program: Command): void {
     )
     .argument('<file>', 'it holds all secrets, and is readable for you alone')
     .addHelpText('after', examples('backup', ['/var/backups/troupe']))
-    .action(async (file, options) => (await import('../backup/backup.js')).backup(file, options));
+    .action(async (file, options) => (await import('../../fleet/backup/backup.js')).backup(file, options));
   withSharedAddresses(beginning(program.command('restore')), ' (default: as before)')
     .description('Makes this machine the first one of the cluster that a backup has.')
     .argument('<file>', 'what `troupe backup` has made')
     .addHelpText('after', examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe']))
-    .action(async (file, options) => (await import('../backup/restore.js')).restore(file, options));
+    .action(async (file, options) => (await import('../../fleet/backup/restore.js')).restore(file, options));
 }
 
 const withSharedAddresses = (command: Command, more = ''): Command =>
@@ -149,7 +149,7 @@ function addMachines(program: Command): void {
   asAdministrator(machines.command('list', { isDefault: true }))
     .description('Lists them.')
     .option('-o, --output <format>', 'json', jsonOnly)
-    .action(async (options) => (await import('../fleet/machines.js')).listMachines(options));
+    .action(async (options) => (await import('./fleet/machines.js')).listMachines(options));
   asAdministrator(machines.command('token'))
     .description('Prints a line by which machines join.')
     .option(
@@ -159,27 +159,27 @@ function addMachines(program: Command): void {
     )
     .option('--hours <count>', 'how long it can be used', upTo(hoursMax), 1)
     .option('--uses <count>', 'by how many machines', upTo(usesMax), 1)
-    .action(async (options) => (await import('../fleet/machines.js')).makeToken(options));
+    .action(async (options) => (await import('./fleet/machines.js')).makeToken(options));
   asAdministrator(machines.command('remove'))
     .description('Takes a machine out of the cluster: its processes can connect no more, and its pods are replaced.')
     .argument('<name>', 'which')
     .addHelpText('after', examples('machines', ['remove m4']))
-    .action(async (name, options) => (await import('../fleet/machines.js')).removeMachine(name, options));
+    .action(async (name, options) => (await import('./fleet/machines.js')).removeMachine(name, options));
   asAdministrator(machines.command('replace'))
     .description('Prints a line by which another machine takes the place of one, which the cluster forgets then.')
     .argument('<name>', 'whose place')
     .addHelpText('after', examples('machines', ['replace m2']))
-    .action(async (name, options) => (await import('../fleet/machines.js')).replaceMachine(name, options));
+    .action(async (name, options) => (await import('./fleet/machines.js')).replaceMachine(name, options));
   asAdministrator(machines.command('drain'))
     .description('Moves pods away from a machine, and what it leads as a control machine: it may be switched off then.')
     .argument('<name>', 'which')
     .option('--force', 'also pods that no controller replaces', false)
     .addHelpText('after', examples('machines', ['drain m2']))
-    .action(async (name, options) => (await import('../fleet/drain-machine.js')).drainMachine(name, options));
+    .action(async (name, options) => (await import('../../fleet/maintenance/drain-machine.js')).drainMachine(name, options));
   asAdministrator(machines.command('uncordon'))
     .description('Lets pods run again on a machine that was drained.')
     .argument('<name>', 'which')
-    .action(async (name, options) => (await import('../fleet/drain-machine.js')).uncordonMachine(name, options));
+    .action(async (name, options) => (await import('../../fleet/maintenance/drain-machine.js')).uncordonMachine(name, options));
 }
 
 const onMachine = (command: Command): Command =>
@@ -225,13 +225,13 @@ export function addCerts(program: Command): void {
     .addOption(new Option('--fleet <file>').default(FLEET_FILE).hideHelp())
     .option('-o, --output <format>', 'json', jsonOnly)
     .addHelpText('after', examples('certs', ['', '-o json']))
-    .action(async (options) => (await import('../certs/main.js')).certs(options));
+    .action(async (options) => (await import('./fleet/certs.js')).certs(options));
   const steps = 'begin: a second one is trusted; switch: servers show it; finish: the old one counts no more';
   addEncryptionFlag(atStore(certs.command('rotate-ca')), '; that of the hosts')
     .description("Gives the API's authority another key, in three steps; without one, says which is next.")
     .addArgument(new Argument('[step]', steps).choices(['begin', 'switch', 'finish']))
     .addHelpText('after', examples('certs', ['rotate-ca', 'rotate-ca begin']))
     .action(async (step, _, command) =>
-      (await import('../certs/rotate-ca.js')).rotateCa(step, command.optsWithGlobals()),
+      (await import('../../fleet/certificates/rotate-ca.js')).rotateCa(step, command.optsWithGlobals()),
     );
 }

@@ -11,5 +11,5 @@ export function addKeeper(program: Command): void {
     .option('--fleet <file>', 'what this machine knows of the others', FLEET_FILE)
     .option('--data <dir>', 'where its log goes', folderName, './.troupe/keeper')
     .addHelpText('after', examples('keeper', [`--fleet ${FLEET_FILE}`]))
-    .action(async (options) => (await import('../keeper/keeper.js')).keeper(options));
+    .action(async (options) => (await import('../../fleet/failover/run-keeper.js')).keeper(options));
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../../server/process/command-line.js';
-import { FleetFolder } from '../fleet/fleet-folder.js';
+import { FleetFolder } from '../../fleet/state/fleet-folder.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { accessFindings } from './access.js';

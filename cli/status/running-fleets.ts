@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import { FleetFolder } from '../fleet/fleet-folder.js';
+import { FleetFolder } from '../../fleet/state/fleet-folder.js';
 import { runningCluster } from '../../server/process/run-file.js';
 import { troupeProcesses } from '../../server/lifecycle/running-clusters.js';
 

@@ -7,7 +7,7 @@ import type { RootWork } from '../../node-agent/root-work/root-tasks.js';
 import { commandLine, dataFlag, shownPath } from '../process/command-line.js';
 import { claimsWithVolumes, deletionOrder, isClusterFolder, isOwn, refuseForeign } from '../node/data-folder.js';
 import { DockerTraces } from './docker-traces.js';
-import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../../cli/fleet/machine-directories.js';
+import { emptyDirectory, isMountPoint, LOST_AND_FOUND } from '../../fleet/install/machine-directories.js';
 import { Progress } from '../process/progress.js';
 import { agreed, isAnybodyThere } from '../process/question.js';
 import { type RunFile, removeRunFile, runningCluster } from '../process/run-file.js';

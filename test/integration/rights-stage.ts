@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Redis } from 'ioredis';
-import { makeRights, type RightsOptions } from '../../cli/rights/rights.js';
+import { makeRights, type RightsOptions } from '../../cli/commands/permissions/rights.js';
 import { NatsServer } from '../harness/nats-server.js';
 import { RedisServer } from '../harness/redis-server.js';
 

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { keepCertificates } from '../../cli/fleet/fleet-authority.js';
-import { FleetFolder } from '../../cli/fleet/fleet-folder.js';
+import { keepCertificates } from '../../fleet/state/fleet-authority.js';
+import { FleetFolder } from '../../fleet/state/fleet-folder.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { SystemRandom } from '../../runtime/process/random.js';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { FleetFolder } from '../../cli/fleet/fleet-folder.js';
+import { FleetFolder } from '../../fleet/state/fleet-folder.js';
 import { machineAddress, routerAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { checkedBackup, keptSecrets } from '../../cli/backup/backup-file.js';
+import { checkedBackup, keptSecrets } from '../../fleet/backup/backup-file.js';
 import { whyOtherFormat } from '../../schemas/release.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { aGateway } from '../unit/gateway/on-stage.js';

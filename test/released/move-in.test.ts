@@ -2,8 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
-import { fillRedis } from '../../cli/move-in/fill-redis.js';
-import { withOldCluster } from '../../cli/move-in/old-cluster.js';
+import { fillRedis } from '../../fleet/move-in/fill-redis.js';
+import { withOldCluster } from '../../fleet/move-in/old-cluster.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { openRedisStore } from '../contract/redis-stage.js';
 import { findServer } from '../harness/debian-binary.js';

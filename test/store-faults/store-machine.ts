@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { redisSettings, voterConfig } from '../../cli/keeper/server-settings.js';
+import { redisSettings, voterConfig } from '../../fleet/failover/server-settings.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { freeze } from '../harness/freeze.js';
 import { addMachine } from './network.js';

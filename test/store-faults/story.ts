@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import { EtcdRegister } from '../../runtime/keeper/etcd-register.js';
+import { EtcdRegister } from '../../fleet/failover/etcd-register.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { allMutations } from '../simulation/all-mutations.js';

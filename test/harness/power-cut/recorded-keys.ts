@@ -4,8 +4,8 @@
  */
 import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FleetFolder } from '../../../cli/fleet/fleet-folder.js';
-import { keptPassword, privateFolder } from '../../../cli/rights/secret-files.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { keptPassword, privateFolder } from '../../../fleet/permissions/secret-files.js';
 import { FileText } from '../../../node-agent/care/kept-text.js';
 import { renameDurablySync } from '../../../runtime/process/atomic-file.js';
 

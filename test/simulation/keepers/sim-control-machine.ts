@@ -1,7 +1,7 @@
 /** A control machine: a Redis, a keeper and the kernel's addresses, which die, freeze and are cut off by themselves or together. */
-import type { HeldAddresses } from '../../../runtime/keeper/held-addresses.js';
-import { Keeper } from '../../../runtime/keeper/keeper.js';
-import { ServerGoneError, type StoreServer } from '../../../runtime/keeper/store-server.js';
+import type { HeldAddresses } from '../../../fleet/failover/held-addresses.js';
+import { Keeper } from '../../../fleet/failover/keeper.js';
+import { ServerGoneError, type StoreServer } from '../../../fleet/failover/store-server.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Life } from '../world/life.js';
 import type { World } from '../world/world.js';

@@ -1,5 +1,5 @@
 /** What connects machines, and the addresses that they have: a kernel takes one back by itself, also while everything else of its machine is frozen or dead. */
-import { keeperTimes, ownerEndsMs } from '../../../runtime/keeper/keeper-times.js';
+import { keeperTimes, ownerEndsMs } from '../../../fleet/failover/keeper-times.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';

@@ -1,7 +1,7 @@
 /** One process of Redis as far as replication goes: streams, offsets, partial and full copies, a file that is whole only some time after a full copy. */
-import { NOWHERE } from '../../../runtime/keeper/nowhere.js';
-import type { StoreServerSight } from '../../../runtime/keeper/store-server.js';
-import type { Mark } from '../../../schemas/fleet/view.js';
+import { NOWHERE } from '../../../fleet/failover/nowhere.js';
+import type { StoreServerSight } from '../../../fleet/failover/store-server.js';
+import type { Mark } from '../../../fleet/failover/view.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { SimNet } from './sim-net.js';

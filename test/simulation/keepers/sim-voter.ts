@@ -1,6 +1,6 @@
 /** The view as most machines agree on it: one value, read and swapped at one moment, or no answer at all. */
-import type { ReadView, ViewRegister } from '../../../runtime/keeper/view-register.js';
-import type { FleetView } from '../../../schemas/fleet/view.js';
+import type { ReadView, ViewRegister } from '../../../fleet/failover/view-register.js';
+import type { FleetView } from '../../../fleet/failover/view.js';
 import type { Life } from '../world/life.js';
 import type { World } from '../world/world.js';
 import type { SimNet } from './sim-net.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
-import { inTheWayOfMoving } from '../../../cli/move-in/move-rules.js';
-import { movedTo } from '../../../cli/move-in/moved-objects.js';
+import { inTheWayOfMoving } from '../../../fleet/move-in/move-rules.js';
+import { movedTo } from '../../../fleet/move-in/moved-objects.js';
 import { FOLDER_NODES, FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { makeRights } from '../../../cli/rights/rights.js';
+import { makeRights } from '../../../cli/commands/permissions/rights.js';
 import { root } from '../../harness/source-rules.js';
 
 const compose = path.join(root, 'deploy', 'compose');

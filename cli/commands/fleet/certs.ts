@@ -1,0 +1,83 @@
+/** `troupe certs`: shows when the certificates in use expire, and what renews them. */
+import { X509Certificate } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { ownControl } from '../../../schemas/fleet/machines.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { describeLostAddress } from '../../../fleet/state/own-address.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { columnsOf } from '../../output/table.js';
+import { cellsOf, isNotYetValid, lineFor, needsSomebody, type SeenCertificate } from '../../../fleet/certificates/end-of-certificate.js';
+import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
+import { shownBy } from '../../../fleet/certificates/shown-certificate.js';
+
+export interface CertsOptions extends ConnectOptions {
+  /** Path of the fleet file. Used if it exists and no kubeconfig is specified. */
+  readonly fleet: string;
+  readonly output?: string;
+}
+
+const clockHint =
+  "A certificate is not yet valid: this machine's clock is behind, or the issuer's was ahead. Correct the clock. " +
+  'The cluster then renews its own certificates; copy its kubeconfig again, and run `troupe user add NAME --renew` for users.';
+
+/** The exit code is 1 if a certificate is not yet valid, expires within 30 days or cannot be retrieved. */
+export async function certs(options: CertsOptions): Promise<void> {
+  const lines = (await allSeen(options)).map((seen) => lineFor(seen, Date.now()));
+  const head = ['CERTIFICATE', 'WHERE', 'ENDS', 'LEFT', 'RENEWED BY'];
+  const text =
+    options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(cellsOf)]);
+  process.stdout.write(`${text.join('\n')}\n`);
+  if (lines.some(isNotYetValid)) process.stderr.write(`${clockHint}\n`);
+  if (lines.some(needsSomebody)) process.exitCode = 1;
+}
+
+/** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
+async function allSeen(options: CertsOptions): Promise<readonly SeenCertificate[]> {
+  const folder = new FleetFolder(options.fleet);
+  if (!folder.exists || options.kubeconfig || options.data) return ofApi(options);
+  const fleet = folder.read();
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
+  const isControl = ownControl(fleet) !== undefined;
+  return [...(isControl ? await ofApi({ kubeconfig: folder.kubeconfig }) : []), ...(await fleetCertificates(folder))];
+}
+
+/** The server, CA and client certificates that a user of this kubeconfig depends on. */
+async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[]> {
+  const client = await ClusterClient.connect(options);
+  client.close(); // Only the kubeconfig is needed.
+  const { server, caData, caFile } = client.config.getCurrentCluster()!;
+  const user = client.config.getCurrentUser();
+  const { hostname, port } = new URL(server);
+  const place = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port || 443) };
+  const own = certificateIn(user?.certData, user?.certFile);
+  return [
+    {
+      what: 'API server',
+      where: server,
+      renewedBy: 'the API server, after two thirds of its lifetime',
+      seen: await shownBy(place),
+    },
+    {
+      what: 'authority of the API',
+      where: 'kubeconfig',
+      renewedBy: 'the control plane, after half of its lifetime, with the same key',
+      seen: certificateIn(caData, caFile) ?? 'not in the kubeconfig',
+    },
+    ...(own === undefined
+      ? []
+      : [
+          {
+            what: `client ${/CN=(.*)/.exec(own.subject)?.[1] ?? ''}`.trim(),
+            where: 'kubeconfig',
+            renewedBy: 'the API server, in its directory, after two thirds of its lifetime: copy the kubeconfig again',
+            seen: own,
+          },
+        ]),
+  ];
+}
+
+function certificateIn(data: string | undefined, file: string | undefined): X509Certificate | undefined {
+  if (data) return new X509Certificate(Buffer.from(data, 'base64'));
+  return file && existsSync(file) ? new X509Certificate(readFileSync(file)) : undefined;
+}

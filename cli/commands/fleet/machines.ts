@@ -1,0 +1,131 @@
+/** `troupe machines`: who belongs to the cluster, tokens for others, and who belongs to it no more. */
+import { existsSync, readFileSync } from 'node:fs';
+import { SystemRandom } from '../../../runtime/process/random.js';
+import { type MachineRecord, machineSecretName } from '../../../schemas/fleet/machine-record.js';
+import { CONTROL_MACHINES_MAX, hasKeepers, isSameMachine, ownControl } from '../../../schemas/fleet/machines.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
+import type { ApiObject } from '../../../client/session.js';
+import { columnsOf } from '../../output/table.js';
+import { authorityHash } from '../../../fleet/state/fleet-authority.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetRecords } from '../../../fleet/state/fleet-records.js';
+import { newToken, type WantedToken } from '../../../fleet/join/join-tokens.js';
+import { describeLostAddress } from '../../../fleet/state/own-address.js';
+import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
+import { type Control, whyNotRemoved, whyNotReplaced } from '../../../fleet/maintenance/sparing-rules.js';
+
+export interface MachinesOptions {
+  readonly fleet: string;
+  readonly kubeconfig?: string;
+  readonly output?: string;
+}
+
+export async function listMachines(options: MachinesOptions): Promise<void> {
+  const lines = await withCluster(options, async (records, client) => {
+    const { value: machines } = await records.machines();
+    const { items: nodes } = await client.get<{ items: readonly ApiObject[] }>('/api/v1/nodes');
+    const rows = machines.map((machine) => rowOf(machine, nodes));
+    if (options.output === 'json') return [JSON.stringify(rows, undefined, 2)];
+    const head = ['NAME', 'ROLE', 'ADDRESS', 'NODE', 'VERSION', 'SINCE'];
+    return columnsOf([head, ...rows.map((row) => [row.name, row.role, row.address, row.node, row.version, row.since])]);
+  });
+  process.stdout.write(`${lines.join('\n')}\n`);
+}
+
+function rowOf({ name, address, since, simulated }: MachineRecord, nodes: readonly ApiObject[]) {
+  const own = simulated === undefined ? name : `${name}-1`;
+  const node = nodes.find(({ metadata }) => metadata.name === own);
+  const ready = node?.status?.conditions?.find(({ type }: { type: string }) => type === 'Ready')?.status;
+  const internal = node?.status?.addresses?.find(({ type }: { type: string }) => type === 'InternalIP')?.address;
+  return {
+    name,
+    role: address === undefined ? 'pods' : 'control',
+    address: address ?? internal ?? '<unknown>',
+    node: ready === 'True' ? 'Ready' : node ? 'NotReady' : '<none>',
+    version: /\+troupe\.(.+)/.exec(node?.status?.nodeInfo?.kubeletVersion ?? '')?.[1] ?? '<unknown>',
+    since,
+  };
+}
+
+export async function makeToken(
+  options: MachinesOptions & { readonly hours: number; readonly uses: number; readonly control: boolean },
+): Promise<void> {
+  const wanted = { ...options, isControl: options.control };
+  process.stdout.write(`${await withCluster(options, (records) => joinLine(records, options, wanted))}\n`);
+  const warning = options.control && availabilityWarning(new FleetFolder(options.fleet).read(), CONTROL_MACHINES_MAX);
+  if (warning) process.stderr.write(`Warning: ${warning}.\n`);
+}
+
+function joinLine(records: FleetRecords, options: MachinesOptions, wanted: WantedToken): Promise<string> {
+  const folder = new FleetFolder(options.fleet);
+  const authority = authorityHash(readFileSync(folder.path('ca'), 'utf8'));
+  const place = { fleet: folder.read(), authority, records, random: new SystemRandom() };
+  return newToken(wanted, place, Date.now()).then((token) => commandLine('join', [token]));
+}
+
+/** Nothing changes until the new one joins, by the line that this prints. */
+export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
+  const line = await withCluster(options, async (records) => {
+    const { address } = await machineCalled(name, records);
+    const why = address === undefined ? undefined : whyNotReplaced(name, await controlIn(records, options));
+    if (why !== undefined) throw new Error(why);
+    return joinLine(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
+  });
+  process.stdout.write(`Switch ${name} off, if it still runs. On the machine that takes its place, within an hour:
+
+  ${line}
+
+The cluster forgets ${name} then. Its name may be given again.
+`);
+}
+
+/** Throws one line where there is none. */
+export async function machineCalled(name: string, records: FleetRecords): Promise<MachineRecord> {
+  const machine = await records.read<MachineRecord>(machineSecretName(name));
+  if (machine) return machine.value;
+  throw new Error(`the cluster has no machine ${name}: \`${commandLine('machines')}\` lists them`);
+}
+
+/** Its processes can't connect any more, and its pods are replaced. */
+export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
+  await withCluster(options, async (records) => {
+    const { address } = await machineCalled(name, records);
+    const why = address === undefined ? undefined : whyNotRemoved(name, await controlIn(records, options));
+    if (why !== undefined) throw new Error(why);
+    await records.forgetMachine(name);
+  });
+  process.stdout.write(
+    `The cluster has forgotten ${name}. \`${commandLine('reset')}\` there removes the rest, also a control machine's keys.\n`,
+  );
+}
+
+/** As the cluster's records have them now. Throws one line where there are three and this machine is none of them: it can neither know of keepers nor ask them. */
+export async function controlIn(records: FleetRecords, options: MachinesOptions): Promise<Control> {
+  const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
+  const names = machines.map(({ name }) => name);
+  if (names.length < CONTROL_MACHINES_MAX) return { names, hasKeepers: false };
+  const folder = new FleetFolder(options.fleet);
+  const fleet = folder.exists ? folder.read() : undefined;
+  const own = fleet && ownControl(fleet);
+  if (!own || !machines.some((one) => isSameMachine(own, one)))
+    throw new Error(`only a control machine sees what the others lead: type this on one of ${names.join(', ')}`);
+  return { names, hasKeepers: hasKeepers(fleet) };
+}
+
+export async function withCluster<T>(
+  { fleet, kubeconfig }: MachinesOptions,
+  work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
+): Promise<T> {
+  const folder = new FleetFolder(fleet);
+  const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
+  if (lostAddress !== undefined) throw new Error(lostAddress);
+  const own = folder.kubeconfig;
+  const chosen = kubeconfig ?? (existsSync(own) ? own : undefined);
+  const client = await ClusterClient.connect(chosen === undefined ? {} : { kubeconfig: chosen });
+  try {
+    return await work(new FleetRecords(client), client);
+  } finally {
+    client.close();
+  }
+}

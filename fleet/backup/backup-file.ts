@@ -1,0 +1,118 @@
+/**
+ * The backup file format. Line 1 is a header with checksum and size, line 2 is JSON metadata, and the rest is a Redis
+ * RDB snapshot of the store.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import { createReadStream, createWriteStream, type ReadStream } from 'node:fs';
+import { type FileHandle, open } from 'node:fs/promises';
+import { pipeline } from 'node:stream/promises';
+import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import type { AuditFiles } from '../settings/audit-files.js';
+
+/** The secrets that a restored node needs so that existing machines and clients still trust it. */
+export const keptSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
+
+export interface BackupFacts {
+  /** RFC 3339. */
+  readonly made: string;
+  /** The Troupe version. */
+  readonly version: string;
+  /** The cluster's storage format (schemas/release.ts). Absent for the first format. */
+  readonly format?: number;
+  /** The fleet configuration of the machine that made the backup. */
+  readonly fleet: Fleet;
+  readonly machines: readonly MachineRecord[];
+  readonly secrets: Readonly<Record<(typeof keptSecrets)[number], string>>;
+  readonly audit?: AuditFiles;
+  /** Absent in backups from releases without fleet settings. */
+  readonly settings?: FleetSettings;
+}
+
+export interface Backup {
+  readonly facts: BackupFacts;
+  /** Byte offset of the RDB snapshot in the file. */
+  readonly storeAt: number;
+}
+
+/** The message is one line that includes the fix. */
+class BackupError extends Error {
+  override readonly name = 'BackupError';
+}
+
+const FORMAT = 1;
+const SIZE_DIGITS = 15;
+const headOf = (sum: string, bytes: number): string =>
+  `troupe-backup ${FORMAT} ${sum} ${String(bytes).padStart(SIZE_DIGITS, '0')}\n`;
+const HEAD_BYTES = headOf('0'.repeat(64), 0).length;
+const FACTS_BYTES_MAX = 64 * 1024 * 1024;
+
+/** Creates `file` with mode 0600. Fails if it already exists. */
+export async function writeBackup(file: string, facts: BackupFacts, storeFile: string): Promise<void> {
+  const handle = await open(file, 'wx', 0o600);
+  try {
+    const hash = createHash('sha256');
+    const line = Buffer.from(`${JSON.stringify(facts)}\n`);
+    hash.update(line);
+    await handle.write(line, 0, line.length, HEAD_BYTES);
+    const rest = createWriteStream(file, { flags: 'r+', start: HEAD_BYTES + line.length });
+    await pipeline(noted(createReadStream(storeFile), hash), rest);
+    await handle.write(headOf(hash.digest('hex'), line.length + rest.bytesWritten), 0);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** Reads the whole file to verify it. Throws BackupError if it is not a backup, is damaged or has a newer format. */
+export async function checkedBackup(file: string): Promise<Backup> {
+  const handle = await open(file, 'r').catch((error: Error) => {
+    throw new BackupError(`failed to read backup ${file}: ${error.message}`);
+  });
+  try {
+    const { sum, bytes } = await headIn(file, handle);
+    const found = (await handle.stat()).size - HEAD_BYTES;
+    if (found < bytes)
+      throw new BackupError(
+        `backup ${file} is truncated: it has ${found} of ${bytes} bytes. Copy it again from its source`,
+      );
+    const hash = createHash('sha256');
+    for await (const _ of noted(createReadStream(file, { start: HEAD_BYTES }), hash));
+    if (hash.digest('hex') !== sum)
+      throw new BackupError(`backup ${file} is damaged: checksum mismatch. Use another copy`);
+    return await factsIn(handle);
+  } finally {
+    await handle.close();
+  }
+}
+
+async function headIn(file: string, handle: FileHandle): Promise<{ sum: string; bytes: number }> {
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
+  const [, format, sum = '', bytes] =
+    /^troupe-backup (\d+) (\S+) (\d+)\n$/.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
+  if (format === undefined && !buffer.toString('latin1').startsWith('troupe-backup '))
+    throw new BackupError(`${file} is not a backup created by \`troupe backup\``);
+  if (Number(format ?? FORMAT) > FORMAT)
+    throw new BackupError(`backup ${file} was created by a newer version of Troupe: install that version first`);
+  if (format === undefined) throw new BackupError(`backup ${file} is truncated: incomplete header`);
+  return { sum, bytes: Number(bytes) };
+}
+
+async function factsIn(handle: FileHandle): Promise<Backup> {
+  let text = '';
+  for await (const part of handle.createReadStream({ start: HEAD_BYTES, encoding: 'utf8', autoClose: false })) {
+    text += part;
+    if (text.includes('\n') || text.length > FACTS_BYTES_MAX) break;
+  }
+  const line = text.slice(0, text.indexOf('\n') + 1);
+  return { facts: JSON.parse(line), storeAt: HEAD_BYTES + Buffer.byteLength(line) };
+}
+
+/** Passes the chunks through and adds them to `hash`. */
+async function* noted(source: ReadStream, hash: Hash): AsyncGenerator<Buffer> {
+  for await (const part of source as AsyncIterable<Buffer>) {
+    hash.update(part);
+    yield part;
+  }
+}

@@ -1,0 +1,74 @@
+/** `troupe backup FILE`: writes the state of a running cluster to one file. */
+import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { renameDurablySync } from '../../runtime/process/atomic-file.js';
+import { ownControl } from '../../schemas/fleet/machines.js';
+import { askStore } from '../store/ask-store.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { describeLostAddress } from '../state/own-address.js';
+import { adminStoreHost, storeAccess, withFormat } from '../store/store-access.js';
+import { Progress } from '../../server/process/progress.js';
+import { troupeVersion } from '../../server/process/version.js';
+import { writeBackup } from './backup-file.js';
+
+export interface BackupOptions {
+  readonly fleet: string;
+}
+
+/** Replaces an existing file only if it is a backup, and only once the new backup is complete. */
+export async function backup(name: string, options: BackupOptions): Promise<void> {
+  const folder = new FleetFolder(options.fleet);
+  const fleet = folder.read();
+  if (!ownControl(fleet))
+    throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
+  const file = path.resolve(name);
+  if (existsSync(file) && !isBackup(file))
+    throw new Error(`${file} already exists and is not a backup: specify another file`);
+  const progress = new Progress();
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) progress.say(`Warning: ${lostAddress}`);
+  const own = privateBeside(file);
+  try {
+    const copy = path.join(own, 'store.rdb');
+    const made = new Date().toISOString();
+    // A replication snapshot, which includes every write acknowledged so far.
+    await progress.step('Copying the store', () => askStore(folder, adminStoreHost(fleet), ['--rdb', copy]));
+    const secrets = {
+      ca: folder.secret('ca'),
+      caKey: folder.secret('caKey'),
+      redisAdmin: folder.secret('redisAdmin'),
+      redisReplica: folder.secret('redisReplica'),
+    };
+    const format = await withFormat(storeAccess(options), (store) => store.inUse());
+    const facts = { made, version: troupeVersion, format, fleet, machines: folder.readMachines(), secrets };
+    await writeBackup(
+      path.join(own, 'whole'),
+      { ...facts, audit: folder.readAudit(), settings: folder.readSettings() },
+      copy,
+    );
+    renameDurablySync(path.join(own, 'whole'), file);
+  } finally {
+    rmSync(own, { recursive: true });
+  }
+  progress.say(
+    `Backed up cluster ${fleet.cluster} to ${file} (${Math.ceil(statSync(file).size / 1e6)} MB). The file contains all of the cluster's secrets: store it securely. Pod volumes are not included.`,
+  );
+}
+
+/** Creates a temporary directory with mode 0700 next to `file`. */
+function privateBeside(file: string): string {
+  try {
+    return mkdtempSync(`${file}.`);
+  } catch (error) {
+    throw new Error(`failed to create a file in ${path.dirname(file)}: ${(error as Error).message}`);
+  }
+}
+
+function isBackup(file: string): boolean {
+  if (!statSync(file).isFile()) return false;
+  const begin = Buffer.alloc(14);
+  const fd = openSync(file, 'r');
+  readSync(fd, begin);
+  closeSync(fd);
+  return begin.toString() === 'troupe-backup ';
+}

@@ -1,0 +1,96 @@
+/**
+ * `troupe certs rotate-ca`: replaces the key of the API's CA while the cluster runs. The command updates the CA record
+ * in the store, which hosts and gateways poll.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { datedCertificate, lifetimesOf } from '../../gateway/access/dated-certificate.js';
+import type { KeptAuthority } from '../../gateway/access/kept-authority.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+import type { Durability } from '../../runtime/snapshots/redis/durability.js';
+import { RedisStore } from '../../runtime/snapshots/redis-store.js';
+import { hasKeepers } from '../../schemas/fleet/machines.js';
+import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../../server/cluster/follow-authority.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { type EncryptionOptions, encryptionOf } from '../../server/control-plane/encryption.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { encryptionConfigOf } from '../supervisor/programs.js';
+import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
+import { type ProcessPorts, processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
+import { afterStep, dueStep, type RotationStep, rotationStatus } from './rotation-steps.js';
+
+/** The first storage format in which all processes can trust two CAs. */
+const ROTATION_FORMAT = 2;
+/**
+ * Covers three polls: a host signs the admin certificate, a gateway writes it to its kubeconfig, and the machine's
+ * supervisor publishes that.
+ */
+const followMs = 3.5 * AUTHORITY_LOOK_MS;
+
+/** `data` and `kubeconfig` are inherited from `troupe certs`. */
+export interface RotateOptions extends StoreOptions, EncryptionOptions {
+  readonly data?: string;
+  readonly kubeconfig?: string;
+}
+
+/** Without a step, prints the rotation's status. Throws and changes nothing if `step` is not the next one. */
+export async function rotateCa(step: RotationStep | undefined, options: RotateOptions): Promise<void> {
+  if (options.data !== undefined || options.kubeconfig !== undefined)
+    throw new Error(
+      `CA rotation requires a fleet or --store: convert a data directory to a fleet with \`${commandLine('init', ['--from', 'DIR'])}\``,
+    );
+  const access = storeAccess(options);
+  await assertFollowed(access, step);
+  const ports = processPorts(silentLogger, new Progress());
+  const after = await withRecords(access, options, ports, async (store) => {
+    const bytes = await store.getRecord(AUTHORITY_RECORD);
+    if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
+    const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
+    if (step === undefined) return kept;
+    if (step !== dueStep(kept))
+      throw new Error(
+        `the next rotation step is ${dueStep(kept)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
+      );
+    const days = lifetimesOf(access.fleet?.certificateYears).authority;
+    const changed = afterStep(kept, () => datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports));
+    await store.putRecord(AUTHORITY_RECORD, Buffer.from(JSON.stringify(changed)));
+    await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(followMs));
+    return changed;
+  });
+  process.stdout.write(`${rotationStatus(after)}\n`);
+}
+
+function assertFollowed(access: StoreAccess, step: RotationStep | undefined): Promise<void> {
+  return withFormat(access, async (store) => {
+    const format = await store.inUse();
+    if (step === undefined) return;
+    if (format < ROTATION_FORMAT)
+      throw new Error(
+        `the cluster's storage format ${format} supports only one CA: run \`${commandLine('upgrade', ['finish'])}\` first`,
+      );
+    if (!(await store.users()).some(({ role }) => role === 'host'))
+      throw new Error('no host is running to distribute the CA to pods: start one first');
+  });
+}
+
+async function withRecords<T>(
+  access: StoreAccess,
+  options: RotateOptions,
+  ports: ProcessPorts,
+  work: (store: RedisStore) => Promise<T>,
+): Promise<T> {
+  const encryption = await encryptionOf({
+    encryptionConfig: options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetFolder(options.fleet))),
+  });
+  // If a failover lost this write, certificates already signed with the new key would become invalid.
+  const durability: Durability =
+    access.fleet && hasKeepers(access.fleet) ? { level: 'replicated', replicas: 1 } : { level: 'memory' };
+  const clear = await RedisStore.open({ ...access, ...ports, incarnation: 'rotate-ca~1', durability });
+  let store = clear;
+  try {
+    store = await encryption.before(clear, ports);
+    return await work(store);
+  } finally {
+    await store.close();
+  }
+}

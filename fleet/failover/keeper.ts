@@ -1,0 +1,151 @@
+/** Keeps a control machine's part in the store and the addresses: it looks, decides by next-step.ts, does that one step, and looks again. */
+import type { FleetView } from './view.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import { sleep } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { AddressName, HeldAddresses } from './held-addresses.js';
+import { keeperTimes } from './keeper-times.js';
+import { type Deed, nextStep, type Sight, type Step } from './next-step.js';
+import { Since } from './since.js';
+import { ServerGoneError, type StoreServer, type StoreServerSight } from './store-server.js';
+import type { ReadView, ViewRegister } from './view-register.js';
+
+export interface KeeperParts {
+  readonly me: string;
+  /** Names of all control machines, as they are now; the first begins the fleet. */
+  readonly machines: () => readonly string[];
+  /** This one is about to be switched off. */
+  readonly isLeaving?: () => boolean;
+  readonly register: ViewRegister;
+  readonly server: StoreServer;
+  readonly addresses: HeldAddresses;
+  /** Whether this machine's gateway answers. */
+  readonly isApiThere: () => boolean;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const NAMES: readonly AddressName[] = ['store', 'api'];
+
+export class Keeper {
+  readonly #since: Since;
+  /** At a start nobody knows what the last life has left. */
+  readonly #held = new Set<AddressName>(NAMES);
+  #isEnding = false;
+
+  constructor(private readonly parts: KeeperParts) {
+    this.#since = new Since(parts.clock);
+    this.#since.renew('server');
+  }
+
+  /** Until `end`. */
+  async run(): Promise<void> {
+    while (!this.#isEnding) {
+      let pauseMs: number = keeperTimes.hurryMs;
+      try {
+        pauseMs = await this.#turn();
+      } catch (error) {
+        this.#since.forget('voter');
+        this.parts.logger.warn({ error: (error as Error).message }, 'a turn of the keeper failed');
+      }
+      await sleep(this.parts.clock, pauseMs);
+    }
+    for (const name of this.#held) await this.parts.addresses.giveBack(name);
+  }
+
+  end(): void {
+    this.#isEnding = true;
+  }
+
+  /** Returns how long to wait before the next one. */
+  async #turn(): Promise<number> {
+    const server = await this.#look();
+    const read = await this.parts.register.read();
+    const step = nextStep(read.view, this.#sight(read.view, server));
+    for (const name of this.#held) if (!step.holds.includes(name)) await this.#giveBack(name);
+    if (step.deed) await this.#act(step.deed);
+    if (step.view) await this.#vote(read, step.view, step);
+    const isCalm = read.view?.store.kind === 'reign' && read.view.store.isOpen && !step.deed;
+    return isCalm ? keeperTimes.beatEveryMs / 4 : keeperTimes.hurryMs;
+  }
+
+  async #look(): Promise<StoreServerSight | undefined> {
+    try {
+      const seen = await this.parts.server.look();
+      this.#since.renew('server');
+      return seen;
+    } catch (error) {
+      if (error instanceof ServerGoneError) this.#since.forget('server');
+      return undefined;
+    }
+  }
+
+  #sight(view: FleetView | undefined, server: StoreServerSight | undefined): Sight {
+    const since = this.#since;
+    const { me, machines, isLeaving = () => false, isApiThere } = this.parts;
+    if (isApiThere()) since.renew('api server');
+    const { store, api } = view ?? {};
+    const ofStore = store?.kind === 'reign' ? `${store.owner} ${store.beat}` : '';
+    return {
+      me,
+      machines: machines(),
+      isLeaving: isLeaving(),
+      server,
+      isServing: this.#held.has('store'),
+      serverSilentMs: since.last('server'),
+      apiSilentMs: isApiThere() ? 0 : since.last('api server'),
+      storeStaleMs: since.changed('store', `${view?.number} ${ofStore}`),
+      apiStaleMs: since.changed('api', `${api?.owner} ${api?.beat}`),
+      // A reign has the next number after its election.
+      fenceAgeMs: since.changed('fence', String((view?.number ?? 0) - (store?.kind === 'reign' ? 1 : 0))),
+      viewAgeMs: since.changed('view', String(view?.number)),
+      voterBackMs: since.changed('voter', ''),
+      beatAgeMs: since.last('beat'),
+    };
+  }
+
+  async #giveBack(name: AddressName): Promise<void> {
+    await this.parts.addresses.giveBack(name);
+    this.#held.delete(name);
+  }
+
+  /** What fails is seen at the next look. */
+  async #act(deed: Deed): Promise<void> {
+    const { server, logger } = this.parts;
+    try {
+      await doneBy(server, deed);
+      logger.info({ deed }, 'the store of this machine was told');
+    } catch (error) {
+      logger.debug({ deed, error: (error as Error).message }, 'the store of this machine did not do it');
+    }
+  }
+
+  /** An address is renewed by a vote that was begun a moment ago, and by nothing else. */
+  async #vote({ version, view: before }: ReadView, view: FleetView, { holds }: Step): Promise<void> {
+    const { clock, register, addresses, logger } = this.parts;
+    const untilMs = clock.monotonic() + keeperTimes.renewWithinMs;
+    if (!(await register.swap(version, view))) return;
+    this.#since.renew('beat');
+    if (view.number !== before?.number) logger.info({ view }, 'the fleet has a new view');
+    for (const name of holds) {
+      this.#held.add(name);
+      const isInTime = await addresses.renew(name, untilMs);
+      if (!isInTime) logger.debug({ name }, 'the vote took too long for an address to be renewed');
+    }
+  }
+}
+
+function doneBy(server: StoreServer, deed: Deed): Promise<void> {
+  switch (deed.kind) {
+    case 'detach':
+      return server.detach();
+    case 'follow':
+      return server.follow(deed.master);
+    case 'promote':
+      return server.promote();
+    case 'mark':
+      return server.mark(deed.mark);
+    case 'guard':
+      return server.guard(deed.isOn);
+  }
+}

@@ -1,0 +1,53 @@
+/** What a Redis server's report and its mark say to a keeper. */
+import type { Mark } from './view.js';
+import { NOWHERE } from './nowhere.js';
+import type { StoreServerSight } from './store-server.js';
+
+/** Where the mark is in the store's data. */
+export const MARK_KEY = 'troupe:mark';
+
+type Places = ReadonlyMap<string, { readonly host: string; readonly port: number }>;
+
+/** A copy is up to date if it has confirmed something so many seconds ago. */
+const LAG_MAX_S = 1;
+
+export function sightOf(info: string, markText: string | null, machines: Places): StoreServerSight {
+  const fields = new Map(
+    info.split('\r\n').flatMap((line): [string, string][] => {
+      const colon = line.indexOf(':');
+      return colon > 0 ? [[line.slice(0, colon), line.slice(colon + 1)]] : [];
+    }),
+  );
+  const mark = markText === null ? undefined : (JSON.parse(markText) as Mark);
+  const stream = fields.get('master_replid') ?? '';
+  // A copy of a master that was just promoted has the old name as the second one.
+  const isInStream = mark !== undefined && [stream, fields.get('master_replid2')].includes(mark.stream);
+  const host = fields.get('master_host');
+  return {
+    role: fields.get('role') === 'master' ? 'master' : 'follower',
+    follows:
+      host === undefined || fields.get('master_port') === String(NOWHERE.port)
+        ? undefined
+        : (nameOf(machines, host) ?? host),
+    stream,
+    followers: [...fields].flatMap(([name, text]) => (/^slave\d+$/.test(name) ? followerIn(text, machines) : [])),
+    isGuarded: fields.has('min_slaves_good_slaves'),
+    isOnDisk:
+      fields.get('aof_rewrite_in_progress') === '0' &&
+      fields.get('aof_rewrite_scheduled') === '0' &&
+      fields.get('aof_last_bgrewrite_status') === 'ok',
+    mark,
+    offset: isInStream ? Number(fields.get('master_repl_offset')) : undefined,
+  };
+}
+
+/** `ip=10.0.0.2,port=6379,state=online,offset=1234,lag=0` */
+function followerIn(text: string, machines: Places): string[] {
+  const { ip = '', state, offset, lag } = Object.fromEntries(text.split(',').map((pair) => pair.split('=')));
+  const name = nameOf(machines, ip);
+  const isCurrent = state === 'online' && Number(offset) > 0 && Number(lag) <= LAG_MAX_S;
+  return name !== undefined && isCurrent ? [name] : [];
+}
+
+const nameOf = (machines: Places, host: string): string | undefined =>
+  [...machines].find(([, place]) => place.host === host)?.[0];

@@ -1,0 +1,29 @@
+/** For how long things have been as they are, by the monotonic clock of who looks. */
+import type { Clock } from '../../runtime/process/clock.js';
+
+export class Since {
+  readonly #seen = new Map<string, { readonly value: string; readonly atMs: number }>();
+
+  constructor(private readonly clock: Clock) {}
+
+  /** ms since this value was first seen, without another one in between. */
+  changed(name: string, value: string): number {
+    const seen = this.#seen.get(name);
+    if (seen?.value === value) return this.clock.monotonic() - seen.atMs;
+    this.#seen.set(name, { value, atMs: this.clock.monotonic() });
+    return 0;
+  }
+
+  renew(name: string): void {
+    this.#seen.set(name, { value: '', atMs: this.clock.monotonic() });
+  }
+
+  forget(name: string): void {
+    this.#seen.delete(name);
+  }
+
+  /** ms since `renew`; Infinity if there was none, or it was forgotten. */
+  last(name: string): number {
+    return this.clock.monotonic() - (this.#seen.get(name)?.atMs ?? Number.NEGATIVE_INFINITY);
+  }
+}

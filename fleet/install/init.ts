@@ -1,0 +1,202 @@
+/** `troupe init`: the first machine of a cluster, from nothing to the lines that others paste. */
+import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { SystemRandom } from '../../runtime/process/random.js';
+import type { Fleet, FleetPorts } from '../../schemas/fleet/machines.js';
+import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import { chooseServiceRange } from '../../server/control-plane/choose-service-range.js';
+import { assertClusterName } from '../../server/cluster/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { Progress } from '../../server/process/progress.js';
+import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
+import { prepareMachine, startMachine } from './begin-machine.js';
+import { checkSettings } from '../settings/check-settings.js';
+import { authorityHash, keepCertificates } from '../state/fleet-authority.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetRecords } from '../state/fleet-records.js';
+import { newToken } from '../join/join-tokens.js';
+import { planMachine, summaryOf } from './machine-plan.js';
+import { interfaceOf, ownAddress } from '../state/own-address.js';
+import { ownProcesses } from '../state/own-keys.js';
+import { pickSettings } from '../settings/process-settings.js';
+import { embedFiles } from '../settings/setting-files.js';
+import { poolProblems } from './shared-addresses.js';
+
+export interface BeginOptions {
+  readonly fleet: string;
+  readonly data: string;
+  readonly name?: string;
+  readonly address?: string;
+  readonly runtime: string;
+  readonly dryRun?: boolean;
+}
+
+export interface InitOptions extends BeginOptions, SettingOptions {
+  readonly cluster: string;
+  readonly api?: { readonly host: string; readonly port: number };
+  readonly kubeconfigMerge?: boolean;
+  readonly storeAddress?: string;
+  readonly apiAddress?: string;
+  readonly certificateYears?: number;
+}
+
+/** None is a default of Debian's services, which may run beside it. */
+export const fleetPorts: FleetPorts = {
+  api: 6443,
+  join: 16443,
+  nats: 14222,
+  natsRoutes: 14248,
+  redis: 16379,
+  keeper: 12379,
+};
+
+/** Agents may join by one token for an hour. */
+const agentToken = { isControl: false, uses: 100, hours: 1 };
+const passwordBytes = 32;
+
+/** What a cluster has before its first start. */
+export interface Contents {
+  /** Each one line, with its remedy. */
+  readonly problems: readonly string[];
+  /** It is said with the plan. */
+  readonly notice: string;
+  /** Fills the data folder, once packages and users are there. Leaves none where it rejects. */
+  write(progress: Progress): Promise<void>;
+}
+
+export const init = (options: InitOptions): Promise<void> => beginFleet(fleetOf(options), options);
+
+export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: Contents): Promise<void> {
+  const progress = new Progress();
+  assertClusterName(options.cluster);
+  const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
+  await checkSettings(settings, options.settings);
+  if (!contents) await checkServiceRange(settings);
+  const folder = new FleetFolder(options.fleet);
+  const plan = await planMachine({
+    ...options,
+    ...fleet,
+    newFleet: fleet,
+    folder: folder.folder,
+    name: fleet.machine,
+    isControl: true,
+    hasVoter: fleet.storeAddress !== undefined,
+  });
+  refuse([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
+  const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
+  progress.say(
+    `${fleet.machine} (${address}) becomes the first machine of the cluster ${fleet.cluster}:\n${summaryOf(plan)}`,
+  );
+  if (contents) progress.say(contents.notice);
+  const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
+  if (isHalfShared) progress.say('Warning: high availability needs both --store-address and --api-address.');
+  if ((options.certificateYears ?? 1) > 1)
+    progress.say(`Whoever steals a key of this cluster can use it for up to ${options.certificateYears} years.`);
+  if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
+  await prepareMachine(plan, folder.folder, progress);
+  await contents?.write(progress);
+  const ports = { clock: new SystemClock(), random: new SystemRandom() };
+  const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
+  const { flags: own } = pickSettings(settings, isPerMachine);
+  // Without its settings the machine would run with the defaults, so they are written first.
+  folder.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
+  folder.write(fleet);
+  for (const name of ['redisAdmin', 'redisReplica'] as const)
+    folder.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
+  keepCertificates(folder, fleet, ports);
+  const since = new Date(ports.clock.now()).toISOString();
+  const processes = ownProcesses(folder.folder, true, options.runtime);
+  folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
+  await startMachine({ ...options, progress }, true);
+  const token = await firstToken(folder, fleet, ports);
+  if (options.kubeconfigMerge) await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
+  process.stdout.write(`
+The cluster ${fleet.cluster} runs.
+
+  export KUBECONFIG=${folder.kubeconfig}
+  kubectl get nodes
+
+On each further machine that runs pods, within an hour:
+
+  ${commandLine('join', [token])}
+
+\`${commandLine('machines')}\` lists them, \`${commandLine('machines', ['token'])}\` makes another token.
+`);
+}
+
+/** The part of a machine's record that has its own settings. */
+export const recordSettings = (settings: SettingFlags): { settings?: SettingFlags } =>
+  Object.keys(settings).length > 0 ? { settings } : {};
+
+/** A cluster that moves in keeps its mode, unless a flag chooses another. */
+function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }: Fleet): SettingFlags {
+  return mode === undefined || '--authorization-config' in flags ? flags : { '--authorization-mode': [mode], ...flags };
+}
+
+/** Throws where this machine has a network in the range, as the first host would. */
+async function checkServiceRange({ flags }: SettingValues): Promise<void> {
+  const asked = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
+  if (asked !== undefined) await chooseServiceRange({ asked, progress: { say: () => {} } });
+}
+
+/** The port of `--api`. Throws one line for an address or a port that a fleet cannot use. */
+function apiPortOf({ api }: InitOptions): number {
+  if (!api) return fleetPorts.api;
+  if (!['', '0.0.0.0'].includes(api.host))
+    throw new Error(
+      `--api ${api.host}: the API of a fleet listens on all addresses; write --api 0.0.0.0:${api.port}, and use --api-address for a shared address`,
+    );
+  const { api: _, ...others } = fleetPorts;
+  if (api.port < 1024 || [...Object.values(others), others.keeper + 1].includes(api.port))
+    throw new Error(`--api: choose a port from 1024 up that the fleet does not use itself, not ${api.port}`);
+  return api.port;
+}
+
+/** Of a cluster that begins on this machine. Throws one line where an address can't be. */
+export function fleetOf(options: InitOptions): Fleet {
+  const { cluster, name, address, data, storeAddress, apiAddress } = options;
+  const machine = name ?? hostname().split('.')[0]!.toLowerCase();
+  const own = ownAddress(address);
+  const addresses = [own, storeAddress, apiAddress].flatMap((one) => one ?? []);
+  if (new Set(addresses).size < addresses.length)
+    throw new Error(`--store-address and --api-address must be two unused addresses, other than this machine's ${own}`);
+  const clusterId = randomBytes(8).toString('hex');
+  const controlMachines = [{ name: machine, address: own }];
+  const shared = (name: string | undefined) => (name ? { address: name, interface: interfaceOf(own) } : undefined);
+  return {
+    format: 1,
+    cluster,
+    clusterId,
+    machine,
+    controlMachines,
+    ports: { ...fleetPorts, api: apiPortOf(options) },
+    data,
+    storeAddress: shared(storeAddress),
+    apiAddress: shared(apiAddress),
+    certificateYears: options.certificateYears,
+  };
+}
+
+/** Everything at once, so that nobody mends one thing after the other. */
+export function refuse(problems: readonly string[]): void {
+  if (problems.length > 0)
+    throw new Error(`nothing was touched, because\n${problems.map((one) => `  - ${one}`).join('\n')}`);
+}
+
+export async function firstToken(
+  folder: FleetFolder,
+  fleet: Fleet,
+  { clock, random }: { clock: SystemClock; random: SystemRandom },
+): Promise<string> {
+  const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
+  try {
+    const authority = authorityHash(readFileSync(folder.path('ca'), 'utf8'));
+    return await newToken(agentToken, { fleet, authority, records: new FleetRecords(client), random }, clock.now());
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,130 @@
+/** `troupe join TOKEN`: makes this machine one of a cluster's, by the line that `init` printed. */
+import { hostname } from 'node:os';
+import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
+import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
+import { Progress } from '../../server/process/progress.js';
+import { askToJoin, type Door, findDoor } from '../join/ask-to-join.js';
+import { prepareMachine, restartMachine, startMachine } from './begin-machine.js';
+import { checkSettings } from '../settings/check-settings.js';
+import { authorityHash } from '../state/fleet-authority.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { eraOf, takeNews } from '../supervisor/fleet-news.js';
+import { type BeginOptions, recordSettings, refuse } from './init.js';
+import { settingHashes } from '../settings/join-settings.js';
+import { planMachine, summaryOf } from './machine-plan.js';
+import { natsVersion, riskOfSeveral } from './nats-version.js';
+import { interfaceOf, ownAddress } from '../state/own-address.js';
+import { ownProcesses } from '../state/own-keys.js';
+import { pickSettings } from '../settings/process-settings.js';
+import { embedFiles } from '../settings/setting-files.js';
+import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
+
+const untouched = 'Nothing was touched (--dry-run).';
+
+export async function join(text: string, options: BeginOptions & SettingOptions): Promise<void> {
+  const progress = new Progress();
+  const token = joinTokenIn(text);
+  const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
+  const folder = new FleetFolder(options.fleet);
+  const given = embedFiles(options.settings ?? {});
+  const ownSettings = pickSettings(given, isNodeSetting);
+  await checkSettings(ownSettings);
+  const door = await findDoor(token, Date.now());
+  if (options.settings && !door.facts.hasSettings)
+    refuse([`${door.place} runs a version without settings: run \`${commandLine('upgrade')}\` there first`]);
+  if (belongsTo(token, folder)) {
+    const change = commandLine('settings', ['set', '--machine', folder.read().machine]);
+    if (options.settings) refuse([`this machine has joined already: change its settings with \`${change}\``]);
+    refuse(inTheWayOfFinding(token, folder.read(), door.facts.fleet));
+    if (!options.dryRun) return findAgain(door, folder, progress);
+    return progress.say(
+      `${folder.read().machine} would look for its cluster at ${door.place} from now on, and start its programs again.\n${untouched}`,
+    );
+  }
+  const { ports, cluster, storeAddress } = door.facts.fleet;
+  const { isControl, id, secret } = token;
+  const own = ownAddress(options.address ?? door.localAddress);
+  const plan = await planMachine({
+    ...options,
+    folder: folder.folder,
+    name: machine,
+    ports,
+    isControl,
+    hasVoter: storeAddress !== undefined,
+  });
+  refuse([...plan.problems, ...(await addressProblems(door.facts.fleet, own, token))]);
+  progress.say(`${machine} joins the cluster ${cluster}:\n${summaryOf(plan)}`);
+  const controlPlaneNodes = door.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
+  const warning = isControl ? availabilityWarning(door.facts.fleet, controlPlaneNodes) : undefined;
+  if (warning !== undefined) progress.say(`Warning: ${warning}.`);
+  if (options.dryRun) return progress.say(untouched);
+  await prepareMachine(plan, folder.folder, progress);
+  const risk = isControl ? riskOfSeveral(natsVersion()) : undefined;
+  if (risk !== undefined) progress.say(risk);
+  const address = isControl ? { address: own } : {};
+  const processes = ownProcesses(folder.folder, isControl, options.runtime);
+  const answer = await askToJoin(door, {
+    id,
+    secret,
+    machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
+    knownFlags: [...settingCatalog().keys()],
+    expectedSettings: settingHashes(pickSettings(given, (flag) => !isNodeSetting(flag))),
+  });
+  const device = interfaceOf(own);
+  const here = (shared: SharedAddress | undefined) => shared && { ...shared, interface: device };
+  const fleet: Fleet = {
+    ...answer.fleet,
+    machine,
+    data: options.data,
+    joinsVoters: answer.joinsVoters,
+    storeAddress: here(answer.fleet.storeAddress),
+    apiAddress: here(answer.fleet.apiAddress),
+  };
+  if (answer.settings) folder.writeSettings(answer.settings);
+  folder.write(fleet);
+  folder.writeSecret('ca', answer.authorityPem);
+  if (answer.secrets) {
+    const { machines, audit, ...secrets } = answer.secrets;
+    folder.writeMachines(machines);
+    if (!answer.settings) folder.writeAudit(audit);
+    for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) folder.writeSecret(name, secrets[name]);
+  }
+  await startMachine({ ...options, progress }, isControl);
+  progress.say(`${machine} belongs to the cluster ${cluster}${isControl ? ', as a control machine' : ''}.`);
+}
+
+/** A control-plane node must be able to take the shared addresses, and no machine may have one as its own. */
+async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinToken): Promise<readonly string[]> {
+  if ([cluster.storeAddress?.address, cluster.apiAddress?.address].includes(own))
+    return [`this machine has ${own}, which is a shared address of the cluster: give the machine another address`];
+  const problems = isControl ? await sharedAddressProblems(cluster, own, hasKeepers(cluster)) : [];
+  return problems.map((problem) => `the cluster's ${problem}`);
+}
+
+/** A machine that runs pods alone, and whose cluster was restored at other addresses. */
+function belongsTo({ authority }: JoinToken, folder: FleetFolder): boolean {
+  return folder.exists && !ownControl(folder.read()) && authorityHash(folder.secret('ca')) === authority;
+}
+
+/** Why a machine that runs pods alone can't take a line of its own cluster, which can do no more than tell it where that is. Pure. */
+export function inTheWayOfFinding(
+  token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
+  own: Fleet,
+  theirs: Fleet,
+): readonly string[] {
+  if (eraOf(theirs) < eraOf(own)) return [`the token is of ${theirs.machine}, without which the cluster has gone on`];
+  if (!token.isControl && !token.isReplacing) return [];
+  const purpose = token.isReplacing ? "takes another one's place" : 'becomes a control machine';
+  return [
+    `the token is for a machine that ${purpose}, and ${own.machine} belongs to the cluster already: \`${commandLine('reset')}\` here and \`${commandLine('machines', ['remove', own.machine])}\` on a control machine take it out`,
+  ];
+}
+
+async function findAgain({ facts }: Door, folder: FleetFolder, progress: Progress): Promise<void> {
+  takeNews(folder, facts);
+  const { machine, cluster } = folder.read();
+  await restartMachine(folder, progress);
+  progress.say(`${machine} has found its cluster ${cluster} again.`);
+}

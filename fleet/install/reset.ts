@@ -1,0 +1,131 @@
+/** `troupe reset`: removes from this machine what the list of `init` or `join` names, and nothing else. */
+import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import path from 'node:path';
+import { commandLine } from '../../server/process/command-line.js';
+import { isClusterFolder } from '../../server/node/data-folder.js';
+import { runVisibly } from '../../server/process/debian-install.js';
+import { takeDown } from '../../server/lifecycle/down.js';
+import { removeSaying } from '../../server/lifecycle/kubeconfig-removal.js';
+import { Progress } from '../../server/process/progress.js';
+import { agreed, isAnybodyThere } from '../../server/process/question.js';
+import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { stopPrograms } from './begin-machine.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { userExists } from '../upgrade/launcher.js';
+import { emptyDirectory, entriesIn, isMountPoint } from './machine-directories.js';
+import { type Made, MADE_FILE, missingMount, readMade } from './made-list.js';
+
+export interface ResetOptions {
+  readonly fleet: string;
+  readonly yes: boolean;
+}
+
+/** Runs one step and returns whether it succeeded. A failure is noted and does not stop the reset. */
+type Attempt = (what: string, work: () => Promise<unknown>) => Promise<boolean>;
+
+/** What `troupe run` creates in the data directory. Each may be a mount point or a link, too. */
+const dataEntries = ['redis', 'nats', 'voter', 'keeper', 'host', 'gateway', 'node', 'machine', 'programs'];
+const isOwnEntry = (name: string): boolean => dataEntries.includes(name) || name.startsWith('run.log');
+
+/** Removes the keys even if another step fails, and then throws with what is left. Can be repeated. */
+export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
+  const progress = new Progress();
+  const folder = new FleetFolder(file);
+  const made = readMade(folder.folder);
+  if (!made) return progress.say(`Nothing was made here by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`);
+  const fleet = readableFleet(folder);
+  // Without keepers the first control machine has the only master.
+  const hasStore = fleet !== undefined && !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
+  const loses = hasStore ? `all objects of the cluster ${fleet.cluster}` : 'its pods and volumes';
+  if (!yes) {
+    const question = `This machine loses ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Go on?`;
+    if (!isAnybodyThere()) throw new Error(`this machine would lose ${loses}: --yes says that it should`);
+    if (!(await agreed(question, false))) return progress.say('Nothing was touched.');
+  }
+  process.chdir('/'); // The current directory may be one of those that are deleted.
+  if (existsSync(folder.kubeconfig)) await removeSaying(folder.kubeconfig, progress);
+  const problems = await removeMade(made, folder.folder, progress);
+  if (problems.length > 0)
+    throw new Error(
+      `the reset is incomplete. Fix this, and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
+    );
+  progress.say(farewell(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));
+}
+
+function readableFleet(folder: FleetFolder): Fleet | undefined {
+  try {
+    return folder.read();
+  } catch {
+    return undefined; // It is only needed for the messages.
+  }
+}
+
+/** Returns one line for each thing that is left. The list itself stays then, so that the reset can be repeated. */
+async function removeMade(made: Made, listFolder: string, progress: Progress): Promise<readonly string[]> {
+  const problems: string[] = [];
+  const attempt: Attempt = (what, work) =>
+    work().then(
+      () => true,
+      (error: Error) => !problems.push(`failed to ${what}: ${error.message}`),
+    );
+  const units = made.units.filter((unit) => existsSync(unit));
+  for (const unit of units)
+    await attempt(`stop ${unit}`, () => runVisibly('systemctl', ['disable', '--now', path.basename(unit)]));
+  for (const data of made.folders.filter((one) => one !== listFolder)) {
+    const left = await removeData(data, made, attempt, progress);
+    problems.push(...left);
+  }
+  problems.push(...emptyDirectory(listFolder, [MADE_FILE]));
+  for (const unit of units)
+    await attempt(`remove ${unit}`, () => rm(unit).then(() => runVisibly('systemctl', ['daemon-reload'])));
+  for (const user of made.users.filter(userExists))
+    await attempt(`remove the user ${user}`, () => runVisibly('userdel', [user]));
+  if (problems.length > 0) return problems;
+  rmSync(path.join(listFolder, MADE_FILE));
+  if (!made.existing?.includes(listFolder)) removeIfPossible(listFolder);
+  return [];
+}
+
+async function removeData(data: string, made: Made, attempt: Attempt, progress: Progress): Promise<readonly string[]> {
+  const mount = missingMount(made, data);
+  if (mount !== undefined)
+    return [
+      `${mount} is not mounted, and that disk still has the cluster's data and keys: mount it, or delete ${MADE_FILE} beside the fleet file if the disk is gone`,
+    ];
+  if (!existsSync(data)) return [];
+  await attempt('stop the processes', () => progress.step('Stopping its programs', () => stopPrograms(data)));
+  const node = path.join(data, 'node');
+  const hasRun = existsSync(node) && isClusterFolder(node);
+  const isNodeDown =
+    !hasRun || (await attempt('remove the pods', () => takeDown({ data: node, purge: true, yes: true }, progress)));
+  // The next attempt finds the containers by the agent's state, which it keeps without the agent's key.
+  if (!isNodeDown) rmSync(path.join(node, 'bus.nkey'), { force: true });
+  const entries = dataEntries.filter((name) => name !== 'node' || isNodeDown).map((name) => path.join(data, name));
+  const left = entries.flatMap((entry) => emptyDirectory(entry));
+  for (const entry of entries) removeIfPossible(entry);
+  // A disk or a directory that the administrator provided may have got other files since.
+  const isProvided =
+    made.existing?.includes(data) || lstatSync(data).isSymbolicLink() || isMountPoint(realpathSync(data));
+  const foreign = isProvided ? entriesIn(data).filter((name) => !isOwnEntry(name)) : [];
+  left.push(...emptyDirectory(data, [...dataEntries, ...foreign]));
+  if (foreign.length > 0) progress.say(`${data} keeps what Troupe did not create: ${foreign.join(', ')}.`);
+  if (!isProvided) removeIfPossible(data);
+  return left;
+}
+
+/** A mount point, a symbolic link and a directory with content stay. */
+function removeIfPossible(directory: string): void {
+  try {
+    rmdirSync(directory);
+  } catch {
+    // Content that is left has been reported.
+  }
+}
+
+function farewell({ packages }: Made, machine: string | undefined): string {
+  const forget =
+    machine && `The cluster still lists it: \`${commandLine('machines', ['remove', machine])}\` on a control machine.`;
+  const stay = packages.length > 0 && `Debian's ${packages.join(', ')} stay: apt-get remove takes them away.`;
+  return ['Nothing of Troupe is left on this machine.', forget, stay].filter(Boolean).join('\n');
+}

@@ -1,0 +1,201 @@
+/** Where machines join: a control machine's own door, since what they need is not the Kubernetes API's business. */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:https';
+import { once } from 'node:events';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import {
+  isRecord,
+  type MachineRecord,
+  machineSecretName,
+  tokenSecretName,
+} from '../../schemas/fleet/machine-record.js';
+import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers } from '../../schemas/fleet/machines.js';
+import { FACTS_WAITERS_MAX, FactsFeed } from '../supervisor/facts-feed.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { type FleetRecords, nextJoinTime } from '../state/fleet-records.js';
+import type { FleetFacts, JoinAnswer, JoinRequest, TokenRecord } from './join-messages.js';
+import { settingsRefusal, workerSettings } from '../settings/join-settings.js';
+import { answerSettings } from '../settings/settings-endpoint.js';
+import type { SettingsFollower } from '../settings/settings-follower.js';
+import { afterUse, whyRefused } from './token-rules.js';
+import { letVoterIn } from '../store/voters.js';
+
+const bodyBytesMax = 16 * 1024;
+const patienceMs = 10_000;
+const connectionsMax = 200;
+
+export interface DeskParts {
+  readonly folder: FleetFolder;
+  readonly fleet: () => Fleet;
+  /** Rejects while the API is away. */
+  readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
+  /** Resolves when this machine's servers know who has joined. */
+  readonly joined: () => Promise<void>;
+  readonly settings: SettingsFollower;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+interface Admitted {
+  readonly isControl: boolean;
+  readonly replaces: string | undefined;
+  readonly machine: MachineRecord;
+}
+
+/** Its message is for the machine that asked. */
+class RefusedError extends Error {}
+/** Another token would not help. */
+class SettingsMismatchError extends Error {}
+
+export class JoinDesk {
+  readonly #server: Server;
+  readonly feed: FactsFeed;
+
+  constructor(private readonly parts: DeskParts) {
+    this.feed = new FactsFeed(() => this.#facts(), parts.clock);
+    this.#server = createServer(this.#tls(), (request, response) => void this.#answer(request, response));
+    this.#server.headersTimeout = patienceMs;
+    this.#server.requestTimeout = patienceMs;
+    this.#server.maxConnections = connectionsMax + FACTS_WAITERS_MAX;
+    this.#server.on('tlsClientError', () => {}); // Whoever tries the port.
+  }
+
+  /** Rejects where the port is in use. */
+  async start(): Promise<void> {
+    this.#server.listen(this.parts.fleet().ports.join);
+    await once(this.#server, 'listening');
+  }
+
+  /** After the machine's certificate was renewed. */
+  renew(): void {
+    this.#server.setSecureContext(this.#tls());
+  }
+
+  stop(): void {
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+
+  #tls() {
+    const { folder } = this.parts;
+    return { cert: folder.secret('certificate'), key: folder.secret('key') };
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const say = (code: number, value: unknown) =>
+      response.writeHead(code, { 'content-type': 'application/json' }).end(JSON.stringify(value));
+    try {
+      const { method, url } = request;
+      if (method === 'GET' && url === '/fleet') {
+        await this.feed.waitForChange(request, response);
+        return void say(200, this.#facts());
+      }
+      const { folder, settings } = this.parts;
+      if (url?.startsWith('/settings')) return void say(...(await answerSettings(request, folder, settings)));
+      if (method !== 'POST' || url !== '/join')
+        return void say(404, { message: 'machines join here, by `troupe join`' });
+      say(200, await this.#join(await bodyOf(request)));
+    } catch (error) {
+      const { message } = error as Error;
+      if (error instanceof RefusedError) return void say(403, { message });
+      if (error instanceof SettingsMismatchError) return void say(409, { message });
+      this.parts.logger.warn({ error: message }, 'a machine could not join');
+      say(503, { message: `the control plane can't let machines in just now (${message}): try again in a moment` });
+    }
+  }
+
+  #facts(): FleetFacts {
+    return { authorityPem: this.parts.folder.secret('ca'), fleet: this.parts.fleet(), hasSettings: true };
+  }
+
+  async #join(request: JoinRequest): Promise<JoinAnswer> {
+    const { records, joined, folder, logger } = this.parts;
+    const { isControl, replaces, machine } = await records((kept) => this.#admit(kept, request));
+    await joined();
+    const joinsVoters = isControl && replaces !== undefined && hasKeepers(this.parts.fleet());
+    if (joinsVoters) await letVoterIn(machine.name, this.parts);
+    logger.info({ machine: machine.name, token: request.id, isControl }, 'a machine has joined');
+    const settings = folder.readSettings();
+    if (!isControl)
+      return { ...this.#facts(), settings: workerSettings(settings, this.parts.fleet(), machine.settings) };
+    const secrets = {
+      caKey: folder.secret('caKey'),
+      redisAdmin: folder.secret('redisAdmin'),
+      redisReplica: folder.secret('redisReplica'),
+      machines: folder.readMachines(),
+      audit: folder.readAudit(),
+    };
+    return { ...this.#facts(), joinsVoters, secrets, settings };
+  }
+
+  async #admit(records: FleetRecords, request: JoinRequest): Promise<Admitted> {
+    const name = tokenSecretName(request.id);
+    const token = await records.read<TokenRecord>(name);
+    const why = whyRefused(token?.value, request, this.parts.clock.now());
+    if (why !== undefined || token === undefined) throw new RefusedError(why);
+    const { isControl, replaces } = token.value;
+    const { value: all } = await records.machines();
+    const machine = recordOf(request, isControl, nextJoinTime(isControl ? all : [], this.parts.clock.now()));
+    const mismatch = settingsRefusal(request, isControl, this.parts.folder.readSettings(), this.parts.fleet());
+    if (mismatch !== undefined) throw new SettingsMismatchError(mismatch);
+    const there = await records.read<MachineRecord>(machineSecretName(machine.name));
+    if (there) {
+      if (JSON.stringify(there.value.keys) === JSON.stringify(machine.keys)) {
+        // The machine repeats an interrupted join, perhaps with other settings.
+        const again = { ...there.value, settings: machine.settings };
+        const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, there.version);
+        return isStored ? { isControl, replaces, machine } : this.#admit(records, request);
+      }
+      if (replaces !== machine.name)
+        throw new RefusedError(
+          `the cluster has a machine ${machine.name} already: \`troupe machines replace ${machine.name}\` on a control machine lets this one take its place, --name gives it another name`,
+        );
+    }
+    const others = all.filter(({ name }) => name !== replaces);
+    if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_MACHINES_MAX)
+      throw new RefusedError(
+        `the cluster has ${CONTROL_MACHINES_MAX} control machines, and more would not help it: \`troupe machines replace NAME\` lets this one take the place of a dead one`,
+      );
+    if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
+      throw new RefusedError(
+        `${machine.name} is called like another machine's simulated nodes: --name gives it another name`,
+      );
+    const used = afterUse(token.value, request.machine);
+    // Somebody else may have used it at the same moment.
+    if (used && !(await records.replace(name, 'token', used, token.version))) return this.#admit(records, request);
+    if (replaces !== undefined) await records.forgetMachine(replaces);
+    if (!(await records.addMachine(machine))) return this.#admit(records, request); // Another one of that name was faster.
+    return { isControl, replaces, machine };
+  }
+}
+
+/** Whether a machine's simulated nodes have that name, for which its key may speak. */
+function isNodeOf(machine: MachineRecord, name: string): boolean {
+  const [, stem, number] = /^(.*)-(\d+)$/.exec(name) ?? [];
+  return stem === machine.name && Number(number) <= (machine.simulated ?? 0);
+}
+
+/** What the token's role allows, and no more. */
+function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): MachineRecord {
+  const { name, address, simulated, settings, keys } = machine;
+  const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
+  const record = isControl ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
+  if (!isRecord(record as MachineRecord)) throw new RefusedError('its request names no machine, or no keys');
+  return record as MachineRecord;
+}
+
+async function bodyOf(request: IncomingMessage): Promise<JoinRequest> {
+  let text = '';
+  for await (const chunk of request.setEncoding('utf8')) {
+    text += chunk;
+    if (text.length > bodyBytesMax) throw new RefusedError('the request is too long');
+  }
+  try {
+    const body: JoinRequest = JSON.parse(text);
+    if (/^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && body.machine) return body;
+  } catch {
+    // It is refused below.
+  }
+  throw new RefusedError('the request is none of `troupe join`');
+}

@@ -1,0 +1,35 @@
+/** Makes tokens: the cluster keeps a hash of the secret, and whoever gets the text may join until it ends. */
+import { joinTokenText } from '../../schemas/fleet/join-token.js';
+import { tokenSecretName } from '../../schemas/fleet/machine-record.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { FleetRecords } from '../state/fleet-records.js';
+import type { TokenRecord } from './join-messages.js';
+import { hostIn } from '../supervisor/server-files.js';
+import { hashOf } from './token-rules.js';
+
+export interface WantedToken {
+  readonly isControl: boolean;
+  readonly uses: number;
+  readonly hours: number;
+  readonly replaces?: string;
+}
+
+interface Place {
+  readonly fleet: Pick<Fleet, 'controlMachines' | 'ports'>;
+  /** The hash of the authority's public key. */
+  readonly authority: string;
+  readonly records: FleetRecords;
+  readonly random: Random;
+}
+
+export async function newToken(wanted: WantedToken, place: Place, nowMs: number): Promise<string> {
+  const { fleet, authority, records, random } = place;
+  const { isControl, uses, hours, replaces } = wanted;
+  const hex = (bytes: number) => Buffer.from(random.bytes(bytes)).toString('hex');
+  const [id, secret, untilMs] = [hex(6), hex(16), nowMs + hours * 3_600_000];
+  const record: TokenRecord = { hash: hashOf(secret), isControl, untilMs, usesLeft: uses, usedBy: [], replaces };
+  await records.add(tokenSecretName(id), 'token', record);
+  const places = fleet.controlMachines.map(({ address }) => `${hostIn(address)}:${fleet.ports.join}`);
+  return joinTokenText({ isControl, isReplacing: replaces !== undefined, id, secret, authority, untilMs, places });
+}

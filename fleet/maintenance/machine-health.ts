@@ -1,0 +1,21 @@
+/** What `troupe status` and `troupe doctor` report about the processes of this machine. */
+import { type Fleet, ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { hasSystemd } from '../install/machine-plan.js';
+import { describeLostAddress } from '../state/own-address.js';
+import { readTold } from '../supervisor/told.js';
+
+export function describeStopped({ machine, cluster }: Fleet): string {
+  const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
+  return `${machine} belongs to the cluster ${cluster}, but its processes are stopped: \`${start}\` starts them`;
+}
+
+/** Returns one line for each process that is not ready. Needs root. */
+export function machineProblems(fleet: Fleet): readonly string[] {
+  const lostAddress = describeLostAddress(fleet);
+  if (lostAddress !== undefined) return [lostAddress];
+  const { ready, last } = readTold(fleet.data);
+  const processes = ownControl(fleet) ? ['host', ...(servesApi(fleet) ? ['gateway'] : []), 'node'] : ['node'];
+  const late = processes.filter((name) => !ready.includes(name));
+  return late.map((name) => `the ${name} process is not ready: ${last[name] ?? 'no output yet'}`);
+}

@@ -1,0 +1,82 @@
+/** `troupe init --from DIR`: the cluster of a data folder becomes that of the new fleet. The folder keeps its own, which is the way back. */
+import { execFile } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import path from 'node:path';
+import { promisify } from 'node:util';
+import { claimedVolumes } from '../../node-agent/volumes/volume-folders.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
+import { isMachineName } from '../../schemas/fleet/machine-record.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import { commandLine, shownPath } from '../../server/process/command-line.js';
+import { programOnPath } from '../../server/node/docker-engine.js';
+import { down } from '../../server/lifecycle/down.js';
+import { beginFleet, fleetOf, type InitOptions } from '../install/init.js';
+import { emptyDirectory } from '../install/machine-directories.js';
+import { programUsers } from '../supervisor/programs.js';
+import type { Progress } from '../../server/process/progress.js';
+import { askedServiceRanges, keptServiceRange } from '../../server/control-plane/service-ranges.js';
+import { fillRedis } from './fill-redis.js';
+import { inTheWayOfMoving } from './move-rules.js';
+import { movedTo } from './moved-objects.js';
+import { type OldCluster, type OldFacts, withOldCluster } from './old-cluster.js';
+
+const run = promisify(execFile);
+/** The package's unit starts the cluster of this folder, which would take the API's port from the fleet at the next boot. */
+const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
+
+export function moveIn(from: string, options: InitOptions): Promise<void> {
+  return withOldCluster(from, async (old) => {
+    const askedRange = askedServiceRanges(options.settings?.['--service-cidr']?.at(-1))?.range;
+    if (!old.facts.isEncrypted) await keptServiceRange(old.store, askedRange);
+    const { node, apiPort, authorizationMode } = old.facts;
+    const fresh = fleetOf({ ...options, name: options.name ?? (node && isMachineName(node) ? node : undefined) });
+    // Kubeconfigs name the port.
+    const fleet = {
+      ...fresh,
+      ports: { ...fresh.ports, api: options.api?.port ?? apiPort ?? fresh.ports.api },
+      authorizationMode,
+    };
+    const nodes = [options.runtime === 'simulated' ? `${fleet.machine}-1` : fleet.machine];
+    const isStarted = from === atBoot.folder && existsSync(atBoot.link);
+    return beginFleet(fleet, options, {
+      problems: [
+        ...inTheWayOfMoving(old.facts, nodes).map((problem) => `${shownPath(from)}: ${problem}`),
+        ...(isStarted ? [`${from} would start beside it at the next boot: systemctl disable troupe`] : []),
+      ],
+      notice: noticeOf(old.facts),
+      write: (progress) => write(old, fleet, nodes, progress),
+    });
+  });
+}
+
+function noticeOf({ folder, isOpen }: OldFacts): string {
+  const open = `\nWhoever is authenticated may do everything in it, and so may each pod: docs/access.md says what ends that.`;
+  return `It gets the objects, keys and volumes of ${shownPath(folder)}, whose pods begin again.${isOpen ? open : ''}`;
+}
+
+async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
+  const { data, cluster, ports } = fleet;
+  const { folder } = old.facts;
+  // Containers outlive a Ctrl-C, and would go on writing to their volumes.
+  await down({ data: folder, purge: false, yes: false });
+  const [volumesThen, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
+  const volumes = new Set(existsSync(volumesThen) ? readdirSync(volumesThen) : []);
+  const program = programOnPath('redis-server') ?? 'redis-server';
+  const redis = { program, folder: path.join(data, 'redis'), port: ports.redis, cluster };
+  makeFolder(data, 0o711);
+  try {
+    for (const own of [redis.folder, path.dirname(volumesFolder)]) makeFolder(own, 0o700);
+    if (volumes.size > 0)
+      await progress.step('Copying volumes', () =>
+        run('cp', ['-a', '--reflink=auto', `${volumesThen}/.`, volumesFolder]),
+      );
+    const rewrite = movedTo({ nodes, volumesFolder, volumes });
+    const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
+    await run('chown', ['-R', `${programUsers.redis}:`, redis.folder]);
+    progress.say(`${count} objects have moved in.`);
+  } catch (error) {
+    emptyDirectory(data); // It was empty before, and may be a mount point.
+    const why = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
+    throw new Error(`nothing has moved (${why}): mend that and try again, or \`${commandLine('reset')}\``);
+  }
+}

@@ -1,0 +1,105 @@
+/** `troupe settings set` and `troupe settings unset`. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { type FleetSettings, isNewer, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { isNodeSetting, settingCatalog, type SettingOptions } from './setting-flags.js';
+import { Progress } from '../../server/process/progress.js';
+import { checkSettings } from './check-settings.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { refuse } from '../install/init.js';
+import { changeMachineSettings } from './machine-settings.js';
+import type { MachinesOptions } from '../../cli/commands/fleet/machines.js';
+import { changedFlags, mergeSettings, pickSettings } from './process-settings.js';
+import { changeProblems, ENCRYPTION_FLAG } from './setting-changes.js';
+import { embedFiles } from './setting-files.js';
+import { fetchStatus, pushSettings } from './settings-client.js';
+import { SETTINGS_POLL_MS } from './settings-follower.js';
+import { rollOut } from './settings-rollout.js';
+import { poolProblems } from '../install/shared-addresses.js';
+import { type NodeState, nodeStates, settingNamed } from '../../cli/commands/fleet/show-settings.js';
+
+export interface ChangeOptions extends MachinesOptions, SettingOptions {
+  readonly machine?: string;
+  readonly dryRun?: boolean;
+}
+
+interface SettingsChange {
+  /** The flags as they were typed. */
+  readonly set: SettingFlags;
+  readonly unset: readonly string[];
+}
+
+export function setSettings(options: ChangeOptions): Promise<void> {
+  if (!options.settings)
+    throw new Error(`specify at least one setting: \`${commandLine('settings', ['set', '--help'])}\` lists them`);
+  return change({ set: options.settings, unset: [] }, options);
+}
+
+export const unsetSettings = (names: readonly string[], options: ChangeOptions): Promise<void> =>
+  change({ set: {}, unset: names.map(settingNamed) }, options);
+
+function change(wanted: SettingsChange, options: ChangeOptions): Promise<void> {
+  const apply = (before: SettingValues) =>
+    mergeSettings(
+      pickSettings(before, (flag) => !wanted.unset.includes(flag)),
+      embedFiles(wanted.set),
+    );
+  const flags = [...Object.keys(wanted.set), ...wanted.unset];
+  if (options.machine !== undefined) return changeMachineSettings(options.machine, flags, apply, options);
+  const own = flags.filter((flag) => settingCatalog().get(flag)!.isPerMachine);
+  refuse(own.map((flag) => `${flag} is a per-machine setting: add --machine NAME`));
+  return changeClusterSettings(apply, options);
+}
+
+async function changeClusterSettings(
+  apply: (before: SettingValues) => SettingValues,
+  options: ChangeOptions,
+): Promise<void> {
+  const progress = new Progress();
+  const folder = new FleetFolder(options.fleet);
+  const states = await nodeStates(folder);
+  const all = states.flatMap(({ status }) => status?.settings ?? []);
+  const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), folder.readSettings());
+  const values = apply(before);
+  const changed = changedFlags(before, values);
+  if (changed.length === 0) return progress.say('These settings are already applied.');
+  await checkSettings(values, options.settings);
+  refuse([
+    ...changeProblems(before, values, states.length),
+    ...poolProblems(folder.read(), values.flags),
+    ...availabilityProblems(states, changed),
+  ]);
+  if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
+  const next: FleetSettings = { ...values, revision: before.revision + 1, changedOn: folder.read().machine };
+  const addressOf = (machine: string) => states.find(({ name }) => name === machine)!.address;
+  const reachable = states.flatMap(({ name, status }) => (status ? name : []));
+  await rollOut(reachable, before, next, {
+    monotonic: () => performance.now(),
+    pause,
+    push: (machine, settings) => pushSettings(folder, addressOf(machine), settings),
+    status: (machine) => fetchStatus(folder, addressOf(machine)),
+    say: (line) => progress.say(line),
+  });
+  progress.say(`Changed ${changed.join(', ')} on ${reachable.join(', ')}.`);
+  for (const { name, status } of states)
+    if (!status) progress.say(`${name} will apply the change when it is available again.`);
+  if (changed.some(isNodeSetting))
+    progress.say(`Workers restart their node agents within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`);
+}
+
+/**
+ * Requiring a majority ensures that each change sees the previous one. Encryption changes need every node, because a
+ * node that missed a new key could not read the store.
+ */
+function availabilityProblems(states: readonly NodeState[], changed: readonly string[]): readonly string[] {
+  const outdated = states.filter(
+    ({ isOutdated, status }) => isOutdated || changed.some((flag) => status?.knownFlags.includes(flag) === false),
+  );
+  if (outdated.length > 0)
+    return outdated.map(({ name }) => `${name} runs a version without this setting: run \`troupe upgrade\` there`);
+  const away = states.filter(({ status }) => !status);
+  const needed = changed.includes(ENCRYPTION_FLAG) ? states.length : Math.floor(states.length / 2) + 1;
+  if (states.length - away.length >= needed) return [];
+  const causes = away.map(({ name, error }) => `${name} (${error})`).join(' and ');
+  return [`this change needs ${needed} of ${states.length} control-plane nodes: start ${causes}`];
+}

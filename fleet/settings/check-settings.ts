@@ -1,0 +1,107 @@
+/** Validates settings before they are stored, using the code that hosts, gateways and node agents run at startup. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { thresholdsIn } from '../../node-agent/care/thresholds.js';
+import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
+import { silentLogger } from '../../runtime/process/logger.js';
+import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';
+import { forbiddenNodeLabels } from '../../schemas/kinds/core/node-labels.js';
+import { overlaps, parseIpRange } from '../../schemas/meta/ip-address.js';
+import { dns1123Subdomain } from '../../schemas/meta/names.js';
+import { openGates } from '../../server/api/api-gates.js';
+import { waitMsIn } from '../../server/audit/audit-webhook.js';
+import { durationMs } from '../../server/process/durations.js';
+import type { GatewayOptions } from '../../server/cluster/gateway.js';
+import type { HostOptions } from '../../server/cluster/host.js';
+import type { NodeOptions } from '../../server/cluster/node.js';
+import { type BalancerPoolFlag, balancerPoolIn } from '../../cli/commands/balancer-pool-flag.js';
+import { nodeGraceIn } from '../../cli/commands/node-grace-flag.js';
+import { CONTROL_PLANE_LABEL, type NodeLabels } from '../../cli/commands/node-registration-flags.js';
+import { podRangesIn } from '../../cli/commands/pod-range-flags.js';
+import { processCommands, type ProcessRole } from './setting-flags.js';
+import { readCredentialProviders } from '../../server/node/credential-provider-config.js';
+import { encryptionOf } from '../../server/control-plane/encryption.js';
+import { endAll, type Life, processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
+import { reservedIn } from '../../server/node/reserved-resources.js';
+import { schedulingOf } from '../../server/control-plane/scheduler-config.js';
+import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
+import { processSettings } from './process-settings.js';
+
+/** Throws an Error that names the flag. `typed` are the flags as the user gave them, for the file names in messages. */
+export async function checkSettings(settings: SettingValues, typed: SettingFlags = {}): Promise<void> {
+  if (Buffer.byteLength(JSON.stringify(settings)) > SETTINGS_BYTES_MAX)
+    throw new Error(`the settings and their files are larger than ${SETTINGS_BYTES_MAX} bytes`);
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-settings-'));
+  const life: Life = { ...processPorts(silentLogger, new Progress()), dataFolder: directory, ends: [] };
+  try {
+    await checkHost(parseAs('host', settings, directory));
+    await checkGateway(parseAs('gateway', settings, directory), life);
+    checkNode(parseAs('node', settings, directory));
+  } catch (error) {
+    let message = (error as Error).message.replace(/^error: /, '');
+    for (const [flag, names] of Object.entries(settings.flags))
+      for (const [index, name] of names.entries())
+        message = message.split(`${directory}/${name}`).join(typed[flag]?.[index] ?? `(the stored ${flag})`);
+    throw new Error(message);
+  } finally {
+    await endAll(life.ends);
+    rmSync(directory, { recursive: true });
+  }
+}
+
+/** Writes the role's files, and returns the options that its command would get. */
+function parseAs<T>(role: ProcessRole, settings: SettingValues, directory: string): T {
+  const { args, files } = processSettings(settings, role, directory);
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text, { mode: 0o600 });
+  const command = processCommands()[role].exitOverride();
+  const required = command.options.filter(({ mandatory }) => mandatory).map(({ long }) => `${long}=unused`);
+  command.configureOutput({ writeErr: () => {} }).action(() => {});
+  return command.parse([...required, ...args], { from: 'user' }).opts() as T;
+}
+
+async function checkHost(options: HostOptions & BalancerPoolFlag): Promise<void> {
+  schedulingOf(options);
+  balancerPoolIn(options);
+  nodeGraceIn(options);
+  await encryptionOf(options);
+  const [pods, services] = [podRangesIn(options), askedServiceRanges(options.serviceCidr)];
+  if (pods && services && overlaps(pods.cluster, parseIpRange(services.range)!))
+    throw new Error(
+      `--cluster-cidr ${options.clusterCidr ?? '(the default)'} overlaps --service-cidr ${services.range}`,
+    );
+}
+
+async function checkGateway(options: GatewayOptions, life: Life): Promise<void> {
+  const { auditLogPath: log, apiserverCertExtraSans: names } = options;
+  if (log !== undefined && (log !== path.basename(log) || !/^.+\.log$/.test(log)))
+    throw new Error(
+      `--audit-log-path ${log}: hosts and gateways write only to their own directories; give a file name, such as audit.log`,
+    );
+  for (const name of names?.split(',').map((one) => one.trim()) ?? [])
+    if (isIP(name) === 0 && dns1123Subdomain(name.toLowerCase().replace(/^\*\./, '')).length > 0)
+      throw new Error(`--apiserver-cert-extra-sans: ${JSON.stringify(name)} is neither a DNS name nor an IP address`);
+  if (options.auditWebhookBatchMaxWait !== undefined) waitMsIn(options.auditWebhookBatchMaxWait);
+  await openGates({ ...options, auditLogPath: log && path.join(life.dataFolder, log) }, life);
+}
+
+function checkNode(options: NodeOptions): void {
+  const { imageCredentialProviderConfig: config, imageCredentialProviderBinDir: programs } = options;
+  if (config !== undefined || programs !== undefined) readCredentialProviders(config, programs);
+  if (options.dnsUpstream !== undefined) upstreamChoice(options.dnsUpstream);
+  if (options.systemReserved !== undefined) reservedIn(options.systemReserved);
+  if (options.evictionHard !== undefined) thresholdsIn(options.evictionHard);
+  if (options.shutdownGracePeriod !== undefined) durationMs(options.shutdownGracePeriod);
+  checkLabels(options.nodeLabels ?? {});
+}
+
+/** Applies the kubelet's restrictions, except that a node may set any role other than control-plane. */
+function checkLabels(labels: NodeLabels): void {
+  const own = [CONTROL_PLANE_LABEL, 'kubernetes.io/hostname'].find((key) => key in labels);
+  if (own !== undefined) throw new Error(`--node-labels: Troupe sets ${own} itself; remove it from the list`);
+  const reserved = forbiddenNodeLabels(labels).filter((key) => !key.startsWith('node-role.kubernetes.io/'));
+  if (reserved.length > 0)
+    throw new Error(`--node-labels: a node may not set ${reserved.join(', ')} on itself; use \`kubectl label node\``);
+}

@@ -1,0 +1,46 @@
+/** The settings' part in a join: what a machine is given, and when it is refused. Pure. */
+import { hash } from 'node:crypto';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import type { FleetSettings, SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import { isNodeSetting } from './setting-flags.js';
+import { isAuditFlag } from './audit-files.js';
+import type { JoinRequest } from '../join/join-messages.js';
+import { pickSettings } from './process-settings.js';
+
+/** What a worker gets: node settings only, and no file. */
+export function workerSettings(settings: FleetSettings, { era = 0 }: Fleet, own: SettingFlags = {}): FleetSettings {
+  const { revision, changedOn = '' } = settings;
+  const { flags } = pickSettings(settings, isNodeSetting);
+  return { revision, changedOn, era, flags, files: {}, machineFlags: own };
+}
+
+/** A hash for each flag, of its values and files. */
+export function settingHashes(values: SettingValues): Readonly<Record<string, string>> {
+  const hashOf = (flag: string) => hash('sha256', JSON.stringify(pickSettings(values, (one) => one === flag)));
+  return Object.fromEntries(Object.keys(values.flags).map((flag) => [flag, hashOf(flag)]));
+}
+
+/** The flags that a version would ignore. `knownFlags` is absent for a release without settings. */
+export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?: readonly string[]): readonly string[] {
+  const isKnown = (flag: string) =>
+    knownFlags?.includes(flag) ??
+    (isAuditFlag(flag) || (flag === '--authorization-mode' && flags[flag]?.at(-1) === fleet.authorizationMode));
+  return Object.keys(flags).filter((flag) => !isKnown(flag));
+}
+
+/** Why a machine may not join with these settings; undefined where it may. */
+export function settingsRefusal(
+  { knownFlags, expectedSettings = {} }: JoinRequest,
+  isControl: boolean,
+  settings: FleetSettings,
+  fleet: Fleet,
+): string | undefined {
+  const { flags } = isControl ? settings : workerSettings(settings, fleet);
+  const unsupported = unsupportedFlags(flags, fleet, Array.isArray(knownFlags) ? knownFlags : undefined);
+  if (unsupported.length > 0)
+    return `this version of Troupe would ignore the cluster's ${unsupported.join(', ')}: install the version that the cluster runs`;
+  const actual = settingHashes(settings);
+  const different = Object.keys(expectedSettings ?? {}).filter((flag) => expectedSettings[flag] !== actual[flag]);
+  if (different.length === 0) return undefined;
+  return `the cluster has another value for ${different.join(', ')}, which applies to all machines: join without it, or run \`troupe settings set\` on a control-plane node first`;
+}

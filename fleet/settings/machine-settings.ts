@@ -1,0 +1,92 @@
+/** `troupe settings set --machine NAME`: the node settings of one machine, which its record has. */
+import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
+import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
+import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../cli/commands/node-registration-flags.js';
+import { isNodeSetting, settingCatalog } from './setting-flags.js';
+import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
+import { Progress } from '../../server/process/progress.js';
+import type { ChangeOptions } from './change-settings.js';
+import { checkSettings } from './check-settings.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { refuse } from '../install/init.js';
+import { machineCalled, withCluster } from '../../cli/commands/fleet/machines.js';
+import { changedFlags, pickSettings, withoutFiles } from './process-settings.js';
+import { changeProblems } from './setting-changes.js';
+import { SETTINGS_POLL_MS } from './settings-follower.js';
+
+const conflictRetriesMax = 5;
+
+export function changeMachineSettings(
+  name: string,
+  flags: readonly string[],
+  apply: (before: SettingValues) => SettingValues,
+  options: ChangeOptions,
+): Promise<void> {
+  const progress = new Progress();
+  const folder = new FleetFolder(options.fleet);
+  const isHere = folder.read().machine === name;
+  const isCheckable = (flag: string) => isHere || settingCatalog().get(flag)?.isPath === false;
+  refuse(
+    flags.flatMap((flag) => {
+      if (!isNodeSetting(flag)) return `${flag} is the same on all control-plane nodes: leave out --machine`;
+      return isCheckable(flag) ? [] : `${flag} names a path on ${name}: run this command there, with --kubeconfig`;
+    }),
+  );
+  return withCluster(options, async (records, client) => {
+    const machine = await machineCalled(name, records);
+    const before = withoutFiles(machine.settings);
+    const after = apply(before);
+    const changed = changedFlags(before, after);
+    if (changed.length === 0) return progress.say(`${name} has these settings already.`);
+    await checkSettings(pickSettings(after, isCheckable));
+    const inEffect = (own: SettingValues) => withoutFiles({ ...folder.readSettings().flags, ...own.flags });
+    refuse(changeProblems(inEffect(before), inEffect(after), 1));
+    if (options.dryRun) return progress.say(`${changed.join(', ')} would change. Nothing was touched (--dry-run).`);
+    // The Node comes first: until the record has changed, a repeated command still knows what to remove.
+    for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);
+    const secret = machineSecretName(name);
+    const stored = await records.read<typeof machine>(secret);
+    const isStored =
+      stored !== undefined &&
+      changedFlags(before, withoutFiles(stored.value.settings)).length === 0 &&
+      (await records.replace(secret, 'machine', { ...stored.value, settings: after.flags }, stored.version));
+    if (!isStored) throw new Error(`the record of ${name} was changed at the same time: run the command again`);
+    progress.say(
+      `Changed ${changed.join(', ')} of ${name}. Its node agent restarts within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
+    );
+  });
+}
+
+interface NodeFields {
+  readonly metadata: { readonly resourceVersion: string };
+  readonly spec?: { readonly taints?: readonly NodeTaint[] };
+}
+
+/** An agent sets taints only when it creates its Node, and never removes a label. */
+async function updateNode(client: ClusterClient, name: string, before: SettingFlags, after: SettingFlags) {
+  const where = `/api/v1/nodes/${name}`;
+  for (let attempt = 1; ; attempt++) {
+    try {
+      const body = nodePatch(await client.get<NodeFields>(where), before, after);
+      return void (await client.json('PATCH', where, { body, contentType: 'application/merge-patch+json' }));
+    } catch (error) {
+      const code = error instanceof ServerError ? error.status.code : undefined;
+      if (code === 404) return;
+      if (code !== 409 || attempt === conflictRetriesMax) throw error;
+    }
+  }
+}
+
+/** A merge patch that applies the difference, and leaves the labels and taints of others alone. Pure. */
+export function nodePatch({ metadata, spec }: NodeFields, before: SettingFlags, after: SettingFlags): object {
+  const listOf = (flags: SettingFlags, flag: string) => flags[flag]?.join(',');
+  const labelsOf = (flags: SettingFlags, list = listOf(flags, '--node-labels')) => (list ? addLabels(list) : {});
+  const taintsOf = (flags: SettingFlags, list = listOf(flags, '--node-taints')) => (list ? addTaints(list) : []);
+  const removed = Object.fromEntries(Object.keys(labelsOf(before)).map((key) => [key, null]));
+  const patch = { metadata: { resourceVersion: metadata.resourceVersion, labels: { ...removed, ...labelsOf(after) } } };
+  // A startup taint that a controller has removed must not come back with a change of another setting.
+  if (listOf(before, '--node-taints') === listOf(after, '--node-taints')) return patch;
+  const own = [...taintsOf(before), ...taintsOf(after)];
+  const others = (spec?.taints ?? []).filter((taint) => !own.some((one) => isSameTaint(one, taint)));
+  return { ...patch, spec: { taints: [...others, ...taintsOf(after)] } };
+}

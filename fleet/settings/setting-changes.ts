@@ -1,0 +1,58 @@
+/** Which changes of settings a running cluster cannot take, and why. Pure. */
+import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
+import { settingCatalog } from './setting-flags.js';
+import { encryptionFile } from '../../server/control-plane/encryption-file.js';
+import { changedFlags } from './process-settings.js';
+
+export const ENCRYPTION_FLAG = '--encryption-config';
+
+const immutable: Readonly<Record<string, string>> = {
+  '--service-cidr': 'Services have addresses of this range',
+  '--cluster-cidr': 'nodes and pods have addresses of this range',
+  '--node-cidr-mask-size': 'nodes have pod ranges of this size',
+};
+
+/** Returns one line for each problem. */
+export function changeProblems(before: SettingValues, after: SettingValues, controlPlaneNodes: number): string[] {
+  const changed = changedFlags(before, after);
+  const problems = changed.flatMap((flag) => {
+    if (flag in immutable) return `${flag} cannot be changed after \`troupe init\`: ${immutable[flag]}`;
+    if (!(flag in after.flags) && isRemembered(flag))
+      return `${flag} cannot be unset, because its last value would stay in effect: set the value that you want`;
+    return [];
+  });
+  if (!changed.includes(ENCRYPTION_FLAG)) return problems;
+  // If another flag failed, the rollback would remove a key that has already encrypted data.
+  if (changed.length > 1) problems.push(`${ENCRYPTION_FLAG} must be changed alone: change the other settings first`);
+  if (controlPlaneNodes > 1 && !canRead(rulesOf(before), rulesOf(after)))
+    problems.push(
+      `${ENCRYPTION_FLAG}: the other control-plane nodes could not read what the first one writes with this file. List the new key or provider second and set that file; then move it to the front and set the file again`,
+    );
+  return problems;
+}
+
+/** The processes store these flags' values themselves: those of the ingress proxy, and those whose help says so. */
+export const isRemembered = (flag: string): boolean =>
+  flag.startsWith('--edge') ||
+  /default: .*\b(last|previous) start/.test(settingCatalog().get(flag)?.option.description ?? '');
+
+function rulesOf({ flags, files }: SettingValues): readonly EncryptionRule[] {
+  const text = files[flags[ENCRYPTION_FLAG]?.at(-1) ?? ''];
+  return text === undefined ? [] : encryptionFile(ENCRYPTION_FLAG).parse(text);
+}
+
+/** Whether a process with the old rules has each key that the new rules write with. */
+function canRead(old: readonly EncryptionRule[], next: readonly EncryptionRule[]): boolean {
+  return next.every(({ resources, providers: [writer] }) => {
+    if (!writer || writer.kind === 'identity') return true;
+    const [key] = writer.keys;
+    const hasKey = ({ providers }: EncryptionRule) =>
+      providers.some(({ kind, keys, service }) =>
+        key
+          ? kind === writer.kind && keys.some(({ name, secret }) => name === key.name && secret.equals(key.secret))
+          : service?.name === writer.service?.name,
+      );
+    return resources.every((resource) => old.some((rule) => rule.resources.includes(resource) && hasKey(rule)));
+  });
+}

@@ -1,0 +1,123 @@
+/**
+ * The flags that are settings of a fleet. They are derived from the definitions of `host`, `gateway` and `node`: a flag
+ * of one of these commands is a setting unless it is excluded here, and goes to each process whose command defines it.
+ */
+import { Command, Option } from 'commander';
+import type { SettingFlags } from '../../schemas/fleet/settings.js';
+import { addRoles, addUp } from '../../cli/commands/process-commands.js';
+
+export const processRoles = ['host', 'gateway', 'node'] as const;
+export type ProcessRole = (typeof processRoles)[number];
+
+export interface Setting {
+  readonly flag: string;
+  readonly option: Option;
+  /** The processes that get the flag. */
+  readonly roles: readonly ProcessRole[];
+  /** Its value is the name of a file or a directory. */
+  readonly isPath: boolean;
+  /** It describes one machine, so it has no cluster-wide value. */
+  readonly isPerMachine: boolean;
+}
+
+const ownServers = 'a fleet runs its own NATS and Redis';
+const oneNode = 'each machine of a fleet is one node; `troupe up` simulates many';
+const chosenOnce = 'it is chosen by `troupe init` for the life of the cluster';
+const chosenOnJoin = 'it is chosen when a machine joins; reset the machine and join it again';
+
+/** The flags of `up`, `host`, `gateway` and `node` that are no settings, and why. `init` defines some of them itself. */
+export const excludedFlags: Readonly<Record<string, string>> = {
+  '--api': chosenOnce,
+  '--cluster': chosenOnce,
+  '--certificate-years': chosenOnce,
+  '--data': chosenOnJoin,
+  '--name': chosenOnJoin,
+  '--runtime': chosenOnJoin,
+  '--nodes': oneNode,
+  '--node-shapes': oneNode,
+  '--bus': ownServers,
+  '--bus-password-file': ownServers,
+  '--bus-nkey-file': ownServers,
+  '--bus-creds-file': ownServers,
+  '--ca-file': ownServers,
+  '--store': ownServers,
+  '--store-password-file': ownServers,
+  '--store-ca-file': ownServers,
+  '--durability': 'a fleet chooses the durability by the number of its control-plane nodes',
+  '--replicas': 'a fleet chooses the durability by the number of its control-plane nodes',
+  '--allow-chaos': 'a fleet never accepts injected faults',
+  '--demo': 'the demo runs with `troupe up`; in a fleet, apply deploy/examples/hello.yaml',
+  '--detach': 'a fleet always runs in the background',
+  '--yes': 'a fleet installs missing packages without asking; --dry-run lists them',
+  '--kubeconfig-merge': 'only `troupe init` merges the kubeconfig',
+};
+
+/** Other spellings: those of Kubernetes and of k3s. */
+export const flagAliases: Readonly<Record<string, string>> = {
+  '--audit-policy-file': '--audit-policy',
+  '--encryption-provider-config': '--encryption-config',
+  '--tls-san': '--apiserver-cert-extra-sans',
+  '--node-label': '--node-labels',
+  '--node-taint': '--node-taints',
+  '--register-with-taints': '--node-taints',
+};
+
+/** New definitions of `up`, `host`, `gateway` and `node`, below one parent. */
+export function processCommands(): Readonly<Record<ProcessRole | 'up', Command>> {
+  const program = new Command('troupe');
+  addUp(program);
+  addRoles(program);
+  const find = (name: string) => program.commands.find((command) => command.name() === name)!;
+  return { up: find('up'), host: find('host'), gateway: find('gateway'), node: find('node') };
+}
+
+let catalog: ReadonlyMap<string, Setting> | undefined;
+
+/** All settings by flag. */
+export function settingCatalog(): ReadonlyMap<string, Setting> {
+  if (catalog) return catalog;
+  const commands = processCommands();
+  const settings = new Map<string, Setting>();
+  // `node` has the defaults of a fleet's agents, and the help of `up` says nothing about keeping several processes alike.
+  for (const option of [commands.node, commands.up, commands.host, commands.gateway].flatMap((one) => one.options)) {
+    const flag = option.long!;
+    const roles = processRoles.filter((role) => commands[role].options.some(({ long }) => long === flag));
+    if (roles.length === 0 || settings.has(flag) || flag in excludedFlags || flag in flagAliases) continue;
+    const isPath = /<(file|folder|dir|directory)>/.test(option.flags);
+    const isPerMachine = ['--node-labels', '--node-taints'].includes(flag) || (isPath && roles.join() === 'node');
+    settings.set(flag, { flag, option, roles, isPath, isPerMachine });
+  }
+  catalog = settings;
+  return settings;
+}
+
+export const isNodeSetting = (flag: string): boolean => settingCatalog().get(flag)?.roles.join() === 'node';
+
+export interface SettingOptions {
+  /** As they were typed. */
+  readonly settings?: SettingFlags;
+}
+
+/** Adds all settings to a command, which gets them as `settings`. Excluded flags that it lacks are refused with the reason. */
+export function withSettings(command: Command, isListed: (setting: Setting) => boolean = () => true): Command {
+  const collect = (flag: string) => (value: string | undefined) => {
+    const before: SettingFlags = command.getOptionValue('settings') ?? {};
+    const values = value === undefined ? [] : [...(before[flag] ?? []), value];
+    command.setOptionValue('settings', { ...before, [flag]: values });
+  };
+  for (const setting of settingCatalog().values()) {
+    const { flag, option } = setting;
+    const copy = Object.assign(new Option(option.flags), option).hideHelp(option.hidden || !isListed(setting));
+    command.addOption(copy.helpGroup(isNodeSetting(flag) ? 'Node settings:' : 'Control plane settings:'));
+    command.on(`option:${option.name()}`, collect(flag));
+  }
+  for (const [alias, flag] of Object.entries(flagAliases))
+    command.addOption(new Option(`${alias} <value>`).hideHelp()).on(`option:${alias.slice(2)}`, collect(flag));
+  for (const [flag, reason] of Object.entries(excludedFlags)) {
+    if (command.options.some(({ long }) => long === flag)) continue;
+    command.addOption(new Option(`${flag} [value]`).hideHelp()).on(`option:${flag.slice(2)}`, () => {
+      throw new Error(`${flag} does not apply here: ${reason}`);
+    });
+  }
+  return command;
+}

@@ -1,0 +1,66 @@
+/** Requests for a fleet's settings to the join port of a control-plane node, which answers without the API or the store. */
+import { createHmac } from 'node:crypto';
+import { request } from 'node:https';
+import { text } from 'node:stream/consumers';
+import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { hostIn } from '../supervisor/server-files.js';
+
+const timeoutMs = 5_000;
+
+/** What one control-plane node has, and how far its processes are. */
+export interface SettingsStatus {
+  readonly settings: FleetSettings;
+  readonly era: number;
+  /** The flags that its version knows. */
+  readonly knownFlags: readonly string[];
+  /** The processes that are not ready with these settings, with the last line of each. */
+  readonly pending: Readonly<Record<string, string>>;
+  /** The processes that have just exited, with their errors. */
+  readonly failed: Readonly<Record<string, string>>;
+}
+
+/** The node runs a release without settings, or does not know the machine. */
+export class SettingsNotServedError extends Error {}
+
+/** Only control-plane nodes have the password that this is derived from. */
+export const settingsCredential = (folder: FleetFolder): string =>
+  `Bearer ${createHmac('sha256', folder.secret('redisAdmin')).update('fleet settings').digest('hex')}`;
+
+export async function fetchStatus(folder: FleetFolder, address: string): Promise<SettingsStatus> {
+  return (await call(folder, address, '/settings', settingsCredential(folder))) as SettingsStatus;
+}
+
+/** The node ignores settings that are older than its own. */
+export async function pushSettings(folder: FleetFolder, address: string, settings: FleetSettings): Promise<void> {
+  await call(folder, address, '/settings', settingsCredential(folder), JSON.stringify(settings));
+}
+
+/** The settings of this machine's node agent. They contain no secret. */
+export async function fetchNodeSettings(folder: FleetFolder, address: string): Promise<FleetSettings> {
+  const settings = await call(folder, address, `/settings/nodes/${folder.read().machine}`);
+  if (!isFleetSettings(settings)) throw new Error(`${address} sent invalid settings`);
+  return settings;
+}
+
+function call(folder: FleetFolder, address: string, path: string, credential?: string, body?: string) {
+  const url = `https://${hostIn(address)}:${folder.read().ports.join}${path}`;
+  const options = {
+    method: body === undefined ? 'GET' : 'PUT',
+    headers: credential === undefined ? {} : { authorization: credential },
+    ca: folder.secret('ca'),
+    signal: AbortSignal.timeout(timeoutMs),
+    agent: false,
+  };
+  return new Promise<unknown>((resolve, reject) => {
+    const sent = request(url, options, (response) => {
+      const parse = (answer: string): unknown => {
+        if (response.statusCode === 200) return JSON.parse(answer);
+        throw response.statusCode === 404 ? new SettingsNotServedError(answer) : new Error(answer);
+      };
+      text(response).then(parse).then(resolve, reject);
+    });
+    sent.on('error', (error) => reject(options.signal.aborted ? new Error('no answer') : error));
+    sent.end(body);
+  });
+}

@@ -1,0 +1,48 @@
+/** Serves `/settings` on the join port: all settings to control-plane nodes, and those of node agents to workers. */
+import { hash, timingSafeEqual } from 'node:crypto';
+import type { IncomingMessage } from 'node:http';
+import { isFleetSettings, SETTINGS_BYTES_MAX } from '../../schemas/fleet/settings.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { workerSettings } from './join-settings.js';
+import { settingsCredential } from './settings-client.js';
+import type { SettingsFollower } from './settings-follower.js';
+
+type Answer = readonly [status: number, body: unknown];
+
+const refusal = (status: number, message: string): Answer => [status, { message }];
+const digest = (text: string) => hash('sha256', text, 'buffer');
+
+export async function answerSettings(
+  request: IncomingMessage,
+  folder: FleetFolder,
+  follower: Pick<SettingsFollower, 'status' | 'accept'>,
+): Promise<Answer> {
+  const { method, url = '', headers } = request;
+  const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
+  if (method === 'GET' && name !== undefined) {
+    const machine = folder.readMachines().find((one) => one.name === name);
+    if (!machine) return refusal(404, 'the cluster has no such machine');
+    return [200, workerSettings(folder.readSettings(), folder.read(), machine.settings)];
+  }
+  if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(folder))))
+    return refusal(403, 'only control-plane nodes of this cluster may read or change its settings');
+  if (method === 'GET') return [200, follower.status()];
+  const settings = method === 'PUT' ? await readJson(request) : undefined;
+  if (!isFleetSettings(settings)) return refusal(400, 'the request has no valid settings');
+  follower.accept(settings);
+  return [200, {}];
+}
+
+/** Returns undefined for a body that is too large or no JSON. */
+async function readJson(request: IncomingMessage): Promise<unknown> {
+  let text = '';
+  for await (const chunk of request.setEncoding('utf8')) {
+    text += chunk;
+    if (text.length > 2 * SETTINGS_BYTES_MAX) return undefined;
+  }
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,112 @@
+/** Keeps this machine's settings current: fetches them from the control-plane nodes, and restarts what they affect. */
+import { sleep } from '../../runtime/process/clock.js';
+import { ownControl, servesApi } from '../../schemas/fleet/machines.js';
+import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/fleet/settings.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { processRoles, settingCatalog } from './setting-flags.js';
+import type { Life } from '../../server/process/process-ports.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
+import { readTold } from '../supervisor/told.js';
+
+export const SETTINGS_POLL_MS = 15_000;
+const firstAnswerMs = 1_000;
+
+export class SettingsFollower {
+  /** The number of changes whose restarts have not all begun. */
+  #applying = 0;
+  #isStopped = false;
+
+  constructor(
+    private readonly folder: FleetFolder,
+    private readonly life: Pick<Life, 'clock' | 'logger' | 'ends'>,
+    /** Restarts the processes whose arguments or files have changed. */
+    private readonly apply: () => Promise<void>,
+  ) {}
+
+  /** Waits briefly for a first answer, so that a machine that missed a change does not start with old settings. */
+  async start(): Promise<void> {
+    const { clock, ends } = this.life;
+    ends.push(() => {
+      this.#isStopped = true;
+    });
+    await Promise.race([this.#poll(), sleep(clock, firstAnswerMs)]);
+    void this.#keepPolling();
+  }
+
+  status(): SettingsStatus {
+    const fleet = this.folder.read();
+    const told = readTold(fleet.data);
+    const isRestarting = this.#applying > 0;
+    const roles = processRoles.filter((role) => role !== 'gateway' || servesApi(fleet));
+    const pending = roles.filter((role) => isRestarting || !told.ready.includes(role));
+    return {
+      settings: this.folder.readSettings(),
+      era: fleet.era ?? 0,
+      knownFlags: [...settingCatalog().keys()],
+      pending: Object.fromEntries(pending.map((role) => [role, told.last[role] ?? 'no output'])),
+      failed: isRestarting ? {} : (told.failed ?? {}),
+    };
+  }
+
+  /** Stores settings from another control-plane node if they are newer. Returns before the processes have restarted. */
+  accept(settings: FleetSettings): void {
+    if (isNewer(settings, this.folder.readSettings())) this.#adopt(settings);
+  }
+
+  #adopt(settings: FleetSettings): void {
+    const { logger } = this.life;
+    this.folder.writeSettings(settings);
+    logger.info({ revision: settings.revision }, 'applying new settings');
+    const unknown = Object.keys({ ...settings.flags, ...settings.machineFlags }).filter(
+      (flag) => !settingCatalog().has(flag),
+    );
+    if (unknown.length > 0) logger.error({ unknown }, 'this version cannot apply some settings; run `troupe upgrade`');
+    this.#applying++;
+    void this.apply()
+      .catch((error: Error) => logger.error({ error: error.message }, 'failed to apply the settings'))
+      .finally(() => this.#applying--);
+  }
+
+  async #keepPolling(): Promise<void> {
+    while (!this.#isStopped) {
+      await sleep(this.life.clock, SETTINGS_POLL_MS);
+      await this.#poll();
+    }
+  }
+
+  /** Never rejects. */
+  async #poll(): Promise<void> {
+    try {
+      const fleet = this.folder.read();
+      const isControl = ownControl(fleet) !== undefined;
+      const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine).map(({ address }) => address);
+      if (isControl) await Promise.allSettled(others.map((address) => this.#pollPeer(address, fleet.era ?? 0)));
+      else await this.#pollAsWorker(others);
+    } catch (error) {
+      this.life.logger.debug({ error: (error as Error).message }, 'failed to fetch the settings');
+    }
+  }
+
+  /** Settings spread only from a node whose control plane runs with them, so a bad change stays where it was made. */
+  async #pollPeer(address: string, ownEra: number): Promise<void> {
+    const { settings, era, pending } = await fetchStatus(this.folder, address);
+    const isProven = !('host' in pending || 'gateway' in pending);
+    if (era === ownEra && isProven && isFleetSettings(settings)) this.accept(settings);
+  }
+
+  async #pollAsWorker(addresses: readonly string[]): Promise<void> {
+    for (const address of addresses) {
+      const theirs = await fetchNodeSettings(this.folder, address).catch(() => undefined);
+      const own = this.folder.readSettings();
+      if (!theirs || isOutdated(theirs, own)) continue;
+      if (!deepEqual(theirs, own)) this.#adopt(theirs);
+      return;
+    }
+  }
+}
+
+function isOutdated(theirs: FleetSettings, own: FleetSettings): boolean {
+  const [theirEra, ownEra] = [theirs.era ?? 0, own.era ?? 0];
+  return theirEra === ownEra ? isNewer(own, theirs) : theirEra < ownEra;
+}

@@ -1,0 +1,63 @@
+/** Takes new settings to the control-plane nodes one at a time, and goes back where a process refuses them. */
+import type { FleetSettings } from '../../schemas/fleet/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { settingCatalog } from './setting-flags.js';
+import { changedFlags } from './process-settings.js';
+import type { SettingsStatus } from './settings-client.js';
+
+const pollMs = 200;
+const readyTimeoutMs = 120_000;
+
+interface RolloutPorts {
+  readonly monotonic: () => number;
+  readonly pause: (ms: number) => Promise<void>;
+  readonly push: (machine: string, settings: FleetSettings) => Promise<void>;
+  readonly status: (machine: string) => Promise<SettingsStatus>;
+  readonly say: (line: string) => void;
+}
+
+/** Resolves when all of `machines` run with `next`. Rejects with the cause and with the state that the cluster is in. */
+export async function rollOut(
+  machines: readonly string[],
+  before: FleetSettings,
+  next: FleetSettings,
+  ports: RolloutPorts,
+): Promise<void> {
+  const roles = changedFlags(before, next).flatMap((flag) => settingCatalog().get(flag)?.roles ?? []);
+  for (const [index, machine] of machines.entries()) {
+    ports.say(`Applying revision ${next.revision} on ${machine} …`);
+    const failure = await applyOn(machine, next, roles, ports);
+    if (failure === undefined) continue;
+    const restored = { ...before, revision: next.revision + 1, changedOn: next.changedOn };
+    for (const touched of machines.slice(0, index + 1).toReversed()) await applyOn(touched, restored, roles, ports);
+    throw new Error(`the previous settings were restored, because ${failure}`);
+  }
+}
+
+/** Returns the error of a process that exits. A slow process is no reason to go back: it may have used a new key. */
+async function applyOn(
+  machine: string,
+  settings: FleetSettings,
+  roles: readonly string[],
+  { monotonic, pause, push, status }: RolloutPorts,
+): Promise<string | undefined> {
+  const unfinished = (cause: string) =>
+    new Error(
+      `failed to apply revision ${settings.revision} on ${machine}: ${cause}. \`${commandLine('settings')}\` shows the state of each node`,
+    );
+  await push(machine, settings).catch((error: Error) => {
+    throw unfinished(error.message);
+  });
+  const affected = (lines: Readonly<Record<string, string>>) =>
+    Object.entries(lines).find(([role]) => roles.includes(role));
+  for (const deadlineMs = monotonic() + readyTimeoutMs; ; await pause(pollMs)) {
+    const now = await status(machine).catch(() => undefined);
+    if (now && (now.settings.revision !== settings.revision || now.settings.changedOn !== settings.changedOn))
+      throw unfinished(`the settings were changed on ${now.settings.changedOn} at the same time`);
+    const [failed, pending] = now ? [affected(now.failed), affected(now.pending)] : [];
+    if (failed) return `the ${failed[0]} on ${machine} did not start: ${failed[1]}`;
+    if (now && !pending) return undefined;
+    if (monotonic() > deadlineMs)
+      throw unfinished(pending ? `the ${pending[0]} is not ready (${pending[1]})` : 'no answer');
+  }
+}

@@ -1,0 +1,39 @@
+/** Secrets of this machine's processes: made here, and never sent anywhere. Others get the public halves. */
+import { createHash } from 'node:crypto';
+import path from 'node:path';
+import type { MachineRecord, MachineRole, ProcessKeys } from '../../schemas/fleet/machine-record.js';
+import { keptPassword, keptUserKey, privateFolder } from '../permissions/secret-files.js';
+
+const controlRoles: readonly MachineRole[] = ['agent', 'host', 'gateway', 'operator'];
+
+export interface KeyFiles {
+  readonly bus: string;
+  readonly store: string;
+}
+
+export function keyFilesOf(folder: string, role: MachineRole): KeyFiles {
+  const own = path.join(folder, 'keys', role);
+  return { bus: path.join(own, 'bus.nkey'), store: path.join(own, 'store.password') };
+}
+
+/** What others know of this machine's processes. Makes keys that are missing. */
+export function ownProcesses(
+  folder: string,
+  isControl: boolean,
+  runtime: string,
+): Pick<MachineRecord, 'keys' | 'simulated'> {
+  return { keys: ownKeys(folder, isControl), ...(runtime === 'simulated' && { simulated: 1 }) };
+}
+
+function ownKeys(folder: string, isControl: boolean): MachineRecord['keys'] {
+  const keys = (isControl ? controlRoles : (['agent'] as const)).map((role) => [role, keysOf(folder, role)] as const);
+  return Object.fromEntries(keys);
+}
+
+function keysOf(folder: string, role: MachineRole): ProcessKeys {
+  const files = keyFilesOf(folder, role);
+  privateFolder(path.dirname(files.bus));
+  const bus = keptUserKey(files.bus).publicKey;
+  if (role !== 'host' && role !== 'gateway') return { bus };
+  return { bus, store: createHash('sha256').update(keptPassword(files.store)).digest('hex') };
+}

@@ -1,0 +1,104 @@
+/** A control machine with keepers gives what it leads to the two others, and takes part again. All of it is done on a control machine. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
+import { storeHost } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { registerOf } from '../failover/register-of.js';
+import { askStore } from './ask-store.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { askOthers } from '../supervisor/fleet-news.js';
+import type { FleetRecords } from '../state/fleet-records.js';
+import { type MachinesOptions, withCluster } from '../../cli/commands/fleet/machines.js';
+import { controlOf, whyNotSpared } from '../maintenance/sparing-rules.js';
+import { knownFleet } from './voters.js';
+
+const lookEveryMs = 500;
+const handOverMs = 60_000;
+const catchUpMs = 120_000;
+
+/** Throws one line where one of the two others is away or drained: three control machines can do without one. */
+export async function assertSpared(name: string, options: MachinesOptions): Promise<void> {
+  const folder = new FleetFolder(options.fleet);
+  const fleet = folder.read();
+  const { value: machines } = await withCluster(options, (records) => records.machines());
+  const other = machines.find((one) => one.isLeaving && one.name !== name);
+  if (other)
+    throw new Error(
+      `${other.name} is drained, and one control machine at a time can be: \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
+    );
+  // Where another machine is to leave, the programs of this one have to answer, too.
+  const living = await askOthers({ ...fleet, machine: name }, folder.secret('ca'));
+  const why = whyNotSpared(name, controlOf(fleet), [...living.keys()]);
+  if (why !== undefined) throw new Error(why);
+}
+
+/** Resolves when the cluster goes on without that machine. Repeatable. */
+export async function handOver(name: string, options: MachinesOptions): Promise<void> {
+  await assertSpared(name, options);
+  await leaveOrStay(name, {
+    setLeaving: (isLeaving) => withCluster(options, (records) => setLeaving(name, isLeaving, records)),
+    takenOver: () => takenOver(name, new FleetFolder(options.fleet)),
+  });
+}
+
+interface Leaving {
+  readonly setLeaving: (isLeaving: boolean) => Promise<void>;
+  readonly takenOver: () => Promise<void>;
+}
+
+/** A machine that leaves has no gateway, so it stays where nobody takes over. Rejects then, with the reason and with what is left to do. */
+export async function leaveOrStay(name: string, steps: Leaving): Promise<void> {
+  await steps.setLeaving(true);
+  await steps.takenOver().catch(async (error: Error) => {
+    const end = await steps.setLeaving(false).then(
+      () => `${name} goes on as before`,
+      () => `\`${commandLine('machines', ['uncordon', name])}\` lets ${name} take part again`,
+    );
+    throw new Error(`${error.message}. ${end}`);
+  });
+}
+
+/** Keepers let go of what a control machine leads, and it gets nothing new. Pods stay. */
+export async function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
+  const secret = machineSecretName(name);
+  for (;;) {
+    const kept = await records.read<MachineRecord>(secret);
+    if (!kept) return;
+    const { isLeaving: wasLeaving = false, ...stays } = kept.value;
+    if (wasLeaving === isLeaving) return;
+    if (await records.replace(secret, 'machine', isLeaving ? { ...stays, isLeaving } : stays, kept.version)) return;
+  }
+}
+
+/** Until another machine has the store's master and the API's address. */
+async function takenOver(name: string, folder: FleetFolder): Promise<void> {
+  const { apiAddress } = folder.read();
+  const register = registerOf(knownFleet(folder), new SystemClock());
+  for (const endMs = Date.now() + handOverMs; ; await pause(lookEveryMs)) {
+    const { view } = await register.read().catch(() => ({ view: undefined }));
+    const isLed = view?.store.kind === 'reign' && view.store.isOpen && view.store.owner !== name;
+    const isServed = apiAddress === undefined || (view?.api !== undefined && view.api.owner !== name);
+    if (isLed && isServed) return;
+    if (Date.now() > endMs)
+      throw new Error(
+        `after ${handOverMs / 1000} s no other machine has taken over: keeper.log on the other two has more`,
+      );
+  }
+}
+
+/** Until a control machine has the master or a whole copy: if another one died before, what only that one has would be lost. */
+export async function hasWholeStore(name: string, folder: FleetFolder): Promise<void> {
+  const address = folder.read().controlMachines.find((one) => one.name === name)?.address;
+  if (address === undefined) throw new Error(`${name} is no control machine`);
+  const isCopy = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
+  const reportOf = (host: string) => askStore(folder, host, ['INFO']).catch(() => '');
+  for (const endMs = Date.now() + catchUpMs; ; await pause(lookEveryMs)) {
+    const report = await reportOf(storeHost(folder.read()));
+    if (isCopy.test(report)) return;
+    const master = /^run_id:\w+/m.exec(report)?.[0];
+    if (master !== undefined && (await reportOf(address)).includes(master)) return;
+    if (Date.now() > endMs)
+      throw new Error(`after ${catchUpMs / 1000} s ${name} has no whole copy of the store: is it on?`);
+  }
+}

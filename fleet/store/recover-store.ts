@@ -1,0 +1,103 @@
+/** `troupe store recover`: this control machine goes on alone, because the others are lost for good. */
+import { randomBytes } from 'node:crypto';
+import { readdirSync, rmSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { MARK_KEY } from '../failover/redis-sight.js';
+import { SystemClock } from '../../runtime/process/clock.js';
+import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { registerOf } from '../failover/register-of.js';
+import { Progress } from '../../server/process/progress.js';
+import { agreed, isAnybodyThere } from '../../server/process/question.js';
+import { withOwnAddress } from '../address/address-change.js';
+import { askStore } from './ask-store.js';
+import { restartMachine } from '../install/begin-machine.js';
+import { whatIsMissing } from './believed-store.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { askOthers, eraOf } from '../supervisor/fleet-news.js';
+import { describeLostAddress, interfaceOf, ownAddress } from '../state/own-address.js';
+import { controlOf, whyNotRecovered } from '../maintenance/sparing-rules.js';
+import { knownFleet } from './voters.js';
+
+export interface RecoverOptions {
+  readonly fleet: string;
+  readonly yes: boolean;
+  /** This node's new IP address, if that has changed. */
+  readonly address?: string;
+}
+
+export async function recoverStore({ fleet: file, yes, address: given }: RecoverOptions): Promise<void> {
+  const progress = new Progress();
+  const folder = new FleetFolder(file);
+  const fleet = folder.read();
+  const answers = ownControl(fleet) ? await askOthers(fleet, folder.secret('ca')) : new Map<string, Fleet>();
+  const why = whyNotRecovered(fleet, answers);
+  if (why !== undefined) throw new Error(why);
+  const isMoved = describeLostAddress(fleet) !== undefined;
+  if (isMoved && given === undefined)
+    throw new Error(
+      `this machine no longer has its IP address ${ownControl(fleet)!.address}: specify the new one with --address`,
+    );
+  const address = ownAddress(given ?? ownControl(fleet)!.address);
+  const others = controlOf(fleet).names.filter((name) => name !== fleet.machine);
+  const lost = others.filter((name) => !answers.has(name));
+  // etcd cannot start without the node's address, and only etcd knows which copy was the newest.
+  const isViewLost = isMoved && hasKeepers(fleet);
+  const copy = await ownCopy(fleet, folder, hasKeepers(fleet) && !isViewLost);
+  const missing = isViewLost
+    ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
+    : whatIsMissing(copy);
+  progress.say(`${lost.join(' and ')} ${lost.length > 1 ? "don't answer" : "doesn't answer"}.
+${missing}.
+${fleet.machine} would go on alone, with that. ${others.join(' and ')} must never run again as they are: \`${commandLine('reset')}\` there first, whatever is still on their disks.`);
+  if (!yes) {
+    if (!isAnybodyThere()) throw new Error('nothing was touched: --yes says that this machine shall go on alone');
+    if (!(await agreed(`Does ${fleet.machine} go on alone?`, false))) return progress.say('Nothing was touched.');
+  }
+  await restartMachine(folder, progress, () =>
+    goAlone(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
+  );
+  const follow = commandLine('change-address', [address, '--node', fleet.machine]);
+  const workers = address === ownControl(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
+  process.stdout.write(`
+${fleet.machine} has the cluster ${fleet.cluster} alone. Its API is at ${address} now:
+
+  export KUBECONFIG=${folder.kubeconfig}
+
+${workers}For three control machines again, on the next two:
+
+  ${commandLine('machines', ['token', '--control', '--uses', '2'])}
+`);
+}
+
+async function ownCopy(fleet: Fleet, folder: FleetFolder, hasView: boolean) {
+  const ask = (...words: readonly string[]) => askStore(folder, '127.0.0.1', words).then((text) => text.trim());
+  if (Number(await ask('DBSIZE')) === 0)
+    throw new Error(`the copy of ${fleet.machine} is empty: \`${commandLine('restore', ['FILE'])}\` takes a backup`);
+  const mark = await ask('GET', MARK_KEY);
+  const view = hasView ? await registerOf(knownFleet(folder), new SystemClock()).lastKnown() : undefined;
+  const files = path.join(fleet.data, 'redis', 'appendonlydir');
+  const times = readdirSync(files).map((name) => statSync(path.join(files, name)).mtimeMs);
+  return {
+    machine: fleet.machine,
+    view,
+    mark: mark === '' ? undefined : JSON.parse(mark),
+    lastWrite: new Date(Math.max(...times)),
+  };
+}
+
+/** Its id is a new one, and so is its era: the voters of the others have no say any more, and the others see that they are left behind. */
+function goAlone(fleet: Fleet, folder: FleetFolder): void {
+  rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
+  const { name, address } = ownControl(fleet)!;
+  const machines = folder.readMachines().filter((one) => one.address === undefined || one.name === name);
+  folder.writeMachines(machines.map((one) => (one.name === name ? { ...one, address } : one)));
+  folder.isDecided = true;
+  folder.write({
+    ...fleet,
+    clusterId: randomBytes(8).toString('hex'),
+    era: eraOf(fleet) + 1,
+    joinsVoters: undefined,
+    controlMachines: [{ name, address }],
+  });
+}

@@ -1,0 +1,61 @@
+/** How a command reaches a cluster's Redis as its administrator: by the files of a control machine, or by `--store` where the cluster was set up by hand. */
+import { silentLogger } from '../../runtime/process/logger.js';
+import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
+import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
+import { type Fleet, hasKeepers, ownControl, storeHost } from '../../schemas/fleet/machines.js';
+import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
+import { processPorts } from '../../server/process/process-ports.js';
+import { Progress } from '../../server/process/progress.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { hostIn } from '../supervisor/server-files.js';
+
+export interface StoreOptions {
+  readonly fleet: string;
+  readonly store?: string;
+  readonly storePasswordFile?: string;
+  readonly storeCaFile?: string;
+  readonly cluster?: string;
+}
+
+export interface StoreAccess extends RedisAccess {
+  readonly cluster: string;
+  /** Absent where the cluster was set up by hand. */
+  readonly fleet?: Fleet;
+}
+
+/** Where commands reach the Redis primary: over loopback if it is always on this node, whose address may have changed. */
+export const adminStoreHost = (fleet: Fleet): string =>
+  !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
+
+/** Throws one line where the options lead to no store. */
+export function storeAccess(options: StoreOptions): StoreAccess {
+  const { store, cluster = 'troupe' } = options;
+  if (store !== undefined) {
+    assertClusterName(cluster);
+    return { ...storeSettings(options), cluster };
+  }
+  const folder = new FleetFolder(options.fleet);
+  if (!folder.exists)
+    throw new Error(
+      'this is no machine of `troupe init`: --store redis://troupe.admin@HOST names the store of a cluster',
+    );
+  const fleet = folder.read();
+  if (!ownControl(fleet)) throw new Error(`${fleet.machine} runs pods alone: type this on a control machine`);
+  return {
+    url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,
+    username: 'troupe.admin',
+    password: folder.secret('redisAdmin'),
+    ca: folder.secret('ca'),
+    cluster: fleet.cluster,
+    fleet,
+  };
+}
+
+export async function withFormat<T>(access: StoreAccess, work: (format: ClusterFormat) => Promise<T>): Promise<T> {
+  const format = await ClusterFormat.open({ ...access, ...processPorts(silentLogger, new Progress()) });
+  try {
+    return await work(format);
+  } finally {
+    await format.close();
+  }
+}

@@ -1,0 +1,263 @@
+/** This machine's part in its fleet: its programs, its certificate, and on control machines the records of all machines, which the servers' files follow. */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { MARK_KEY } from '../failover/redis-sight.js';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { sleep } from '../../runtime/process/clock.js';
+import { eachDay } from '../../runtime/process/each-day.js';
+import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
+import {
+  type Fleet,
+  hasKeepers,
+  isSameMachine,
+  ownControl,
+  servesApi,
+  storeHost,
+} from '../../schemas/fleet/machines.js';
+import { AUTHORITY_LOOK_MS } from '../../server/cluster/follow-authority.js';
+import { ClusterClient } from '../../client/cluster-client.js';
+import { machineAddress } from '../../server/process/machine-address.js';
+import type { Life } from '../../server/process/process-ports.js';
+import { askStore } from '../store/ask-store.js';
+import { nextControlPlaneChange } from './control-plane-watch.js';
+import { hasInvalidCertificate, keepCertificates } from '../state/fleet-authority.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { askOthers, leftBehindBy } from './fleet-news.js';
+import { FleetRecords, type Kept } from '../state/fleet-records.js';
+import { JoinDesk } from '../join/join-desk.js';
+import { describeLostAddress } from '../state/own-address.js';
+import { programsOf } from './programs.js';
+import { hostIn } from './server-files.js';
+import { SettingsFollower } from '../settings/settings-follower.js';
+import type { Supervisor } from './supervisor.js';
+
+const checkEveryMs = 10_000;
+const othersEveryMs = 30_000;
+const othersAnswerMs = 1_000;
+const retryMs = 1_000;
+const watchSeconds = 300;
+
+export class FleetMachine {
+  #fleet: Fleet;
+  #machines: readonly MachineRecord[];
+  #desk: JoinDesk | undefined;
+  /** Programs are changed by one at a time. */
+  #turn: Promise<void> = Promise.resolve();
+  #isEnding = false;
+  #isLeftBehind = false;
+
+  constructor(
+    private readonly folder: FleetFolder,
+    private readonly supervisor: Supervisor,
+    private readonly runtime: string | undefined,
+    private readonly life: Life,
+  ) {
+    this.#fleet = folder.read();
+    this.#machines = ownControl(this.#fleet) ? folder.readMachines() : [];
+  }
+
+  /** Resolves when its programs have begun. */
+  async start(): Promise<void> {
+    const { life, folder } = this;
+    life.ends.push(async () => {
+      this.#isEnding = true;
+      await this.#turn;
+      await this.supervisor.stop();
+    });
+    if (ownControl(this.#fleet)) {
+      // Whoever answers does so at once.
+      await Promise.race([this.#askOthers(), sleep(life.clock, othersAnswerMs)]);
+      void this.#watchOthers();
+    }
+    const settings = new SettingsFollower(folder, life, () => this.#arrange());
+    await settings.start();
+    await this.#arrange();
+    life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // It was said.
+    void this.#watchClockAndAddress();
+    if (!ownControl(this.#fleet)) return void this.#watchControlPlane();
+    const { clock, logger } = life;
+    const joined = async () => void (await this.#withRecords((records) => this.#learn(records)));
+    const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
+    this.#desk = new JoinDesk({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
+    await this.#desk.start();
+    life.ends.push(() => this.#desk?.stop());
+    void this.#follow();
+    void this.#followKubeconfig();
+  }
+
+  /** Brings files and programs in line with what is known. */
+  #arrange(): Promise<void> {
+    return this.#inTurn(async () => {
+      const isControl = ownControl(this.#fleet) !== undefined;
+      const wasInvalid = isControl && hasInvalidCertificate(this.folder, this.life.clock.now());
+      if (isControl && keepCertificates(this.folder, this.#fleet, this.life)) this.#desk?.renew();
+      this.#desk?.feed.notify();
+      if (wasInvalid) {
+        this.life.progress.say("This machine's certificate had expired or was not yet valid, and has been renewed.");
+        // Redis is told to reload over TLS, which fails while it serves the invalid certificate.
+        await this.supervisor.stop();
+      }
+      if (this.#isLeftBehind) return this.supervisor.stop();
+      await this.supervisor.run(programsOf(this.folder, this.#fleet, this.#machines, this.runtime));
+    });
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const next = this.#turn.then(() => (this.#isEnding ? undefined : work()));
+    this.#turn = next.catch((error: Error) => this.life.progress.say(`troupe: ${error.message}`));
+    return next;
+  }
+
+  /** Somebody may have gone on without this machine while it was away: were it to begin where it was, there would be two truths. */
+  async #askOthers(): Promise<void> {
+    await askOthers(this.#fleet, this.folder.secret('ca'), (answers) => {
+      const by = leftBehindBy(this.#fleet, answers);
+      if (by === undefined || this.#isLeftBehind) return;
+      this.#isLeftBehind = true;
+      const remedy = 'nothing runs here until `troupe reset` and `troupe join`';
+      this.life.progress.say(`${by} has gone on without this machine: ${remedy}`);
+      this.#arrange().catch(() => {}); // It was said.
+    });
+  }
+
+  async #watchOthers(): Promise<void> {
+    while (!this.#isEnding && !this.#isLeftBehind) {
+      await sleep(this.life.clock, othersEveryMs);
+      await this.#askOthers();
+    }
+  }
+
+  /** The agent is restarted with each new list of servers. Its pods keep running. */
+  async #watchControlPlane(): Promise<void> {
+    const stop = new AbortController();
+    this.life.ends.push(() => stop.abort());
+    while (!stop.signal.aborted) {
+      try {
+        await nextControlPlaneChange(this.folder, this.life, stop.signal);
+        this.#fleet = this.folder.read();
+        await this.#arrange();
+      } catch (error) {
+        if (stop.signal.aborted) return;
+        this.life.logger.warn({ error: (error as Error).message }, 'failed to update the list of control-plane nodes');
+        await sleep(this.life.clock, checkEveryMs);
+      }
+    }
+  }
+
+  /** Reacts to changes that no event announces: of the machine's clock and of its IP address. */
+  async #watchClockAndAddress(): Promise<void> {
+    const { clock, progress, logger } = this.life;
+    let agentAddress = machineAddress();
+    for (; !this.#isEnding; await sleep(clock, checkEveryMs)) {
+      try {
+        const lostAddress = describeLostAddress(this.#fleet);
+        if (lostAddress !== undefined) progress.say(`troupe: ${lostAddress}`);
+        if (ownControl(this.#fleet) && hasInvalidCertificate(this.folder, clock.now())) await this.#arrange();
+        const address = machineAddress();
+        if (address === undefined || address === agentAddress) continue;
+        agentAddress = address;
+        progress.say(`This machine's IP address is now ${address}: restarting the node agent.`);
+        await this.#inTurn(() => this.supervisor.restart('node'));
+      } catch (error) {
+        logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
+      }
+    }
+  }
+
+  async #follow(): Promise<void> {
+    while (!this.#isEnding) {
+      try {
+        await this.#withRecords(async (records) => {
+          const { version } = await this.#learn(records);
+          await records.changed(version, watchSeconds);
+        });
+      } catch (error) {
+        this.life.logger.debug({ error: (error as Error).message }, 'the records of the machines are not read');
+        await sleep(this.life.clock, retryMs);
+      }
+    }
+  }
+
+  /** The gateway writes another one at each step of `troupe certs rotate-ca`, after which the last one may be refused. */
+  async #followKubeconfig(): Promise<void> {
+    const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
+    while (!this.#isEnding) {
+      await sleep(this.life.clock, AUTHORITY_LOOK_MS / 2);
+      try {
+        if (servesApi(this.#fleet) && existsSync(own)) this.#handOut(own);
+      } catch (error) {
+        this.life.logger.debug({ error: String(error) }, 'the kubeconfig is not handed out');
+      }
+    }
+  }
+
+  async #learn(records: FleetRecords): Promise<Kept<readonly MachineRecord[]>> {
+    if (this.folder.isDecided) {
+      // The keepers that have elected this data are gone; others would take it for a fleet's that is in use.
+      await askStore(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
+      await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
+      this.folder.isDecided = false;
+    }
+    const found = await records.machines();
+    if (found.value.length === 0) {
+      // A new cluster, or one whose store has lost them.
+      let isNew = false;
+      for (const machine of this.#machines) isNew = (await records.addMachine(machine)) || isNew;
+      if (!isNew) throw new Error("the machines' records are there, but can't be read");
+      return this.#learn(records);
+    }
+    const own = ownControl(this.#fleet);
+    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found);
+    else this.life.logger.warn({}, 'this machine was removed from its cluster: `troupe reset` removes the rest');
+    return found;
+  }
+
+  async #take({ value: machines, version }: Kept<readonly MachineRecord[]>): Promise<void> {
+    const hasRevision = this.#fleet.revision !== undefined;
+    if (hasRevision && JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#turn;
+    const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
+      address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
+    );
+    // Without keepers this machine could take old data for the truth.
+    if (hasKeepers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
+      return this.life.logger.error(
+        { controlMachines },
+        'control machines are gone from the records: nothing is changed',
+      );
+    const primary = storeHost(this.#fleet);
+    this.#machines = machines;
+    this.folder.writeMachines(machines);
+    if (!hasRevision || JSON.stringify(controlMachines) !== JSON.stringify(this.#fleet.controlMachines)) {
+      this.#fleet = { ...this.#fleet, controlMachines, revision: Number(version) };
+      this.folder.write(this.#fleet);
+    }
+    await this.#arrange();
+    // Without keepers, a replica reads the address of its primary only at a start.
+    if (!hasKeepers(this.#fleet) && storeHost(this.#fleet) !== primary)
+      await this.#inTurn(() => this.supervisor.restart('redis'));
+  }
+
+  async #withRecords<T>(work: (records: FleetRecords) => Promise<T>): Promise<T> {
+    const data = path.join(this.#fleet.data, 'gateway');
+    const { kubeconfig } = this.folder;
+    const isOwn = servesApi(this.#fleet);
+    const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig });
+    if (isOwn) this.#handOut(path.join(data, 'admin.kubeconfig'));
+    try {
+      return await work(new FleetRecords(client));
+    } finally {
+      client.close();
+    }
+  }
+
+  /** The gateway's own kubeconfig leads to this machine alone: another one leads here from everywhere. */
+  #handOut(own: string): void {
+    const { apiAddress, ports } = this.#fleet;
+    const shared = hasKeepers(this.#fleet) ? apiAddress : undefined;
+    const { address } = shared ?? ownControl(this.#fleet)!;
+    const server = `server: https://${hostIn(address)}:${ports.api}`;
+    const text = readFileSync(own, 'utf8').replace(/server: https:\S+/, server);
+    const file = this.folder.kubeconfig;
+    if (!existsSync(file) || readFileSync(file, 'utf8') !== text) writeFileAtomicSync(file, text, 0o600);
+  }
+}

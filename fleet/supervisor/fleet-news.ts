@@ -1,0 +1,74 @@
+/** What a machine concludes from the reports of control-plane nodes about the cluster. */
+import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
+import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
+import { askForFacts } from '../join/ask-to-join.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import type { FleetFacts } from '../join/join-messages.js';
+import { hostIn } from './server-files.js';
+
+/** Stores on a worker what an authenticated control-plane node has reported. Returns whether anything changed. */
+export function takeNews(folder: FleetFolder, facts: FleetFacts, nowMs = Date.now()): boolean {
+  const fleet = folder.read();
+  const { controlMachines, storeAddress, apiAddress, era, revision } = facts.fleet;
+  const next: Fleet = { ...fleet, controlMachines, storeAddress, apiAddress, era, revision };
+  const isChanged = JSON.stringify(next) !== JSON.stringify(fleet);
+  if (isChanged) folder.write(next);
+  return takeAuthority(folder, facts, nowMs) || isChanged;
+}
+
+/**
+ * Stores the reported CA certificate if it is valid and the stored one is not, or expires earlier. Each control-plane
+ * node renews its own copy with the same key, so a mere difference is no reason to restart the agent.
+ */
+export function takeAuthority(folder: FleetFolder, { authorityPem }: FleetFacts, nowMs: number): boolean {
+  const [ours, theirs] = [validityOf(folder.secret('ca')), validityOf(authorityPem)];
+  const isBetter = isValidAt(theirs, nowMs) && (!isValidAt(ours, nowMs) || theirs.notAfterMs > ours.notAfterMs);
+  if (isBetter) folder.writeSecret('ca', authorityPem);
+  return isBetter;
+}
+
+/**
+ * Whether a control-plane node's report may be older than what a worker has. Earlier versions report no revision, so a
+ * tie goes to the first control-plane node.
+ */
+export function isOutdated(theirs: Fleet, ours: Fleet): boolean {
+  const lead = eraOf(theirs) - eraOf(ours) || (theirs.revision ?? 0) - (ours.revision ?? 0);
+  return lead < 0 || (lead === 0 && theirs.machine !== ours.controlMachines[0]?.name);
+}
+
+export const eraOf = ({ era = 0 }: Pick<Fleet, 'era'>): number => era;
+
+/** The other control machines that answer, with what they say. `heard` is told of each answer at once, since those that are off take long to say nothing. */
+export async function askOthers(
+  fleet: Fleet,
+  ca: string,
+  heard: (answers: ReadonlyMap<string, Fleet>) => void = () => {},
+): Promise<ReadonlyMap<string, Fleet>> {
+  const others = fleet.controlMachines.filter(({ name }) => name !== fleet.machine);
+  const answers = new Map<string, Fleet>();
+  const ask = async ({ name, address }: ControlMachine) => {
+    const facts = await askForFacts(`${hostIn(address)}:${fleet.ports.join}`, ca).catch(() => undefined);
+    if (facts) heard(answers.set(name, facts.fleet));
+  };
+  await Promise.all(others.map(ask));
+  return answers;
+}
+
+/** A machine that has gone on without this one; undefined where none has. A single one of the same era may only not have heard of this one yet, unless it knows a successor of its name. */
+export function leftBehindBy(fleet: Fleet, others: ReadonlyMap<string, Fleet>): string | undefined {
+  const own = ownControl(fleet);
+  if (!own) return undefined;
+  const later = [...others].find(([, theirs]) => eraOf(theirs) > eraOf(fleet));
+  const without = [...others].filter(
+    ([, theirs]) => eraOf(theirs) === eraOf(fleet) && !theirs.controlMachines.some((one) => isSameNode(own, one)),
+  );
+  const withSuccessor = without.find(([, theirs]) => theirs.controlMachines.some((one) => succeeds(one, own)));
+  return (later ?? withSuccessor ?? without[1])?.[0];
+}
+
+/** A node keeps the time at which it joined when its address changes. */
+const isSameNode = (own: ControlMachine, other: ControlMachine): boolean =>
+  isSameMachine(own, other) || (own.name === other.name && own.since !== undefined && own.since === other.since);
+
+const succeeds = (one: ControlMachine, other: ControlMachine): boolean =>
+  one.name === other.name && one.since !== undefined && other.since !== undefined && one.since > other.since;

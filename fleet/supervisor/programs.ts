@@ -1,0 +1,200 @@
+/** What runs on a machine of the fleet, in the order in which it is started. */
+import { totalmem } from 'node:os';
+import path from 'node:path';
+import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
+import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
+import { CONTROL_PLANE_LABEL } from '../../cli/commands/node-registration-flags.js';
+import { isNodeSetting } from '../settings/setting-flags.js';
+import { programOnPath } from '../../server/node/docker-engine.js';
+import { readFileSync } from 'node:fs';
+import { redisSettings, voterConfig } from '../failover/server-settings.js';
+import type { FleetFolder } from '../state/fleet-folder.js';
+import { keyFilesOf } from '../state/own-keys.js';
+import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
+import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
+import type { Program } from './supervisor.js';
+
+/** Users that `init` and `join` make on control machines, so that no program reads another one's secrets. */
+export const programUsers = {
+  redis: 'troupe-redis',
+  nats: 'troupe-nats',
+  host: 'troupe-host',
+  gateway: 'troupe-gateway',
+  voter: 'troupe-voter',
+} as const;
+
+const EXTRA_NAMES = '--apiserver-cert-extra-sans';
+/** Redis may use a quarter of the machine. */
+const memoryShare = 4;
+
+/** Throws where a file of the machine is missing. */
+export function programsOf(
+  folder: FleetFolder,
+  fleet: Fleet,
+  machines: readonly MachineRecord[],
+  runtime: string | undefined,
+): Program[] {
+  const settings = settingsInEffect(folder, fleet, machines);
+  const troupe = (role: TroupeRole, more: readonly string[]) => troupeProgram(folder, fleet, role, more, settings);
+  const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
+  if (!ownControl(fleet)) return [troupe('agent', agentFlags)];
+  const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
+  const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
+  const durability = hasKeepers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
+  return [
+    redisProgram(folder, fleet, machines),
+    natsProgram(folder, fleet, machines),
+    ...(hasKeepers(fleet) ? [voterProgram(folder, fleet), keeperProgram(folder, fleet)] : []),
+    troupe('host', [...durability, ...years]),
+    ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
+    troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
+  ];
+}
+
+/** The cluster's settings with this machine's own on top. */
+export function settingsInEffect(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): SettingValues {
+  const cluster = folder.readSettings();
+  const own = ownControl(fleet) ? machines.find(({ name }) => name === fleet.machine)?.settings : cluster.machineFlags;
+  return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
+}
+
+/** The file of `--encryption-config` that this machine's host reads; undefined where the store is not encrypted. */
+export function encryptionConfigOf(folder: FleetFolder): string | undefined {
+  const name = folder.readSettings().flags['--encryption-config']?.at(-1);
+  return name && path.resolve(folder.read().data, 'host', name);
+}
+
+/** The API's certificate also names the shared address. */
+function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet): SettingValues {
+  const names = [...(apiAddress ? [apiAddress.address] : []), ...(flags[EXTRA_NAMES] ?? [])];
+  return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
+}
+
+function natsProgram(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): Program {
+  const own = path.join(fleet.data, 'nats');
+  return {
+    name: 'nats',
+    command: programOnPath('nats-server') ?? 'nats-server',
+    args: ['--config', path.join(own, 'nats.conf')],
+    user: programUsers.nats,
+    files: { ...certificateFiles(folder), 'nats.conf': natsConfig(fleet, machines, own) },
+    reload: 'SIGHUP',
+    stopSignal: 'SIGUSR2', // Clients are sent to other servers one by one.
+  };
+}
+
+function redisProgram(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): Program {
+  const own = path.join(fleet.data, 'redis');
+  const passwords = { admin: folder.secret('redisAdmin'), replica: folder.secret('redisReplica') };
+  const place = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
+  const ask = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
+  // A server that has lived without keepers takes their settings while it runs.
+  const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));
+  const sets = [['tls-cert-file', `${own}/${tlsFiles.certificate}`], ...changes];
+  const again = ['ACL LOAD', ...sets.map(([name, value]) => `CONFIG SET ${name} ${value}`)].join('\\n');
+  return {
+    name: 'redis',
+    command: programOnPath('redis-server') ?? 'redis-server',
+    args: [path.join(own, 'redis.conf')],
+    user: programUsers.redis,
+    files: {
+      ...certificateFiles(folder),
+      'redis.conf': redisConfig(fleet, place, passwords),
+      'users.acl': redisUsers(fleet, machines, passwords),
+    },
+    reload: ['sh', '-c', `printf '${again}\\n' | REDISCLI_AUTH=$(cat '${folder.path('redisAdmin')}') ${ask}`],
+  };
+}
+
+function voterProgram(folder: FleetFolder, fleet: Fleet): Program {
+  const own = path.join(fleet.data, 'voter');
+  const tls = {
+    ca: path.join(own, tlsFiles.ca),
+    certificate: path.join(own, tlsFiles.certificate),
+    key: path.join(own, tlsFiles.key),
+  };
+  return {
+    name: 'voter',
+    command: programOnPath('etcd') ?? 'etcd',
+    args: ['--config-file', path.join(own, 'voter.json')],
+    user: programUsers.voter,
+    files: {
+      ...certificateFiles(folder),
+      'voter.json': voterConfig(fleet, { data: path.join(own, 'etcd'), tls }),
+    },
+    reload: ['true'], // It reads its certificate for each connection, and is told of other voters by these.
+  };
+}
+
+/** It gives this machine addresses, so it is root's. */
+const keeperProgram = (folder: FleetFolder, { data }: Fleet): Program => ({
+  name: 'keeper',
+  command: process.execPath,
+  args: [
+    ...process.execArgv,
+    process.argv[1]!,
+    'keeper',
+    '--fleet',
+    path.resolve(folder.file),
+    '--data',
+    path.join(data, 'keeper'),
+  ],
+  // It reads the machine's own, and only at a start: new ones restart it.
+  files: certificateFiles(folder),
+});
+
+const certificateFiles = (folder: FleetFolder): Readonly<Record<string, string>> => ({
+  [tlsFiles.ca]: `${folder.secret('ca')}\n`,
+  [tlsFiles.certificate]: `${folder.secret('certificate')}\n`,
+  [tlsFiles.key]: `${folder.secret('key')}\n`,
+});
+
+type TroupeRole = Exclude<MachineRole, 'operator'>;
+
+function troupeProgram(
+  folder: FleetFolder,
+  fleet: Fleet,
+  role: TroupeRole,
+  more: readonly string[],
+  all: SettingValues,
+): Program {
+  const { cluster, machine, ports, controlMachines, data } = fleet;
+  const name = role === 'agent' ? 'node' : role;
+  const place = path.join(data, name);
+  const keys = keyFilesOf(folder.folder, role);
+  // From its own server a control machine's process learns of the others, so that it needn't be restarted when there are more.
+  const own = ownControl(fleet);
+  const servers = own ? [own] : controlMachines;
+  const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');
+  const isAgent = role === 'agent';
+  const file = (short: string) => path.join(place, short);
+  const toStore = {
+    store: `rediss://${cluster}.${role}.${machine}@${hostIn(storeHost(fleet))}:${ports.redis}`,
+    'store-password-file': file('store.password'),
+    'store-ca-file': file(tlsFiles.ca),
+  };
+  const flags = {
+    cluster,
+    name: machine,
+    data: place,
+    bus,
+    'bus-nkey-file': file('bus.nkey'),
+    'ca-file': file(tlsFiles.ca),
+    ...(isAgent ? {} : toStore),
+  };
+  const settings = processSettings(withApiAddress(all, fleet), name, place);
+  const words = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
+  return {
+    name,
+    command: process.execPath,
+    args: [...process.execArgv, process.argv[1]!, name, ...words, ...more, ...settings.args],
+    ...(isAgent ? {} : { user: programUsers[role] }),
+    files: {
+      [tlsFiles.ca]: `${folder.secret('ca')}\n`,
+      'bus.nkey': readFileSync(keys.bus, 'utf8'),
+      ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
+      ...settings.files,
+    },
+  };
+}

@@ -1,0 +1,48 @@
+/** `troupe run`: everything that belongs on this machine, started and kept by one process. The systemd unit has this command, and where no systemd runs, `init` and `join` start it. */
+import { chmodSync, mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { livesUntilSignal } from '../../server/cluster/process-life.js';
+import { keepOutputRotated } from '../../server/process/log-rotation.js';
+import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
+import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetMachine } from './fleet-machine.js';
+import { becomeChosen, KeptPrograms } from '../upgrade/kept-programs.js';
+import { ProcessLauncher } from '../upgrade/launcher.js';
+import { missingMount, readMade } from '../install/made-list.js';
+import { Supervisor } from './supervisor.js';
+import { ToldFile } from './told.js';
+
+export interface RunOptions {
+  readonly fleet: string;
+  readonly runtime?: string;
+}
+
+export function run({ fleet, runtime }: RunOptions): Promise<void> {
+  const folder = new FleetFolder(fleet);
+  const { data, machine, cluster } = folder.read();
+  const mount = missingMount(readMade(folder.folder), data);
+  // Otherwise the cluster would start with an empty store on the wrong disk.
+  if (mount !== undefined)
+    throw new Error(`the data directory ${data} is empty, because ${mount} is not mounted: mount it`);
+  process.umask(0o022);
+  mkdirSync(data, { recursive: true });
+  chmodSync(data, 0o711); // Each program's folder in it is its own.
+  becomeChosen(new KeptPrograms(data));
+  const own = path.join(data, 'machine');
+  const other = runningCluster(own);
+  if (other) throw new Error(`the programs of this machine run already (process ${other.pid})`);
+  return livesUntilSignal('machine', own, async (life) => {
+    writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
+    life.ends.push(() => removeRunFile(own));
+    keepOutputRotated([path.join(data, 'run.log')]);
+    const told = new ToldFile(data);
+    const say = (line: string) => {
+      told.hear(line);
+      life.progress.say(line);
+    };
+    const launcher = new ProcessLauncher(data, say);
+    const supervisor = new Supervisor({ launcher, clock: life.clock, say });
+    await new FleetMachine(folder, supervisor, runtime, life).start();
+    life.progress.say(`The programs of ${machine} in cluster ${cluster} are started.`);
+  });
+}

@@ -1,0 +1,116 @@
+/** What NATS and Redis of a control machine read. Pure: all of it follows from the fleet and the machines' records. */
+import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
+import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { redisSettings } from '../failover/server-settings.js';
+import { type Member, memberId } from '../permissions/members.js';
+import { natsAccount } from '../permissions/nats-account.js';
+import { hashedUserLine, serverUserLines } from '../permissions/redis-users.js';
+
+/** Each server finds its own copies of the machine's certificate in its folder. */
+export const tlsFiles = { ca: 'ca.crt', certificate: 'machine.crt', key: 'machine.key' } as const;
+
+interface KnownMember extends Member {
+  readonly busKey: string;
+  readonly storeHash?: string | undefined;
+}
+
+const membersOf = (machines: readonly MachineRecord[]): readonly KnownMember[] =>
+  machines.flatMap(({ name, keys, simulated }) =>
+    Object.entries(keys).map(([role, { bus, store }]) => ({
+      ...(role === 'agent' && simulated !== undefined && { simulated }),
+      role: role as keyof MachineRecord['keys'],
+      name,
+      busKey: bus,
+      storeHash: store,
+    })),
+  );
+
+/** `folder` is where its certificate lies. A server takes new routes while it runs, but doesn't begin to listen for them then: so the first machine's does from the start. */
+export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], folder: string): string {
+  const { ports, cluster, controlMachines } = fleet;
+  const address = ownControl(fleet)?.address ?? '127.0.0.1';
+  const tls = (more = '') =>
+    `tls { ca_file: "${folder}/${tlsFiles.ca}", cert_file: "${folder}/${tlsFiles.certificate}", key_file: "${folder}/${tlsFiles.key}"${more} }`;
+  const members = new Map(membersOf(machines).map((member) => [memberId(member), member]));
+  const account = natsAccount(cluster, { members: [...members.values()], allowChaos: false }, (member) => {
+    return members.get(memberId(member))!.busKey;
+  });
+  const others = controlMachines.filter(({ name }) => name !== fleet.machine);
+  const routes = others.map(({ address }) => JSON.stringify(`tls://${hostIn(address)}:${ports.natsRoutes}`));
+  return `server_name: ${JSON.stringify(fleet.machine)}
+listen: "0.0.0.0:${ports.nats}"
+client_advertise: "${hostIn(address)}:${ports.nats}"
+${tls()}
+max_payload: 1MB
+max_pending: 64MB
+write_deadline: "10s"
+lame_duck_grace_period: "1s"
+lame_duck_duration: "30s"
+cluster { name: troupe, listen: "${hostIn(address)}:${ports.natsRoutes}", ${tls(', verify: true')}, routes: [${routes.join(', ')}] }
+accounts {
+${account}}
+`;
+}
+
+export interface ServerPasswords {
+  readonly admin: string;
+  readonly replica: string;
+}
+
+export function redisUsers({ cluster }: Fleet, machines: readonly MachineRecord[], passwords: ServerPasswords): string {
+  const users = membersOf(machines).flatMap((member) =>
+    member.storeHash !== undefined && (member.role === 'host' || member.role === 'gateway')
+      ? hashedUserLine(cluster, memberId(member), member.role, member.storeHash)
+      : [],
+  );
+  return `${[...serverUserLines(passwords), ...users].join('\n')}\n`;
+}
+
+export interface RedisPlace {
+  /** The folder that has its certificate and its users. */
+  readonly folder: string;
+  readonly data: string;
+  readonly memoryBytes: number;
+}
+
+/** As deploy/systemd has it, with TLS. */
+export function redisConfig(
+  fleet: Fleet,
+  { folder, data, memoryBytes }: RedisPlace,
+  passwords: ServerPasswords,
+): string {
+  const settings: Readonly<Record<string, string>> = {
+    bind: '0.0.0.0',
+    port: '0',
+    'tls-port': String(fleet.ports.redis),
+    'tls-ca-cert-file': `${folder}/${tlsFiles.ca}`,
+    'tls-cert-file': `${folder}/${tlsFiles.certificate}`,
+    'tls-key-file': `${folder}/${tlsFiles.key}`,
+    // Its clients are known by their passwords.
+    'tls-auth-clients': 'no',
+    'tls-replication': 'yes',
+    'protected-mode': 'no',
+    dir: data,
+    aclfile: `${folder}/users.acl`,
+    'auto-aof-rewrite-percentage': '100',
+    'auto-aof-rewrite-min-size': '256mb',
+    maxmemory: String(memoryBytes),
+    ...redisSettings,
+    masteruser: 'troupe.replica',
+    masterauth: passwords.replica,
+    ...masterOf(fleet),
+  };
+  return Object.entries(settings)
+    .map(([name, value]) => `${name} ${value}\n`)
+    .join('');
+}
+
+/** Without keepers the first machine's is the master, and the others copy it. */
+function masterOf(fleet: Fleet): Readonly<Record<string, string>> {
+  const { machine, controlMachines, ports } = fleet;
+  const [first] = controlMachines;
+  if (hasKeepers(fleet)) return {};
+  return { replicaof: first === undefined || first.name === machine ? 'no one' : `${first.address} ${ports.redis}` };
+}
+
+export const hostIn = (address: string): string => (address.includes(':') ? `[${address}]` : address);

@@ -1,0 +1,108 @@
+/** Starts programs as users of their own, who can do nothing but run them; they end with this process, whatever becomes of it. */
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chownSync,
+  closeSync,
+  fchownSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { promisify } from 'node:util';
+import type { Launcher, Program, RunningProgram } from '../supervisor/supervisor.js';
+import { STARTING } from '../supervisor/told.js';
+
+const run = promisify(execFile);
+const reloadDeadlineMs = 10_000;
+
+export class ProcessLauncher implements Launcher {
+  constructor(
+    /** Each program has a folder of its name here. */
+    private readonly folder: string,
+    private readonly say: (line: string) => void,
+  ) {}
+
+  writeFiles({ name, user, files }: Program): void {
+    const own = path.join(this.folder, name);
+    mkdirSync(own, { recursive: true, mode: 0o700 });
+    const owner = user === undefined ? undefined : userCalled(user);
+    // The file of a setting that was removed may hold a key.
+    for (const file of readdirSync(own))
+      if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
+    for (const [file, text] of Object.entries(files)) {
+      const whole = path.join(own, file);
+      rmSync(whole, { force: true }); // The folder is its user's, who may have put a link there: root would follow it.
+      const fd = openSync(whole, 'wx', 0o600);
+      writeFileSync(fd, text);
+      if (owner) fchownSync(fd, owner.uid, owner.gid);
+      closeSync(fd);
+    }
+    if (owner) chownSync(own, owner.uid, owner.gid);
+  }
+
+  start(program: Program): RunningProgram {
+    this.say(`${program.name}: ${STARTING}`);
+    try {
+      this.writeFiles(program);
+    } catch (error) {
+      // A full disk ends nobody else: this program is tried again.
+      return { ended: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
+    }
+    const [command, ...args] = withUser(program);
+    const child = spawn(command!, args, {
+      cwd: path.join(this.folder, program.name),
+      detached: true, // The terminal's Ctrl-C is for this process, which ends the others in order.
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
+    for (const stream of [child.stdout, child.stderr])
+      createInterface(stream).on('line', (line) => this.say(`${program.name}: ${line}`));
+    return {
+      ended: endOf(child),
+      kill: (signal) => void child.kill(signal),
+      reload: (changed) => reload(child, changed),
+    };
+  }
+}
+
+/** setpriv becomes the program, which is therefore the one that signals reach. */
+function withUser({ user, command, args }: Program): readonly string[] {
+  if (process.getuid?.() !== 0) return [command, ...args];
+  const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
+  const asUser = user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];
+  return ['setpriv', ...asUser, '--pdeathsig', 'TERM', command, ...args];
+}
+
+async function endOf(child: ChildProcess): Promise<string> {
+  try {
+    const [code, signal] = await once(child, 'exit');
+    return signal === null ? `code ${code}` : String(signal);
+  } catch (error) {
+    return (error as Error).message;
+  }
+}
+
+async function reload(child: ChildProcess, { reload: how }: Program): Promise<void> {
+  if (how === 'SIGHUP') return void child.kill(how);
+  const [command, ...args] = how ?? [];
+  if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
+}
+
+/** Throws one line where there is none. */
+function userCalled(name: string): { uid: number; gid: number } {
+  const [, , uid, gid] = userLine(name)?.split(':') ?? [];
+  if (uid === undefined) throw new Error(`there is no user ${name}, whom \`troupe init\` and \`troupe join\` make`);
+  return { uid: Number(uid), gid: Number(gid) };
+}
+
+export const userExists = (name: string): boolean => userLine(name) !== undefined;
+
+const userLine = (name: string): string | undefined =>
+  readFileSync('/etc/passwd', 'utf8')
+    .split('\n')
+    .find((line) => line.startsWith(`${name}:`));

@@ -1,0 +1,73 @@
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { type BackupFacts, checkedBackup, writeBackup } from '../../../../fleet/backup/backup-file.js';
+
+const facts: BackupFacts = {
+  made: '2026-12-23T08:00:00.000Z',
+  version: '0.1.0',
+  fleet: {
+    format: 1,
+    cluster: 'prod',
+    clusterId: 'a1',
+    machine: 'm1',
+    data: '/nowhere',
+    controlMachines: [{ name: 'm1', address: '10.0.0.1' }],
+    ports: { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
+  },
+  machines: [],
+  secrets: { ca: 'a certificate', caKey: 'ü', redisAdmin: 'x', redisReplica: 'y' },
+};
+/** Longer than what is read at once. */
+const store = Buffer.alloc(200_000, 'REDIS\n');
+
+async function aBackup(t: ExecutionContext): Promise<string> {
+  const folder = mkdtempSync(path.join(tmpdir(), 'troupe-backup-'));
+  t.teardown(() => rmSync(folder, { recursive: true }));
+  writeFileSync(path.join(folder, 'store'), store);
+  const file = path.join(folder, 'backup');
+  await writeBackup(file, facts, path.join(folder, 'store'));
+  return file;
+}
+
+test('a backup has the facts and the store as they were, and only its owner may read it', async (t) => {
+  const file = await aBackup(t);
+  t.is(statSync(file).mode & 0o777, 0o600);
+  const found = await checkedBackup(file);
+  t.deepEqual(found.facts, facts);
+  t.true(readFileSync(file).subarray(found.storeAt).equals(store));
+});
+
+test('whatever is no whole backup is refused, with what to do', async (t) => {
+  const file = await aBackup(t);
+  const refused = async (change: (copy: string) => void, message: RegExp) => {
+    copyFileSync(file, `${file}.copy`);
+    change(`${file}.copy`);
+    await t.throwsAsync(checkedBackup(`${file}.copy`), { name: 'BackupError', message });
+  };
+  const { length } = readFileSync(file);
+  const changed = (at: number, text: string) => (copy: string) => {
+    const bytes = readFileSync(copy);
+    bytes.write(text, at);
+    writeFileSync(copy, bytes);
+  };
+  await refused((copy) => truncateSync(copy, length - 1), /is cut: it has \d+ of \d+ bytes. Copy it again/);
+  await refused((copy) => truncateSync(copy, 20), /is cut: not even its first line/);
+  await refused((copy) => truncateSync(copy, 0), /is no backup/);
+  await refused((copy) => appendFileSync(copy, 'x'), /is damaged/);
+  await refused(changed(length - 7, 'x'), /is damaged/);
+  await refused(changed(120, 'x'), /is damaged/);
+  await refused(changed('troupe-backup '.length, '2'), /newer version of Troupe: install that one/);
+  await refused((copy) => writeFileSync(copy, 'root:x:0:0'), /is no backup/);
+  await t.throwsAsync(checkedBackup(`${file}.none`), { name: 'BackupError', message: /can't be read: ENOENT/ });
+});

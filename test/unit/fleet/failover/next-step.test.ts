@@ -1,0 +1,173 @@
+import test from 'ava';
+import { keeperTimes, ownerEndsMs } from '../../../../fleet/failover/keeper-times.js';
+import { nextStep, type Sight } from '../../../../fleet/failover/next-step.js';
+import type { StoreServerSight } from '../../../../fleet/failover/store-server.js';
+import type { FleetView, Reign } from '../../../../fleet/failover/view.js';
+
+const machines = ['m1', 'm2', 'm3'];
+const reign: Reign = { kind: 'reign', owner: 'm1', beat: 4, basis: 5, isOpen: true, fenceMs: 0 };
+const view: FleetView = { number: 7, members: machines, store: reign };
+
+const aServer = (more: Partial<StoreServerSight> = {}): StoreServerSight => ({
+  role: 'follower',
+  stream: 'x',
+  followers: [],
+  isGuarded: true,
+  isOnDisk: true,
+  mark: { term: 7, stream: 'x' },
+  offset: 100,
+  ...more,
+});
+
+const aSight = (more: Partial<Sight> = {}): Sight => ({
+  me: 'm2',
+  machines,
+  isServing: false,
+  server: aServer({ follows: 'm1' }),
+  serverSilentMs: 0,
+  apiSilentMs: Number.POSITIVE_INFINITY,
+  storeStaleMs: 0,
+  apiStaleMs: 0,
+  fenceAgeMs: 60_000,
+  viewAgeMs: 60_000,
+  voterBackMs: 60_000,
+  beatAgeMs: 60_000,
+  ...more,
+});
+
+const master = aServer({ role: 'master', followers: ['m2', 'm3'] });
+
+test('a master with its mark beats, and may have the address', (t) => {
+  const step = nextStep(view, aSight({ me: 'm1', server: master }));
+  t.deepEqual(step.holds, ['store']);
+  t.deepEqual(step.view?.store, { ...reign, beat: 5 });
+});
+
+test('a master that is silent is given up while its address runs out, if the voter was there to hear it', (t) => {
+  const { suspectMs } = keeperTimes;
+  t.is(nextStep(view, aSight({ storeStaleMs: suspectMs - 1 })).view, undefined);
+  t.is(nextStep(view, aSight({ storeStaleMs: suspectMs, voterBackMs: 0 })).view, undefined);
+  const { number, store } = nextStep(view, aSight({ storeStaleMs: suspectMs })).view!;
+  t.is(number, 8);
+  const fenceMs = ownerEndsMs - suspectMs;
+  t.deepEqual(store, { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs, answers: {} });
+});
+
+test('the next master has the address only when that of the last one has surely ended', (t) => {
+  const elected: FleetView = { ...view, number: 9, store: { ...reign, fenceMs: 1_300 } };
+  const server = { ...master, mark: { term: 9, stream: 'x' } };
+  const step = (fenceAgeMs: number) => nextStep(elected, aSight({ me: 'm1', server, beatAgeMs: 0, fenceAgeMs }));
+  t.deepEqual([step(1_299).holds, step(1_299).view], [[], undefined]);
+  t.deepEqual([step(1_300).holds, step(1_300).view?.store], [['store'], { ...reign, beat: 5 }]);
+});
+
+test('a server that was restarted, or has other data, does not go on as the master', (t) => {
+  for (const server of [aServer(), aServer({ mark: undefined }), aServer({ role: 'master', mark: undefined })]) {
+    const step = nextStep(view, aSight({ me: 'm1', server }));
+    t.is(step.view?.store.kind, 'election');
+    t.deepEqual(step.holds, []);
+  }
+});
+
+test('a master whose server is silent keeps the address for a moment, and then gives up', (t) => {
+  const silent = { me: 'm1', server: undefined, isServing: true };
+  t.deepEqual(nextStep(view, aSight({ ...silent, serverSilentMs: keeperTimes.silentMaxMs - 1 })).holds, ['store']);
+  const step = nextStep(view, aSight({ ...silent, serverSilentMs: keeperTimes.silentMaxMs }));
+  t.is(step.view?.store.kind, 'election');
+  t.deepEqual(step.holds, []);
+});
+
+test('in an election a machine leaves the old master first, and answers then', (t) => {
+  const election: FleetView = {
+    ...view,
+    number: 8,
+    store: { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs: 0, answers: {} },
+  };
+  const first = nextStep(election, aSight());
+  t.deepEqual([first.deed, first.view], [{ kind: 'detach' }, undefined]);
+  const { store } = nextStep(election, aSight({ server: aServer() })).view!;
+  t.deepEqual(store.kind === 'election' && store.answers, { m2: { term: 7, offset: 100 } });
+});
+
+test('the answer that completes an election ends it', (t) => {
+  const answers = { m3: { term: 7, offset: 90 } };
+  const store = { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs: 1_300, answers } as const;
+  const step = nextStep({ ...view, number: 8, store }, aSight({ server: aServer() }));
+  t.deepEqual(step.view?.store, { kind: 'reign', owner: 'm2', beat: 0, basis: 7, isOpen: false, fenceMs: 1_300 });
+  t.is(step.view?.number, 9);
+});
+
+test('a copy refuses lonely writes before it is the master', (t) => {
+  const copy = aServer({ follows: 'm1', isGuarded: false });
+  t.deepEqual(nextStep(view, aSight({ server: copy })).deed, { kind: 'guard', isOn: true });
+  t.is(nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ server: copy })).deed, undefined);
+});
+
+test('whoever is elected is promoted, lets others copy, marks its data, and only then has the address', (t) => {
+  const elected = (isOpen: boolean): FleetView => ({ ...view, number: 9, store: { ...reign, basis: 7, isOpen } });
+  const step = (isOpen: boolean, server: StoreServerSight) =>
+    nextStep(elected(isOpen), aSight({ me: 'm1', server, beatAgeMs: 0 }));
+  t.deepEqual(step(false, aServer()).deed, { kind: 'promote' });
+  const opening = step(false, master);
+  t.true(opening.view?.store.kind === 'reign' && opening.view.store.isOpen);
+  const marking = step(true, master);
+  t.deepEqual(marking.deed, { kind: 'mark', mark: { term: 9, stream: 'x' } });
+  t.deepEqual([opening.holds, marking.holds], [[], []]);
+  t.deepEqual(step(true, { ...master, mark: { term: 9, stream: 'x' } }).holds, ['store']);
+});
+
+test('an old master that wakes becomes a copy of the new one', (t) => {
+  const step = nextStep({ ...view, number: 9 }, aSight({ me: 'm3', server: master }));
+  t.deepEqual([step.deed, step.holds], [{ kind: 'follow', master: 'm1' }, []]);
+});
+
+test('the third machine counts only after writes need a second copy, and one that left counts no more', (t) => {
+  const members = (of: readonly string[], isGuarded: boolean, names = machines) =>
+    nextStep(
+      { ...view, members: of },
+      aSight({ me: 'm1', machines: names, server: { ...master, isGuarded }, isServing: true, beatAgeMs: 0 }),
+    );
+  const growing = members(['m1', 'm2'], false);
+  t.deepEqual([growing.deed, growing.view], [{ kind: 'guard', isOn: true }, undefined]);
+  t.deepEqual(members(['m1', 'm2'], true).view?.members, machines);
+  t.deepEqual(members(machines, true, ['m1', 'm2']).view?.members, ['m1', 'm2']);
+});
+
+test('of three machines two are guarded while the third is not there, since hosts start on no other store', (t) => {
+  const server = { ...master, followers: ['m2'], isGuarded: false };
+  const deedOf = (names: readonly string[]) =>
+    nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ me: 'm1', machines: names, server, isServing: true })).deed;
+  t.deepEqual([deedOf(machines), deedOf(['m1', 'm2'])], [{ kind: 'guard', isOn: true }, undefined]);
+});
+
+test("the API's address goes to whoever has a gateway, once its owner has surely lost it", (t) => {
+  const api = { owner: 'm1', beat: 3 };
+  const asked = (more: Partial<Sight>) => nextStep({ ...view, api }, aSight({ apiSilentMs: 0, ...more }));
+  t.is(asked({ apiStaleMs: ownerEndsMs - 1 }).view, undefined);
+  t.is(asked({ apiStaleMs: ownerEndsMs, apiSilentMs: 1 }).view, undefined);
+  const taken = asked({ apiStaleMs: ownerEndsMs });
+  t.deepEqual([taken.view?.api, taken.holds], [{ owner: 'm2', beat: 0 }, ['api']]);
+  const gone = asked({ me: 'm1', server: master, apiSilentMs: keeperTimes.apiSilentMaxMs });
+  t.deepEqual([gone.view?.api, gone.holds], [undefined, ['store']]);
+});
+
+test('the first machine begins a fleet, but never with data of one whose view is gone', (t) => {
+  t.is(nextStep(undefined, aSight({ me: 'm1', server: aServer({ mark: undefined }) })).view?.number, 1);
+  t.is(nextStep(undefined, aSight({ me: 'm1', server: aServer() })).view, undefined);
+  t.is(nextStep(undefined, aSight({ server: aServer({ mark: undefined }) })).view, undefined);
+});
+
+test('a machine that is about to be switched off hands over as soon as another one is up to date, and takes nothing back', (t) => {
+  const leaving = { me: 'm1', isLeaving: true, apiSilentMs: 0 };
+  const api = { owner: 'm1', beat: 1 };
+  t.is(
+    nextStep({ ...view, api }, aSight({ ...leaving, server: { ...master, followers: [] } })).view?.store.kind,
+    'reign',
+  );
+  const { view: next, holds } = nextStep({ ...view, api }, aSight({ ...leaving, server: master }));
+  t.is(next?.store.kind, 'election');
+  t.deepEqual([next?.api?.owner, holds], ['m1', ['api']], 'its gateway still answers somebody');
+  const silent = { ...leaving, server: master, apiSilentMs: keeperTimes.apiLeavesMs };
+  t.is(nextStep({ ...view, api }, aSight(silent)).view?.api, undefined);
+  t.is(nextStep(view, aSight({ ...leaving, me: 'm2' })).view, undefined);
+});

@@ -1,0 +1,33 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { fleetPorts } from '../../../../fleet/install/init.js';
+import { machineProblems } from '../../../../fleet/maintenance/machine-health.js';
+import { readTold, STARTING, ToldFile } from '../../../../fleet/supervisor/told.js';
+import type { Fleet } from '../../../../schemas/fleet/machines.js';
+
+test('a process that is restarted is not ready until it says so again, and its error is reported', (t) => {
+  const data = mkdtempSync(path.join(tmpdir(), 'troupe-health-'));
+  t.teardown(() => rmSync(data, { recursive: true }));
+  mkdirSync(path.join(data, 'machine'));
+  const controlMachines = [{ name: 'm1', address: '10.0.0.1' }];
+  const worker: Fleet = {
+    format: 1,
+    cluster: 'c',
+    clusterId: 'id',
+    machine: 'm2',
+    controlMachines,
+    ports: fleetPorts,
+    data,
+  };
+  const told = new ToldFile(data);
+  told.hear('node: Node m2 of cluster c ready after 1 s.');
+  t.deepEqual(machineProblems(worker), []);
+  told.hear(`node: ${STARTING}`);
+  told.hear('node: troupe: no Docker');
+  t.deepEqual(machineProblems(worker), ['the node process is not ready: troupe: no Docker']);
+  t.deepEqual(readTold(data).failed, { node: 'no Docker' });
+  told.hear(`node: ${STARTING}`);
+  t.deepEqual(readTold(data).failed, {});
+});

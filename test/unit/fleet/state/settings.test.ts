@@ -1,0 +1,206 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { IncomingMessage } from 'node:http';
+import { Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { webhookConnection } from '../../../../server/auth/webhook-connection.js';
+import { settingCatalog } from '../../../../fleet/settings/setting-flags.js';
+import { checkSettings } from '../../../../fleet/settings/check-settings.js';
+import { FleetFolder } from '../../../../fleet/state/fleet-folder.js';
+import { fleetPorts } from '../../../../fleet/install/init.js';
+import { settingHashes, settingsRefusal, workerSettings } from '../../../../fleet/settings/join-settings.js';
+import { nodePatch } from '../../../../fleet/settings/machine-settings.js';
+import { processSettings, withoutFiles } from '../../../../fleet/settings/process-settings.js';
+import { changeProblems } from '../../../../fleet/settings/setting-changes.js';
+import { embedFiles } from '../../../../fleet/settings/setting-files.js';
+import { settingsCredential } from '../../../../fleet/settings/settings-client.js';
+import { answerSettings } from '../../../../fleet/settings/settings-endpoint.js';
+import type { Fleet } from '../../../../schemas/fleet/machines.js';
+import type { SettingFlags, SettingValues } from '../../../../schemas/fleet/settings.js';
+import { encryptionConfig } from '../../../harness/setting-samples.js';
+import { root } from '../../../harness/source-rules.js';
+
+const auditPolicy = path.join(root, 'deploy', 'examples', 'audit-policy.yaml');
+const fleet: Fleet = {
+  format: 1,
+  cluster: 'troupe',
+  clusterId: 'id',
+  machine: 'm1',
+  controlMachines: [{ name: 'm1', address: '10.0.0.1' }],
+  ports: fleetPorts,
+  data: '/data',
+};
+
+function directoryWith(t: ExecutionContext, files: Readonly<Record<string, string>> = {}): string {
+  const directory = mkdtempSync(path.join(tmpdir(), 'troupe-settings-test-'));
+  t.teardown(() => rmSync(directory, { recursive: true, force: true }));
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
+  return directory;
+}
+
+const encrypted = (...providers: string[]): SettingValues => ({
+  flags: { '--encryption-config': ['setting-encryption-config.0'] },
+  files: { 'setting-encryption-config.0': encryptionConfig(...providers) },
+});
+
+test('each process gets the flags that its command defines, and only their files', (t) => {
+  const { flags, files } = encrypted('one');
+  const settings = { flags: { ...flags, '--rebalance': [], '--dns': ['external'] }, files };
+  const encryption = '--encryption-config=/own/setting-encryption-config.0';
+  t.deepEqual(processSettings(settings, 'host', '/own'), { args: [encryption, '--rebalance'], files });
+  t.deepEqual(processSettings(settings, 'gateway', '/own'), { args: [encryption], files });
+  t.deepEqual(processSettings(settings, 'node', '/own'), { args: ['--dns=external'], files: {} });
+  const forWorker = workerSettings({ ...settings, revision: 1 }, fleet);
+  t.deepEqual([forWorker.flags, forWorker.files], [{ '--dns': ['external'] }, {}]);
+});
+
+test('stored settings need none of the files that were named, directly or by other files', async (t) => {
+  const cluster = { server: 'https://127.0.0.1:9/review', 'certificate-authority': 'ca.crt' };
+  const plugins = [{ name: 'ImagePolicyWebhook', path: 'images.yaml' }];
+  const source = directoryWith(t, {
+    'ca.crt': 'a CA',
+    hook: JSON.stringify({ clusters: [{ cluster }], users: [{ user: { token: 'secret' } }] }),
+    'images.yaml': 'imagePolicy: { kubeConfigFile: hook }',
+    'admission.yaml': JSON.stringify({
+      apiVersion: 'apiserver.config.k8s.io/v1',
+      kind: 'AdmissionConfiguration',
+      plugins,
+    }),
+  });
+  const expected = webhookConnection(path.join(source, 'hook'));
+  const settings = embedFiles({
+    '--enable-admission-plugins': ['ImagePolicyWebhook'],
+    '--admission-control-config-file': [path.join(source, 'admission.yaml')],
+    '--authentication-token-webhook-config-file': [path.join(source, 'hook')],
+  });
+  rmSync(source, { recursive: true });
+  await t.notThrowsAsync(checkSettings(settings));
+
+  const own = directoryWith(t);
+  const { args, files } = processSettings(settings, 'gateway', own);
+  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(own, name), text);
+  const [, admission = '', hook = ''] = args.map((arg) => arg.split('=')[1]);
+  const read = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
+  t.deepEqual(webhookConnection(read(read(admission).plugins[0].path).imagePolicy.kubeConfigFile), expected);
+  t.deepEqual(webhookConnection(hook), expected);
+});
+
+test('settings with which a process would not start are refused, and the message names the file as typed', async (t) => {
+  const other = path.join(root, 'package.json');
+  const cases: readonly (readonly [SettingFlags, RegExp])[] = [
+    [{ '--audit-log-path': ['audit.log'] }, /says where, but not what/],
+    [{ '--audit-policy': [other] }, /^--audit-policy \S+package\.json/],
+    [{ '--audit-policy': [auditPolicy], '--audit-log-path': ['/var/log/audit.log'] }, /their own directories/],
+    [{ '--audit-policy': [auditPolicy], '--audit-webhook-batch-max-wait': ['soon'] }, /must be a duration/],
+    [{ '--encryption-config': [other] }, /package\.json/],
+    [{ '--encryption-config': ['/dev/zero'] }, /not a regular file/],
+    [{ '--authentication-config': [other] }, /^--authentication-config/],
+    [{ '--authorization-config': [other], '--authorization-mode': ['RBAC'] }, /cannot be used with/],
+    [{ '--load-balancer-pool': ['many'] }, /--load-balancer-pool/],
+    [{ '--service-cidr': ['10.42.0.0/16'], '--cluster-cidr': ['10.42.0.0/16'] }, /overlaps/],
+    [{ '--apiserver-cert-extra-sans': ['https://api'] }, /neither a DNS name nor an IP address/],
+    [{ '--system-reserved': ['gpu=1'] }, /--system-reserved/],
+    [{ '--node-labels': ['node-role.kubernetes.io/control-plane='] }, /Troupe sets/],
+    [{ '--node-labels': ['node-restriction.kubernetes.io/pci=yes'] }, /may not give itself/],
+  ];
+  for (const [flags, message] of cases)
+    await t.throwsAsync(async () => checkSettings(embedFiles(flags), flags), { message });
+  await t.notThrowsAsync(checkSettings(embedFiles({ '--node-labels': ['node-role.kubernetes.io/worker='] })));
+});
+
+test('audit settings stay in the files of earlier releases, and a cluster of those has them as settings', (t) => {
+  const directory = directoryWith(t, {
+    'audit.flags': '--audit-policy=audit-policy.yaml\n',
+    'audit-policy.yaml': 'old',
+  });
+  const folder = new FleetFolder(path.join(directory, 'fleet.json'));
+  folder.write({ ...fleet, authorizationMode: 'RBAC' });
+  const flags = { '--authorization-mode': ['RBAC'], '--audit-policy': ['audit-policy.yaml'] };
+  t.deepEqual(folder.readSettings(), { revision: 0, flags, files: { 'audit-policy.yaml': 'old' } });
+
+  const next = { ...embedFiles({ '--audit-policy': [auditPolicy], '--audit-log-maxage': ['0'] }), revision: 1 };
+  folder.writeSettings(next);
+  t.deepEqual(folder.readSettings(), next);
+  t.is(folder.readAudit()['audit.flags'], '--audit-policy=audit-policy.yaml\n--audit-log-maxage=0\n');
+  folder.writeSettings({ revision: 2, flags: {}, files: {} });
+  t.deepEqual(folder.readAudit(), {});
+});
+
+const edgeFlags = [...settingCatalog().keys()].filter((flag) => flag.startsWith('--edge'));
+
+test('a range cannot change, and a flag that its process remembers cannot be unset', (t) => {
+  const problems = (before: SettingFlags, after: SettingFlags) =>
+    changeProblems(withoutFiles(before), withoutFiles(after), 1).join();
+  t.regex(problems({}, { '--cluster-cidr': ['10.1.0.0/16'] }), /cannot be changed/);
+  for (const flag of ['--network', '--service-driver', ...edgeFlags])
+    t.regex(problems({ [flag]: ['x'] }, {}), /cannot be unset/);
+  t.is(problems({ '--rebalance': [], '--edge': ['on'] }, { '--edge': ['off'] }), '');
+});
+
+test('a key may write only after all control-plane nodes can read with it', (t) => {
+  t.regex(changeProblems(withoutFiles(), encrypted('one', 'identity'), 3).join(), /could not read/);
+  t.regex(changeProblems(encrypted('one'), encrypted('two', 'one'), 2).join(), /could not read/);
+  t.deepEqual(changeProblems(withoutFiles(), encrypted('one', 'identity'), 1), []);
+  t.deepEqual(changeProblems(withoutFiles(), encrypted('identity', 'one'), 3), []);
+  t.deepEqual(changeProblems(encrypted('one', 'two'), encrypted('two', 'one'), 3), []);
+  t.regex(changeProblems(withoutFiles({ '--rebalance': [] }), encrypted('one'), 1).join(), /changed alone/);
+});
+
+test('a machine is refused if its version would ignore a setting, or if it expects another value', (t) => {
+  const settings = { ...encrypted('one'), revision: 1 };
+  const old = { id: '', secret: '', machine: { name: 'm2', keys: {} } };
+  const expecting = (values: SettingValues) => ({
+    ...old,
+    knownFlags: ['--encryption-config'],
+    expectedSettings: settingHashes(values),
+  });
+  t.regex(settingsRefusal(old, true, settings, fleet) ?? '', /would ignore the cluster's --encryption-config/);
+  t.is(settingsRefusal(old, false, settings, fleet), undefined);
+  t.is(
+    settingsRefusal(old, true, { ...embedFiles({ '--audit-policy': [auditPolicy] }), revision: 1 }, fleet),
+    undefined,
+  );
+  t.is(settingsRefusal(expecting(encrypted('one')), true, settings, fleet), undefined);
+  t.regex(settingsRefusal(expecting(encrypted('two')), true, settings, fleet) ?? '', /another value/);
+});
+
+test("a change of a machine's labels and taints leaves those of others alone", (t) => {
+  const foreign = { key: 'maintenance', effect: 'NoSchedule' };
+  const node = { metadata: { resourceVersion: '7' }, spec: { taints: [foreign, { key: 'a', effect: 'NoSchedule' }] } };
+  const before = { '--node-labels': ['x=1', 'y=1'], '--node-taints': ['a:NoSchedule'] };
+  const metadata = { resourceVersion: '7', labels: { x: null, y: '2' } };
+  t.deepEqual(nodePatch(node, before, { ...before, '--node-labels': ['y=2'] }), { metadata });
+  t.deepEqual(nodePatch(node, before, { '--node-labels': ['y=2'], '--node-taints': ['b:NoExecute'] }), {
+    metadata,
+    spec: { taints: [foreign, { key: 'b', effect: 'NoExecute' }] },
+  });
+});
+
+test('only a control-plane node reads or replaces all settings, and no file name is a path', async (t) => {
+  const directory = directoryWith(t);
+  const folder = new FleetFolder(path.join(directory, 'fleet.json'));
+  folder.writeSecret('redisAdmin', 'password');
+  const accepted: unknown[] = [];
+  const settings = { ...encrypted('one'), revision: 1 };
+  const follower = {
+    status: () => ({ settings, era: 0, knownFlags: [], pending: {}, failed: {} }),
+    accept: (one: unknown) => void accepted.push(one),
+  };
+  const statusOf = async (method: string, authorization?: string, body: unknown = settings) => {
+    const request = Object.assign(new IncomingMessage(new Socket()), {
+      method,
+      url: '/settings',
+      headers: { authorization },
+    });
+    request.push(JSON.stringify(body));
+    request.push(null);
+    return (await answerSettings(request, folder, follower))[0];
+  };
+  const credential = settingsCredential(folder);
+  t.deepEqual([await statusOf('GET'), await statusOf('PUT', 'Bearer other')], [403, 403]);
+  t.is(await statusOf('PUT', credential, { ...settings, files: { '../redis/redis.conf': '' } }), 400);
+  t.deepEqual(accepted, []);
+  t.deepEqual([await statusOf('GET', credential), await statusOf('PUT', credential)], [200, 200]);
+  t.deepEqual(accepted, [settings]);
+});

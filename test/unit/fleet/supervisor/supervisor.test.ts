@@ -1,0 +1,79 @@
+import test from 'ava';
+import { type Program, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+/** Programs that end when they are told to, or when the test says so. */
+function aStage() {
+  const clock = new ManualClock();
+  const done: string[] = [];
+  const crash = new Map<string, () => void>();
+  const launcher = {
+    writeFiles: ({ name }: Program) => void done.push(`files ${name}`),
+    start({ name }: Program) {
+      done.push(`start ${name}`);
+      let end: (how: string) => void = () => {};
+      const ended = new Promise<string>((resolve) => (end = resolve));
+      crash.set(name, () => end('code 1'));
+      return {
+        ended,
+        kill(signal: string) {
+          done.push(`${signal} ${name}`);
+          end(signal);
+        },
+        reload: async () => void done.push(`reload ${name}`),
+      };
+    },
+  };
+  const supervisor = new Supervisor({ launcher, clock, say: () => {} });
+  const taken = () => done.splice(0);
+  return { clock, supervisor, taken, crash };
+}
+
+const program = (name: string, more: Partial<Program> = {}): Program => ({
+  name,
+  command: name,
+  args: [],
+  files: {},
+  ...more,
+});
+
+test('programs start in order and stop in reverse', async (t) => {
+  const { supervisor, taken } = aStage();
+  await supervisor.run([program('redis'), program('host')]);
+  t.deepEqual(taken(), ['start redis', 'start host']);
+  await supervisor.stop();
+  t.deepEqual(taken(), ['SIGTERM host', 'SIGTERM redis']);
+});
+
+test('one that ends is started again, ever later while it can’t live', async (t) => {
+  const { clock, supervisor, taken, crash } = aStage();
+  await supervisor.run([program('host')]);
+  const livesAgainAfter = async () => {
+    taken();
+    crash.get('host')!();
+    let ms = 0;
+    for (; !taken().includes('start host'); ms += 500) await clock.advance(500);
+    return ms;
+  };
+  t.deepEqual([await livesAgainAfter(), await livesAgainAfter(), await livesAgainAfter()], [500, 1_000, 2_000]);
+  await clock.advance(60_000);
+  t.is(await livesAgainAfter(), 500);
+  crash.get('host')!();
+  await supervisor.stop();
+  taken();
+  await clock.advance(60_000);
+  t.deepEqual(taken(), [], 'who was stopped stays so');
+});
+
+test('a change restarts only its program, and not if that can read its files anew', async (t) => {
+  const { supervisor, taken } = aStage();
+  const nats = program('nats', { reload: 'SIGHUP', files: { conf: 'a' } });
+  await supervisor.run([nats, program('host')]);
+  taken();
+  await supervisor.run([{ ...nats, files: { conf: 'b' } }, program('host')]);
+  t.deepEqual(taken(), ['files nats', 'reload nats']);
+  await supervisor.run([{ ...nats, files: { conf: 'b' } }, program('host', { args: ['--new'] })]);
+  t.deepEqual(taken(), ['SIGTERM host', 'start host']);
+  await supervisor.run([program('host', { args: ['--new'] })]);
+  t.deepEqual(taken(), ['SIGTERM nats']);
+});
