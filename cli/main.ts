@@ -4,17 +4,17 @@ import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
 import { setGeneratedFolder } from '../schemas/openapi/load.js';
 import { examples } from '../server/process/command-line.js';
-import { addAccess } from './commands/access-commands.js';
-import { addChaos } from './commands/chaos-commands.js';
-import { addDoctor } from './commands/doctor-command.js';
-import { addEdge } from './commands/edge-command.js';
-import { addCerts, addFleet } from './commands/fleet-commands.js';
-import { addKeeper } from './commands/keeper-command.js';
-import { addNetwork } from './commands/network-command.js';
+import { addAccess } from './commands/access/access-commands.js';
+import { addChaos } from './commands/chaos/chaos-commands.js';
+import { addDoctor } from './commands/doctor/doctor-command.js';
+import { addEdge } from './commands/edge/edge-command.js';
+import { addCerts, addFleet } from './commands/fleet/fleet-commands.js';
+import { addKeeper } from './commands/fleet/keeper-command.js';
+import { addNetwork } from './commands/network/network-command.js';
 import { addActors, addExplainPlacement } from './commands/operator-commands.js';
 import { addRoles, addUp } from './commands/process-commands.js';
-import { addUsers } from './commands/user-commands.js';
-import { folderName, jsonOnly } from './commands/shared-flags.js';
+import { addUsers } from './commands/users/user-commands.js';
+import { folderName, jsonOnly } from './flags/shared-flags.js';
 import { useCompileCache } from './compile-cache.js';
 import { flagsTakenByNpm } from './flags-taken-by-npm.js';
 import { helpAsFlag } from './help-word.js';
@@ -33,7 +33,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const [word = 'up', ...rest] = words;
   try {
     // The client reads its own command line: commander would take the `--` before a command to run for its own.
-    if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./k/main.js')).k(rest);
+    if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
     else await (await commandFor(word, rest[0])).parseAsync(words, { from: 'user' });
   } catch (error) {
     process.stderr.write(
@@ -54,7 +54,7 @@ async function commandFor(word: string, next?: string): Promise<Command> {
   );
   if (taken !== undefined) process.stderr.write(`troupe: ${taken}\n`);
   if (word.startsWith('-') || names.includes(word)) return program;
-  throw new Error((await import('./completion/unknown-command.js')).whyUnknown(word, names, next));
+  throw new Error((await import('./commands/completion/unknown-command.js')).whyUnknown(word, names, next));
 }
 
 /** A start needs no other commands, which would take a fiftieth of its time. */
@@ -135,7 +135,7 @@ function addStatus(program: Command): void {
     .description('Lists the clusters that run on this machine: folder, API, nodes, since when.')
     .option('--data <dir>', 'only the cluster of this folder')
     .option('-o, --output <format>', 'json', jsonOnly)
-    .action(async (options) => (await import('./status/main.js')).status(options));
+    .action(async (options) => (await import('./commands/status/main.js')).status(options));
 }
 
 function addClient(program: Command): void {
@@ -152,7 +152,7 @@ function addAboutTroupe(program: Command): void {
     .description('Prints what makes a shell complete these commands.')
     .addArgument(new Argument('<shell>', 'whose').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', '\nExamples:\n  source <(troupe completion bash)\n  troupe completion fish | source\n')
-    .action(async (shell) => (await import('./completion/main.js')).completion(shell, program));
+    .action(async (shell) => (await import('./commands/completion/main.js')).completion(shell, program));
   program
     .command('version')
     .description('Prints the versions of Troupe, of the API that it serves, and of Node.')

@@ -1,7 +1,7 @@
 /** The command lines of those who look into a cluster: `troupe actors` and `troupe explain-placement`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../server/process/command-line.js';
-import { asOperator, jsonOnly } from './shared-flags.js';
+import { asOperator, jsonOnly } from '../flags/shared-flags.js';
 
 export function addActors(program: Command): void {
   asOperator(program.command('actors'))
@@ -15,7 +15,7 @@ export function addActors(program: Command): void {
       examples('actors', ['--bus nats://127.0.0.1:4222', 'show pods/default/web-0 --bus nats://127.0.0.1:4222']),
     )
     .action(async (show, address, options) => {
-      const { actors, showActor } = await import('../actors/main.js');
+      const { actors, showActor } = await import('./actors/main.js');
       if (show && !address) throw new Error('show wants an address: troupe actors show pods/default/web-0');
       await (address ? showActor(address, options) : actors(options));
     });
@@ -39,7 +39,7 @@ A pod that is bound is thought away first, so that the auction is the one that i
 (2,048, with at most 16,384 pods) are remembered by the auctioneer; after it has moved to another host, only the one of now is shown.
 ${examples('explain-placement', ['web-0', 'web-0 -n shop -o json', 'daemonset/logs'])}`,
     )
-    .action(async (pod, options) => (await import('../explain-placement/main.js')).explainPlacement(pod, options));
+    .action(async (pod, options) => (await import('./explain-placement/main.js')).explainPlacement(pod, options));
 }
 
 function showOnly(text: string): string {

@@ -3,14 +3,14 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../server/process/command-line.js';
 import { evictionDefaults } from '../../server/node/eviction-defaults.js';
 import { shownExample } from '../../server/process/installation.js';
-import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from './access-flags.js';
-import { withBalancerPool } from './balancer-pool-flag.js';
-import { withEdgeFlags } from './edge-flags.js';
-import { addEncryptionFlag } from './encryption-flag.js';
-import { withNodeGrace } from './node-grace-flag.js';
-import { withNodeRegistration } from './node-registration-flags.js';
-import { withPodRangeFlags } from './pod-range-flags.js';
-import { folderName, upTo, withCertificateYears } from './shared-flags.js';
+import { withAccessFlags, withAdmissionFlags, withAuditFlags, withTokenFlags } from '../flags/access-flags.js';
+import { withBalancerPool } from '../flags/balancer-pool-flag.js';
+import { withEdgeFlags } from '../flags/edge-flags.js';
+import { addEncryptionFlag } from '../flags/encryption-flag.js';
+import { withNodeGrace } from '../flags/node-grace-flag.js';
+import { withNodeRegistration } from '../flags/node-registration-flags.js';
+import { withPodRangeFlags } from '../flags/pod-range-flags.js';
+import { folderName, upTo, withCertificateYears } from '../flags/shared-flags.js';
 
 const seccompHelp = 'runs containers that name no seccomp profile without any, as a kubelet does';
 const sysctlsHelp = 'what pods may set on this machine besides the safe ones, e.g. net.core.somaxconn,kernel.msg*';
@@ -97,7 +97,7 @@ export function addUp(program: Command): void {
         '--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379',
       ]),
     )
-    .action(async (options) => (await import('../up.js')).up(options));
+    .action(async (options) => (await import('./up/up.js')).up(options));
   addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up))))); // Last, as the help shows them in this order.
 }
 

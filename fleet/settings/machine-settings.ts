@@ -1,7 +1,7 @@
 /** `troupe settings set --machine NAME`: the node settings of one machine, which its record has. */
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
-import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../cli/commands/node-registration-flags.js';
+import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../cli/flags/node-registration-flags.js';
 import { isNodeSetting, settingCatalog } from './setting-flags.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';

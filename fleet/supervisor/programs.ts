@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
-import { CONTROL_PLANE_LABEL } from '../../cli/commands/node-registration-flags.js';
+import { CONTROL_PLANE_LABEL } from '../../cli/flags/node-registration-flags.js';
 import { isNodeSetting } from '../settings/setting-flags.js';
 import { programOnPath } from '../../server/node/docker-engine.js';
 import { readFileSync } from 'node:fs';

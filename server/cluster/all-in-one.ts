@@ -11,8 +11,8 @@ import { type AuthorizationMode, authorizationOf, openNotice } from '../auth/aut
 import { knownClusterId } from '../node/cluster-id.js';
 import type { EdgeFlag } from '../control-plane/edge-switch.js';
 import type { Life } from '../process/process-ports.js';
-import type { BalancerPoolFlag } from '../../cli/commands/balancer-pool-flag.js';
-import type { NodeGraceFlag } from '../../cli/commands/node-grace-flag.js';
+import type { BalancerPoolFlag } from '../../cli/flags/balancer-pool-flag.js';
+import type { NodeGraceFlag } from '../../cli/flags/node-grace-flag.js';
 import { type MachineOptions, startMachine } from '../node/machine.js';
 import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
 import { nodePortsOf } from '../api/node-port.js';

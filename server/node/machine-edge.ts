@@ -7,7 +7,7 @@ import type { LogPlace } from '../../node-agent/edge/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/network/listen-address.js';
-import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from '../../cli/commands/edge-flags.js';
+import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from '../../cli/flags/edge-flags.js';
 import type { MachineParts } from './machine.js';
 import { machineAddress } from '../process/machine-address.js';
 

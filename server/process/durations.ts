@@ -1,5 +1,5 @@
 /** Parses and formats durations such as 500ms, 10s and 2m. */
-import { ChaosError } from '../../cli/chaos/chaos-error.js';
+import { ChaosError } from '../../cli/commands/chaos/chaos-error.js';
 
 const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
 

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import anyTest, { type TestFn } from 'ava';
-import type { RunReport } from '../../cli/chaos/report.js';
+import type { RunReport } from '../../cli/commands/chaos/report.js';
 import { ClusterProcesses, RoleProcess, whyNoCluster } from '../harness/cluster-processes.js';
 import { deadlineFor, waitFor } from '../harness/deadlines.js';
 import { runTroupe, troupeProgram } from '../harness/troupe-process.js';

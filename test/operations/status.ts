@@ -1,6 +1,6 @@
 /** `status` and `doctor` see a fleet, on control-plane nodes and on workers, and Nodes show their role. */
 import assert from 'node:assert/strict';
-import type { Finding } from '../../cli/doctor/finding.js';
+import type { Finding } from '../../cli/commands/doctor/finding.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
 import { assertRefused, eventually, shell } from './machine-shell.js';

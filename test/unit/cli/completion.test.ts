@@ -1,10 +1,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import test from 'ava';
 import { Argument, Command } from 'commander';
-import { bashScript } from '../../../cli/completion/bash-script.js';
-import { fishScript } from '../../../cli/completion/fish-script.js';
-import { allPlaces } from '../../../cli/completion/main.js';
-import { zshScript } from '../../../cli/completion/zsh-script.js';
+import { bashScript } from '../../../cli/commands/completion/bash-script.js';
+import { fishScript } from '../../../cli/commands/completion/fish-script.js';
+import { allPlaces } from '../../../cli/commands/completion/main.js';
+import { zshScript } from '../../../cli/commands/completion/zsh-script.js';
 
 function aProgram(): Command {
   const program = new Command('troupe');

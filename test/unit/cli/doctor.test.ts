@@ -2,17 +2,17 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { modeFinding } from '../../../cli/doctor/files.js';
-import type { Finding, Verdict } from '../../../cli/doctor/finding.js';
-import { flagFindings } from '../../../cli/doctor/flags.js';
+import { modeFinding } from '../../../cli/commands/doctor/files.js';
+import type { Finding, Verdict } from '../../../cli/commands/doctor/finding.js';
+import { flagFindings } from '../../../cli/commands/doctor/flags.js';
 import {
   adminFindings,
   type Binding,
   type Namespace,
   defaultAccountFindings,
   podSecurityFindings,
-} from '../../../cli/doctor/rights.js';
-import { serverFindings } from '../../../cli/doctor/servers.js';
+} from '../../../cli/commands/doctor/rights.js';
+import { serverFindings } from '../../../cli/commands/doctor/servers.js';
 
 const all = ['*'];
 const roles = [

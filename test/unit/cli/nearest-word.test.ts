@@ -1,6 +1,6 @@
 import test from 'ava';
-import { changesBetween, nearestWord } from '../../../cli/completion/nearest-word.js';
-import { whyUnknown } from '../../../cli/completion/unknown-command.js';
+import { changesBetween, nearestWord } from '../../../cli/commands/completion/nearest-word.js';
+import { whyUnknown } from '../../../cli/commands/completion/unknown-command.js';
 
 const commands = ['up', 'down', 'status', 'completion', 'host', 'gateway', 'explain-placement'];
 

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { schedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
-import { planOf } from '../../../cli/chaos/plan.js';
+import { planOf } from '../../../cli/commands/chaos/plan.js';
 import { nodeShapesOf } from '../../../server/node/shapes/node-shapes.js';
 import { builtInType } from '../../../schemas/decoding/body-type.js';
 import { decodeObject } from '../../../schemas/decoding/decode-object.js';

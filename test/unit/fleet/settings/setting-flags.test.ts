@@ -1,7 +1,7 @@
 import test from 'ava';
 import { Command } from 'commander';
-import { addFleet } from '../../../../cli/commands/fleet-commands.js';
-import { addLabels, addTaints } from '../../../../cli/commands/node-registration-flags.js';
+import { addFleet } from '../../../../cli/commands/fleet/fleet-commands.js';
+import { addLabels, addTaints } from '../../../../cli/flags/node-registration-flags.js';
 import { excludedFlags, flagAliases, processCommands, settingCatalog } from '../../../../fleet/settings/setting-flags.js';
 
 function optionsOf(name: string, ...words: string[]) {

@@ -1,0 +1,140 @@
+/** Formats the host reports for `troupe actors`: tables of hosts, actor types and long-lived actors. */
+import type { HostReport, LivingReport, ShardReport, TypeReport } from '../../../schemas/messages/admin.js';
+import { columnsOf } from '../../output/table.js';
+import type { HostsSnapshot } from './operator.js';
+
+const activeShownMax = 20;
+
+interface OwnedShard extends ShardReport {
+  readonly type: string;
+  readonly kind: TypeReport['kind'];
+  readonly host: string;
+  /** The type's number of shards in the whole cluster. */
+  readonly slots: number;
+}
+
+export function hostLines(snapshot: HostsSnapshot): string[] {
+  const { reports } = snapshot;
+  const shards = shardsOf(reports);
+  return [
+    ...columnsOf([hostHead, ...reports.map(hostRow), ...snapshot.silent.map(silentRow)]),
+    '',
+    ...columnsOf([typeHead, ...typeRows(snapshot, shards)]),
+    ...activeActorLines(shards),
+  ];
+}
+
+/** Formats one row per shard, with its owner and epoch. */
+export function shardLines({ reports }: HostsSnapshot): string[] {
+  const rows = shardsOf(reports).map(({ type, slot, host, storeGeneration, epoch, actors, waiting, restarts }) =>
+    [`${type}#${slot}`, host, storeGeneration, epoch, actors, waiting, restarts].map(String),
+  );
+  return columnsOf([['SHARD', 'HOST', 'GENERATION', 'EPOCH', 'ACTORS', 'WAITING', 'RESTARTS'], ...rows]);
+}
+
+const hostHead = [
+  'HOST',
+  'LEASE',
+  'UP',
+  'SHARDS',
+  'ACTORS',
+  'WAITING',
+  'COMMITS/S',
+  'COMMITS',
+  'CLAIMS',
+  'LEASES LOST',
+];
+
+function hostRow(report: HostReport): string[] {
+  const shards = report.types.flatMap((type) => type.shards);
+  const actors = shards.reduce((sum, shard) => sum + shard.actors, 0);
+  const { host, upMs, pending, commitsPerSecond, commits, claimed, leasesLost } = report;
+  return [host, leaseText(report), ageText(upMs)].concat(
+    [shards.length, actors, pending, commitsPerSecond, commits, claimed, leasesLost].map(String),
+  );
+}
+
+function leaseText({ mayAct, isLeaving }: HostReport): string {
+  if (isLeaving) return 'leaving';
+  return mayAct ? 'held' : 'out of touch with the store';
+}
+
+const silentRow = (host: string): string[] => [host, 'held, no answer', ...Array.from({ length: 8 }, () => '?')];
+
+const typeHead = ['TYPE', 'SHARDS', 'OWNERS', 'EPOCHS', 'ACTORS', 'WAITING', 'RESTARTS'];
+
+function typeRows({ reports, silent }: HostsSnapshot, all: readonly OwnedShard[]): string[][] {
+  const owned = Map.groupBy(all, ({ type }) => type);
+  const types = new Map(reports.flatMap((report) => report.types.map(({ type, slots }) => [type, slots] as const)));
+  return [...types].map(([type, slots]) => typeRow(type, slots, owned.get(type) ?? [], silent.length > 0));
+}
+
+function typeRow(type: string, slots: number, shards: readonly OwnedShard[], isPartial: boolean): string[] {
+  const owned = new Set(shards.map(({ slot }) => slot)).size;
+  const owners = [...Map.groupBy(shards, ({ host }) => host)].map(([host, { length }]) =>
+    slots === 1 ? host : `${host}:${length}`,
+  );
+  const missing = owned < slots ? ` (${slots - owned} ${isPartial ? 'unknown' : 'without owner'})` : '';
+  const sum = (of: (shard: ShardReport) => number) => String(shards.reduce((total, shard) => total + of(shard), 0));
+  return [
+    type,
+    `${owned}/${slots}${missing}`,
+    owners.sort().join(' ') || '<none>',
+    range(shards.map(({ epoch }) => epoch)),
+    sum(({ actors }) => actors),
+    sum(({ waiting }) => waiting),
+    sum(({ restarts }) => restarts),
+  ];
+}
+
+/** Lists bidders, auctioneers, node-links and controllers, sorted by restarts and then by queue length. */
+function activeActorLines(shards: readonly OwnedShard[]): string[] {
+  const living = shards
+    .flatMap(({ host, epoch, living: here }) => here.map((one) => ({ ...one, host, epoch })))
+    .sort((a, b) => b.restarts - a.restarts || b.waiting - a.waiting || (a.address < b.address ? -1 : 1));
+  if (living.length === 0) return [];
+  const rows = living.slice(0, activeShownMax).map(activeActorRow);
+  const more = living.length - rows.length;
+  return [
+    '',
+    ...columnsOf([['ACTOR', 'HOST', 'EPOCH', 'WAITING', 'RESTARTS', 'LAST ERROR'], ...rows]),
+    ...(more > 0 ? [`… and ${more} more: -o json`] : []),
+  ];
+}
+
+function activeActorRow({
+  address,
+  host,
+  epoch,
+  waiting,
+  restarts,
+  lastError,
+}: LivingReport & { host: string; epoch: number }) {
+  const error = lastError?.split('\n')[0] ?? '<none>';
+  return [address, host, String(epoch), String(waiting), String(restarts), error.slice(0, 100)];
+}
+
+/**
+ * Returns all shards, sorted by type and slot. A shard that two hosts claim appears twice; the higher epoch is current.
+ */
+function shardsOf(reports: readonly HostReport[]): OwnedShard[] {
+  const orderOf = new Map(reports.flatMap(({ types }) => types.map(({ type }, i) => [type, i] as const)));
+  return reports
+    .flatMap(({ host, types }) =>
+      types.flatMap(({ type, kind, slots, shards }) => shards.map((shard) => ({ ...shard, type, kind, host, slots }))),
+    )
+    .sort((a, b) => orderOf.get(a.type)! - orderOf.get(b.type)! || a.slot - b.slot);
+}
+
+function range(numbers: readonly number[]): string {
+  if (numbers.length === 0) return '<none>';
+  const [least, most] = [Math.min(...numbers), Math.max(...numbers)];
+  return least === most ? String(least) : `${least}–${most}`;
+}
+
+function ageText(ms: number): string {
+  const seconds = Math.round(ms / 1_000);
+  if (seconds < 120) return `${seconds}s`;
+  const minutes = Math.round(seconds / 60);
+  return minutes < 120 ? `${minutes}m` : `${Math.round(minutes / 60)}h`;
+}

@@ -1,0 +1,111 @@
+/**
+ * Parses and formats chaos actions. The command line and plans share one syntax, for example `kill host h1` or
+ * `drop changes.> --rate 0.1 --for 30s`.
+ */
+import type { BusEffect, BusFault } from '../../../schemas/messages/chaos.js';
+import { ChaosError } from './chaos-error.js';
+import { durationMs, durationText } from '../../../server/process/durations.js';
+
+export type KillTarget = 'actor' | 'shard' | 'host' | 'gateway' | 'agent';
+export type PauseTarget = 'host' | 'gateway' | 'agent';
+
+export type Action =
+  | { readonly kind: 'kill'; readonly what: KillTarget; readonly select: string }
+  | { readonly kind: 'pause'; readonly what: PauseTarget; readonly select: string; readonly forMs: number }
+  | { readonly kind: 'bus'; readonly fault: BusFault };
+
+const killTargets: readonly string[] = ['actor', 'shard', 'host', 'gateway', 'agent'] satisfies KillTarget[];
+const pauseTargets: readonly string[] = ['host', 'gateway', 'agent'] satisfies PauseTarget[];
+const effects: readonly string[] = ['drop', 'delay', 'duplicate'] satisfies BusEffect[];
+const flagsOf: Readonly<Record<string, readonly string[]>> = {
+  kill: [],
+  pause: ['for'],
+  drop: ['rate', 'for'],
+  delay: ['rate', 'for', 'by'],
+  duplicate: ['rate', 'for'],
+};
+
+const defaultDelay = '200ms';
+
+/** Throws a one-line ChaosError if the action is invalid. */
+export function parseAction(line: string): Action {
+  const { words, flags } = split(line);
+  const [verb = '', ...rest] = words;
+  const allowed = flagsOf[verb];
+  if (!allowed) throw new ChaosError(`${quoted(line)}: ${quoted(verb)} is none of ${Object.keys(flagsOf).join(', ')}`);
+  for (const flag of flags.keys())
+    if (!allowed.includes(flag)) throw new ChaosError(`${quoted(line)}: ${verb} has no --${flag}`);
+  if (rest.length !== (effects.includes(verb) ? 1 : 2))
+    throw new ChaosError(
+      `${quoted(line)}: write ${effects.includes(verb) ? `${verb} SUBJECT` : `${verb} WHAT SELECTOR`}`,
+    );
+  if (verb === 'kill') return killOf(rest[0]!, rest[1]!);
+  if (verb === 'pause') return pauseOf(rest[0]!, rest[1]!, required(flags, 'for', line));
+  return busFaultOf(verb as BusEffect, rest[0]!, {
+    rate: flags.get('rate') ?? '1',
+    for: required(flags, 'for', line),
+    by: flags.get('by'),
+  });
+}
+
+/** Throws ChaosError if `what` cannot be killed. */
+export function killOf(what: string, select: string): Action {
+  if (!killTargets.includes(what))
+    throw new ChaosError(`${quoted(what)} can't be killed: it is ${orList(killTargets)}`);
+  return { kind: 'kill', what: what as KillTarget, select };
+}
+
+/** Throws ChaosError if `what` cannot be paused or `time` is not a duration. */
+export function pauseOf(what: string, select: string, time: string): Action {
+  if (!pauseTargets.includes(what))
+    throw new ChaosError(`${quoted(what)} can't be paused: it is ${orList(pauseTargets)}`);
+  return { kind: 'pause', what: what as PauseTarget, select, forMs: durationMs(time) };
+}
+
+/** Throws ChaosError if the rate or a duration is invalid. */
+export function busFaultOf(
+  effect: BusEffect,
+  subject: string,
+  options: { readonly rate: string; readonly for: string; readonly by?: string | undefined },
+): Action {
+  const rate = Number(options.rate);
+  if (options.rate.trim() === '' || !(rate >= 0 && rate <= 1))
+    throw new ChaosError(`a rate is a number from 0 to 1, not ${quoted(options.rate)}`);
+  const delayMs = effect === 'delay' ? durationMs(options.by ?? defaultDelay) : 0;
+  return { kind: 'bus', fault: { effect, subject, rate, delayMs, forMs: durationMs(options.for) } };
+}
+
+/** Formats an action in the syntax that `parseAction` reads. */
+export function actionText(action: Action): string {
+  if (action.kind === 'kill') return `kill ${action.what} ${action.select}`;
+  if (action.kind === 'pause') return `pause ${action.what} ${action.select} --for ${durationText(action.forMs)}`;
+  const { effect, subject, rate, delayMs, forMs } = action.fault;
+  const by = effect === 'delay' ? ` --by ${durationText(delayMs)}` : '';
+  return `${effect} ${subject} --rate ${rate}${by} --for ${durationText(forMs)}`;
+}
+
+/** Returns how long the fault lasts before it expires, or 0 for a kill. */
+export function actionDurationMs(action: Action): number {
+  if (action.kind === 'kill') return 0;
+  return action.kind === 'pause' ? action.forMs : action.fault.forMs;
+}
+
+function split(line: string): { words: string[]; flags: Map<string, string> } {
+  const [words, flags] = [[] as string[], new Map<string, string>()];
+  const tokens = line.trim().split(/\s+/);
+  for (let i = 0; i < tokens.length; i++) {
+    const match = /^--([a-z]+)(?:=(.*))?$/.exec(tokens[i]!);
+    if (!match) words.push(tokens[i]!);
+    else flags.set(match[1]!, match[2] ?? tokens[++i] ?? '');
+  }
+  return { words, flags };
+}
+
+function required(flags: ReadonlyMap<string, string>, flag: string, line: string): string {
+  const value = flags.get(flag);
+  if (!value) throw new ChaosError(`${quoted(line)}: --${flag} is missing, e.g. --${flag} 10s`);
+  return value;
+}
+
+const quoted = (text: string): string => JSON.stringify(text);
+const orList = (words: readonly string[]): string => `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;

@@ -1,0 +1,70 @@
+/** Says what somebody may have meant who typed a command that isn't there. */
+import { commandText } from '../../../server/process/command-line.js';
+import { nearestWord } from './nearest-word.js';
+
+/** They need sources, a compiler and test tools, which the package leaves out. */
+const ofDevelopment = [
+  'build',
+  'test',
+  'simulate',
+  'bench',
+  'bench-scheduler',
+  'docs-api',
+  'check-operators',
+  'check-chaos',
+];
+
+/** Commands of the small client, which kubectl's users type without its name. */
+const ofClient = ['get', 'describe', 'apply', 'delete', 'logs', 'exec', 'scale', 'rollout', 'wait'];
+
+/** What only kubectl has. */
+const ofKubectl = [
+  'port-forward',
+  'top',
+  'config',
+  'run',
+  'expose',
+  'edit',
+  'label',
+  'events',
+  'explain',
+  'cp',
+  'drain',
+];
+
+/** What kind, k3s, minikube and Docker call these. */
+const elsewhere: Readonly<Record<string, string>> = {
+  start: 'up',
+  restart: 'up',
+  create: 'up',
+  cluster: 'up',
+  server: 'up',
+  agent: 'node',
+  stop: 'down',
+  destroy: 'down',
+  uninstall: 'down',
+  ps: 'status',
+  ls: 'status',
+  list: 'status',
+};
+
+/** What these do with a command that isn't here, because it has no counterpart or another name. */
+function answerOf(word: string, next: string): string | undefined {
+  if (['load', 'image', 'images', 'ctr'].includes(word)) return "images of the machine's Docker Engine need no loading";
+  if (word === 'delete' && next === 'cluster') return `a cluster is deleted by ${commandText('down', '--purge')}`;
+  if (word === 'get' && next === 'clusters') return `clusters are listed by ${commandText('status')}`;
+  const isConfig = word === 'kubeconfig' || (word === 'get' && next === 'kubeconfig');
+  return isConfig ? 'the kubeconfig is admin.kubeconfig in the data folder, by default ./.troupe' : undefined;
+}
+
+/** One line. `next` is the word behind it. */
+export function whyUnknown(word: string, commands: readonly string[], next = ''): string {
+  const answer = answerOf(word, next);
+  if (answer) return answer;
+  if (ofDevelopment.includes(word)) return `${word} is for Troupe's developers and needs a checkout of its sources`;
+  if (ofClient.includes(word)) return `${word} is a command of the small client: ${commandText('k', `${word} …`)}`;
+  if (ofKubectl.includes(word)) return `${word} is a command of kubectl: https://kubernetes.io/docs/tasks/tools/`;
+  const near = (Object.hasOwn(elsewhere, word) && elsewhere[word]) || nearestWord(word.slice(0, 50), commands);
+  const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help')} lists them`;
+  return `there is no command ${JSON.stringify(word)}; ${hint}`;
+}

@@ -1,0 +1,78 @@
+/** What the API itself tells of who may do what. */
+import type { ClusterClient } from '../../../client/cluster-client.js';
+import { bad, type Finding, ok, some } from './finding.js';
+import {
+  adminFindings,
+  type Binding,
+  defaultAccountFindings,
+  type Namespace,
+  podSecurityFindings,
+  type Role,
+} from './rights.js';
+
+const rbac = '/apis/rbac.authorization.k8s.io/v1';
+/** Nobody has bound a role to this one. */
+const stranger = { user: 'troupe-doctor:stranger', groups: ['system:authenticated'] };
+
+/** `start` makes the command that starts the cluster with other flags. */
+export async function accessFindings(
+  client: ClusterClient,
+  anonymousStatus: number,
+  start: (...args: string[]) => string,
+): Promise<Finding[]> {
+  const listed = async <T>(where: string) => (await client.get<{ items: readonly T[] }>(where)).items;
+  const [roles, clusterBindings, bindings, namespaces] = await Promise.all([
+    listed<Role>(`${rbac}/clusterroles`),
+    listed<Binding>(`${rbac}/clusterrolebindings`),
+    listed<Binding>(`${rbac}/rolebindings`),
+    listed<Namespace>('/api/v1/namespaces'),
+  ]);
+  return [
+    anonymousFinding(anonymousStatus, [...clusterBindings, ...bindings]),
+    (await mayStranger(client))
+      ? bad(
+          'authorization',
+          'whoever is authenticated may do everything, and so may each pod',
+          start('--authorization-mode', 'RBAC'),
+        )
+      : ok('authorization', 'users and pods may do what roles allow'),
+    ...adminFindings(roles, clusterBindings),
+    ...defaultAccountFindings([...clusterBindings, ...bindings]),
+    ...podSecurityFindings(namespaces),
+  ];
+}
+
+async function mayStranger(client: ClusterClient): Promise<boolean> {
+  const resourceAttributes = { verb: 'get', resource: 'secrets', namespace: 'kube-system' };
+  const body = {
+    apiVersion: 'authorization.k8s.io/v1',
+    kind: 'SubjectAccessReview',
+    spec: { ...stranger, resourceAttributes },
+  };
+  const where = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
+  const { status } = await client.json<{ status: { allowed: boolean } }>('POST', where, { body });
+  return status.allowed;
+}
+
+const unknown = ['system:anonymous', 'system:unauthenticated'];
+/** Kubernetes' own: the version and whether the server is well. */
+const harmless = 'system:public-info-viewer';
+
+function anonymousFinding(status: number, bindings: readonly Binding[]): Finding {
+  const about = 'anonymous access';
+  const given = bindings
+    .filter(
+      ({ metadata: { name }, subjects = [] }) =>
+        name !== harmless && subjects.some((subject) => unknown.includes(subject.name)),
+    )
+    .map(({ metadata }) => metadata.name);
+  if (status < 300)
+    return bad(
+      about,
+      'whoever reaches the API reads Secrets without a name',
+      'kubectl get clusterrolebindings -o wide | grep system:',
+    );
+  if (given.length > 0)
+    return bad(about, `people without a name have rights by ${some(given)}`, 'delete these bindings, or their subject');
+  return ok(about, 'requests without a certificate or token are refused');
+}

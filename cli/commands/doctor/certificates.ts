@@ -1,0 +1,37 @@
+/** When certificates expire. */
+import { X509Certificate } from 'node:crypto';
+import type { ClusterClient } from '../../../client/cluster-client.js';
+import { bad, type Finding, look, ok } from './finding.js';
+import { authorityOf } from './nobody.js';
+
+const dayMs = 86_400_000;
+/** From then on a start makes new ones. */
+const soonDays = 30;
+
+function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, fix: string): Finding {
+  const about = `certificate: ${name}`;
+  if (certificate.validFromDate.getTime() > nowMs)
+    return bad(about, `is not valid before ${certificate.validFromDate.toISOString()}`, `check the clock, then ${fix}`);
+  const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
+  if (days < 0) return bad(about, `ended ${-days} days ago`, fix);
+  const says = `ends in ${days} days`;
+  return days < soonDays ? look(about, says, fix) : ok(about, says);
+}
+
+/** The certificates of the client's kubeconfig, and the one that the server presented. */
+export function certificateFindings(
+  client: ClusterClient,
+  served: X509Certificate | undefined,
+  renew: string,
+): Finding[] {
+  const ca = authorityOf(client.config.getCurrentCluster());
+  const own = client.config.getCurrentUser()?.certData;
+  const certificates: [string, X509Certificate | undefined][] = [
+    ['authority', ca && new X509Certificate(ca)],
+    ['API server', served],
+    ['administrator', own ? new X509Certificate(Buffer.from(own, 'base64')) : undefined],
+  ];
+  return certificates.flatMap(([name, certificate]) =>
+    certificate ? [checkExpiry(name, certificate, Date.now(), renew)] : [],
+  );
+}

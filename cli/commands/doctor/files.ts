@@ -1,0 +1,17 @@
+/** Looks whether others may read files that hold keys. */
+import { statSync } from 'node:fs';
+import { shownPath, shellWord } from '../../../server/process/command-line.js';
+import { bad, type Finding, ok } from './finding.js';
+
+const others = 0o077;
+
+/** Undefined where the file isn't there, and where the system has no modes. */
+export function modeFinding(about: string, file: string): Finding | undefined {
+  const stat = statSync(file, { throwIfNoEntry: false });
+  if (!stat || process.platform === 'win32') return undefined;
+  const mode = stat.mode & 0o777;
+  const shown = shownPath(file);
+  if ((mode & others) === 0) return ok(about, `only its owner reads ${shown}`);
+  const closed = (stat.isDirectory() ? 0o700 : 0o600).toString(8);
+  return bad(about, `${shown} has mode ${mode.toString(8)}: others may read it`, `chmod ${closed} ${shellWord(shown)}`);
+}

@@ -1,0 +1,101 @@
+/** The checks of `troupe doctor` for a machine of a fleet. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { type Fleet, ownControl } from '../../../schemas/fleet/machines.js';
+import { commandLine } from '../../../server/process/command-line.js';
+import { askForFacts } from '../../../fleet/join/ask-to-join.js';
+import type { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
+import { encryptionConfigOf } from '../../../fleet/supervisor/programs.js';
+import { hostIn } from '../../../fleet/supervisor/server-files.js';
+import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
+import { nodeStates } from '../fleet/show-settings.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { accessFindings } from './access.js';
+import { certificateFindings } from './certificates.js';
+import { modeFinding } from './files.js';
+import { bad, type Finding, look, ok } from './finding.js';
+import { flagFindings } from './flags.js';
+import { askAsNobody } from './nobody.js';
+
+const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
+const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
+
+/** A worker has no kubeconfig, so only its own state is checked. Throws one line where nothing can be checked. */
+export async function fleetFindings(folder: FleetFolder): Promise<Finding[]> {
+  const fleet = folder.read();
+  if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
+  if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
+  const problems = machineProblems(fleet).map((problem) => bad('processes', problem, readLog));
+  const local = [
+    ...(problems.length > 0 ? problems : [ok('processes', `all processes of ${fleet.machine} are ready`)]),
+    await reachabilityFinding(folder, fleet),
+    ...fileFindings(folder),
+  ];
+  if (!ownControl(fleet)) return local;
+  const encryption = encryptionConfigOf(folder);
+  const audit = folder.readSettings().flags['--audit-policy']?.at(-1);
+  const flags = {
+    ...(encryption && { '--encryption-config': encryption }),
+    ...(audit && { '--audit-policy': path.resolve(folder.folder, audit) }),
+  };
+  return [
+    ...(await apiFindings(folder).catch((error: Error) => [bad('API', error.message, readLog)])),
+    ...flagFindings(flags, setCommand),
+    ...local,
+    await settingsFinding(folder),
+    availabilityFinding(fleet),
+  ];
+}
+
+async function apiFindings(folder: FleetFolder): Promise<Finding[]> {
+  const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
+  try {
+    const nobody = await askAsNobody(client.config, '/api/v1/secrets?limit=1');
+    const renew = `the control plane renews it; \`${commandLine('certs')}\` shows all certificates`;
+    return [
+      ...(await accessFindings(client, nobody.status, setCommand)),
+      ...certificateFindings(client, nobody.certificate, renew),
+    ];
+  } finally {
+    client.close();
+  }
+}
+
+async function reachabilityFinding(folder: FleetFolder, { controlMachines, ports }: Fleet): Promise<Finding> {
+  const answers = controlMachines.map(({ name, address }) =>
+    askForFacts(`${hostIn(address)}:${ports.join}`, folder.secret('ca')).then(
+      () => [],
+      (error: Error) => [`${name} at ${address} (${error.message})`],
+    ),
+  );
+  const away = (await Promise.all(answers)).flat();
+  if (away.length === 0) return ok('control plane', 'all control-plane nodes answer');
+  const fix = `start the machine, or replace it with \`${commandLine('machines', ['replace', 'NAME'])}\``;
+  return bad('control plane', `no answer from ${away.join(', ')}`, fix);
+}
+
+async function settingsFinding(folder: FleetFolder): Promise<Finding> {
+  const states = await nodeStates(folder);
+  const revisions = new Set(
+    states.flatMap(({ status, isOutdated }) => status?.settings.revision ?? (isOutdated ? 0 : [])),
+  );
+  if (revisions.size <= 1) return ok('settings', 'the control-plane nodes that answer have the same settings');
+  return look('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
+}
+
+function availabilityFinding(fleet: Fleet): Finding {
+  const about = 'high availability';
+  const warning = availabilityWarning(fleet, fleet.controlMachines.length);
+  if (warning === undefined) return ok(about, 'any one control-plane node may fail');
+  return look(about, warning, 'see "High availability" in docs/fleet.md');
+}
+
+function fileFindings(folder: FleetFolder): Finding[] {
+  const secrets = [folder.kubeconfig, folder.path('redisAdmin'), folder.path('redisReplica')];
+  const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(folder.folder, name));
+  const files = [...secrets, ...others].filter((file) => existsSync(file));
+  const open = files.flatMap((file) => modeFinding('keys', file) ?? []).filter(({ verdict }) => verdict !== 'ok');
+  return open.length > 0 ? open : [ok('keys', `only root reads the keys in ${folder.folder}`)];
+}

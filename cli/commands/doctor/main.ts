@@ -1,0 +1,110 @@
+/** `troupe doctor`: what a careful administrator checks by hand, each with what mends it. Changes nothing. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
+import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { ClusterClient } from '../../../client/cluster-client.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { accessFindings } from './access.js';
+import { certificateFindings } from './certificates.js';
+import { modeFinding } from './files.js';
+import type { Finding, Verdict } from './finding.js';
+import { type Flags, flagFindings } from './flags.js';
+import { askAsNobody } from './nobody.js';
+import { serverFindings } from './servers.js';
+
+export interface DoctorOptions {
+  readonly data?: string;
+  readonly fleet?: string;
+  readonly output?: string;
+  /** For a cluster of several processes. */
+  readonly bus?: string;
+  readonly store?: string;
+}
+
+/** The exit code is 1 where something is bad. Throws one line where no cluster runs. */
+export async function doctor(options: DoctorOptions): Promise<void> {
+  const { data = defaultData, output, bus, store } = options;
+  const fleet = chosenFleet(options);
+  if (fleet) {
+    if ((bus ?? store) !== undefined)
+      throw new Error('--bus and --store do not apply: a fleet runs its own NATS and Redis');
+    return report(await (await import('./fleet.js')).fleetFindings(fleet), output, '');
+  }
+  const folder = path.resolve(data);
+  const run = runningCluster(folder);
+  refuseStopped(folder, run !== undefined);
+  const start = startWith(folder, run?.flags ?? {});
+  const client = await ClusterClient.connect({ data: folder });
+  try {
+    const nobody = await askAsNobody(client.config, '/api/v1/secrets?limit=1');
+    const findings = [
+      ...(await accessFindings(client, nobody.status, start)),
+      ...(run?.flags ? flagFindings(run.flags, start) : []),
+      ...certificateFindings(
+        client,
+        nobody.certificate,
+        `stop the cluster and start it again, which makes a new one: ${start()}`,
+      ),
+      ...fileFindings(folder),
+      ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
+    ];
+    report(findings, output, ' For other flags stop the cluster first; its state stays.');
+    if (!run) process.stderr.write(elsewhere);
+  } finally {
+    client.close();
+  }
+}
+
+const defaultData = './.troupe';
+
+/** This machine's fleet, unless the options or a cluster that runs from the current directory mean another cluster. */
+function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetFolder | undefined {
+  const folder = new FleetFolder(fleet ?? FLEET_FILE);
+  if (fleet !== undefined) return folder;
+  if (!folder.exists) return undefined;
+  if (data !== undefined) return path.resolve(data) === folder.read().data ? folder : undefined;
+  return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : folder;
+}
+
+/** Kept by the data folder, so no start need say them again. */
+const kept = ['--api', '--runtime', '--nodes'];
+
+/** The command that starts the cluster as it was started, but for other flags. */
+function startWith(folder: string, flags: Flags): (...args: string[]) => string {
+  return (...args) => {
+    const asBefore = Object.entries(flags).filter(([name]) => !kept.includes(name) && !args.includes(name));
+    const words = asBefore.flatMap(([name, value]) => (value === 'true' ? [name] : [name, value]));
+    return commandLine('up', [...dataFlag(folder), ...words, ...args]);
+  };
+}
+
+const elsewhere =
+  'Hosts and gateways run by themselves: look at their own --encryption-config and --audit-policy, and name --bus and --store here.\n';
+
+/** A gateway's folder has a kubeconfig and no store. */
+function refuseStopped(folder: string, runs: boolean): void {
+  if (runs) return;
+  const isStopped = existsSync(path.join(folder, 'store'));
+  if (!isStopped && existsSync(path.join(folder, 'admin.kubeconfig'))) return;
+  throw new Error(`no cluster runs from ${shownPath(folder)}: ${commandLine('up', dataFlag(folder))} starts one`);
+}
+
+/** Looks at the folder and its kubeconfig: whoever can't enter the folder reads nothing in it. */
+function fileFindings(folder: string): Finding[] {
+  const found = [modeFinding('data folder', folder), modeFinding('kubeconfig', path.join(folder, 'admin.kubeconfig'))];
+  return found.filter((finding) => finding !== undefined);
+}
+
+function report(findings: readonly Finding[], output: string | undefined, advice: string): void {
+  if (findings.some(({ verdict }) => verdict === 'bad')) process.exitCode = 1;
+  if (output === 'json') {
+    process.stdout.write(`${JSON.stringify(findings, undefined, 2)}\n`);
+    return;
+  }
+  for (const { verdict, about, says, mend } of findings)
+    process.stdout.write(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. To mend it: ${mend}` : ''}\n`);
+  const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
+  process.stdout.write(`\n${count('bad')} bad, ${count('look')} to look at, ${count('ok')} ok.${advice}\n`);
+}

@@ -1,0 +1,67 @@
+/** `troupe edge`: what is served from outside, and which rule takes a URL. By way of the API. */
+import { text } from 'node:stream/consumers';
+import type { EdgeTold } from '../../../schemas/edge/edge-told.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { withClient } from '../network/main.js';
+import { stepLines } from '../network/network-view.js';
+import { found } from '../network/trace-facts.js';
+import { edgeLines } from './edge-view.js';
+import { traceUrl } from './trace.js';
+
+export interface EdgeOptions extends ConnectOptions {
+  readonly node?: string;
+  readonly output?: 'json';
+}
+
+const NOTHING = 'nothing is served from outside: there is no Ingress, or the edge is off (docs/edge.md)';
+
+/** Throws an Error of one line, which says what to do. */
+export async function edge(options: EdgeOptions): Promise<void> {
+  await withClient(options, async (client) => {
+    const told = await toldEdge(client, options.node);
+    return { told, lines: edgeLines(told, Date.now()) };
+  });
+}
+
+/** Its access log. */
+export async function edgeLog(options: EdgeOptions & { readonly tail: string }): Promise<void> {
+  if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail is a number of lines, not ${options.tail}`);
+  await withClient(options, async (client) => {
+    const lines = await askNodes(client, options.node, async (proxy) =>
+      text(await client.open('GET', `${proxy}/edge/requests`, { query: { tailLines: options.tail } })),
+    );
+    const requests = lines.split('\n').slice(0, -1);
+    return { told: requests, lines: requests.length > 0 ? requests : ['No request has come yet.'] };
+  });
+}
+
+/** Ends with an error code where the request leads to no pod. */
+export async function traceEdge(asked: string, options: EdgeOptions & { readonly request: string }): Promise<void> {
+  const url = URL.parse(/^https?:\/\//.test(asked) ? asked : `http://${asked}`);
+  if (!url) throw new Error(`${asked} is no URL: http://web.example/api is one`);
+  await withClient(options, async (client) => {
+    const trace = traceUrl(await toldEdge(client, options.node), url, options.request.toUpperCase());
+    if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
+    return { told: trace, lines: [...trace.steps.flatMap(stepLines), trace.outcome] };
+  });
+}
+
+const toldEdge = (client: ClusterClient, node: string | undefined): Promise<EdgeTold> =>
+  askNodes(client, node, (proxy) => client.get<EdgeTold>(`${proxy}/edge`));
+
+/** All nodes serve the same, so the first that serves is as good as any. */
+async function askNodes<Told>(
+  client: ClusterClient,
+  node: string | undefined,
+  ask: (proxy: string) => Promise<Told>,
+): Promise<Told> {
+  const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
+  const names = items.map(({ metadata }) => metadata.name);
+  if (node !== undefined && !names.includes(node)) throw new Error(`there is no node ${node}`);
+  for (const name of node === undefined ? names : [node]) {
+    const told = await found(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
+    if (told !== undefined) return told;
+  }
+  throw new Error(NOTHING);
+}

@@ -1,0 +1,114 @@
+/** Which rule takes a URL, and why, as its node would decide. Pure. */
+import type { EdgeAction, EdgeListener } from '../../../schemas/edge/edge-table.js';
+import type { EdgeTold } from '../../../schemas/edge/edge-told.js';
+import { type EdgeRoute, routeOf } from '../../../schemas/edge/find-route.js';
+import { actionText, pathText } from './edge-view.js';
+
+interface Step {
+  readonly about: 'port' | 'host' | 'path' | 'service' | 'pods';
+  readonly says: string;
+  /** The request gets no further, and what changes that. */
+  readonly remedy?: string;
+}
+
+export interface UrlTrace {
+  readonly steps: readonly Step[];
+  readonly outcome: string;
+}
+
+export function traceUrl(told: EdgeTold, url: URL, method: string): UrlTrace {
+  const port = Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
+  const listener = told.listeners.find(({ id }) => told.places[id]?.some((place) => place.endsWith(`:${port}`)));
+  if (!listener) return { steps: [noListener(told, port)], outcome: 'It fails: connection refused.' };
+  const listens: Step = { about: 'port', says: `node ${told.node} listens at ${told.places[listener.id]!.join(', ')}` };
+  const route = routeOf(
+    { ...told, certificates: {} },
+    {
+      port: listener.port,
+      host: url.hostname,
+      path: url.pathname,
+      method,
+      query: Object.fromEntries(url.searchParams),
+    },
+  );
+  if (!route) return { steps: [listens], outcome: 'It carries bytes, whatever the URL is.' };
+  const steps = [listens, hostStep(route, url), ...ruleSteps(route, url)];
+  return withAction(told, listener, route.action, steps);
+}
+
+function noListener({ node, taken, listeners, places, problem }: EdgeTold, port: number): Step {
+  const inUse = taken.find(({ place }) => place.endsWith(`:${port}`));
+  const open = listeners.flatMap(({ id }) => places[id] ?? []).join(' and ');
+  return {
+    about: 'port',
+    says: `node ${node} doesn't listen at port ${port}${inUse ? `: ${inUse.why}` : ''}`,
+    remedy: inUse
+      ? 'take other ports (--edge-ports 8080,8443), or end that program'
+      : (problem ?? `it listens at ${open || 'none'}`),
+  };
+}
+
+function hostStep({ host }: EdgeRoute, { hostname }: URL): Step {
+  if (!host)
+    return {
+      about: 'host',
+      says: `no Ingress is for ${hostname}`,
+      remedy: 'troupe edge lists the hosts that are served',
+    };
+  if (host.name === hostname) return { about: 'host', says: `${hostname} has rules of its own` };
+  return {
+    about: 'host',
+    says: host.name
+      ? `${hostname} is one of ${host.name}`
+      : `no Ingress names ${hostname}: the rules for any host count`,
+  };
+}
+
+function ruleSteps({ host, rule }: EdgeRoute, { pathname }: URL): Step[] {
+  if (!host) return [];
+  if (rule) return [{ about: 'path', says: `${pathname} is taken by ${pathText(rule.path)} of ${rule.source}` }];
+  if (host.otherwise) return [{ about: 'path', says: `no rule is for ${pathname}: the default backend has the rest` }];
+  const known = host.rules.map(({ path }) => pathText(path)).join(', ');
+  return [
+    {
+      about: 'path',
+      says: `no rule is for ${pathname}`,
+      remedy: known
+        ? `there are rules for ${known}`
+        : 'an Ingress without a host, or with this one, adds one, if its class is served here',
+    },
+  ];
+}
+
+function withAction(told: EdgeTold, { serves }: EdgeListener, action: EdgeAction, steps: readonly Step[]): UrlTrace {
+  if (action.kind === 'redirect') {
+    const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', as the host has a certificate' : '';
+    return {
+      steps,
+      outcome: `It is sent on (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${why}.`,
+    };
+  }
+  if (action.kind === 'answer') return { steps, outcome: `It fails: ${action.status}.` };
+  const target = action.targets.find(({ weight }) => weight > 0);
+  if (!target || 'answer' in target) {
+    const says = actionText(told, action);
+    const remedy = 'kubectl describe ingress says what is missing';
+    return {
+      steps: [...steps, { about: 'service', says, remedy }],
+      outcome: `It fails: ${target?.answer.status ?? 500}.`,
+    };
+  }
+  const pool = told.pools[target.pool];
+  const ends = pool?.ends.map(({ address, port }) => `${address}:${port}`) ?? [];
+  const source = pool?.source ?? target.pool;
+  if (ends.length > 0)
+    return {
+      steps: [...steps, { about: 'pods', says: `${source} is ${ends.join(', ')}` }],
+      outcome: 'A pod answers it.',
+    };
+  const remedy = `kubectl get endpointslices -n ${source.split('/')[0]} shows who is behind it`;
+  return {
+    steps: [...steps, { about: 'pods', says: `no pod of ${source} is ready`, remedy }],
+    outcome: 'It fails: 503.',
+  };
+}

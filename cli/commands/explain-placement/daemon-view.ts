@@ -1,0 +1,43 @@
+/** Formats the placement of a DaemonSet as text. */
+import { columnsOf } from '../../output/table.js';
+import type { DaemonPlacement } from './daemon-placement.js';
+import { indented } from './placement-view.js';
+import { remedyRows } from './remedies.js';
+
+const NAMES_MAX = 3;
+
+export function daemonLines(shown: DaemonPlacement): string[] {
+  const { daemonSet, nodes, wanted, served, waiting, lacking, staying, skipped } = shown;
+  const name = daemonSet.split('/').at(-1);
+  return [
+    `DaemonSet:    ${daemonSet}`,
+    `Stands:       runs on ${served} of the ${wanted} nodes that it is for; the cluster has ${nodes}`,
+    ...(lacking.length > 0
+      ? ['', `No pod yet: ${someOf(lacking)}. If that lasts, \`describe daemonset ${name}\` tells why.`]
+      : []),
+    ...(waiting.length > 0
+      ? [
+          '',
+          'Waiting:',
+          ...table(
+            ['POD', 'FOR', 'WHY'],
+            waiting.map(({ pod, node, message }) => [pod, node, message]),
+          ),
+        ]
+      : []),
+    ...(staying.length > 0 ? ['', `A pod stays, but no new one would begin: ${someOf(staying)}.`] : []),
+    ...(skipped.length > 0
+      ? ['', 'Left out:', ...table(['NODES', 'FOR EXAMPLE', 'NEEDED'], remedyRows(skipped.map(shortened)))]
+      : []),
+  ];
+}
+
+const someOf = (names: readonly string[]): string =>
+  `${names.slice(0, NAMES_MAX).join(', ')}${names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : ''}`;
+
+const shortened = <T extends { readonly names: readonly string[] }>(one: T): T => ({
+  ...one,
+  names: one.names.slice(0, NAMES_MAX),
+});
+
+const table = (head: readonly string[], rows: readonly (readonly string[])[]) => indented(columnsOf([head, ...rows]));

@@ -1,0 +1,81 @@
+/**
+ * `troupe explain-placement`: shows why a pod is on its node or pending, by querying the auctioneer through the API.
+ * For a DaemonSet, it shows which nodes have no pod and why.
+ */
+import type { PlacementExplained } from '../../../schemas/messages/placement.js';
+import type { DaemonSet, KubeObject, Node, Pod } from '../../../schemas/meta/object.js';
+import { ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import { daemonPlacement } from './daemon-placement.js';
+import { daemonLines } from './daemon-view.js';
+import { placementLines } from './placement-view.js';
+
+export interface ExplainOptions {
+  readonly namespace?: string;
+  readonly kubeconfig?: string;
+  readonly data?: string;
+  readonly output?: 'json';
+}
+
+/** Throws a one-line Error on failure. */
+export async function explainPlacement(what: string, options: ExplainOptions): Promise<void> {
+  const { type, name } = targetOf(what);
+  const client = await ClusterClient.connect(options);
+  try {
+    const explain = type === 'pod' ? explainPod : explainDaemonSet;
+    const { explained, lines } = await explain(client, name, options.namespace ?? client.namespace);
+    process.stdout.write(`${options.output === 'json' ? JSON.stringify(explained, null, 2) : lines.join('\n')}\n`);
+  } finally {
+    client.close();
+  }
+}
+
+const PODS = ['pod', 'pods', 'po'];
+const DAEMON_SETS = ['daemonset', 'daemonsets', 'ds', 'daemonsets.apps', 'daemonset.apps'];
+
+/** Parses `web`, `pod/web` or `daemonset/logs`. */
+function targetOf(text: string): { readonly type: 'pod' | 'daemonset'; readonly name: string } {
+  const [type = '', name, ...more] = text.split('/');
+  if (name === undefined) return { type: 'pod', name: text };
+  const isOne = name !== '' && more.length === 0;
+  if (isOne && PODS.includes(type)) return { type: 'pod', name };
+  if (isOne && DAEMON_SETS.includes(type)) return { type: 'daemonset', name };
+  throw new Error(`${JSON.stringify(text)} is no pod: write its name, or daemonset/NAME, and the namespace after -n`);
+}
+
+interface ExplainResult {
+  readonly explained: object;
+  readonly lines: readonly string[];
+}
+
+async function explainPod(client: ClusterClient, pod: string, namespace: string): Promise<ExplainResult> {
+  const explained = await read(client, pod, namespace);
+  return { explained, lines: placementLines(explained) };
+}
+
+async function explainDaemonSet(client: ClusterClient, name: string, namespace: string): Promise<ExplainResult> {
+  const where = `namespaces/${encodeURIComponent(namespace)}`;
+  const listOf = async <T extends KubeObject>(path: string) =>
+    (await client.get<{ readonly items: readonly T[] }>(`/api/v1/${path}`)).items;
+  const set = await client.get<DaemonSet>(`/apis/apps/v1/${where}/daemonsets/${encodeURIComponent(name)}`);
+  const [nodes, pods] = await Promise.all([listOf<Node>('nodes'), listOf<Pod>(`${where}/pods`)]);
+  const explained = daemonPlacement(set, nodes, pods);
+  return { explained, lines: daemonLines(explained) };
+}
+
+async function read(client: ClusterClient, name: string, namespace: string): Promise<PlacementExplained> {
+  const [where, pod] = [namespace, name].map(encodeURIComponent);
+  try {
+    return await client.get(`/api/v1/namespaces/${where}/pods/${pod}/placement`);
+  } catch (error) {
+    if (!(error instanceof ServerError)) throw error;
+    const { code, message, reason } = error.status;
+    if (code === 404 && reason === 'NotFound' && message?.includes(name))
+      throw new Error(`there is no pod ${name} in namespace ${namespace}: -n names another one`);
+    if (code === 404) throw new Error('this server explains no placements: is it Troupe, and as new as this command?');
+    if (code === 503 || code === 504)
+      throw new Error(
+        `the auctioneer doesn't answer now (${message}): it is perhaps moving to another host, so try again`,
+      );
+    throw error;
+  }
+}

@@ -1,0 +1,46 @@
+/** Describes what would have to change for nodes to accept a pod. */
+import type { Hurdle, Obstacle } from '../../../schemas/messages/placement.js';
+import { amountText } from './amounts.js';
+
+/** Returns one row per obstacle: the number of nodes, example names, and every change that they need. */
+export function remedyRows(obstacles: readonly Obstacle[]): string[][] {
+  return obstacles.map((obstacle) => [String(obstacle.nodes), namesText(obstacle), remedyText(obstacle)]);
+}
+
+export function namesText({ nodes, names }: { readonly nodes: number; readonly names: readonly string[] }): string {
+  return `${names.join(', ')}${nodes > names.length ? ', …' : ''}`;
+}
+
+function remedyText({ hurdles, lacking = {}, nodes }: Obstacle): string {
+  const lacks = hurdles.filter(({ kind }) => kind === 'resource');
+  const room = lacks.map(({ what }) => `${amountText(what, lacking[what] ?? 0)} more ${what}`);
+  const nearest = room.length > 0 && nodes > 1 ? ' (the first named; others more)' : '';
+  const others = hurdles.filter(({ kind }) => kind !== 'resource').map(wordsOf);
+  return [...others, ...(room.length > 0 ? [`${room.join(', ')}${nearest}`] : [])].join(' + ');
+}
+
+function wordsOf({ kind, what }: Hurdle): string {
+  switch (kind) {
+    case 'cordon':
+      return 'uncordoned';
+    case 'taint':
+      return `no taint ${what} (or a toleration)`;
+    case 'label':
+      return `labels that match ${what}`;
+    case 'port':
+      return `host port ${what} free`;
+    case 'resource':
+      return `more ${what}`;
+    case 'rule':
+      return rules.find(([pattern]) => pattern.test(what))?.[1] ?? `another answer than: ${what}`;
+  }
+}
+
+/** Remedies by Kubernetes' failure reason. The first match applies. */
+const rules: readonly (readonly [RegExp, string])[] = [
+  [/missing required label/, "the label that the pod's topologySpreadConstraints name as topologyKey"],
+  [/topology spread/, 'more such pods in other domains first (topologySpreadConstraints), or a larger maxSkew'],
+  [/existing pods anti-affinity/, 'no pod in its domain whose anti-affinity means this one'],
+  [/anti-affinity/, "no pod in its domain that the pod's anti-affinity means"],
+  [/pod affinity/, "a pod in its domain that the pod's affinity asks for"],
+];

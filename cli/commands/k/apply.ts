@@ -1,0 +1,43 @@
+/**
+ * `apply`: creates or updates objects from manifests. It also maintains kubectl's last-applied-configuration
+ * annotation, so that it can be used interchangeably with client-side `kubectl apply`.
+ */
+import { remembering } from '../../../schemas/apply/last-applied.js';
+import { ServerError } from '../../../client/cluster-client.js';
+import { ManifestError, type ManifestTarget, targetOf } from './manifest-target.js';
+import { readManifests } from './manifests.js';
+import { serverSideApply } from './server-side-apply.js';
+import type { ApiObject, Session } from '../../../client/session.js';
+
+export interface ApplyOptions {
+  readonly filename: readonly string[];
+  readonly dryRun?: string;
+  readonly namespace?: string;
+}
+
+export async function apply(session: Session, { filename, dryRun, namespace }: ApplyOptions): Promise<number> {
+  const objects = readManifests(filename);
+  if (objects.length === 0) throw new Error('error: no objects passed to apply');
+  let failed = 0;
+  for (const object of objects) {
+    try {
+      const target = targetOf(session, object, namespace);
+      const outcome = await serverSideApply(session, target, appliedAs(object, target), dryRun !== undefined);
+      session.say(`${target.shown} ${outcome}${dryRun ? ` (${dryRun} dry run)` : ''}`);
+    } catch (error) {
+      if (!(error instanceof ServerError || error instanceof ManifestError)) throw error;
+      process.stderr.write(`${error.message}\n`);
+      failed++;
+    }
+  }
+  return failed > 0 ? 1 : 0;
+}
+
+/**
+ * Builds the object to send, with the annotation. Drops `managedFields` so that `get -o yaml` output can be applied.
+ */
+function appliedAs(object: ApiObject, { namespace }: ManifestTarget): ApiObject {
+  const { managedFields: _, annotations = {}, ...metadata } = object.metadata;
+  const applied = { ...object, metadata: { ...metadata, annotations, ...(namespace ? { namespace } : {}) } };
+  return remembering(applied, applied);
+}

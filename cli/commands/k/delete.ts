@@ -1,0 +1,110 @@
+/**
+ * `delete`: deletes objects by name, selector, file or `--all`, and waits until they are gone unless `--no-wait` is
+ * set.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { ServerError } from '../../../client/cluster-client.js';
+import { targetOf } from './manifest-target.js';
+import { readManifests } from './manifests.js';
+import type { ResourceType } from '../../../client/resource-types.js';
+import type { ApiObject, Session } from '../../../client/session.js';
+
+export interface DeleteOptions {
+  readonly filename?: readonly string[];
+  readonly selector?: string;
+  readonly all?: boolean;
+  readonly force?: boolean;
+  readonly gracePeriod?: number;
+  readonly cascade?: 'background' | 'foreground' | 'orphan';
+  readonly ignoreNotFound?: boolean;
+  readonly wait: boolean;
+  readonly namespace?: string;
+}
+
+/** An object selected on the command line. `where` is its API path. */
+export interface ObjectRef {
+  readonly type: ResourceType;
+  readonly name: string;
+  readonly where: string;
+}
+
+const pollMs = 250;
+
+export async function remove(session: Session, args: readonly string[], options: DeleteOptions): Promise<number> {
+  const refs = options.filename ? resolveFiles(session, options) : await resolveArguments(session, args, options);
+  if (refs.length === 0) process.stderr.write('No resources found\n');
+  const uids = new Map<ObjectRef, string | undefined>();
+  let failed = 0;
+  for (const one of refs) {
+    try {
+      uids.set(one, await removeOne(session, one, options));
+    } catch (error) {
+      if (!(error instanceof ServerError)) throw error;
+      if (options.ignoreNotFound && error.status.code === 404) continue;
+      process.stderr.write(`${error.message}\n`);
+      failed++;
+    }
+  }
+  if (options.wait) for (const [{ where }, uid] of uids) await waitForDeletion(session, where, uid);
+  return failed > 0 ? 1 : 0;
+}
+
+function resolveFiles(session: Session, { filename = [], namespace }: DeleteOptions): ObjectRef[] {
+  return readManifests(filename).map((object) => targetOf(session, object, namespace));
+}
+
+export async function resolveArguments(
+  session: Session,
+  args: readonly string[],
+  { all, selector }: Pick<DeleteOptions, 'all' | 'selector'>,
+): Promise<ObjectRef[]> {
+  const refs: ObjectRef[] = [];
+  for (const { type, names } of session.types.targets(args)) {
+    if (names.length === 0 && !all && !selector)
+      throw new Error('error: resource(s) were provided, but no name was specified (or use --all or -l)');
+    const found =
+      names.length > 0
+        ? names
+        : (await session.client.get<{ items: ApiObject[] }>(session.at(type), { labelSelector: selector })).items.map(
+            ({ metadata }) => metadata.name,
+          );
+    refs.push(...found.map((name) => ({ type, name, where: session.at(type, name) })));
+  }
+  return refs;
+}
+
+/** Deletes one object and returns its UID. */
+async function removeOne(
+  session: Session,
+  { type, name, where }: ObjectRef,
+  options: DeleteOptions,
+): Promise<string | undefined> {
+  const { force, cascade } = options;
+  const gracePeriodSeconds = options.gracePeriod ?? (force ? 0 : undefined);
+  const propagationPolicy = `${(cascade ?? 'background').charAt(0).toUpperCase()}${(cascade ?? 'background').slice(1)}`;
+  const body = {
+    kind: 'DeleteOptions',
+    apiVersion: 'v1',
+    propagationPolicy,
+    ...(gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds }),
+  };
+  const answer = await session.client.json<ApiObject & { details?: { uid?: string } }>('DELETE', where, { body });
+  session.say(
+    `${type.kind.toLowerCase()}${type.group ? `.${type.group}` : ''} "${name}" ${force ? 'force deleted' : 'deleted'}`,
+  );
+  return answer.kind === 'Status' ? answer.details?.uid : answer.metadata.uid;
+}
+
+/** Polls until the object is gone. A new object with the same name but another UID counts as gone. */
+async function waitForDeletion(session: Session, where: string, uid: string | undefined): Promise<void> {
+  for (;;) {
+    try {
+      const object = await session.client.get<ApiObject>(where);
+      if (uid !== undefined && object.metadata.uid !== uid) return;
+    } catch (error) {
+      if (error instanceof ServerError && error.status.code === 404) return;
+      throw error;
+    }
+    await pause(pollMs);
+  }
+}

@@ -1,0 +1,67 @@
+/** Reads objects from YAML or JSON files, directories or stdin, as kubectl does. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
+import { readDocuments } from '../../../schemas/yaml/read-documents.js';
+import { commandText, shellWord } from '../../../server/process/command-line.js';
+import type { ApiObject } from '../../../client/session.js';
+
+/** Returns the objects in file and document order, with lists flattened. Throws an Error that names the file. */
+export function readManifests(files: readonly string[]): ApiObject[] {
+  return files.flatMap((file) =>
+    file === '-'
+      ? objectsIn(readFileSync(0), 'stdin')
+      : pathsOf(file).flatMap((found) => objectsIn(readFileSync(found), found)),
+  );
+}
+
+/** npm runs scripts in the package directory, so a relative path is first resolved against the user's (INIT_CWD). */
+function pathsOf(file: string): string[] {
+  if (/^https?:\/\//.test(file))
+    throw new Error(
+      `error: the small client reads no URLs: curl -fsSL ${shellWord(file)} | ${commandText('k', 'apply -f -')}`,
+    );
+  const found = [path.resolve(process.env['INIT_CWD'] ?? '.', file), path.resolve(file)].find((candidate) =>
+    existsSync(candidate),
+  );
+  if (!found) throw new Error(`error: the path "${file}" does not exist`);
+  if (!statSync(found).isDirectory()) return [found];
+  const names = readdirSync(found).filter((name) => /\.(ya?ml|json)$/i.test(name));
+  return names.sort().map((name) => path.join(found, name));
+}
+
+function objectsIn(bytes: Uint8Array, file: string): ApiObject[] {
+  return parsed(bytes, file).flatMap(({ value, duplicates }) => {
+    // For a duplicate key the last value wins, as in kubectl, which prints no warning.
+    for (const duplicate of duplicates) process.stderr.write(`Warning: ${file}: ${duplicate}\n`);
+    return unpacked(value, file);
+  });
+}
+
+function parsed(bytes: Uint8Array, file: string) {
+  try {
+    return readDocuments(bytes);
+  } catch (error) {
+    throw new Error(`error: error parsing ${file}: ${(error as Error).message}`, { cause: error });
+  }
+}
+
+/** Returns an object, or the items of a list. Items of a typed list such as ConfigMapList may omit their kind. */
+function unpacked(value: unknown, file: string): ApiObject[] {
+  if (!isJsonObject(value) || !isName(value['kind']) || !isName(value['apiVersion']))
+    throw new Error(`error: ${file}: each object needs apiVersion and kind`);
+  const { apiVersion, kind, items } = value;
+  if (!Array.isArray(items)) return [withMetadata(value, apiVersion, kind)];
+  const itemKind = kind.replace(/List$/, '');
+  return items.flatMap((item: unknown) => {
+    const isTyped = !isJsonObject(item) || itemKind === '' || item['kind'] || item['apiVersion'];
+    return unpacked(isTyped ? item : { apiVersion, kind: itemKind, ...item }, file);
+  });
+}
+
+const isName = (value: unknown): value is string => typeof value === 'string' && value !== '';
+
+function withMetadata(object: JsonObject, apiVersion: string, kind: string): ApiObject {
+  const { metadata } = object;
+  return { ...object, apiVersion, kind, metadata: { name: '', ...(isJsonObject(metadata) ? metadata : {}) } };
+}

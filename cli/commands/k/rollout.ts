@@ -1,0 +1,21 @@
+/** `rollout`: dispatches to its subcommands. */
+import type { Session } from '../../../client/session.js';
+
+export interface RolloutOptions {
+  readonly watch: boolean;
+  readonly toRevision: number;
+}
+
+export async function rollout(
+  session: Session,
+  command: string,
+  args: readonly string[],
+  { watch, toRevision }: RolloutOptions,
+): Promise<number> {
+  if (command === 'status') return (await import('./rollout-status.js')).rolloutStatus(session, args, { watch });
+  const { history, restart, undo } = await import('./rollout-changes.js');
+  if (command === 'history') return history(session, args);
+  if (command === 'restart') return restart(session, args);
+  if (command === 'undo') return undo(session, args, toRevision);
+  throw new Error(`error: rollout ${command} is not there; status, history, undo and restart are`);
+}

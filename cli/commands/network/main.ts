@@ -1,0 +1,62 @@
+/** `troupe network`: what a node does with addresses of Services, and why a connection goes where it goes. By way of the API. */
+import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { askedService } from './asked-service.js';
+import { networkLines, traceLines } from './network-view.js';
+import { traceConnection } from './trace.js';
+import { found, toldBy, traceFacts } from './trace-facts.js';
+
+export interface NetworkOptions extends ConnectOptions {
+  readonly namespace?: string;
+  readonly node?: string;
+  readonly output?: 'json';
+}
+
+/** Throws an Error of one line, which says what to do. */
+export async function network(options: NetworkOptions): Promise<void> {
+  await withClient(options, async (client) => {
+    const node = options.node ?? (await onlyNode(client));
+    const told = await toldBy(client, node, { namespace: options.namespace });
+    if (!told)
+      throw new Error(`node ${node} leads addresses of Services nowhere: its conditions say so (docs/network.md)`);
+    return { told, lines: networkLines(told) };
+  });
+}
+
+/** Ends with an error code where the connection fails. */
+export async function traceNetwork(podName: string, service: string, options: NetworkOptions): Promise<void> {
+  await withClient(options, async (client) => {
+    const namespace = options.namespace ?? client.namespace;
+    const asked = askedService(service, namespace);
+    const name = podName.replace(/^pods?\//, '');
+    const pod = await found(
+      client.get<Pod>(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}`),
+    );
+    if (!pod) throw new Error(`there is no pod ${name} in namespace ${namespace}: -n names another one`);
+    if (!pod.spec?.nodeName) throw new Error(`pod ${name} has no node yet: troupe explain-placement says why`);
+    const trace = traceConnection(await traceFacts(client, pod, asked));
+    if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
+    return { told: trace, lines: traceLines(trace) };
+  });
+}
+
+export async function withClient(
+  options: NetworkOptions,
+  ask: (client: ClusterClient) => Promise<{ readonly told: object; readonly lines: readonly string[] }>,
+): Promise<void> {
+  const client = await ClusterClient.connect(options);
+  try {
+    const { told, lines } = await ask(client);
+    process.stdout.write(`${options.output === 'json' ? JSON.stringify(told, null, 2) : lines.join('\n')}\n`);
+  } finally {
+    client.close();
+  }
+}
+
+async function onlyNode(client: ClusterClient): Promise<string> {
+  const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
+  const names = items.map(({ metadata }) => metadata.name);
+  if (names.length === 1) return names[0]!;
+  if (names.length === 0) throw new Error('the cluster has no node');
+  throw new Error(`which node? --node is one of ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' …' : ''}`);
+}

@@ -1,0 +1,63 @@
+/** Why a Service leads to nobody, and what changes that. Pure. */
+import { containsLabels, formatLabels } from '../../../schemas/meta/label-selector.js';
+import type { Pod, Service } from '../../../schemas/meta/object.js';
+import type { Step } from './trace.js';
+import { isSelected, type TraceFacts } from './trace-facts.js';
+
+type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];
+
+const NAMED_MAX = 3;
+
+/** `port`: absent where any will do. Undefined where somebody serves. */
+export function whyNobodyServes(facts: TraceFacts, port: Port | undefined): Step | undefined {
+  const { slices, service, pods, asked } = facts;
+  const isServed = slices.some(
+    (slice) =>
+      (slice.endpoints ?? []).some(({ conditions }) => conditions?.ready !== false) &&
+      (!port || (slice.ports ?? []).some((one) => (one.name ?? '') === (port.name ?? '') && one.port)),
+  );
+  if (isServed) return undefined;
+  const selector = service?.spec?.selector ?? {};
+  if (Object.keys(selector).length === 0) {
+    const remedy = 'give it one, or make an EndpointSlice with its name in the label kubernetes.io/service-name';
+    return { about: 'pods', says: 'the Service has no selector, and nobody has said where it leads', remedy };
+  }
+  const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
+  if (selected.length === 0) return nobodySelected(facts, selector);
+  const ready = selected.filter(isReady);
+  if (ready.length === 0) {
+    const states = selected.slice(0, NAMED_MAX).map((pod) => `${pod.metadata.name}: ${stateOf(pod)}`);
+    const says = `none of ${selected.length} pods is ready (${states.join('; ')})`;
+    return { about: 'pods', says, remedy: `kubectl describe pod ${selected[0]!.metadata.name} -n ${asked.namespace}` };
+  }
+  const names = ready.flatMap(({ spec }) =>
+    spec?.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)),
+  );
+  const known = [...new Set(names.filter(Boolean))].join(', ');
+  const remedy = known ? `its ports are called ${known}` : 'name a port of the container so, or write its number';
+  return { about: 'port', says: `no container has a port that is called ${port?.targetPort}`, remedy };
+}
+
+/** Mostly a word is misspelt: the pod that comes nearest shows it. */
+function nobodySelected({ pods }: TraceFacts, selector: Readonly<Record<string, string>>): Step {
+  const matches = ({ metadata }: Pod) =>
+    Object.entries(selector).filter(([key, value]) => containsLabels({ [key]: value }, metadata.labels)).length;
+  const hasKey = ({ metadata }: Pod) => Object.keys(selector).some((key) => metadata.labels?.[key] !== undefined);
+  const nearest = pods.filter(hasKey).toSorted((a, b) => matches(b) - matches(a))[0];
+  const remedy = nearest
+    ? `pod ${nearest.metadata.name} has ${formatLabels(nearest.metadata.labels)}: the selector or these labels must change`
+    : `no pod there has such a label: is it running, and in this namespace?`;
+  return { about: 'pods', says: `the selector ${formatLabels(selector)} matches no pod`, remedy };
+}
+
+const isReady = ({ status }: Pod): boolean =>
+  (status?.conditions ?? []).some(({ type, status: state }) => type === 'Ready' && state === 'True');
+
+function stateOf({ status, metadata }: Pod): string {
+  if (metadata.deletionTimestamp) return 'is ending';
+  const waiting = status?.containerStatuses?.find(({ state }) => state?.waiting?.reason)?.state?.waiting?.reason;
+  return (
+    waiting ??
+    (status?.phase === 'Running' ? 'its readiness probe fails, or has not passed yet' : (status?.phase ?? 'Pending'))
+  );
+}

@@ -1,0 +1,75 @@
+/** What a node tells of its network, and the way of a connection, as lines of text. */
+import type { Front } from '../../../schemas/network/fronts.js';
+import { frontsToldMax, type NetworkTold } from '../../../schemas/network/network-told.js';
+import { columnsOf } from '../../output/table.js';
+import type { Step, Trace } from './trace.js';
+
+const endsShownMax = 3;
+
+export function networkLines(told: NetworkTold): string[] {
+  const { node, driver, rules, zone, addresses, pods, services, routes, joinedPods, problem, changedAt, taken } = told;
+  const facts: [string, string | undefined][] = [
+    ['Node', `${node}${zone ? ` in zone ${zone}` : ''}${addresses.length > 0 ? `, at ${addresses.join(', ')}` : ''}`],
+    ['Driver', `${driver} (${rules})`],
+    ['Pods', `${pods}, ${joinedPods} joined`],
+    ['Services', services],
+    ['Routes', routes.map(({ to, device }) => `${to} to ${device}`).join(', ') || 'none'],
+    ['Last change', changedAt ?? 'none yet'],
+    ['Ports in use', taken.length > 0 ? `${taken.join(', ')}: programs of the machine keep them` : undefined],
+    ['Problem', problem],
+  ];
+  const shown = facts.flatMap(([name, text]) => (text === undefined ? [] : `${`${name}:`.padEnd(14)}${text}`));
+  return [...shown, '', ...frontLines(told)];
+}
+
+function frontLines({ fronts, frontsInAll }: NetworkTold): string[] {
+  if (fronts.length === 0) return ['No Service has an address here.'];
+  const rows = fronts
+    .map(({ service, front }) => [
+      service,
+      front.kind,
+      `${front.address}:${front.port}/${front.protocol}`,
+      endsText(front),
+    ])
+    .sort(([a = '', , one = ''], [b = '', , other = '']) => (`${a} ${one}` < `${b} ${other}` ? -1 : 1));
+  const left = fronts.length < frontsToldMax ? 0 : frontsInAll - fronts.length;
+  return [
+    ...columnsOf([['SERVICE', 'KIND', 'ADDRESS', 'LEADS TO'], ...rows]),
+    ...(left > 0 ? [`… and ${left} more: -n chooses a namespace`] : []),
+  ];
+}
+
+function endsText({ ends, whenEmpty, affinitySeconds, sources }: Front): string {
+  if (ends.length === 0) return whenEmpty === 'refuse' ? 'nobody: refuses' : 'nobody on this node: silent';
+  const shown = ends.slice(0, endsShownMax).map(({ address, port }) => `${address}:${port}`);
+  const more = ends.length > endsShownMax ? [`${ends.length - endsShownMax} more`] : [];
+  const notes = [
+    ...(affinitySeconds ? [`a client stays ${affinitySeconds} s`] : []),
+    ...(sources ? [`only from ${sources.join(', ')}`] : []),
+  ];
+  return `${[...shown, ...more].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
+}
+
+const outcomes: Readonly<Record<Trace['outcome'], string>> = {
+  connects: 'It connects.',
+  'may connect': 'It may connect.',
+  'name not found': 'It fails: the name is not found.',
+  refused: 'It fails: connection refused.',
+  'no answer': 'It fails: no answer.',
+  'leaves the cluster': 'It leaves the cluster.',
+};
+
+export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.flatMap(stepLines), outcomes[outcome]];
+
+/** What was found, and where something is wrong, what to do. */
+export const stepLines = ({
+  about,
+  says,
+  rules = [],
+  remedy,
+  isOpen,
+}: Omit<Step, 'about'> & { readonly about: string }): string[] => [
+  `${remedy ? '✗' : isOpen ? '?' : '✓'} ${about.padEnd(9)}${says}`,
+  ...rules.map((rule) => `  ${''.padEnd(9)}· ${rule}`),
+  ...(remedy ? [`  ${''.padEnd(9)}→ ${remedy}`] : []),
+];

@@ -1,0 +1,81 @@
+/** The steps of a trace that NetworkPolicies have a say in: what the client may send to each end, and what each end may hear. Pure. */
+import { gatewayOf } from '../../../node-agent/network/pod-range.js';
+import { parseIpRange } from '../../../schemas/meta/ip-address.js';
+import type { Pod } from '../../../schemas/meta/object.js';
+import type { End } from '../../../schemas/network/chosen-ends.js';
+import { policyPod } from '../../../schemas/network/policies/pod-sets.js';
+import { type Connection, isLetPass, judgedPolicies, type Way } from './policy-verdict.js';
+import { ruleLines, wayWords } from './policy-words.js';
+import type { Step } from './trace.js';
+import { endText, podWith, type TraceFacts } from './trace-facts.js';
+
+export interface PolicySteps {
+  readonly steps: readonly Step[];
+  /** The ends that policies let the client reach. */
+  readonly open: readonly End[];
+  /** The ends that may not hear the client's node, so that its own try says nothing of them. */
+  readonly closedToNode: readonly End[];
+}
+
+/** What is said of one end, without its name: ends of which the same is said share a step. */
+type Finding = Omit<Step, 'about' | 'says'> & { readonly way: Way; readonly says: string; readonly end: End };
+
+const NAMED_MAX = 3;
+const WAYS: readonly Way[] = ['out', 'in'];
+
+export function policySteps(facts: TraceFacts, ends: readonly End[], protocol: string): PolicySteps {
+  const findings = WAYS.flatMap((way) => ends.flatMap((end) => findingOf(facts, way, end, protocol) ?? []));
+  const alike = Map.groupBy(findings, ({ end: _end, ...said }) => JSON.stringify(said));
+  const steps = [...alike.values()].map((group): Step => {
+    const { way, says, end: _end, ...rest } = group[0]!;
+    const names = group.slice(0, NAMED_MAX).map(({ end }) => endText(facts, end));
+    const more = group.length > NAMED_MAX ? ` and ${group.length - NAMED_MAX} more` : '';
+    return { about: wayWords[way], says: `to ${names.join(', ')}${more}: ${says}`, ...rest };
+  });
+  const isElsewhere = ({ address }: End) => podWith(facts, address)?.spec?.nodeName !== facts.client.spec?.nodeName;
+  return {
+    steps,
+    open: ends.filter((end) => !findings.some((one) => one.end === end && one.remedy)),
+    closedToNode: findings.filter(({ way, end }) => way === 'in' && isElsewhere(end)).map(({ end }) => end),
+  };
+}
+
+/** Undefined where no policy limits that side. */
+function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Finding | undefined {
+  const { client, policies } = facts;
+  const server = podWith(facts, end.address);
+  const connection: Connection = {
+    from: { address: addressFor(client, end), pod: policyPod(client) },
+    to: { address: end.address, pod: server && policyPod(server) },
+    protocol,
+    port: end.port,
+  };
+  const judged = judgedPolicies(policies, way, connection);
+  if (judged.length === 0) return undefined;
+  const always = whyAlwaysOpen(facts, connection, server);
+  if (always) return { way, end, says: always };
+  const port = `${end.port}/${protocol}`;
+  const other = way === 'in' ? client.metadata.name : 'the end';
+  const rules = judged.flatMap((policy) => ruleLines(policy, way, other, port));
+  if (isLetPass(judged)) return { way, end, says: 'a rule lets it pass', rules };
+  const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
+  if (policies.ignoredAt.includes(node))
+    return { way, end, says: `no rule lets it pass, but policies hold nothing back at node ${node}`, rules };
+  const whom = way === 'in' ? `from ${client.metadata.name}` : "to the pods, not to the Service's address,";
+  const remedy = `one of these policies, or a new one, needs an ${wayWords[way]} rule ${whom} for port ${port}`;
+  return { way, end, says: 'no rule lets it pass', rules, remedy };
+}
+
+/** A pod with both families speaks in that of the end. */
+const addressFor = ({ status }: Pod, { address }: End): string =>
+  status?.podIPs?.find(({ ip }) => ip?.includes(':') === address.includes(':'))?.ip ?? status?.podIP ?? '';
+
+function whyAlwaysOpen(facts: TraceFacts, { from, to }: Connection, server: Pod | undefined): string | undefined {
+  const { client, node, service } = facts;
+  if (from.address === to.address) return 'a pod always reaches itself';
+  const pods = node && parseIpRange(node.pods);
+  // The node itself answers at the address of the DNS' Service, and the API at the pods' gateway.
+  const own = [...(node?.addresses ?? []), client.status?.hostIP, pods && gatewayOf(pods), service?.spec?.clusterIP];
+  const isFromMachine = client.spec?.hostNetwork && server?.spec?.nodeName === client.spec.nodeName;
+  return isFromMachine || own.includes(to.address) ? 'the way between a pod and its own machine is open' : undefined;
+}

@@ -1,0 +1,103 @@
+/** What NetworkPolicies say of one connection, rule by rule. Each rule is judged by the passages that nodes make of it, so the answer is theirs. Pure. */
+import { parseIp } from '../../../schemas/meta/ip-address.js';
+import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
+import { type NetworkPolicy, type Passage, passagesOf } from '../../../schemas/network/policies/passages.js';
+import { elementsOf, type PodSet, type PolicyPod } from '../../../schemas/network/policies/pod-sets.js';
+
+export type Way = 'in' | 'out';
+type Ingress = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];
+
+/** A rule of either way: the peers are its `from` or its `to`. */
+export interface Rule {
+  readonly peers?: Ingress['from'];
+  readonly ports?: Ingress['ports'];
+}
+
+export interface Side {
+  readonly address: string;
+  /** Absent where policies know only the address. */
+  readonly pod?: PolicyPod | undefined;
+}
+
+export interface Connection {
+  readonly from: Side;
+  readonly to: Side;
+  readonly protocol: string;
+  readonly port: number;
+}
+
+export interface KnownPolicies {
+  readonly policies: readonly NetworkPolicy[];
+  /** The labels of the namespaces of both sides, by name. */
+  readonly namespaces: ReadonlyMap<string, Labels>;
+}
+
+export interface JudgedRule extends Rule {
+  readonly isPeer: boolean;
+  readonly isPort: boolean;
+}
+
+export interface JudgedPolicy {
+  readonly policy: NetworkPolicy;
+  /** In the policy's own order. */
+  readonly rules: readonly JudgedRule[];
+}
+
+/** The policies that limit what the first side sends (`out`) or what the second hears (`in`). */
+export function judgedPolicies(known: KnownPolicies, way: Way, connection: Connection): readonly JudgedPolicy[] {
+  const { pod } = way === 'in' ? connection.to : connection.from;
+  const limits = (policy: NetworkPolicy) => {
+    const { namespace, selector, [way]: passages } = passagesOf(policy);
+    return passages !== undefined && namespace === pod?.namespace && matchesSelector(selector, pod.labels);
+  };
+  return known.policies.filter(limits).map((policy) => {
+    const lets = (rule: Rule) => letsPass(withOnly(policy, way, rule), way, connection, known.namespaces);
+    const rules = rulesOf(policy, way).map(({ peers, ports }) => ({
+      peers,
+      ports,
+      isPeer: lets({ peers }),
+      isPort: lets({ ports }),
+    }));
+    return { policy, rules };
+  });
+}
+
+/** Without a policy everything passes; with some, one rule of any of them is enough. */
+export const isLetPass = (judged: readonly JudgedPolicy[]): boolean =>
+  judged.length === 0 || judged.some(({ rules }) => rules.some(({ isPeer, isPort }) => isPeer && isPort));
+
+const rulesOf = ({ spec }: NetworkPolicy, way: Way): readonly Rule[] =>
+  way === 'in'
+    ? (spec?.ingress ?? []).map(({ from, ports }) => ({ peers: from, ports }))
+    : (spec?.egress ?? []).map(({ to, ports }) => ({ peers: to, ports }));
+
+function withOnly(policy: NetworkPolicy, way: Way, { peers, ports }: Rule): NetworkPolicy {
+  const rules = way === 'in' ? { ingress: [{ from: peers, ports }] } : { egress: [{ to: peers, ports }] };
+  return { ...policy, spec: { ...policy.spec, ...rules } };
+}
+
+function letsPass(policy: NetworkPolicy, way: Way, connection: Connection, namespaces: KnownPolicies['namespaces']) {
+  const { sets, [way]: passages = [] } = passagesOf(policy);
+  const { to, protocol, port } = connection;
+  const other = way === 'in' ? connection.from : to;
+  const isIn = (set: PodSet | undefined, { pod }: Side, element: string) =>
+    set !== undefined && pod !== undefined && elementsOf(set, pod, namespaces.get(pod.namespace)).includes(element);
+  return passages.some(
+    ({ pods, ranges, ports, ends }: Passage) =>
+      (pods === undefined || isIn(sets.get(pods), other, other.address)) &&
+      (ranges === undefined || ranges.some((range) => hasAddress(range, other.address))) &&
+      (ports === undefined || (ports.protocol === protocol && ports.ranges.some((range) => hasPort(range, port)))) &&
+      (ends === undefined || isIn(sets.get(ends), to, `${to.address} ${protocol} ${port}`)),
+  );
+}
+
+function hasAddress(range: string, text: string): boolean {
+  const [address, first, last] = [text, ...range.split('-')].map(parseIp);
+  if (!address || !first || !last) return false;
+  return address.family === first.family && address.value >= first.value && address.value <= last.value;
+}
+
+function hasPort(range: string, port: number): boolean {
+  const [first = 0, last = first] = range.split('-').map(Number);
+  return port >= first && port <= last;
+}

@@ -1,0 +1,35 @@
+/** A judged policy as lines for people: one for each of its rules. Pure. */
+import { selectorText } from '../../../schemas/meta/label-selector.js';
+import type { JudgedPolicy, JudgedRule, Rule, Way } from './policy-verdict.js';
+
+type Peer = NonNullable<Rule['peers']>[number];
+type Port = NonNullable<Rule['ports']>[number];
+
+export const wayWords = { in: 'ingress', out: 'egress' } as const;
+
+/** `other`: who is at the other side. `port`: such as `8080/TCP`. */
+export function ruleLines({ policy, rules }: JudgedPolicy, way: Way, other: string, port: string): string[] {
+  const { namespace = '', name } = policy.metadata;
+  if (rules.length === 0) return [`${namespace}/${name} has no ${wayWords[way]} rule, so it lets nothing pass`];
+  const why = ({ peers = [], ports = [], isPeer, isPort }: JudgedRule) => {
+    const whom = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'anybody';
+    const where = ports.map(portText).join(', ') || 'any port';
+    if (isPeer && isPort) return `lets it pass (${whom}; ${where})`;
+    const reasons = [
+      ...(isPeer ? [] : [`${other} is not among ${whom}`]),
+      ...(isPort ? [] : [`it is for ${where}, not for ${port}`]),
+    ];
+    return reasons.join('; ');
+  };
+  return rules.map((rule, i) => `${namespace}/${name} ${wayWords[way]}[${i}]: ${why(rule)}`);
+}
+
+function peerText({ ipBlock, podSelector, namespaceSelector }: Peer, namespace: string): string {
+  if (ipBlock) return `${ipBlock.cidr}${ipBlock.except?.length ? ` except ${ipBlock.except.join(', ')}` : ''}`;
+  const [pods, namespaces] = [selectorText(podSelector), selectorText(namespaceSelector)];
+  const selected = namespaces ? `namespaces with ${namespaces}` : 'any namespace';
+  return `pods${pods && ` with ${pods}`} of ${namespaceSelector ? selected : `namespace ${namespace}`}`;
+}
+
+const portText = ({ port, endPort, protocol = 'TCP' }: Port): string =>
+  port === undefined ? `any port of ${protocol}` : `${port}${endPort ? `-${endPort}` : ''}/${protocol}`;

@@ -1,0 +1,119 @@
+/** What is read of a cluster to explain one connection. */
+import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
+import { containsLabels } from '../../../schemas/meta/label-selector.js';
+import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
+import type { End } from '../../../schemas/network/chosen-ends.js';
+import type { NetworkTold } from '../../../schemas/network/network-told.js';
+import { enforcesPolicies } from '../../../schemas/network/policies/enforcement.js';
+import type { NetworkPolicy } from '../../../schemas/network/policies/passages.js';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { AskedService } from './asked-service.js';
+import type { KnownPolicies } from './policy-verdict.js';
+
+export interface TraceFacts {
+  readonly client: Pod;
+  readonly asked: AskedService;
+  readonly service?: Service | undefined;
+  /** Where a Service of that name is, if it isn't where it was looked for. */
+  readonly elsewhere: readonly string[];
+  readonly slices: readonly EndpointSlice[];
+  /** Those of the Service's namespace. */
+  readonly pods: readonly Pod[];
+  /** What the client's node does; undefined where it leads addresses of Services nowhere. */
+  readonly node?: NetworkTold | undefined;
+  readonly policies: TracedPolicies;
+}
+
+/** Those of the client's namespace and of the Service's. */
+interface TracedPolicies extends KnownPolicies {
+  /** The nodes of the client and of the Service's pods that hold nothing back. */
+  readonly ignoredAt: readonly string[];
+}
+
+/** Undefined for what isn't there. */
+export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
+  try {
+    return await asked;
+  } catch (error) {
+    if (error instanceof ServerError && error.status.code === 404) return undefined;
+    throw error;
+  }
+}
+
+export async function traceFacts(client: ClusterClient, pod: Pod, asked: AskedService): Promise<TraceFacts> {
+  const [from, to] = [pod.metadata.namespace ?? '', asked.namespace];
+  const list = async <T>(path: string, query?: Readonly<Record<string, string>>) =>
+    (await client.get<{ readonly items: readonly T[] }>(path, query)).items;
+  const policiesIn = (namespace: string) =>
+    list<NetworkPolicy>(`/apis/networking.k8s.io/v1/namespaces/${namespace}/networkpolicies`);
+  const labelSelector = `kubernetes.io/service-name=${asked.name}`;
+  const [service, slices, pods, node, ofClient, ofPods] = await Promise.all([
+    found(client.get<Service>(`/api/v1/namespaces/${to}/services/${asked.name}`)),
+    list<EndpointSlice>(`/apis/discovery.k8s.io/v1/namespaces/${to}/endpointslices`, { labelSelector }),
+    list<Pod>(`/api/v1/namespaces/${to}/pods`),
+    toldBy(client, pod.spec?.nodeName ?? '', { service: `${to}/${asked.name}` }),
+    policiesIn(from),
+    from === to ? [] : policiesIn(to),
+  ]);
+  const alike = service
+    ? []
+    : await list<Service>('/api/v1/services', { fieldSelector: `metadata.name=${asked.name}` });
+  const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
+  return {
+    client: pod,
+    asked,
+    service,
+    elsewhere: alike.map(({ metadata }) => metadata.namespace ?? ''),
+    slices,
+    pods,
+    node,
+    policies: await tracedPolicies(client, [...ofClient, ...ofPods], [from, to], [pod, ...selected]),
+  };
+}
+
+/** `pods`: those at both sides. Nothing more is read where there are no policies. */
+async function tracedPolicies(
+  client: ClusterClient,
+  policies: readonly NetworkPolicy[],
+  namespaces: readonly string[],
+  pods: readonly Pod[],
+): Promise<TracedPolicies> {
+  if (policies.length === 0) return { policies, namespaces: new Map(), ignoredAt: [] };
+  const read = async (plural: string, names: readonly string[]) => {
+    const objects = [...new Set(names)].map((name) => found(client.get<KubeObject>(`/api/v1/${plural}/${name}`)));
+    return (await Promise.all(objects)).filter((object) => object !== undefined);
+  };
+  const nodeNames = pods.flatMap(({ spec }) => spec?.nodeName ?? []);
+  const [places, nodes] = await Promise.all([read('namespaces', namespaces), read('nodes', nodeNames)]);
+  return {
+    policies,
+    namespaces: new Map(places.map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
+    ignoredAt: nodes.filter((node) => !enforcesPolicies(node)).map(({ metadata }) => metadata.name),
+  };
+}
+
+/** Pods that have ended may have left their address to another. */
+export const podWith = ({ pods }: TraceFacts, address: string): Pod | undefined =>
+  pods.find(
+    ({ status }) =>
+      status?.phase === 'Running' && (status.podIP === address || status.podIPs?.some(({ ip }) => ip === address)),
+  );
+
+/** `db-0 (10.200.0.3:5432)`, or the address alone where it is no pod's. */
+export function endText(facts: TraceFacts, { address, port }: End): string {
+  const pod = podWith(facts, address);
+  return pod ? `${pod.metadata.name} (${address}:${port})` : `${address}:${port}`;
+}
+
+/** A Service without a selector selects nobody. */
+export const isSelected = (service: Service | undefined, labels: Pod['metadata']['labels']): boolean =>
+  Object.keys(service?.spec?.selector ?? {}).length > 0 && containsLabels(service?.spec?.selector, labels);
+
+/** What a node says of its own network. */
+export function toldBy(
+  client: ClusterClient,
+  node: string,
+  query: Readonly<Record<string, string | undefined>>,
+): Promise<NetworkTold | undefined> {
+  return found(client.get<NetworkTold>(`/api/v1/nodes/${encodeURIComponent(node)}/proxy/network`, query));
+}

@@ -1,0 +1,190 @@
+/** Follows a connection from a pod to a Service, step by step, up to where it ends. Pure. */
+import type { Service } from '../../../schemas/meta/object.js';
+import type { End } from '../../../schemas/network/chosen-ends.js';
+import type { Front } from '../../../schemas/network/fronts.js';
+import { whyNobodyServes } from './missing-ends.js';
+import { type PolicySteps, policySteps } from './policy-steps.js';
+import { endText, type TraceFacts } from './trace-facts.js';
+
+export interface Step {
+  readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer';
+  readonly says: string;
+  /** What each rule of the NetworkPolicies that apply says of it. */
+  readonly rules?: readonly string[];
+  /** The connection gets no further, and what changes that. */
+  readonly remedy?: string;
+  /** Nobody has looked whether it gets further. */
+  readonly isOpen?: true;
+}
+
+export interface Trace {
+  readonly steps: readonly Step[];
+  readonly outcome: 'connects' | 'may connect' | 'name not found' | 'refused' | 'no answer' | 'leaves the cluster';
+}
+
+type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];
+
+const [ended, left] = [
+  (outcome: Trace['outcome'], ...steps: Step[]): Trace => ({ steps, outcome }),
+  (steps: readonly Step[], { steps: more, outcome }: Trace): Trace => ({ steps: [...steps, ...more], outcome }),
+];
+
+export function traceConnection(facts: TraceFacts): Trace {
+  const { asked, service } = facts;
+  const name = `${asked.name}.${asked.namespace}`;
+  if (!service) return ended('name not found', missingService(facts));
+  const { type, externalName, clusterIPs = [] } = service.spec ?? {};
+  if (type === 'ExternalName')
+    return ended('leaves the cluster', { about: 'name', says: `${name} is another name for ${externalName}` });
+  const dns = whyNoName(facts);
+  if (dns) return ended('name not found', dns);
+  const isHeadless = clusterIPs[0] === 'None' || clusterIPs.length === 0;
+  const step: Step = {
+    about: 'name',
+    says: `${name} is ${isHeadless ? 'each of its pods (headless)' : clusterIPs[0]}`,
+  };
+  return left([step], isHeadless ? traceHeadless(facts) : tracePort(facts, service));
+}
+
+function missingService({ asked, elsewhere, client }: TraceFacts): Step {
+  const there = elsewhere[0];
+  const remedy = there
+    ? `it is in namespace ${there}: ask for ${asked.name}.${there}`
+    : `kubectl get services -n ${asked.namespace} lists those that are there`;
+  const isOwn = asked.namespace === client.metadata.namespace;
+  const where = `namespace ${asked.namespace}${isOwn ? ', where the pod is' : ''}`;
+  return { about: 'name', says: `there is no Service ${asked.name} in ${where}`, remedy };
+}
+
+/** Some pods ask their node's DNS, which knows no Services. */
+function whyNoName({ client }: TraceFacts): Step | undefined {
+  const { dnsPolicy, hostNetwork } = client.spec ?? {};
+  if (dnsPolicy !== 'Default' && (dnsPolicy !== 'ClusterFirst' || !hostNetwork)) return undefined;
+  const policy = hostNetwork ? 'ClusterFirstWithHostNet' : 'ClusterFirst';
+  const says = "the pod asks its node's DNS, which knows no Services";
+  return { about: 'name', says, remedy: `dnsPolicy: ${policy} in the pod's spec` };
+}
+
+/** The addresses come from DNS, so no rule has a part in it. */
+function traceHeadless(facts: TraceFacts): Trace {
+  const missing = whyNobodyServes(facts, undefined);
+  if (missing) return ended('name not found', missing);
+  const step: Step = {
+    about: 'pods',
+    says: 'a client goes to the port of the pod that it asks for, not to one of the Service',
+  };
+  const target = headlessTarget(facts);
+  if (target)
+    return left(
+      [step],
+      tracePolicies(facts, target, () => ended('may connect')),
+    );
+  const open: Step = { about: 'port', says: 'NetworkPolicies are judged for a port: write NAME:NUMBER', isOpen: true };
+  return ended('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
+}
+
+/** The ready pods at the number that was asked for, or at the one that the name means. Undefined where there is no such port. */
+function headlessTarget({ slices, asked }: TraceFacts) {
+  const isNumber = /^\d+$/.test(asked.port ?? '');
+  const portOf = ({ ports = [] }: TraceFacts['slices'][number]) =>
+    isNumber
+      ? (ports.find(({ port }) => String(port) === asked.port) ?? { port: Number(asked.port), protocol: 'TCP' })
+      : ports.find(({ name }) => asked.port === undefined || name === asked.port);
+  const ends = slices.flatMap((slice) => {
+    const { port, protocol = 'TCP' } = portOf(slice) ?? {};
+    const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
+    return port ? ready.flatMap(({ addresses: [address] }) => (address ? { address, port, protocol } : [])) : [];
+  });
+  return ends[0] && { ends, protocol: ends[0].protocol };
+}
+
+function tracePort(facts: TraceFacts, service: Service): Trace {
+  const { asked } = facts;
+  const ports = service.spec?.ports ?? [];
+  const isAsked = ({ name, port }: Port) => String(port) === asked.port || name === asked.port;
+  const port = asked.port === undefined ? ports[0] : ports.find(isAsked);
+  if (!port) {
+    const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
+    const says = `the Service has no port ${asked.port}`;
+    return ended('refused', { about: 'port', says, remedy: `it has ${known || 'none'}` });
+  }
+  const step: Step = { about: 'port', says: `${port.port}/${port.protocol} is ${port.targetPort} of its pods` };
+  const missing = whyNobodyServes(facts, port);
+  if (missing && service.metadata.name !== 'kubernetes') return ended('refused', step, missing);
+  return left([step], traceRule(facts, service, port));
+}
+
+function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port): Trace {
+  const { node, client } = facts;
+  const where = `node ${client.spec?.nodeName}`;
+  if (!node) {
+    const remedy = 'its condition NetworkUnavailable and the output of its start say why (docs/network.md)';
+    return ended('no answer', { about: 'rule', says: `${where} leads addresses of Services nowhere`, remedy });
+  }
+  const address = service.spec?.clusterIP;
+  const isMeant = ({ front }: { front: Front }) =>
+    front.address === address && front.port === port && front.protocol === protocol;
+  const front = node.fronts.find(isMeant)?.front;
+  if (!front || node.problem) {
+    const says = `${where} has ${front ? 'an old' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
+    return ended('no answer', {
+      about: 'rule',
+      says,
+      remedy: 'it is tried again within half a minute; its log says more',
+    });
+  }
+  if (front.ends.length === 0) return ended(...unserved(front, where));
+  const ends = front.ends.map((end) => endText(facts, end));
+  const says = `${where} leads ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
+  return left(
+    [{ about: 'rule', says }],
+    tracePolicies(facts, front, (judged) => traceAnswers(facts, front, judged)),
+  );
+}
+
+function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step] {
+  if (whenEmpty === 'refuse')
+    return ['refused', { about: 'rule', says: `${where} knows no ready pod yet`, remedy: 'ask again in a moment' }];
+  const remedy = 'internalTrafficPolicy: Cluster, or a pod on every node (a DaemonSet)';
+  return [
+    'no answer',
+    { about: 'rule', says: `the Service is for pods of the same node, and ${where} has none`, remedy },
+  ];
+}
+
+/** What policies drop gets no answer, whatever the pod would say. `next` is given the ends that remain. */
+function tracePolicies(
+  facts: TraceFacts,
+  { ends, protocol }: { readonly ends: readonly End[]; readonly protocol: string },
+  next: (judged: PolicySteps) => Trace,
+): Trace {
+  const judged = policySteps(facts, ends, protocol);
+  if (judged.open.length === 0) return ended('no answer', ...judged.steps);
+  const trace = left(judged.steps, next(judged));
+  return judged.open.length < ends.length && trace.outcome === 'connects'
+    ? { ...trace, outcome: 'may connect' }
+    : trace;
+}
+
+function traceAnswers(facts: TraceFacts, { protocol }: Front, { open, closedToNode }: PolicySteps): Trace {
+  const isAmong = (ends: readonly End[], one: End) =>
+    ends.some(({ address, port }) => address === one.address && port === one.port);
+  const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
+  const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
+  const bad = own.filter(({ outcome }) => outcome !== 'answers');
+  if (tried.length === 0)
+    return ended('may connect', { about: 'answer', says: `nobody can tell whether ${protocol} is heard` });
+  if (bad.length === 0 && own.length < tried.length) {
+    const says = 'pods of other nodes are silent to this node, which their policies may not let in';
+    return ended('may connect', { about: 'answer', says, isOpen: true });
+  }
+  if (bad.length === 0) return ended('connects', { about: 'answer', says: 'every pod answers its own node' });
+  const isRefused = bad.every(({ outcome }) => outcome === 'refuses');
+  const names = bad.map((end) => endText(facts, end)).join(', ');
+  const says = `${names}: ${isRefused ? 'no program listens there' : 'no answer'}`;
+  const remedy = isRefused
+    ? 'targetPort must be the port where the container listens, on all addresses and not on 127.0.0.1 alone'
+    : 'the container may hang, or a firewall of the machine drops it';
+  const outcome = bad.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
+  return ended(outcome, { about: 'answer', says, remedy });
+}

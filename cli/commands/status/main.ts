@@ -1,0 +1,136 @@
+/** `troupe status`: the clusters that run on this machine. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { FLEET_FILE, hasKeepers, ownControl } from '../../../schemas/fleet/machines.js';
+import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
+import { hostIn } from '../../../fleet/supervisor/server-files.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { columnsOf } from '../../output/table.js';
+import { type RunningCluster, runningClusters } from '../../../server/lifecycle/running-clusters.js';
+import { type RunningFleet, runningFleets } from './running-fleets.js';
+
+const answerDeadlineMs = 3_000;
+
+interface ClusterStatus {
+  readonly folder: string;
+  readonly api: string;
+  /** Absent where the API didn't answer. */
+  readonly nodes?: number;
+  readonly runtime: string;
+  readonly since: string;
+  readonly process: number;
+  /** This machine's part in a cluster of `troupe init`. */
+  readonly fleet?: {
+    readonly cluster: string;
+    readonly machine: string;
+    /** As `troupe machines` prints it. */
+    readonly role: 'control' | 'pods';
+    readonly problems: readonly string[];
+  };
+}
+
+interface StatusOptions {
+  readonly output?: string;
+  /** Only the cluster of this folder. */
+  readonly data?: string;
+}
+
+export async function status({ output, data }: StatusOptions): Promise<void> {
+  const wanted = data === undefined ? undefined : path.resolve(data);
+  const running = runningClusters().filter(({ folder }) => wanted === undefined || folder === wanted);
+  const fleets = runningFleets(FLEET_FILE).filter(({ fleet }) => wanted === undefined || fleet.data === wanted);
+  const clusters = await Promise.all([...running.map(statusOf), ...fleets.map(fleetStatusOf)]);
+  const lines = output === 'json' ? [JSON.stringify(clusters, undefined, 2)] : linesOf(clusters, wanted);
+  for (const line of lines) process.stdout.write(`${line}\n`);
+}
+
+function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined): string[] {
+  const stopped = clusters.some(({ fleet }) => fleet) ? [] : stoppedFleet(wanted);
+  if (clusters.length === 0) return [noneRuns(wanted), ...stopped];
+  const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid, fleet }) => [
+    shownPath(folder),
+    api,
+    nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'no answer'),
+    runtime || '-',
+    localMinute(new Date(since)),
+    String(pid),
+  ]);
+  const notes = clusters.flatMap(({ fleet }) => {
+    if (!fleet) return [];
+    const role = fleet.role === 'control' ? 'a control-plane node' : 'a worker';
+    return [
+      '',
+      `${fleet.machine} is ${role} of the cluster ${fleet.cluster}.`,
+      ...fleet.problems.map((one) => `  - ${one}`),
+    ];
+  });
+  return [...columnsOf([['FOLDER', 'API', 'NODES', 'RUNTIME', 'SINCE', 'PROCESS'], ...rows]), ...notes, ...stopped];
+}
+
+const isRoot = (): boolean => process.getuid?.() === 0;
+
+function stoppedFleet(wanted: string | undefined): string[] {
+  const folder = new FleetFolder(FLEET_FILE);
+  if (!folder.exists) return [];
+  const fleet = folder.read();
+  return wanted === undefined || wanted === fleet.data ? [`${describeStopped(fleet)}.`] : [];
+}
+
+async function fleetStatusOf({ folder, fleet, pid, runtime, since }: RunningFleet): Promise<ClusterStatus> {
+  const { cluster, machine, data, ports } = fleet;
+  const own = ownControl(fleet);
+  const { address } = (hasKeepers(fleet) && fleet.apiAddress) || own || fleet.controlMachines[0]!;
+  const nodes = own && (await nodesInTime({ kubeconfig: folder.kubeconfig }));
+  return {
+    folder: data,
+    api: `https://${hostIn(address)}:${ports.api}`,
+    ...(nodes !== undefined && { nodes }),
+    runtime,
+    since: since.toISOString(),
+    process: pid,
+    fleet: { cluster, machine, role: own ? 'control' : 'pods', problems: isRoot() ? machineProblems(fleet) : [] },
+  };
+}
+
+const nodesInTime = (where: ConnectOptions): Promise<number | undefined> =>
+  Promise.race([nodesOf(where), pause(answerDeadlineMs, undefined, { ref: false })]);
+
+function noneRuns(wanted: string | undefined): string {
+  const folder = wanted ?? path.resolve('.troupe');
+  const where = wanted === undefined ? 'on this machine' : `from ${shownPath(wanted)}`;
+  const isStopped = existsSync(path.join(folder, 'store'));
+  const start = commandLine('up', dataFlag(folder));
+  return `No cluster runs ${where}.${isStopped ? ` The one of ${shownPath(folder)} is stopped: ${start} starts it.` : ''}`;
+}
+
+async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {
+  const { url, runtime, pid } = run;
+  const nodes = await nodesInTime({ data: folder });
+  return { folder, api: url, ...(nodes !== undefined && { nodes }), runtime, since: since.toISOString(), process: pid };
+}
+
+/** Asks for one of them and the number of the others. */
+async function nodesOf(where: ConnectOptions): Promise<number | undefined> {
+  try {
+    const client = await ClusterClient.connect(where);
+    const { items, metadata } = await client.get<NodeCount>('/api/v1/nodes', { limit: '1' });
+    client.close();
+    return items.length + (metadata.remainingItemCount ?? 0);
+  } catch {
+    return undefined;
+  }
+}
+
+interface NodeCount {
+  readonly items: readonly unknown[];
+  readonly metadata: { readonly remainingItemCount?: number };
+}
+
+/** `2026-12-22 05:10` where the user is. */
+function localMinute(date: Date): string {
+  const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
+  return shifted.toISOString().slice(0, 16).replace('T', ' ');
+}

@@ -1,0 +1,38 @@
+/** Finds the fleets whose `troupe run` runs on this machine. */
+import { statSync } from 'node:fs';
+import path from 'node:path';
+import type { Fleet } from '../../../schemas/fleet/machines.js';
+import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { runningCluster } from '../../../server/process/run-file.js';
+import { troupeProcesses } from '../../../server/lifecycle/running-clusters.js';
+
+export interface RunningFleet {
+  readonly folder: FleetFolder;
+  readonly fleet: Fleet;
+  readonly pid: number;
+  /** Empty where it is unknown. */
+  readonly runtime: string;
+  readonly since: Date;
+}
+
+/** `defaultFile` is what `troupe run` reads without `--fleet`. Users other than root see the process, but not its run file. */
+export function runningFleets(defaultFile: string, processes = '/proc'): RunningFleet[] {
+  const found = troupeProcesses(processes).flatMap(({ entry, words: [command, ...args] }) => {
+    if (command !== 'run') return [];
+    try {
+      const valueOf = (flag: string) =>
+        args.flatMap((word) => word.split(/(?<=^--[a-z]+)=/)).find((_, i, all) => all[i - 1] === flag);
+      const folder = new FleetFolder(valueOf('--fleet') ?? defaultFile);
+      const fleet = folder.read();
+      const own = path.join(fleet.data, 'machine');
+      const [pid, run] = [Number(path.basename(entry)), runningCluster(own)];
+      if (process.getuid?.() === 0 && run?.pid !== pid) return [];
+      const since = statSync(run ? path.join(own, 'run.json') : entry).mtime;
+      const runtime = run?.runtime || runningCluster(path.join(fleet.data, 'node'))?.runtime || valueOf('--runtime');
+      return [{ folder, fleet, pid, runtime: runtime ?? '', since }];
+    } catch {
+      return []; // The process has exited, or it runs in a container with files of its own.
+    }
+  });
+  return found.toSorted((a, b) => a.fleet.data.localeCompare(b.fleet.data));
+}

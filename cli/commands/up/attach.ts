@@ -1,0 +1,54 @@
+/** A second start: says where the cluster is, and shows its log until Ctrl-C, which leaves the cluster alone. */
+import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
+import path from 'node:path';
+import { chosenDocker } from '../../../server/node/chosen-docker.js';
+import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { keptMachine } from '../../../server/node/kept-machine.js';
+import { sayNextSteps } from './next-steps.js';
+import type { Progress } from '../../../server/process/progress.js';
+import { isOwnBuild, type RunFile, runningCluster } from '../../../server/process/run-file.js';
+import { flagsNotTaken } from './start-flags.js';
+import type { UpOptions } from './up.js';
+
+const lookEveryMs = 500;
+
+export async function attach(run: RunFile, dataFolder: string, options: UpOptions, progress: Progress): Promise<void> {
+  const attached = options.detach || process.connected ? '.' : '; attached to it. Ctrl-C leaves it running.';
+  progress.say(`Troupe runs already (process ${run.pid}, ${run.runtime} runtime)${attached}`);
+  const others = flagsNotTaken(options, run);
+  if (others.length > 0)
+    progress.say(
+      `It goes on as it was started, without ${others.join(', ')}. For that, stop it first, which leaves pods running: ${commandLine('down', [...dataFlag(dataFolder), '--keep-pods'])}`,
+    );
+  if (!isOwnBuild(run))
+    progress.say(
+      `That process is of another version, as before an upgrade. Containers run on while you change it: kill ${run.pid}, then ${commandLine('up', dataFlag(dataFolder))}`,
+    );
+  const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
+  sayNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
+  if (options.kubeconfigMerge) await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  if (options.demo) {
+    const docker = run.runtime === 'docker' ? chosenDocker(keptMachine(dataFolder)?.docker) : undefined;
+    await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
+  }
+  if (process.connected) (await import('./detached-start.js')).reportReady();
+  if (!options.detach) await showLog(dataFolder);
+  process.exit(0);
+}
+
+/** Until the cluster ends, or Ctrl-C. */
+function showLog(dataFolder: string): Promise<void> {
+  const log = path.join(dataFolder, 'troupe.log');
+  closeSync(openSync(log, 'a'));
+  let shown = readFileSync(log).length;
+  return new Promise((resolve) => {
+    watchFile(log, { interval: lookEveryMs }, () => {
+      // After a rotation the file is absent for a moment, and then shorter.
+      const text = existsSync(log) ? readFileSync(log) : Buffer.alloc(0);
+      process.stdout.write(text.subarray(text.length < shown ? 0 : shown));
+      shown = text.length;
+    });
+    setInterval(() => void (runningCluster(dataFolder) ?? resolve()), lookEveryMs);
+    process.on('SIGINT', () => resolve());
+  });
+}

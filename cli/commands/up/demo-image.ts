@@ -1,0 +1,67 @@
+/** The demo's image: Debian's static busybox with a page, built on this machine so that no registry is needed. */
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
+import { putBusyboxImage } from '../../../node-agent/containers/docker-local-image.js';
+import { installDebianPackages } from '../../../server/process/debian-install.js';
+import { onPath } from '../../../server/node/docker-engine.js';
+import type { Progress } from '../../../server/process/progress.js';
+import { agreed, isAnybodyThere } from '../../../server/process/question.js';
+
+const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox'];
+
+interface Asking {
+  /** Installs without asking. */
+  readonly yes: boolean;
+  readonly progress: Progress;
+}
+
+/** Throws an Error of one line where there is no static busybox and none may be installed. */
+export async function buildDemoImage(
+  docker: DockerAddress,
+  tag: string,
+  folder: string,
+  asking: Asking,
+): Promise<void> {
+  const busybox = await staticBusybox(asking);
+  const file = (name: string, executable = false) => ({
+    content: readFileSync(path.join(folder, name), 'utf8'),
+    executable,
+  });
+  const files = {
+    '/page.html': file('page.html'),
+    '/bin/serve': file('serve.sh', true),
+    '/www/healthz': { content: 'ok\n' },
+    '/www/cgi-bin/index.cgi': file('index.cgi', true),
+    '/www/cgi-bin/who': file('who.cgi', true),
+  };
+  await putBusyboxImage(docker, tag, { busybox, files, changes: ['CMD ["/bin/serve"]', 'EXPOSE 8080'] });
+}
+
+async function staticBusybox({ yes, progress }: Asking): Promise<string> {
+  const found = await firstStatic();
+  if (found) return found;
+  const missing = "the demo's image needs a static busybox: apt-get install busybox-static";
+  if (process.getuid?.() !== 0 || !onPath('apt-get')) throw new Error(missing);
+  if (!yes && !isAnybodyThere()) throw new Error(`${missing} (--yes does)`);
+  if (!yes && !(await agreed("The demo's image needs Debian's busybox-static. Install it?", true)))
+    throw new Error(missing);
+  await installDebianPackages(['busybox-static'], progress);
+  const installed = await firstStatic();
+  if (!installed) throw new Error('busybox-static was installed, but /bin/busybox is not static');
+  return installed;
+}
+
+/** Debian's plain `busybox` package has the same name, but its binary needs libraries that the image hasn't. */
+async function firstStatic(): Promise<string | undefined> {
+  return busyboxPaths.find((candidate) => existsSync(candidate) && !isDynamic(readFileSync(candidate)));
+}
+
+/** Has the ELF file an interpreter (PT_INTERP)? */
+export function isDynamic(elf: Buffer): boolean {
+  if (elf.readUInt32BE(0) !== 0x7f454c46) return true;
+  const is64 = elf[4] === 2;
+  const start = is64 ? Number(elf.readBigUInt64LE(32)) : elf.readUInt32LE(28);
+  const [size, count] = [elf.readUInt16LE(is64 ? 54 : 42), elf.readUInt16LE(is64 ? 56 : 44)];
+  return Array.from({ length: count }, (_, i) => elf.readUInt32LE(start + i * size)).includes(3);
+}

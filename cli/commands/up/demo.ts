@@ -1,0 +1,106 @@
+/** `npm start -- --demo`: runs deploy/examples/hello.yaml and serves a page that shows which pod answered. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { buildDemoImage } from './demo-image.js';
+import { type StandIn, startForwarder } from './demo-forwarder.js';
+import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
+import { commandLine, dataFlag } from '../../../server/process/command-line.js';
+import { onPath } from '../../../server/node/docker-engine.js';
+import { exampleFile } from '../../../server/process/installation.js';
+import { apply } from '../k/apply.js';
+import { openSession } from '../../../client/session.js';
+import type { Progress } from '../../../server/process/progress.js';
+import { ReadyPods } from './ready-pods.js';
+
+export interface DemoOptions {
+  readonly kubeconfigPath: string;
+  /** The engine of the cluster's containers; absent where they are simulated. */
+  readonly docker: DockerAddress | undefined;
+  /** Installs what is missing without asking. */
+  readonly yes: boolean;
+  readonly progress: Progress;
+}
+
+const image = 'troupe.local/hello:1';
+const replicas = 3;
+const readyDeadlineMs = 60_000;
+const pollMs = 100;
+
+/** Says what is wrong instead of throwing: the cluster runs on without its demo. */
+export async function startDemo(options: DemoOptions): Promise<void> {
+  try {
+    await run(options);
+  } catch (error) {
+    options.progress.say(`The demo didn't start: ${(error as Error).message}`);
+  }
+}
+
+/** A command of the small client for the demo's cluster. */
+const clientLine = ({ kubeconfigPath }: DemoOptions, ...args: readonly string[]): string =>
+  commandLine('k', [...args, ...dataFlag(path.dirname(kubeconfigPath))]);
+
+async function run(options: DemoOptions): Promise<void> {
+  const { kubeconfigPath, docker, progress } = options;
+  const folder = exampleFile('hello');
+  progress.say('');
+  if (docker)
+    await progress.step(`Building the demo's image ${image}`, () => buildDemoImage(docker, image, folder, options));
+  const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
+  const lines: string[] = [];
+  const failed = await apply(
+    { ...session, say: (line) => lines.push(line) },
+    { filename: [exampleFile('hello.yaml')] },
+  );
+  for (const line of lines) progress.say(line);
+  if (failed) throw new Error('deploy/examples/hello.yaml was refused');
+  const pods = new ReadyPods(session, 'app=hello');
+  void pods.follow();
+  await progress.step('Waiting for its pods', () => untilReady(pods, options));
+  const url = await startForwarder(
+    pods,
+    docker ? undefined : standIn(readFileSync(path.join(folder, 'page.html'), 'utf8')),
+  );
+  announce(url, pods, options);
+}
+
+async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> {
+  const deadline = performance.now() + readyDeadlineMs;
+  while (pods.count < replicas) {
+    if (performance.now() > deadline && pods.count > 0) return;
+    if (performance.now() > deadline)
+      throw new Error(
+        `none of its pods got ready in a minute; \`${clientLine(options, 'describe', 'pods', '-l', 'app=hello')}\` says why`,
+      );
+    await pause(pollMs);
+  }
+}
+
+function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
+  const { docker, progress } = options;
+  progress.say(`\nThe demo runs: ${pods.count} pods${docker ? '' : ', simulated, so Troupe answers in their place'}.`);
+  progress.say(`  Open        ${url}  (each answer comes from the next pod)`);
+  const [pod] = pods.inTurn();
+  if (pod && docker) progress.say(`  One pod     http://${pod.ip}:8080/  (${pod.name} itself)`);
+  const scale = ['scale', 'deployment', 'hello', '--replicas=5'];
+  progress.say(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
+}
+
+/** Says plainly that no container answered. */
+function standIn(page: string): StandIn {
+  return ({ name, ip, node }, { url }, response) => {
+    if (url === '/cgi-bin/who')
+      return void response
+        .writeHead(200, { 'content-type': 'application/json', 'cache-control': 'no-store' })
+        .end(JSON.stringify({ pod: name, ip, node }));
+    if (url !== '/') return void response.writeHead(404).end();
+    const facts: Record<string, string> = {
+      pod: name,
+      ip,
+      node,
+      note: 'The pod is simulated: no container runs, and Troupe answers in its place.',
+    };
+    const body = page.replace(/\{\{(\w+)\}\}/g, (_, fact: string) => facts[fact] ?? '');
+    response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' }).end(body);
+  };
+}

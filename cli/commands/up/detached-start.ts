@@ -1,0 +1,49 @@
+/** `up --detach`: starts the cluster in a process of its own, and ends when that is ready. */
+import { spawn } from 'node:child_process';
+import { closeSync, constants, openSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { makeDataFolder } from '../../../server/node/data-folder.js';
+import type { Progress } from '../../../server/process/progress.js';
+
+/** Prints what the new process has said by then. Where it ends instead, its code is ours. */
+export async function startDetached(dataFolder: string, logName: string, progress: Progress): Promise<void> {
+  const isNew = makeDataFolder(dataFolder);
+  const log = path.join(dataFolder, logName);
+  const code = await started(log);
+  process.stderr.write(readFileSync(log));
+  if (code !== undefined) {
+    process.exitCode = code;
+    if (isNew) await (await import('./refused-start.js')).removeTraces(dataFolder);
+    return;
+  }
+  const down = commandLine('down', dataFlag(dataFolder));
+  progress.say(`\nIt runs in the background and writes to ${shownPath(log)}. \`${down}\` stops it.`);
+}
+
+/** The exit code of a process that ended before it was ready. In a session of its own, it outlives the terminal. */
+function started(log: string): Promise<number | undefined> {
+  // Append mode lets the file be truncated for rotation while the process writes to it.
+  const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
+  const line = process.argv.slice(1).filter((word) => word !== '--detach' && word !== '-d');
+  const child = spawn(process.execPath, [...process.execArgv, ...line], {
+    detached: true,
+    stdio: ['ignore', output, output, 'ipc'],
+  });
+  closeSync(output);
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => child.kill(signal));
+  return new Promise((resolve, reject) => {
+    child.once('error', reject);
+    child.once('exit', (code) => resolve(code ?? 1));
+    child.once('message', () => {
+      child.disconnect();
+      child.unref();
+      resolve(undefined);
+    });
+  });
+}
+
+/** For whoever started this process and waits for it. */
+export function reportReady(): void {
+  process.send?.('ready');
+}

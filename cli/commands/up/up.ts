@@ -1,0 +1,221 @@
+/** `npm start`: the embedded cluster with a terminal in front of it. */
+import path from 'node:path';
+import type { AccessFlags } from '../../../server/api/access-flags.js';
+import { apiPortsOf } from '../../../server/api/api-ports.js';
+import type { AuthorizationMode } from '../../../server/auth/authorization.js';
+import { chooseMachine, type MachineChoice } from '../../../server/node/choose-machine.js';
+import { type BalancerPoolFlag, balancerPoolIn } from '../../flags/balancer-pool-flag.js';
+import { type NodeGraceFlag, nodeGraceIn } from '../../flags/node-grace-flag.js';
+import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
+import { makeDataFolder } from '../../../server/node/data-folder.js';
+import { startEmbeddedCluster } from '../../../server/embedded/embedded-cluster.js';
+import { fileLogger } from '../../../server/process/file-logger.js';
+import { keepMachine, keptMachine } from '../../../server/node/kept-machine.js';
+import { keepOutputRotated } from '../../../server/process/log-rotation.js';
+import type { MachineOptions } from '../../../server/node/machine.js';
+import type { EdgeSwitch } from '../../../schemas/edge/edge-record.js';
+import type { NetworkSwitch } from '../../../server/node/machine-network.js';
+import { sayNextSteps } from './next-steps.js';
+import { Progress } from '../../../server/process/progress.js';
+import type { ResourceCaches } from '../../../runtime/views/resource-cache.js';
+import type { SchedulerConfiguration } from '../../../actors/scheduler/profiles/default-profile.js';
+import { removeRunFile, runningCluster, writeRunFile } from '../../../server/process/run-file.js';
+import { askedServiceRanges } from '../../../server/control-plane/service-ranges.js';
+import { flagsInForce } from './start-flags.js';
+import { onStopSignal } from '../../../server/process/stop-signals.js';
+import { runningTwin } from '../../../server/lifecycle/twin-cluster.js';
+
+export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag, NodeGraceFlag {
+  readonly data: string;
+  readonly api?: { readonly host: string; readonly port: number };
+  readonly demo: boolean;
+  readonly bus?: string;
+  readonly store?: string;
+  readonly storeCaFile?: string;
+  readonly cluster: string;
+  readonly allowChaos?: boolean;
+  readonly schedulerConfig?: string;
+  readonly rebalance?: boolean;
+  readonly authorizationMode?: AuthorizationMode;
+  readonly encryptionConfig?: string;
+  readonly network?: NetworkSwitch;
+  readonly edge?: EdgeSwitch;
+  readonly serviceCidr?: string;
+  readonly kubeconfigMerge?: boolean;
+  /** Ends when the cluster is ready, which runs on. */
+  readonly detach?: boolean;
+}
+
+interface Cluster {
+  readonly url: string;
+  readonly port: number;
+  readonly kubeconfigPath: string;
+  readonly caches: ResourceCaches;
+  readonly notice: string | undefined;
+  stop(): Promise<void>;
+}
+
+const defaultHost = '127.0.0.1';
+/** What `--cluster` is where nobody says it. */
+const unnamedCluster = 'troupe';
+
+export async function up(options: UpOptions): Promise<void> {
+  const scheduler = await schedulerOf(options);
+  const progress = new Progress();
+  const dataFolder = path.resolve(options.data);
+  const running = runningCluster(dataFolder);
+  // The page of the demo is served by the process that was asked for it.
+  if (running && !(options.detach && options.demo))
+    return (await import('./attach.js')).attach(running, dataFolder, options, progress);
+  if (options.detach)
+    return (await import('./detached-start.js')).startDetached(dataFolder, running ? 'demo.log' : 'up.log', progress);
+  const isNew = makeDataFolder(dataFolder);
+  try {
+    await startHere(options, dataFolder, scheduler, progress);
+  } catch (error) {
+    if (isNew) await (await import('./refused-start.js')).removeTraces(dataFolder);
+    throw error;
+  }
+}
+
+async function startHere(
+  asked: UpOptions,
+  dataFolder: string,
+  scheduler: SchedulerConfiguration | undefined,
+  progress: Progress,
+): Promise<void> {
+  const kept = keptMachine(dataFolder);
+  const options = { ...asked, authorizationMode: asked.authorizationMode ?? kept?.authorizationMode };
+  const { authorizationMode, api } = options;
+  const machine = await chooseMachine(options, dataFolder, progress);
+  if (machine.runtime === 'docker') refuseTwin(dataFolder);
+  const apiPorts = apiPortsOf(api?.port, kept?.apiPort);
+  const cluster = await startCluster(options, apiPorts, dataFolder, machine, scheduler, progress);
+  const { url, kubeconfigPath } = cluster;
+  writeRunFile(dataFolder, { url, runtime: machine.runtime, flags: flagsInForce(options, machine, url) });
+  keepMachine(dataFolder, machine, { apiHost: api?.host ?? defaultHost, apiPort: cluster.port, authorizationMode });
+  keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataFolder, name)));
+  stopOnSignals(cluster, dataFolder, machine, progress);
+  announce(cluster, apiPorts, machine, progress);
+  // Nobody is to be reached from elsewhere by a flag of another day, so the address isn't kept as the port is.
+  if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
+    progress.say(`The API listens on ${defaultHost} only. The last start had --api ${kept.apiHost}:${kept.apiPort}`);
+  if (options.kubeconfigMerge) await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  const docker = machine.runtime === 'docker' ? machine.docker : undefined;
+  if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
+  if (process.connected) (await import('./detached-start.js')).reportReady();
+  // Everything from here on happens in timers and sockets; timers don't keep the process alive, the API's socket does.
+}
+
+/** Both would remove each other's containers. */
+function refuseTwin(dataFolder: string): void {
+  const twin = runningTwin(dataFolder);
+  if (twin === undefined) return;
+  throw new Error(
+    `${shownPath(dataFolder)} is a copy of ${shownPath(twin)}, whose cluster runs: both would fight for its containers. Stop that one, or look at the copy with --runtime simulated`,
+  );
+}
+
+/** Loaded only where it is asked for. */
+async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration | undefined> {
+  if (options.schedulerConfig === undefined && !options.rebalance) return undefined;
+  return (await import('../../../server/control-plane/scheduler-config.js')).schedulingOf(options);
+}
+
+/** Embedded, or over the servers that were named. */
+async function startCluster(
+  options: UpOptions,
+  apiPorts: readonly number[],
+  dataFolder: string,
+  machine: MachineOptions,
+  scheduler: SchedulerConfiguration | undefined,
+  progress: Progress,
+): Promise<Cluster> {
+  const { bus, store, storeCaFile, cluster, allowChaos, authorizationMode, encryptionConfig } = options;
+  const apiHost = options.api?.host ?? defaultHost;
+  if (bus && store) {
+    const { startAllInOne } = await import('../../../server/cluster/all-in-one.js');
+    return startAllInOne(
+      {
+        bus,
+        store,
+        cluster,
+        ...(storeCaFile && { storeCaFile }),
+        ...(allowChaos && { allowChaos }),
+        machine,
+        scheduler,
+        authorizationMode,
+        access: options,
+        network: options.network,
+        ...(options.serviceCidr !== undefined && { serviceCidr: options.serviceCidr }),
+        ...(options.edge && { edge: options.edge }),
+        loadBalancer: options.loadBalancer,
+        ...(options.loadBalancerPool !== undefined && { loadBalancerPool: options.loadBalancerPool }),
+        nodeMonitorGracePeriod: options.nodeMonitorGracePeriod,
+        ...(encryptionConfig !== undefined && { encryptionConfig }),
+        api: { host: apiHost, ports: apiPorts },
+      },
+      dataFolder,
+    );
+  }
+  if (bus || store) throw new Error(`${bus ? '--store' : '--bus'} is missing: NATS and Redis are used together`);
+  if (allowChaos) throw new Error('--allow-chaos is for a cluster over NATS: add --bus and --store');
+  const logger = fileLogger(path.join(dataFolder, 'troupe.log'));
+  const onFatal = (error: Error) => {
+    progress.say(`troupe: ${error.message}`);
+    process.exit(1);
+  };
+  const name = cluster === unnamedCluster ? undefined : cluster;
+  return startEmbeddedCluster({
+    dataFolder,
+    cluster: name,
+    machine,
+    scheduler,
+    authorizationMode,
+    access: options,
+    encryptionConfig,
+    network: options.network,
+    edge: options.edge,
+    balancerPool: balancerPoolIn(options),
+    nodeGraceMs: nodeGraceIn(options),
+    serviceRanges: askedServiceRanges(options.serviceCidr),
+    apiHost,
+    apiPorts,
+    logger,
+    progress,
+    onFatal,
+  });
+}
+
+function announce(cluster: Cluster, [wanted]: readonly number[], machine: MachineOptions, progress: Progress): void {
+  if (wanted !== 0 && cluster.port !== wanted)
+    progress.say(`Port ${wanted} is in use, so the API listens on ${cluster.port}.`);
+  const nodes =
+    machine.runtime === 'docker'
+      ? 'containers run in Docker'
+      : `${machine.nodes} simulated node${machine.nodes === 1 ? '' : 's'}`;
+  // performance.now() counts from the process's start.
+  progress.say(`\nTroupe is ready after ${(performance.now() / 1000).toFixed(2)} s (${nodes}).`);
+  if (cluster.notice !== undefined) progress.say(`${cluster.notice}\n`);
+  sayNextSteps({ ...cluster, runtime: machine.runtime }, progress);
+}
+
+function stopOnSignals(cluster: Cluster, dataFolder: string, machine: MachineOptions, progress: Progress): void {
+  const command = (name: string) => commandLine(name, dataFlag(dataFolder));
+  onStopSignal(async (signal) => {
+    progress.say(`\n${signal}: stopping; the state stays in ${shownPath(dataFolder)}. (Once more to stop at once.)`);
+    const kept = machine.runtime === 'docker' ? podsOf(cluster) : 0;
+    await cluster.stop();
+    removeRunFile(dataFolder);
+    if (kept > 0)
+      progress.say(
+        `${kept} pod${kept === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` takes them over again, \`${command('down')}\` removes them.`,
+      );
+    process.exit(0);
+  });
+}
+
+function podsOf({ caches }: Cluster): number {
+  const pods = caches.loaded('pods')?.list() ?? [];
+  return pods.filter(({ fields }) => fields?.['spec.nodeName'] && fields['status.phase'] === 'Running').length;
+}

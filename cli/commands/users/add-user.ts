@@ -1,0 +1,92 @@
+/** `troupe user add`: a kubeconfig with a certificate of one's own. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
+import { type Person, personKey } from '../../../schemas/kinds/access/people.js';
+import { commandLine, shellWord, shownPath } from '../../../server/process/command-line.js';
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { issueCertificate, type Issued, type Wanted } from './issued-certificate.js';
+import { readPeople, writePerson } from './people-record.js';
+import { userLine } from './user-line.js';
+
+export interface AddOptions extends ConnectOptions {
+  readonly group?: readonly string[];
+  readonly days: number;
+  readonly out?: string;
+  readonly server?: string;
+  readonly renew?: boolean;
+}
+
+/** Whoever was removed a moment ago is refused until the next second. */
+const TRIES = 5;
+
+export async function addUser(name: string, options: AddOptions): Promise<void> {
+  const file = options.out ?? `${name}.kubeconfig`;
+  if (existsSync(file)) throw new Error(`${file} is there already: remove it, or name another with --out FILE`);
+  const client = await ClusterClient.connect(options);
+  try {
+    const known = (await readPeople(client)).get(personKey(name));
+    const groups = options.group ?? (options.renew ? known?.groups : undefined) ?? [];
+    if (known?.until !== undefined && !options.renew) throw new Error(whyKnown(known, options));
+    const wanted = { name, groups, days: options.days };
+    const issued = await acceptedCertificate(client, wanted, known);
+    const facts = { ...clusterOf(client, options.server), user: issued, userName: name };
+    writeFileSync(file, kubeconfig(facts), { mode: 0o600, flag: 'wx' });
+    const [since, until] = [issued.sinceMs, issued.untilMs].map((ms) => new Date(ms).toISOString());
+    await writePerson(client, { ...known, name, groups, since: since!, until: until! }, issued.sinceMs);
+    const mayAll = await mayDoEverything(client, wanted);
+    for (const line of report(file, facts.server, wanted, until!, mayAll)) process.stdout.write(`${line}\n`);
+  } finally {
+    client.close();
+  }
+}
+
+const whyKnown = ({ name, until = '' }: Person, place: ConnectOptions): string =>
+  `there is a user ${name} already, whose certificate ends on ${until.slice(0, 10)}. ${userLine(['add', name, '--renew'], place)} makes another one for the same person, ${userLine(['remove', name], place)} ends the old one`;
+
+async function acceptedCertificate(client: ClusterClient, wanted: Wanted, known: Person | undefined): Promise<Issued> {
+  const refusedBeforeMs = Date.parse(known?.refusedBefore ?? '') || 0;
+  for (let i = 0; i < TRIES; i++) {
+    const issued = await issueCertificate(client, wanted);
+    if (issued.sinceMs >= refusedBeforeMs) return issued;
+    await pause(1000);
+  }
+  throw new Error(`${wanted.name} was removed just now, and the clocks of the cluster differ: try again in a minute`);
+}
+
+function clusterOf({ config }: ClusterClient, given: string | undefined) {
+  const { name, server, caData, caFile } = config.getCurrentCluster()!;
+  const caPem = caData ? Buffer.from(caData, 'base64').toString() : caFile && readFileSync(caFile, 'utf8');
+  if (!caPem) throw new Error(`the kubeconfig has no certificate-authority for its cluster ${name}`);
+  return { name, server: given ?? server, caPem };
+}
+
+/** As where no roles are enforced. */
+async function mayDoEverything(client: ClusterClient, { name, groups }: Wanted): Promise<boolean> {
+  const resourceAttributes = { verb: '*', group: '*', resource: '*' };
+  const spec = { user: name, groups: [...groups, 'system:authenticated'], resourceAttributes };
+  const where = '/apis/authorization.k8s.io/v1/subjectaccessreviews';
+  const { status } = await client.json<{ status: { allowed: boolean } }>('POST', where, { body: { spec } });
+  return status.allowed;
+}
+
+function report(file: string, server: string, { name, groups }: Wanted, until: string, mayAll: boolean): string[] {
+  const [group] = groups;
+  const subject = group === undefined ? `--user=${shellWord(name)}` : `--group=${shellWord(group)}`;
+  const binding = shellWord((group ?? name).toLowerCase().replaceAll(/[^a-z0-9.-]+/g, '-'));
+  const isNear = /^https:\/\/(127\.|localhost|\[::1\])/.test(server);
+  return [
+    `${shownPath(file)} is the kubeconfig of ${name}${groups.length > 0 ? ` (${groups.join(', ')})` : ''}, good until ${until.slice(0, 10)}.`,
+    'It holds the key: hand it over as you would a password.',
+    ...(isNear ? [`It leads to ${server}, which is this machine alone; --server URL names another address.`] : []),
+    '',
+    ...(mayAll
+      ? [
+          `${name} may do everything, as roles don't count in this cluster. \`${commandLine('access', ['enforce'])}\` changes that, or a start with --authorization-mode=RBAC.`,
+        ]
+      : [
+          `Next, say what ${group === undefined ? name : `the group ${group}`} may do, for instance in the namespace default:`,
+          `  kubectl create rolebinding ${binding}-edit --clusterrole=edit ${subject} --namespace=default`,
+        ]),
+  ];
+}

@@ -1,0 +1,64 @@
+/** Gets a certificate as anybody would: by a CertificateSigningRequest, which the administrator approves at once. */
+import { generateKeyPairSync, X509Certificate } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { CertificateAndKey } from '../../../gateway/access/certificate.js';
+import { makeSigningRequest } from '../../../gateway/access/signing-request.js';
+import { BACKDATED_MS } from '../../../schemas/kinds/access/people.js';
+import { CLIENT_SIGNER } from '../../../schemas/kinds/access/signer-checks.js';
+import type { ClusterClient } from '../../../client/cluster-client.js';
+import type { ApiObject } from '../../../client/session.js';
+
+const REQUESTS = '/apis/certificates.k8s.io/v1/certificatesigningrequests';
+const SIGNED_WITHIN_MS = 30_000;
+const LOOK_EVERY_MS = 100;
+
+export interface Wanted {
+  readonly name: string;
+  readonly groups: readonly string[];
+  readonly days: number;
+}
+
+export interface Issued extends CertificateAndKey {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+}
+
+/** Throws the server's refusal, or one line that says what is in the way. */
+export async function issueCertificate(client: ClusterClient, { name, groups, days }: Wanted): Promise<Issued> {
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const request = makeSigningRequest({ commonName: name, organizations: groups }, privateKey);
+  const spec = {
+    request: Buffer.from(request).toString('base64'),
+    signerName: CLIENT_SIGNER,
+    usages: ['digital signature', 'client auth'],
+    expirationSeconds: days * 86_400,
+  };
+  const asked = await client.json<ApiObject>('POST', REQUESTS, {
+    body: { metadata: { generateName: 'troupe-user-' }, spec },
+  });
+  const place = `${REQUESTS}/${asked.metadata.name}`;
+  const message = 'This person was added by `troupe user add`.';
+  const conditions = [{ type: 'Approved', status: 'True', reason: 'TroupeUserAdd', message }];
+  const approval = { body: { status: { conditions } }, contentType: 'application/merge-patch+json' };
+  await client.json('PATCH', `${place}/approval`, approval);
+  const certificatePem = await signed(client, place);
+  const { validFrom, validTo } = new X509Certificate(certificatePem);
+  return {
+    certificatePem,
+    keyPem: privateKey.export({ type: 'sec1', format: 'pem' }).toString(),
+    sinceMs: Date.parse(validFrom) + BACKDATED_MS,
+    untilMs: Date.parse(validTo),
+  };
+}
+
+async function signed(client: ClusterClient, place: string): Promise<string> {
+  for (const endMs = Date.now() + SIGNED_WITHIN_MS; Date.now() < endMs; await pause(LOOK_EVERY_MS)) {
+    const { status = {} } = await client.get<ApiObject>(place);
+    if (status.certificate) return Buffer.from(status.certificate, 'base64').toString();
+    const failed = status.conditions?.find(({ type }: { type: string }) => type === 'Failed');
+    if (failed) throw new Error(`the cluster doesn't sign the certificate: ${failed.message}`);
+  }
+  throw new Error(
+    `nobody has signed the certificate within ${SIGNED_WITHIN_MS / 1000} s: is a host of the cluster running? \`kubectl describe csr ${place.slice(REQUESTS.length + 1)}\` shows the request`,
+  );
+}

@@ -1,0 +1,35 @@
+/** `troupe user list`: who has a certificate, in which groups, and until when. */
+import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
+import { columnsOf } from '../../output/table.js';
+import { readPeople } from './people-record.js';
+import { userLine } from './user-line.js';
+
+export async function listUsers(options: ConnectOptions & { readonly output?: string }): Promise<void> {
+  const client = await ClusterClient.connect(options);
+  try {
+    const people = [...(await readPeople(client)).values()]
+      .flatMap(({ name, groups, until }) => (until === undefined ? [] : [{ name, groups, until }]))
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const lines =
+      options.output === 'json' ? [JSON.stringify(people, undefined, 2)] : linesOf(people, Date.now(), options);
+    for (const line of lines) process.stdout.write(`${line}\n`);
+  } finally {
+    client.close();
+  }
+}
+
+interface Listed {
+  readonly name: string;
+  readonly groups: readonly string[];
+  readonly until: string;
+}
+
+function linesOf(people: readonly Listed[], nowMs: number, place: ConnectOptions): string[] {
+  if (people.length === 0)
+    return [`Nobody has a certificate but the administrator: ${userLine(['add', 'jane'], place)} makes one.`];
+  const rows = people.map(({ name, groups, until }) => {
+    const hasEnded = Date.parse(until) <= nowMs;
+    return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (has ended)' : ''}`];
+  });
+  return columnsOf([['NAME', 'GROUPS', 'UNTIL'], ...rows]);
+}

@@ -1,0 +1,62 @@
+/** The ConfigMap that says who has a certificate, and whose count no more, as `troupe user` reads and writes it. */
+import {
+  CERTIFICATE_LIFE_MAX_MS,
+  isForgotten,
+  PEOPLE,
+  PEOPLE_MAX,
+  peopleIn,
+  type Person,
+  personKey,
+} from '../../../schemas/kinds/access/people.js';
+import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
+import type { ApiObject } from '../../../client/session.js';
+
+const MAPS = `/api/v1/namespaces/${PEOPLE.namespace}/configmaps`;
+const MAP = `${MAPS}/${PEOPLE.name}`;
+const description =
+  'People with certificates of their own, and since when those of removed people are refused. Written by `troupe user`.';
+
+const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
+
+/** By the cluster's clock, since it is the cluster that compares. To the second. */
+export async function clusterTimeMs(client: ClusterClient): Promise<number> {
+  const answer = await client.open('GET', '/version');
+  answer.resume();
+  return Date.parse(answer.headers.date ?? '') || Date.now();
+}
+
+export async function readPeople(client: ClusterClient): Promise<ReadonlyMap<string, Person>> {
+  try {
+    return peopleIn(await client.get<ApiObject>(MAP));
+  } catch (error) {
+    if (isCode(error, 404)) return new Map();
+    throw error;
+  }
+}
+
+/** Leaves the others as they are, whoever writes at the same time, but for those who are removed and whose certificates have all ended. */
+export async function writePerson(client: ClusterClient, person: Person, nowMs: number): Promise<void> {
+  const people = await readPeople(client);
+  const key = personKey(person.name);
+  const forgotten = [...people].filter(([, one]) => isForgotten(one, nowMs)).map(([other]) => other);
+  if (!people.has(key) && people.size - forgotten.length >= PEOPLE_MAX)
+    throw new Error(
+      `there are ${PEOPLE_MAX} people already, counting those who were removed in the last ${yearDays} days`,
+    );
+  const data = { ...Object.fromEntries(forgotten.map((other) => [other, null])), [key]: JSON.stringify(person) };
+  const patch = () =>
+    client.json('PATCH', MAP, { body: { data }, contentType: 'application/merge-patch+json' }).then(() => undefined);
+  try {
+    await patch();
+  } catch (error) {
+    if (!isCode(error, 404)) throw error;
+    const metadata = { name: PEOPLE.name, annotations: { 'kubernetes.io/description': description } };
+    const first = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: data[key] } };
+    await client.json('POST', MAPS, { body: first }).catch((late: unknown) => {
+      if (!isCode(late, 409)) throw late; // Somebody else was the first.
+      return patch();
+    });
+  }
+}
+
+const yearDays = CERTIFICATE_LIFE_MAX_MS / 86_400_000;

@@ -1,0 +1,79 @@
+/** `troupe user remove`: certificates with this name are refused from the next request on, and its bindings go. */
+import { type Person, personKey } from '../../../schemas/kinds/access/people.js';
+import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
+import type { ApiObject } from '../../../client/session.js';
+import { clusterTimeMs, readPeople, writePerson } from './people-record.js';
+import { userLine } from './user-line.js';
+
+const RBAC = '/apis/rbac.authorization.k8s.io/v1';
+const TRIES = 5;
+
+interface Subject {
+  readonly kind: string;
+  readonly name: string;
+}
+
+interface Binding extends ApiObject {
+  readonly subjects?: readonly Subject[];
+}
+
+export async function removeUser(name: string, options: ConnectOptions & { readonly force?: boolean }): Promise<void> {
+  const client = await ClusterClient.connect(options);
+  try {
+    const known = (await readPeople(client)).get(personKey(name));
+    if (known?.until === undefined && !options.force) throw new Error(whyUnknown(name, known, options));
+    const nowMs = Math.max(await clusterTimeMs(client), Date.parse(known?.since ?? '') || 0);
+    // Certificates tell whole seconds, and one of this second counts as well.
+    const refusedBefore = new Date((Math.floor(nowMs / 1000) + 1) * 1000).toISOString();
+    await writePerson(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
+    process.stdout.write(`The certificates of ${name} are refused from now on.\n`);
+    for (const line of await removeBindings(client, name)) process.stdout.write(`${line}\n`);
+  } finally {
+    client.close();
+  }
+}
+
+function whyUnknown(name: string, known: Person | undefined, place: ConnectOptions): string {
+  const why = known ? `${name} has been removed already` : `there is no user ${name}`;
+  return `${why}: ${userLine(['list'], place)} shows all. For a certificate that was made in another way, add --force`;
+}
+
+const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && subject.name === name;
+
+/** Answers a line for each. One that others are bound by as well stays for them. */
+async function removeBindings(client: ClusterClient, name: string): Promise<string[]> {
+  const said: string[] = [];
+  for (const resource of ['rolebindings', 'clusterrolebindings']) {
+    const { items } = await client.get<{ items: readonly Binding[] }>(`${RBAC}/${resource}`);
+    for (const binding of items.filter(({ subjects = [] }) => subjects.some(isOf(name)))) {
+      const { namespace, name: title } = binding.metadata;
+      const place = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
+      const isGone = await unbind(client, place, name);
+      const where = namespace ? ` in the namespace ${namespace}` : '';
+      said.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'is deleted' : 'stays for its other subjects'}.`);
+    }
+  }
+  return said;
+}
+
+/** Tries again where somebody else has changed the binding meanwhile. True if it is gone. */
+async function unbind(client: ClusterClient, place: string, name: string): Promise<boolean> {
+  for (let i = 1; ; i++) {
+    try {
+      const { metadata, subjects = [] } = await client.get<Binding>(place);
+      const { uid, resourceVersion } = metadata;
+      const others = subjects.filter((subject) => !isOf(name)(subject));
+      if (others.length === 0)
+        await client.json('DELETE', place, { body: { preconditions: { uid, resourceVersion } } });
+      else {
+        const body = { metadata: { resourceVersion }, subjects: others };
+        await client.json('PATCH', place, { body, contentType: 'application/merge-patch+json' });
+      }
+      return others.length === 0;
+    } catch (error) {
+      const code = error instanceof ServerError ? error.status.code : undefined;
+      if (code === 404) return true;
+      if (code !== 409 || i === TRIES) throw error;
+    }
+  }
+}

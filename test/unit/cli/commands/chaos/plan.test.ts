@@ -1,0 +1,100 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'ava';
+import { actionText } from '../../../../../cli/commands/chaos/actions.js';
+import { planOf, buildSchedule } from '../../../../../cli/commands/chaos/plan.js';
+import { SeededRandom } from '../../../../../server/process/seeded-random.js';
+import { root } from '../../../../harness/source-rules.js';
+
+const whole = `
+seed: 7
+for: 2m
+calm: 10s
+load: { writesPerSecond: 5 }
+steps:
+  - after: 5s
+    do: kill host h1
+  - after: 10s
+    do: delay ask.> --rate 0.5 --by 1s --for 20s
+rates:
+  - every: 15s
+    do: kill shard pods#*
+`;
+
+test('a plan says what happens in order, and what happens by chance', (t) => {
+  const plan = planOf(whole);
+  t.deepEqual([plan.seed, plan.forMs, plan.calmMs, plan.writesPerSecond], [7, 120_000, 10_000, 5]);
+  t.deepEqual(
+    plan.steps.map(({ afterMs, action }) => [afterMs, actionText(action)]),
+    [
+      [5_000, 'kill host h1'],
+      [10_000, 'delay ask.> --rate 0.5 --by 1s --for 20s'],
+    ],
+  );
+  t.deepEqual(
+    plan.rates.map(({ everyMs, action }) => [everyMs, actionText(action)]),
+    [[15_000, 'kill shard pods#*']],
+  );
+});
+
+test('the example is a plan', (t) => {
+  const plan = planOf(readFileSync(path.join(root, 'deploy', 'examples', 'chaos.yaml'), 'utf8'));
+  t.deepEqual([plan.forMs, plan.steps.length, plan.rates.length], [60_000, 5, 1]);
+});
+
+test('what happens when depends on the seed alone', (t) => {
+  const scheduled = (seed: number) => buildSchedule(planOf(whole), new SeededRandom(seed));
+  t.deepEqual(scheduled(1), scheduled(1));
+  t.notDeepEqual(scheduled(1), scheduled(2));
+});
+
+test('steps keep their times beside faults by chance, and nothing happens after the end', (t) => {
+  const schedule = buildSchedule(planOf(whole), new SeededRandom(3));
+  const times = schedule.map(({ atMs }) => atMs);
+  t.deepEqual(
+    times,
+    [...times].sort((a, b) => a - b),
+  );
+  t.true(times.every((atMs) => atMs <= 120_000));
+  const steps = schedule.filter(({ action }) => action.kind !== 'kill' || action.what === 'host');
+  t.deepEqual(
+    steps.map(({ atMs }) => atMs),
+    [5_000, 15_000],
+  );
+  t.true(schedule.length > 4, 'a rate of 15 s in two minutes');
+});
+
+test('a rate can not fill a plan without bound', (t) => {
+  const schedule = buildSchedule(
+    planOf('for: 60m\nrates: [{ every: 100ms, do: kill actor x/y }]'),
+    new SeededRandom(1),
+  );
+  t.is(schedule.length, 1_000);
+});
+
+const refusals: readonly [string, RegExp][] = [
+  ['steps: []', /does nothing/],
+  [
+    'steps: [{ after: 1s, do: kill cat tom }]',
+    /steps\[0\]\.do: "cat" can't be killed: it is actor, shard, host, gateway or agent/,
+  ],
+  ['steps: [{ after: 1s, do: pause shard pods#1 --for 1s }]', /can't be paused/],
+  ['steps: [{ after: 1s, do: pause host h1 }]', /--for is missing/],
+  ['steps: [{ after: 1s, do: drop ask.> --rate 2 --for 1s }]', /a rate is a number from 0 to 1/],
+  ['steps: [{ after: 1s, do: drop ask.> --by 1s --for 1s }]', /drop has no --by/],
+  ['steps: [{ after: soon, do: kill host h1 }]', /steps\[0\]\.after: "soon" is no duration/],
+  ['steps: [{ when: 1s, do: kill host h1 }]', /steps\[0\] has no field when: it has after, do/],
+  ['steps: [{ after: 1s }]', /do is missing/],
+  ['rates: [{ every: 5s, do: kill host h1 }]', /for is missing/],
+  ['for: 5s\nsteps: [{ after: 6s, do: kill host h1 }]', /the steps take longer/],
+  ['for: 3000m\nsteps: [{ do: kill host h1 }]', /for is at most 60 minutes/],
+  ['load: { writesPerSecond: "20" }\nsteps: [{ do: kill host h1 }]', /writesPerSecond is a number, .* without quotes/],
+  ['for: [', /the plan is no YAML/],
+  ['- 1', /the plan must have fields/],
+];
+
+for (const [text, message] of refusals)
+  test(`a plan is refused in one line that says why: ${text}`, (t) => {
+    const error = t.throws(() => planOf(text), { name: 'ChaosError', message });
+    t.false(error.message.includes('\n'));
+  });

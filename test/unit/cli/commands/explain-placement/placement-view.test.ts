@@ -1,0 +1,108 @@
+import test from 'ava';
+import { amountText, requestsText } from '../../../../../cli/commands/explain-placement/amounts.js';
+import { placementLines } from '../../../../../cli/commands/explain-placement/placement-view.js';
+import { remedyRows } from '../../../../../cli/commands/explain-placement/remedies.js';
+
+const shown = (more: any): any => ({
+  pod: 'shop/web-0',
+  uid: 'u',
+  standing: 'waiting',
+  schedulerName: 'default-scheduler',
+  priority: 0,
+  asks: { cpu: 500, memory: 2 ** 30 },
+  identity: { namespace: 'shop', labels: {} },
+  profiles: ['default-scheduler'],
+  weights: { TaintToleration: 3, NodeResourcesFit: 1 },
+  ...more,
+});
+
+const nothing = { nodes: 0, fitting: 0, best: [], reasons: [], obstacles: [], pools: [], silentNodes: 0 };
+
+test('amounts are written as people write them', (t) => {
+  t.is(amountText('cpu', 500), '500m');
+  t.is(amountText('cpu', 8000), '8');
+  t.is(amountText('memory', 1.5 * 2 ** 30), '1.5Gi');
+  t.is(amountText('example.com/gpu', 2), '2');
+  t.is(amountText('pods', 1), '1');
+  t.is(requestsText({ cpu: 0, memory: 2 ** 20 }), 'memory 1Mi');
+  t.is(requestsText({ cpu: 0 }), 'nothing');
+});
+
+test('a remedy names all that a node would need, with what is lacking on the nearest', (t) => {
+  const hurdles = [
+    { kind: 'taint', what: 'gpu=yes:NoSchedule' },
+    { kind: 'label', what: 'disk=ssd' },
+    { kind: 'resource', what: 'cpu' },
+    { kind: 'resource', what: 'memory' },
+  ] as const;
+  const lacking = { cpu: 250, memory: 2 ** 29 };
+  t.deepEqual(remedyRows([{ hurdles, nodes: 5, names: ['a', 'b', 'c'], lacking }]), [
+    [
+      '5',
+      'a, b, c, …',
+      'no taint gpu=yes:NoSchedule (or a toleration) + labels that match disk=ssd + 250m more cpu, 512Mi more memory (the first named; others more)',
+    ],
+  ]);
+});
+
+test('plug-ins that tell nodes apart are columns with their weights; the others one line', (t) => {
+  const best = [
+    { node: 'n1', total: 390, parts: { TaintToleration: 300, NodeResourcesFit: 90 } },
+    { node: 'n2', total: 350, parts: { TaintToleration: 300, NodeResourcesFit: 50 } },
+  ];
+  const now = {
+    ...nothing,
+    nodes: 2,
+    fitting: 2,
+    best,
+    pools: [{ pool: 'pool-1', nodes: 2, said: 'offers', offers: 2 }],
+  };
+  const lines = placementLines(shown({ standing: 'bound', node: 'n2', now })).join('\n');
+  t.regex(lines, /Auction now, had it no place yet: 2 nodes in 1 pool, 2 would take it\./);
+  t.regex(lines, /NODE +TOTAL +NodeResourcesFit×1\n +n1 +390\.0 +90\.0\n +n2 \(runs there\) +350\.0 +50\.0/);
+  t.regex(lines, /the same for all: TaintToleration×3 300\.0/);
+});
+
+test('nodes that nobody speaks for are told apart from those that decline', (t) => {
+  const pools = [
+    { pool: 'pool-1', nodes: 3, said: 'declines', offers: 0, reasons: { 'Insufficient cpu': 3 } },
+    { pool: 'pool-2', nodes: 2, said: 'silent', offers: 0 },
+  ];
+  const lines = placementLines(shown({ now: { ...nothing, nodes: 3, silentNodes: 2, pools } })).join('\n');
+  t.regex(lines, /3 nodes in 2 pools, none would take it, and nobody speaks for 2 others now\./);
+  t.regex(lines, /pool-2 +2 +\? +- +no answer: its bidder has no owner now/);
+});
+
+test('where a pod is for one node alone, as those of DaemonSets are, nothing is asked of the others', (t) => {
+  const others = [{ kind: 'label', what: 'metadata.name In [n1]' }];
+  const obstacles = [
+    { hurdles: [{ kind: 'resource', what: 'cpu' }], nodes: 1, names: ['n1'], lacking: { cpu: 250 } },
+    { hurdles: others, nodes: 6, names: ['n2', 'n3', 'n4'] },
+  ];
+  const reasons = [{ reason: 'Insufficient cpu', nodes: 1, names: ['n1'] }];
+  const lines = placementLines(shown({ now: { ...nothing, nodes: 7, reasons, obstacles } })).join('\n');
+  t.regex(lines, /\n {2}1 +n1 +250m more cpu\nThe pod is for one node alone: metadata\.name In \[n1\]\.$/);
+});
+
+test('a cluster without nodes, a gated pod and a foreign one get a plain word', (t) => {
+  t.true(placementLines(shown({ now: nothing })).includes('The cluster has no nodes.'));
+  t.regex(
+    placementLines(shown({ standing: 'gated' })).join('\n'),
+    /not auctioned before its spec\.schedulingGates are gone/,
+  );
+  t.regex(
+    placementLines(shown({ standing: 'foreign', schedulerName: 'mine' })).join('\n'),
+    /no profile serves schedulerName "mine" here.*Profiles: default-scheduler/,
+  );
+});
+
+test('a pod that has won a node and isn’t bound yet waits for what it needs there, not for an auction', (t) => {
+  const held = { at: 'now', pods: 1, pools: 1, asked: [], awarded: 1, node: 'n1' };
+  const standing = (more: object) => placementLines(shown(more)).find((line) => line.startsWith('Stands:'));
+  t.is(
+    standing({ held }),
+    'Stands:       has won n1, and waits for its volumes or devices: the events of its claims say why',
+  );
+  t.is(standing({}), 'Stands:       waits, and has not been auctioned yet');
+  t.is(standing({ held, message: 'no room' }), 'Stands:       waits: no room');
+});

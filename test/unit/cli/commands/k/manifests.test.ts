@@ -1,0 +1,45 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'ava';
+import { readManifests } from '../../../../../cli/commands/k/manifests.js';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'troupe-manifests-'));
+test.after.always(() => rmSync(folder, { recursive: true }));
+
+let files = 0;
+function read(text: string) {
+  const file = path.join(folder, `${files++}.yaml`);
+  writeFileSync(file, text);
+  return readManifests([file]);
+}
+
+test('dates, times and a point stay the texts that they are', (t) => {
+  const shop = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: shop\n  annotations: {built: 2024-05-01}\n';
+  const [object] = read(`${shop}data:\n  opened: 2026-03-04\n  backup-at: 22:30\n  early: 03:30\n  folder: .\n`);
+  t.deepEqual(object?.metadata.annotations, { built: '2024-05-01' });
+  t.deepEqual(object?.['data'], { opened: '2026-03-04', 'backup-at': '22:30', early: '03:30', folder: '.' });
+  const pod = 'apiVersion: v1\nkind: Pod\nmetadata: {name: p}\nspec:\n  containers:\n    - name: main\n';
+  const [lister] = read(`${pod}      command: [ls, -la, .]\n      workingDir: .\n`);
+  t.deepEqual(lister?.spec, { containers: [{ name: 'main', command: ['ls', '-la', '.'], workingDir: '.' }] });
+});
+
+test('the objects of any list are found, and those of a typed one have its kind', (t) => {
+  const names = (text: string) =>
+    read(text).map(({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata.name}`);
+  t.deepEqual(names('apiVersion: v1\nkind: ConfigMapList\nitems:\n- metadata: {name: a}\n- metadata: {name: b}\n'), [
+    'v1 ConfigMap a',
+    'v1 ConfigMap b',
+  ]);
+  const inner = '{apiVersion: apps/v1, kind: Deployment, metadata: {name: c}}';
+  t.deepEqual(
+    names(`apiVersion: v1\nkind: List\nitems: [${inner}, {apiVersion: v1, kind: List, items: [${inner}]}]\n`),
+    ['apps/v1 Deployment c', 'apps/v1 Deployment c'],
+  );
+});
+
+test('what is no object is refused with the name of its file', (t) => {
+  t.throws(() => read('a: 1\n'), { message: /^error: .*\.yaml: each object needs apiVersion and kind$/ });
+  t.throws(() => read('just a text\n'), { message: /each object needs apiVersion and kind$/ });
+  t.throws(() => read('a: [\n'), { message: /^error: error parsing .*\.yaml: yaml: line 2: / });
+});

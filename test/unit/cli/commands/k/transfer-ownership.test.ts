@@ -1,0 +1,92 @@
+import test from 'ava';
+import { fieldsToPrune } from '../../../../../cli/commands/k/pruned-fields.js';
+import type { ApiObject } from '../../../../../client/session.js';
+import { transferOwnership } from '../../../../../cli/commands/k/transfer-ownership.js';
+import { EMPTY } from '../../../../../schemas/apply/field-set.js';
+import { textOfSet } from '../../../../../schemas/apply/field-set-text.js';
+import type { ManagedEntry } from '../../../../../schemas/apply/managed-fields.js';
+import { kindByGvk } from '../../../../../schemas/kinds/registry.js';
+
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+interface Given {
+  readonly spec: object;
+  /** What was applied before; undefined for nothing. */
+  readonly last?: object;
+  /** By manager, who updates, or by `manager subresource`. */
+  readonly owners?: Readonly<Record<string, object>>;
+}
+
+const deployment = (spec: object): ApiObject => ({
+  apiVersion: 'apps/v1',
+  kind: 'Deployment',
+  metadata: { name: 'web' },
+  spec,
+});
+
+function liveObject({ spec, last, owners = {} }: Given): ApiObject {
+  const annotations: Record<string, string> = last ? { [LAST_APPLIED]: JSON.stringify(deployment(last)) } : {};
+  const managedFields = Object.entries(owners).map(([owner, fields]) => {
+    const [manager, subresource] = owner.split(' ');
+    const entry = { manager, operation: 'Update', apiVersion: 'apps/v1', fieldsType: 'FieldsV1' };
+    return { ...entry, fieldsV1: { 'f:spec': fields }, ...(subresource ? { subresource } : {}) };
+  });
+  return { ...deployment(spec), metadata: { name: 'web', annotations, managedFields } };
+}
+
+const applier: ManagedEntry = {
+  manager: 'kubectl',
+  operation: 'Apply',
+  apiVersion: 'apps/v1',
+  time: undefined,
+  subresource: '',
+  fields: EMPTY,
+};
+
+function after(given: Given, next: object): Record<string, string> | undefined {
+  const live = liveObject(given);
+  const entries = transferOwnership(
+    live,
+    fieldsToPrune(live, deployment(next), kindByGvk('apps', 'v1', 'Deployment')),
+    applier,
+  );
+  return entries && Object.fromEntries(entries.map(({ manager, fields }) => [manager, textOfSet(fields)]));
+}
+
+test('nothing changes hands where nothing leaves', (t) => {
+  const owners = { 'kubectl-create': { 'f:replicas': {}, 'f:paused': {} } };
+  t.is(after({ spec: { replicas: 1, paused: true }, last: { replicas: 1 }, owners }, { replicas: 2 }), undefined);
+});
+
+test('a field that the manifest no longer has goes to the applier, and what else somebody owns stays', (t) => {
+  const owners = { 'kubectl-client-side-apply': { 'f:replicas': {}, 'f:paused': {} } };
+  t.deepEqual(
+    after({ spec: { replicas: 1, paused: true }, last: { replicas: 1, paused: true }, owners }, { replicas: 1 }),
+    {
+      'kubectl-client-side-apply': '{"f:spec":{"f:replicas":{}}}',
+      kubectl: '{"f:spec":{"f:paused":{}}}',
+    },
+  );
+});
+
+test('replicas that were set through the scale stay with whoever set them', (t) => {
+  const owners = { 'autoscaler scale': { 'f:replicas': {} } };
+  t.is(after({ spec: { replicas: 5 }, last: { replicas: 1 }, owners }, {}), undefined);
+});
+
+test('defaults that exclude the new strategy leave, though nobody owns them', (t) => {
+  const spec = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: '25%' } } };
+  t.deepEqual(after({ spec }, { strategy: { type: 'Recreate' } }), {
+    kubectl: '{"f:spec":{"f:strategy":{"f:rollingUpdate":{}}}}',
+  });
+  t.is(after({ spec }, { strategy: { type: 'RollingUpdate' } }), undefined);
+});
+
+test('a volume of another kind takes the place of the one with its name', (t) => {
+  const pod = (...volumes: readonly object[]) => ({ template: { spec: { volumes } } });
+  const spec = pod({ name: 'a', emptyDir: {} }, { name: 'b', configMap: { name: 'x', defaultMode: 420 } });
+  const next = pod({ name: 'a', configMap: { name: 'x' } }, { name: 'b', configMap: { name: 'x' } });
+  t.deepEqual(after({ spec }, next), {
+    kubectl: '{"f:spec":{"f:template":{"f:spec":{"f:volumes":{"k:{\\"name\\":\\"a\\"}":{"f:emptyDir":{}}}}}}}',
+  });
+});

@@ -1,0 +1,267 @@
+import test from 'ava';
+import { traceLines } from '../../../../../cli/commands/network/network-view.js';
+import { type Trace, traceConnection } from '../../../../../cli/commands/network/trace.js';
+import type { TraceFacts } from '../../../../../cli/commands/network/trace-facts.js';
+import type { Front } from '../../../../../schemas/network/fronts.js';
+import type { NetworkTold, TriedEnd } from '../../../../../schemas/network/network-told.js';
+
+const aPod = (name: string, ip: string, { labels = { app: 'web' }, isReady = true, ports = [] as object[] } = {}) => ({
+  metadata: { name, namespace: 'shop', labels },
+  spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', containers: [{ name: 'main', ports }] },
+  status: {
+    phase: 'Running',
+    podIP: ip,
+    podIPs: [{ ip }],
+    conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False' }],
+  },
+});
+
+const service = {
+  metadata: { name: 'web', namespace: 'shop' },
+  spec: {
+    selector: { app: 'web' },
+    clusterIP: '10.96.0.5',
+    clusterIPs: ['10.96.0.5'],
+    ports: [{ port: 80, protocol: 'TCP', targetPort: 8080 }],
+  },
+};
+
+const slice = { endpoints: [{ addresses: ['10.200.0.2'], conditions: { ready: true } }], ports: [{ port: 8_080 }] };
+const front: Front = {
+  kind: 'clusterIP',
+  address: '10.96.0.5',
+  protocol: 'TCP',
+  port: 80,
+  ends: [{ address: '10.200.0.2', port: 8_080 }],
+  whenEmpty: 'refuse',
+};
+
+const told = (one: Front | undefined, outcome: TriedEnd['outcome'] = 'answers'): Partial<NetworkTold> => ({
+  pods: '10.200.0.0/22',
+  fronts: one ? [{ service: 'shop/web', front: one }] : [],
+  tried: (one?.ends ?? []).map((end) => ({ ...end, outcome })),
+});
+
+/** All is well, but for what a case changes. */
+const traced = (changes: object) =>
+  traceConnection({
+    client: aPod('client', '10.200.0.9', { labels: { app: 'client' } }),
+    asked: { name: 'web', namespace: 'shop' },
+    service,
+    elsewhere: [],
+    slices: [slice],
+    pods: [aPod('web-1', '10.200.0.2')],
+    node: told(front),
+    policies: { policies: [], namespaces: new Map(), ignoredAt: [] },
+    ...changes,
+  } as unknown as TraceFacts);
+
+const withSpec = (spec: object) => ({ service: { ...service, spec: { ...service.spec, ...spec } } });
+
+const withPolicies = (specs: Readonly<Record<string, object>>, ignoredAt: readonly string[] = []) => ({
+  policies: {
+    policies: Object.entries(specs).map(([name, spec]) => ({ metadata: { name, namespace: 'shop' }, spec })),
+    namespaces: new Map([['shop', { team: 'a' }]]),
+    ignoredAt,
+  },
+});
+const ofWeb = { podSelector: { matchLabels: { app: 'web' } } };
+const silentClient = { podSelector: { matchLabels: { app: 'client' } }, policyTypes: ['Egress'] };
+const headless = withSpec({ clusterIP: 'None', clusterIPs: ['None'] });
+const farWeb = { ...aPod('web-1', '10.200.0.2'), spec: { nodeName: 'b', containers: [] } };
+
+interface Case {
+  readonly title: string;
+  readonly changes: object;
+  readonly outcome: Trace['outcome'];
+  readonly says: RegExp;
+  readonly remedy?: RegExp;
+}
+
+const cases: readonly Case[] = [
+  { title: 'a pod that answers', changes: {}, outcome: 'connects', says: /every pod answers/ },
+  {
+    title: 'a Service of another namespace',
+    changes: { service: undefined, elsewhere: ['store'] },
+    outcome: 'name not found',
+    says: /no Service web in namespace shop, where the pod is/,
+    remedy: /ask for web\.store/,
+  },
+  {
+    title: 'a client that asks the DNS of its node',
+    changes: { client: { ...aPod('c', ''), spec: { nodeName: 'a', dnsPolicy: 'ClusterFirst', hostNetwork: true } } },
+    outcome: 'name not found',
+    says: /asks its node's DNS/,
+    remedy: /ClusterFirstWithHostNet/,
+  },
+  {
+    title: 'a port that the Service has not',
+    changes: { asked: { name: 'web', namespace: 'shop', port: '81' } },
+    outcome: 'refused',
+    says: /no port 81/,
+    remedy: /it has 80/,
+  },
+  {
+    title: 'a selector with a misspelt label',
+    changes: { slices: [], ...withSpec({ selector: { app: 'wep' } }) },
+    outcome: 'refused',
+    says: /selector app=wep matches no pod/,
+    remedy: /pod web-1 has app=web/,
+  },
+  {
+    title: 'pods that are not ready',
+    changes: { slices: [], pods: [aPod('web-1', '10.200.0.2', { isReady: false })] },
+    outcome: 'refused',
+    says: /none of 1 pods is ready \(web-1: its readiness probe fails/,
+    remedy: /kubectl describe pod web-1 -n shop/,
+  },
+  {
+    title: 'a targetPort whose name no container has',
+    changes: {
+      slices: [{ ...slice, ports: [] }],
+      pods: [aPod('web-1', '10.200.0.2', { ports: [{ name: 'web', containerPort: 80 }] })],
+      ...withSpec({ ports: [{ port: 80, protocol: 'TCP', targetPort: 'http' }] }),
+    },
+    outcome: 'refused',
+    says: /no container has a port that is called http/,
+    remedy: /its ports are called web/,
+  },
+  {
+    title: 'a targetPort where nobody listens',
+    changes: { node: told(front, 'refuses') },
+    outcome: 'refused',
+    says: /web-1 \(10\.200\.0\.2:8080\): no program listens there/,
+    remedy: /targetPort must be the port/,
+  },
+  {
+    title: 'a Service for pods of the same node',
+    changes: { node: told({ ...front, ends: [], whenEmpty: 'drop' }) },
+    outcome: 'no answer',
+    says: /for pods of the same node, and node a has none/,
+    remedy: /internalTrafficPolicy: Cluster/,
+  },
+  {
+    title: 'a node without a service network',
+    changes: { node: undefined },
+    outcome: 'no answer',
+    says: /node a leads addresses of Services nowhere/,
+    remedy: /NetworkUnavailable/,
+  },
+  {
+    title: 'a rule that the machine refuses',
+    changes: { node: { ...told(undefined), problem: 'nft: no' } },
+    outcome: 'no answer',
+    says: /has no rule for 10\.96\.0\.5:80: nft: no/,
+    remedy: /tried again/,
+  },
+  {
+    title: 'a policy that drops it before a port where nobody listens',
+    changes: { ...withPolicies({ deny: ofWeb }), node: told(front, 'refuses') },
+    outcome: 'no answer',
+    says: /^to web-1 \(10\.200\.0\.2:8080\): no rule lets it pass$/,
+    remedy: /an ingress rule from client for port 8080\/TCP/,
+  },
+  {
+    title: "a client that may send to the Service's address and port alone",
+    changes: withPolicies({
+      out: { ...silentClient, egress: [{ to: [{ ipBlock: { cidr: '10.96.0.0/12' } }] }, { ports: [{ port: 80 }] }] },
+    }),
+    outcome: 'no answer',
+    says: /no rule lets it pass/,
+    remedy: /an egress rule to the pods, not to the Service's address, for port 8080\/TCP/,
+  },
+  {
+    title: 'a policy at a node that holds nothing back',
+    changes: withPolicies({ deny: ofWeb }, ['a']),
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a pod with policies that asks itself',
+    changes: { ...withPolicies({ deny: ofWeb }), client: aPod('web-1', '10.200.0.2') },
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a client that may send nothing, and the API on its own machine',
+    changes: {
+      ...withPolicies({ silentclient: silentClient }),
+      node: told({ ...front, ends: [{ address: '10.200.0.1', port: 6_443 }] }),
+    },
+    outcome: 'connects',
+    says: /every pod answers/,
+  },
+  {
+    title: 'a pod of another node that lets the client in, but not its node',
+    changes: {
+      ...withPolicies({ web: { ...ofWeb, ingress: [{ from: [{ podSelector: {} }] }] } }),
+      pods: [farWeb],
+      node: told(front, 'is silent'),
+    },
+    outcome: 'may connect',
+    says: /silent to this node, which their policies may not let in/,
+  },
+  {
+    title: 'a headless Service whose pods hear nobody',
+    changes: { ...withPolicies({ deny: ofWeb }), ...headless },
+    outcome: 'no answer',
+    says: /web-1 \(10\.200\.0\.2:8080\): no rule/,
+    remedy: /ingress rule/,
+  },
+  {
+    title: 'another name for something outside',
+    changes: withSpec({ type: 'ExternalName', externalName: 'db.example.com' }),
+    outcome: 'leaves the cluster',
+    says: /another name for db\.example\.com/,
+  },
+  {
+    title: 'a headless Service',
+    changes: headless,
+    outcome: 'may connect',
+    says: /the port of the pod/,
+  },
+];
+
+for (const { title, changes, outcome, says, remedy } of cases)
+  test(`${title}: ${outcome}`, (t) => {
+    const trace = traced(changes);
+    const last = trace.steps.at(-1)!;
+    t.is(trace.outcome, outcome);
+    t.regex(last.says, says);
+    if (remedy) t.regex(last.remedy ?? '', remedy);
+    else t.is(last.remedy, undefined);
+  });
+
+test('each rule of each policy says why it lets the connection pass or not, and ends that are alike share a step', (t) => {
+  const ends = ['10.200.0.2', '10.200.0.3', '10.200.0.4'].map((address) => ({ address, port: 8_080 }));
+  const canary = { labels: { app: 'web', track: 'canary' }, ports: [{ name: 'http', containerPort: 8_080 }] };
+  const trace = traced({
+    node: told({ ...front, ends }),
+    pods: [aPod('web-1', '10.200.0.2'), aPod('web-2', '10.200.0.3'), aPod('web-3', '10.200.0.4', canary)],
+    ...withPolicies({
+      deny: { podSelector: {} },
+      web: {
+        ...ofWeb,
+        ingress: [
+          { from: [ofWeb, { ipBlock: { cidr: '10.0.0.0/8', except: ['10.200.0.0/24'] } }] },
+          { from: [{ namespaceSelector: { matchLabels: { team: 'a' } } }], ports: [{ port: 'http' }] },
+        ],
+      },
+    }),
+  });
+  const first = [
+    '           · shop/deny has no ingress rule, so it lets nothing pass',
+    '           · shop/web ingress[0]: client is not among pods with app=web of namespace shop or 10.0.0.0/8 except 10.200.0.0/24',
+  ];
+  t.deepEqual(traceLines(trace).slice(3), [
+    '✗ ingress  to web-1 (10.200.0.2:8080), web-2 (10.200.0.3:8080): no rule lets it pass',
+    ...first,
+    '           · shop/web ingress[1]: it is for http/TCP, not for 8080/TCP',
+    '           → one of these policies, or a new one, needs an ingress rule from client for port 8080/TCP',
+    '✓ ingress  to web-3 (10.200.0.4:8080): a rule lets it pass',
+    ...first,
+    '           · shop/web ingress[1]: lets it pass (pods of namespaces with team=a; http/TCP)',
+    '✓ answer   every pod answers its own node',
+    'It may connect.',
+  ]);
+});
