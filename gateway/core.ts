@@ -2,7 +2,7 @@
  * The gateway's core, without sockets. It authenticates, authorizes and routes a request, then runs the verb. Its only
  * state is caches, so any number of gateways can run.
  */
-import type { ResourceClient } from '../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../runtime/writes/resource-client.js';
 import { StatusError } from '../schemas/errors.js';
 import type { Duplex } from 'node:stream';
 import type { RemoteApi } from '../runtime/aggregation/remote-api.js';

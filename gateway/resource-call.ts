@@ -1,6 +1,6 @@
 /** An authorized resource request, as a verb receives it. */
 import type { Duplex } from 'node:stream';
-import type { ResourceClient } from '../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../runtime/writes/resource-client.js';
 import type { ResourceBehaviour } from '../runtime/host/resource-host.js';
 import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
 import type { Clock } from '../runtime/process/clock.js';

@@ -1,5 +1,5 @@
 /** Creates a built-in class once in a cluster's lifetime, so that deleting it or changing the default is permanent. */
-import type { Draft, ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { Draft, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { View } from '../../runtime/views/view.js';
 import { isAlreadyExists } from './write-errors.js';

@@ -1,5 +1,5 @@
 /** Runs an agent's token request through admission, as the TokenRequest that a kubelet would send. */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import { serviceAccount } from '../../schemas/kinds/access/service-account.js';
 import type { NodeUpProtocol } from '../../schemas/messages/node-link.js';
 import { keyOf } from '../../schemas/meta/object.js';

@@ -1,5 +1,5 @@
 /** Maintains the node's Lease in kube-node-lease. It is renewed every 5 minutes, so it declares a duration of 600 s. */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { StatusError } from '../../schemas/errors.js';
 import type { Lease, Node } from '../../schemas/meta/object.js';

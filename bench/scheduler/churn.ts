@@ -1,5 +1,5 @@
 /** What goes on while pods are measured: more pods, nodes that come and go, pods that are deleted. */
-import type { AskingClient } from '../../runtime/admission/asking-client.js';
+import type { AskingClient } from '../../runtime/writes/asking-client.js';
 import { nodeOf, podOf, serviceOf } from './templates.js';
 import type { Step } from './workloads.js';
 

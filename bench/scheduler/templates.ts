@@ -1,5 +1,5 @@
 /** The nodes and pods of scheduler_perf's workloads, as its templates describe them. Pods share their spec: creates copy it. */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const HOST_NAME = 'kubernetes.io/hostname';

@@ -2,7 +2,7 @@
  * Applies authorization only if the cluster enforces it. A cluster created by an older version keeps allowing
  * everything to authenticated users until an administrator turns enforcement on.
  */
-import type { RefusalBook } from '../../runtime/admission/refusal-book.js';
+import type { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { View, Views, ViewSpec } from '../../runtime/views/view.js';
 import { ENFORCED, isEnforced } from '../../schemas/kinds/core/enforcement.js';
 import {

@@ -1,5 +1,5 @@
 /** The claim that identifies a pod's node in the pod's tokens. */
-import { KnownObjects } from '../../runtime/admission/known-objects.js';
+import { KnownObjects } from '../../runtime/writes/known-objects.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 
 export interface NodeClaim {

@@ -2,7 +2,7 @@
  * Labels token Secrets with the date of their last use, so that unused ones can be cleaned up:
  * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner.
  */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
 import { dayOf, INVALID_SINCE, LAST_USED, TOKEN_SECRET } from '../../schemas/kinds/access/token-use.js';

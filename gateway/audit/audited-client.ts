@@ -2,9 +2,9 @@
  * Audits the writes of controllers, the scheduler and node links, which do not pass through a gateway. A write resolves
  * only after its event is written.
  */
-import { bindingOf } from '../../runtime/admission/binding.js';
-import { evictionOf } from '../../runtime/admission/eviction.js';
-import { type Originator, ResourceClient } from '../../runtime/admission/resource-client.js';
+import { bindingOf } from '../../runtime/writes/binding.js';
+import { evictionOf } from '../../runtime/writes/eviction.js';
+import { type Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import { type KubeObject, keyOfObject, type ObjectKey, splitKey } from '../../schemas/meta/object.js';

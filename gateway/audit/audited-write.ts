@@ -2,7 +2,7 @@
  * Audits one write by a control-plane component. Retries after conflicts count as one request, and a write that finds
  * nothing to change is not logged.
  */
-import type { Originator } from '../../runtime/admission/resource-client.js';
+import type { Originator } from '../../runtime/writes/resource-client.js';
 import type { KindDefinition } from '../../schemas/kinds/kind.js';
 import type { Written } from '../../schemas/messages/resource.js';
 import type { User } from '../access/user.js';

@@ -3,7 +3,7 @@
  * never requests them keeps nothing in its store or in memory. If a user installs another version or channel, the
  * bundled CRDs are never added to it.
  */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CustomType } from '../../runtime/kinds/custom-type.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import { type Clock, sleep } from '../../runtime/process/clock.js';

@@ -2,7 +2,7 @@
  * Lets users install their own release of the Gateway API over the bundled CRDs, which a mere read creates. A bundled
  * CRD that holds none of the user's objects is treated as if it were absent.
  */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import { isBundledDefinition, isGatewayApiDefinitionName } from '../../schemas/apply/bundled-definitions.js';
 import { managedOfText } from '../../schemas/apply/managed-fields.js';
 import { managersOfNew } from '../../schemas/apply/managers.js';

@@ -1,5 +1,5 @@
 /** Runs admission for requests whose object is not stored, such as CONNECT. */
-import type { UnstoredWrite } from '../../runtime/admission/resource-client.js';
+import type { UnstoredWrite } from '../../runtime/writes/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import { keyOfCall, type ResourceCall } from '../resource-call.js';
 

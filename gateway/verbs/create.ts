@@ -1,6 +1,6 @@
 /** POST: decodes the object, creates it through the resource client and responds with the committed bytes. */
 import { StatusError } from '../../schemas/errors.js';
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { ApiResponse } from '../api-request.js';
 import { createOrTakeOver, mayTakeOver } from '../offered/takeover.js';
 import { decodeBody } from '../request-body.js';

@@ -2,7 +2,7 @@
  * Checks that the object in a body matches the URL, and sets its namespace from the URL. The object was decoded for
  * this request alone, so it is changed in place.
  */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import { BadRequestError } from '../../schemas/errors.js';
 import type { ResourceCall } from '../resource-call.js';
 

@@ -1,5 +1,5 @@
 /** PUT of an object or one of its subresources. */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import { ConflictError, InvalidError } from '../../schemas/errors.js';
 import type { Preconditions, WriteTarget } from '../../schemas/messages/resource.js';
 import { invalid } from '../../schemas/meta/field-errors.js';

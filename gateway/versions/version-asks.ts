@@ -4,7 +4,7 @@
  * based on. A conflict restarts the write, unless the client set a resourceVersion precondition.
  */
 import type { AskParameters } from '../../runtime/actor/bus-directory.js';
-import type { Asks } from '../../runtime/admission/resource-client.js';
+import type { Asks } from '../../runtime/writes/resource-client.js';
 import type { ResourceBehaviour, ResourceContext } from '../../runtime/host/resource-host.js';
 import type { CacheEntry, ResourceCache } from '../../runtime/views/resource-cache.js';
 import { StatusError } from '../../schemas/errors.js';

@@ -5,7 +5,7 @@
 import type { Random } from '../process/random.js';
 import type { Clock } from '../process/clock.js';
 import type { Turn } from '../process/turn.js';
-import type { EventRecorder, ResourceClient } from '../admission/resource-client.js';
+import type { EventRecorder, ResourceClient } from '../writes/resource-client.js';
 import type { Views } from '../views/view.js';
 import type { Bus } from '../../bus/bus.js';
 

@@ -1,5 +1,5 @@
 /** Records events for one controller, with that controller as their source component. */
-import type { EventRecorder } from '../admission/resource-client.js';
+import type { EventRecorder } from '../writes/resource-client.js';
 
 /** The fields of an object that an event refers to. */
 export interface Concerned {

@@ -5,8 +5,8 @@
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { reconcile as limits } from '../../schemas/limits.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { Asks, EventRecorder, ResourceClient } from '../admission/resource-client.js';
-import type { RevisionsSeen } from '../admission/object-asks.js';
+import type { Asks, EventRecorder, ResourceClient } from '../writes/resource-client.js';
+import type { RevisionsSeen } from '../writes/object-asks.js';
 import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { Random } from '../process/random.js';

@@ -1,6 +1,6 @@
 /** The controller interface: watches that map changes to keys, and a level-based reconcile function for each key. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
-import type { ResourceClient } from '../admission/resource-client.js';
+import type { ResourceClient } from '../writes/resource-client.js';
 import type { Clock } from '../process/clock.js';
 import type { Logger } from '../process/logger.js';
 import type { View, ViewChange, Views } from '../views/view.js';

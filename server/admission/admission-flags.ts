@@ -1,5 +1,5 @@
 /** Flags that select admission plugins, named as in kube-apiserver. */
-import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
+import type { PlugInChoice } from '../../admission/plug-in-choice.js';
 
 export interface AdmissionFlags {
   readonly enableAdmissionPlugins?: string;

@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { impliedPlugIns, plugInChoice, plugInNames } from '../../runtime/admission/optional-plug-ins.js';
-import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
-import { admissionConfiguration } from '../../schemas/admission-settings/admission-configuration.js';
+import { impliedPlugIns, plugInChoice, plugInNames } from '../../admission/optional-plug-ins.js';
+import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import { admissionConfiguration } from '../../admission/configuration/admission-configuration.js';
 import { readSettings } from '../../schemas/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
 import { reviewsBy } from '../auth/posted-reviews.js';

@@ -1,8 +1,8 @@
 /** What `--authorization-mode` chooses: who may do what in a process's API. */
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
-import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
-import type { RefusalBook } from '../../runtime/admission/refusal-book.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { Views } from '../../runtime/views/view.js';
 import { commandLine } from '../process/command-line.js';
 

@@ -1,7 +1,7 @@
 /** A host in a multi-process cluster. It runs the actors and controllers whose shards it owns. */
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
-import { BatchingEventRecorder } from '../../runtime/admission/batching-event-recorder.js';
+import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
 import { ControllerHost, type RunningController } from '../../runtime/host/controller-host.js';
 import { GroupCommit } from '../../runtime/host/group-commit.js';

@@ -3,8 +3,8 @@
  * after the hosts.
  */
 import type { GatewayServer } from '../../gateway/gateway-server.js';
-import { RefusalBook } from '../../runtime/admission/refusal-book.js';
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import { RefusalBook } from '../../runtime/writes/refusal-book.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import { DefinitionFollower } from '../../runtime/kinds/definition-follower.js';
 import type { RedisStore } from '../../runtime/snapshots/redis-store.js';

@@ -5,9 +5,9 @@
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import { BusDirectory } from '../../runtime/actor/bus-directory.js';
-import { AskingClient } from '../../runtime/admission/asking-client.js';
-import { BatchingEventRecorder } from '../../runtime/admission/batching-event-recorder.js';
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import { AskingClient } from '../../runtime/writes/asking-client.js';
+import { BatchingEventRecorder } from '../../runtime/writes/batching-event-recorder.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import { ActorHost } from '../../runtime/host/actor-host.js';
 import { Markers } from '../../runtime/host/markers.js';
 import { ResourceHost } from '../../runtime/host/resource-host.js';

@@ -1,7 +1,7 @@
 /** The roles and bindings of RBAC, the APIServices and the priority levels that every cluster has: more than a hundred objects, which a start doesn't wait for. */
 import type { Authorization } from '../auth/authorization.js';
 import { ensureDnsService } from './ensure-dns-service.js';
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Turn } from '../../runtime/process/turn.js';
 import { defaultRoles } from '../../schemas/kinds/access/default-roles.js';

@@ -1,5 +1,5 @@
 /** Makes the Service of the cluster's DNS. In a cluster that is older than it, somebody may have its address: DNS answers there all the same, and the log says so. */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { dnsServiceObjects } from '../../schemas/kinds/core/dns-service-objects.js';
 import { apiServiceOf } from '../../schemas/network/service-ranges.js';

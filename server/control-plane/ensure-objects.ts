@@ -1,5 +1,5 @@
 /** Creates what is missing of the objects that exist from the first start, completes the roles among them, and says in the others where the API is now. */
-import type { Draft, ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { Draft, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
 import { relocated } from '../../schemas/kinds/core/api-service-objects.js';

@@ -1,5 +1,5 @@
 /** Objects that every cluster has, made again or mended soon after somebody has touched them. */
-import type { Draft } from '../../runtime/admission/resource-client.js';
+import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';

@@ -1,5 +1,5 @@
 /** What roles allow, in a process that serves no API. */
-import type { Rights } from '../../runtime/admission/rights/process-rights.js';
+import type { Rights } from '../../admission/permissions/process-rights.js';
 import type { Views } from '../../runtime/views/view.js';
 
 /** Throws ServiceUnavailableError. */

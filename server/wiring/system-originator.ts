@@ -1,5 +1,5 @@
 /** Who a component of the control plane is, to admission, in audit and in managedFields. */
-import type { Originator } from '../../runtime/admission/resource-client.js';
+import type { Originator } from '../../runtime/writes/resource-client.js';
 
 /** The field managers of components that do the work of one of Kubernetes' own programs. Every other component is a controller. */
 const fieldManagers: Readonly<Record<string, string>> = {

@@ -2,9 +2,9 @@
 import type { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import type { Bus } from '../../bus/bus.js';
 import type { DirectoryOptions } from '../../runtime/actor/bus-directory.js';
-import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
-import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
-import type { Originator, ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { PlugInChoice } from '../../admission/plug-in-choice.js';
+import type { Originator, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { CommitListener } from '../../runtime/host/group-commit.js';
 import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Clock } from '../../runtime/process/clock.js';

@@ -1,7 +1,7 @@
 /** A new pod as the admission plug-ins complete it, changed in place, for tests of their rules together. */
-import { giveTolerations } from '../../runtime/admission/plug-ins/default-toleration-seconds.js';
-import { givePriority } from '../../runtime/admission/plug-ins/priority.js';
-import { giveAccount } from '../../runtime/admission/plug-ins/service-account.js';
+import { giveTolerations } from '../../admission/plugins/default-toleration-seconds.js';
+import { givePriority } from '../../admission/plugins/priority.js';
+import { giveAccount } from '../../admission/plugins/service-account.js';
 import { admitRuntimeClass } from '../../schemas/kinds/core/runtime-class-admission.js';
 import type { RuntimeClass } from '../../schemas/kinds/core/runtime-class.js';
 import type { Pod, PriorityClass, ServiceAccount } from '../../schemas/meta/object.js';

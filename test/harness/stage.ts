@@ -1,8 +1,8 @@
 /** A control plane over a memory store, in virtual time: for tests of what the parts do together. */
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { ControlPlane } from '../../server/control-plane/control-plane.js';
-import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
-import type { PlugInChoice } from '../../runtime/admission/plug-in-choice.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { PlugInChoice } from '../../admission/plug-in-choice.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';

@@ -1,5 +1,5 @@
 /** An admission plug-in that looks at every write and keeps what it saw, in its order. */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../runtime/writes/plug-in.js';
 import { splitKey } from '../../schemas/meta/object.js';
 
 export interface Sighting {

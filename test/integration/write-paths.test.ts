@@ -10,7 +10,7 @@ import { startGateway } from '../../server/cluster/gateway.js';
 import { startHostProcess } from '../../server/cluster/host.js';
 import { newLife } from '../../server/cluster/process-life.js';
 import { startMachine } from '../../server/node/machine.js';
-import type { AdmissionPlugIn } from '../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { aCertificateRequest } from '../harness/certificate-request.js';
 import { whyNoCluster } from '../harness/cluster-processes.js';

@@ -1,5 +1,5 @@
 /** Judges what controllers do by what they could see when they looked: no rollout goes below or beyond its limits. */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import {

@@ -4,7 +4,7 @@ import type { Mutation } from './mutations.js';
 export const quotaMutations: readonly Mutation[] = [
   {
     name: 'a quota is charged after the write',
-    module: 'runtime/admission/plug-ins/resource-quota.js',
+    module: 'admission/plugins/resource-quota.js',
     find: 'reserve: (request) => new QuotaHold(request, parts),',
     replace: `reserve: (request) => {
             const hold = new QuotaHold(request, parts);

@@ -1,5 +1,5 @@
 /** Judges the sizes that an autoscaler gives its target, by the bounds that it had when the look began. */
-import type { ResourceClient } from '../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
 import type { World } from './world/world.js';
 

@@ -3,7 +3,7 @@
  * https://kubernetes.io/docs/reference/access-authn-authz/rbac/#aggregated-clusterroles.
  */
 import type { IClusterRole } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewChange, ViewSpec } from '../../../runtime/views/view.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';

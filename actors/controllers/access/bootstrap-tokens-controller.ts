@@ -4,7 +4,7 @@
  * https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/#configmap-signing.
  */
 import { createHmac } from 'node:crypto';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -3,7 +3,7 @@
  * certificates and deletes expired requests:
  * https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -3,7 +3,7 @@
  * It never creates such a Secret:
  * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#manual-secret-management-for-serviceaccounts.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { TOKEN_SECRET } from '../../../schemas/kinds/access/token-use.js';

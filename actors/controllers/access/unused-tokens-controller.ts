@@ -4,7 +4,7 @@
  * is deleted:
  * https://kubernetes.io/docs/reference/access-authn-authz/service-accounts-admin/#legacy-serviceaccount-token-cleaner.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

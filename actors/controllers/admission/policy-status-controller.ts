@@ -6,7 +6,7 @@ import type {
 import { validatingAdmissionPolicy } from '../../../schemas/kinds/admission/validating-admission-policy.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 

@@ -1,5 +1,5 @@
 /** Probes the servers behind APIServices. Requests are proxied only to those that are available. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   API_SERVICES,
   type ApiService,

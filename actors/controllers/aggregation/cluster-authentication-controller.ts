@@ -2,7 +2,7 @@
  * Publishes the ConfigMap from which extension API servers learn which CAs to trust. Restores it if it was deleted or
  * has other content, for example from an earlier release.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { FrontProxy } from '../../../runtime/aggregation/remote-servers.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';

@@ -1,5 +1,5 @@
 /** Scales workloads by resource usage and adapter metrics. Evaluates each HorizontalPodAutoscaler every 15 seconds. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import {
   again,

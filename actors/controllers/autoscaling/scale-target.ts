@@ -1,5 +1,5 @@
 /** Reads and resizes an autoscaler's target: any kind with a scale subresource, including custom resources. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { NotFoundError } from '../../../schemas/errors.js';
 import { scaleOfKind } from '../../../schemas/kinds/custom-scale.js';

@@ -1,5 +1,5 @@
 /** The garbage collector's writes. All are idempotent, and a missing object is not an error. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { PropagationPolicy } from '../../../schemas/messages/resource.js';
 import type { KubeObject, Ties } from '../../../schemas/meta/object.js';
 import { unlessGone } from '../write-errors.js';

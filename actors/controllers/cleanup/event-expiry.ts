@@ -5,7 +5,7 @@
  */
 import type { Event } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { CacheEntry } from '../../../runtime/views/resource-cache.js';
 import { inBatches } from '../in-batches.js';

@@ -5,7 +5,7 @@
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { ObjectKey, OwnerReference, Ties } from '../../../schemas/meta/object.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View } from '../../../runtime/views/view.js';

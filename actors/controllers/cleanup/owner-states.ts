@@ -2,7 +2,7 @@
 import { keyOf, type ObjectKey, type OwnerReference, type Ties } from '../../../schemas/meta/object.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 
 /** `solid` means that the owner exists, `waiting` that it is being deleted in the foreground. */

@@ -6,7 +6,7 @@
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

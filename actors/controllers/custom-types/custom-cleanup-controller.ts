@@ -4,7 +4,7 @@ import { customResourceCleanup } from '../../../schemas/custom/terminating.js';
 import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import type { Condition, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -8,7 +8,7 @@ import { conditionOf, setCondition } from '../../../schemas/meta/conditions.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Condition, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
 import { areAccepted, judgedNames } from './custom-names.js';

@@ -9,7 +9,7 @@ import {
   type ObjectKey,
   type PodDisruptionBudget,
 } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import {
   again,

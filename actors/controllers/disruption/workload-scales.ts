@@ -2,7 +2,7 @@
 import { scaleOfKind } from '../../../schemas/kinds/custom-scale.js';
 import type { KindDefinition } from '../../../schemas/kinds/kind.js';
 import { controllerOf, keyOf, type KubeObject, type OwnerReference } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import { kindOfOwner } from '../cleanup/owner-states.js';

@@ -4,7 +4,7 @@ import { customResourceDefinition } from '../../../schemas/kinds/extensions/cust
 import type { Condition, KubeObject, Namespace, ObjectKey, Ties } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -11,7 +11,7 @@ import {
 } from '../../../schemas/kinds/core/bootstrap-objects.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { type KubeObject, keyOf, type Namespace, type ObjectKey, splitKey } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { namespacesView } from './namespace-view.js';

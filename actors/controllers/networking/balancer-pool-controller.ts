@@ -2,7 +2,7 @@
  * Assigns each LoadBalancer Service its own address from a pool, and selects the node that announces it on the local
  * network.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

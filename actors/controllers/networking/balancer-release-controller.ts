@@ -1,5 +1,5 @@
 /** Runs instead of the built-in load balancer when that is switched off, and removes the addresses it had assigned. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';

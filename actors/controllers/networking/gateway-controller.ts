@@ -2,7 +2,7 @@
  * Writes the status of Gateway API objects. Most clusters do not define these types, so the implementation is loaded
  * only once they exist.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';

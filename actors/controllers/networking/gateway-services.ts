@@ -1,7 +1,7 @@
 /**
  * Creates, updates and deletes the Service of each Gateway. The garbage collector deletes those of deleted Gateways.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
 import {

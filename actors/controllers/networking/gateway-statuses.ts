@@ -1,5 +1,5 @@
 /** Computes the status of all Gateways and routes, and writes those that differ. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';

@@ -3,7 +3,7 @@
  * the built-in IngressClass, without which nothing is served. Each node computes its own routes (schemas/edge).
  */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

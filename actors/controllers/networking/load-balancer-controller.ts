@@ -2,7 +2,7 @@
  * Assigns LoadBalancer Services the addresses of the nodes that serve them, unless they request another load balancer.
  * Kubernetes leaves this to cloud providers.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -13,7 +13,7 @@ import {
   reservationOf,
 } from '../../../schemas/kinds/networking/service-holdings.js';
 import { keyOf, type ObjectKey, type Service, splitKey } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

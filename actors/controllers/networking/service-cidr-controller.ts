@@ -5,7 +5,7 @@ import { setCondition } from '../../../schemas/meta/conditions.js';
 import { containsIp, type IpAddress, type IpRange, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
 import type { Condition, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime, parseTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

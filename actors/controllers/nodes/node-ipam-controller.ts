@@ -3,7 +3,7 @@
  * reports. In a dual-stack cluster the node also gets an IPv6 range that is paired with the first.
  */
 import { hash } from 'node:crypto';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -6,7 +6,7 @@
 import type { Condition, Node, ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { setCondition } from '../../../schemas/meta/conditions.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -1,6 +1,6 @@
 /** Evicts pods that do not tolerate a node's NoExecute taints, or whose toleration has expired. Keys are node names. */
 import type { ObjectKey } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

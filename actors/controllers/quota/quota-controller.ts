@@ -1,5 +1,5 @@
 /** Maintains the usage in the status of ResourceQuotas: https://kubernetes.io/docs/concepts/policy/resource-quotas/. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import {
   again,

@@ -10,7 +10,7 @@ import {
   type ObjectKey,
   type PersistentVolume,
 } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

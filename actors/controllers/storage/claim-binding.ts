@@ -2,7 +2,7 @@
 import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { keyOfObject, type PersistentVolume, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { ClaimProvisioning, type TellOfClaim } from './claim-provisioning.js';
 import { boundClaim, boundStatus, heldVolume, isCompleted } from './volume-bonds.js';

@@ -4,7 +4,7 @@ import { FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volume
 import { defaultClassOf, waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { PROVISIONER, SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOfObject, type PersistentVolumeClaim, type StorageClass } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { annotated } from './volume-bonds.js';
 import { CLAIMS, CLASSES, type StorageViews } from './volume-views.js';
 

@@ -2,7 +2,7 @@
 import { folderClass } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { isDefaultClass } from '../../../schemas/kinds/storage/storage-class.js';
 import type { StorageClass } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View } from '../../../runtime/views/view.js';

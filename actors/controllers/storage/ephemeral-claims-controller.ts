@@ -13,7 +13,7 @@ import {
   type Ties,
   type Volume,
 } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';

@@ -6,7 +6,7 @@ import { storageClassOf } from '../../../schemas/kinds/storage/claim-spec.js';
 import { waitsForConsumer } from '../../../schemas/kinds/storage/storage-class.js';
 import { SELECTED_NODE } from '../../../schemas/kinds/storage/volume-annotations.js';
 import { keyOfObject, type KubeObject, type PersistentVolumeClaim } from '../../../schemas/meta/object.js';
-import type { Draft, ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { Draft, ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { again, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { NodeAwayError, type NodeFolders } from '../../../runtime/reconcile/node-folders.js';
 import { isAlreadyExists, messageOf } from '../write-errors.js';

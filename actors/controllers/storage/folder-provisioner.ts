@@ -4,7 +4,7 @@
  */
 import { FOLDER_FINALIZER, folderOfVolume } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { keyOf, keyOfObject, type ObjectKey, type PersistentVolume } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -13,7 +13,7 @@ import type {
   PersistentVolumeClaim,
   StorageClass,
 } from '../../../schemas/meta/object.js';
-import type { Draft } from '../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../runtime/writes/resource-client.js';
 
 const HOSTNAME = 'kubernetes.io/hostname';
 const ONE_NODE: readonly string[] = ['ReadWriteOnce', 'ReadWriteOncePod'];

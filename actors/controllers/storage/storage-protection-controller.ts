@@ -6,7 +6,7 @@ import { claimsOf } from '../../../schemas/kinds/pod/pod-claims.js';
 import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../../schemas/kinds/storage/storage-admission.js';
 import type { KubeObject, ObjectKey, Pod, Ties } from '../../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { podsHome } from '../../../runtime/shards/ranking.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';

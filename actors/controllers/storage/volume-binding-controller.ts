@@ -14,7 +14,7 @@ import {
   type PersistentVolumeClaim,
   type StorageClass,
 } from '../../../schemas/meta/object.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import { ClaimBinding } from './claim-binding.js';
 import { isBoundByController, letGo } from './volume-bonds.js';

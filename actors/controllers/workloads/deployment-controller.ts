@@ -2,7 +2,7 @@
  * Rolls out Deployments: https://kubernetes.io/docs/concepts/workloads/controllers/deployment/. The decisions are made
  * in next-rollout.ts.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

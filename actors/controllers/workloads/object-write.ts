@@ -1,5 +1,5 @@
 /** A workload's writes other than creating and deleting pods: revisions, claims, and pod labels and finalizers. */
-import type { Draft, ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { Draft, ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { inBatches } from '../in-batches.js';
 import { unlessGone } from '../write-errors.js';

@@ -1,5 +1,5 @@
 /** Determines which objects an owner controls through its selector, and adopts and releases them. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 import { NotFoundError, StatusError } from '../../../schemas/errors.js';
 import { compileSelector, type LabelSelector, matchesSelector } from '../../../schemas/meta/label-selector.js';

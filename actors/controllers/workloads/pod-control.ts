@@ -1,5 +1,5 @@
 /** Creates and deletes a workload's pods, and records the events for that. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import { type KubeObject, keyOfObject, type ObjectKey } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';

@@ -1,5 +1,5 @@
 /** Describes a pod that a workload wants, and builds the object to create for it. Pure. */
-import type { Draft } from '../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../runtime/writes/resource-client.js';
 import { controllerRef, type KubeObject, type PodSpec, type PodTemplateSpec } from '../../../schemas/meta/object.js';
 
 export interface PodDraft {

@@ -2,7 +2,7 @@
  * Maintains the ControllerRevisions of a DaemonSet or StatefulSet: one per recent pod template, with the highest number
  * for the current one. Pure.
  */
-import type { Draft } from '../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../runtime/writes/resource-client.js';
 import { podTemplateHash } from '../../../schemas/kinds/apps/pod-template-hash.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import {

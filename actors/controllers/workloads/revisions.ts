@@ -1,5 +1,5 @@
 /** The view of ControllerRevisions, and the lookup of an owner's revisions. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View, ViewChange } from '../../../runtime/views/view.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';
 import { type ControllerRevision, type KubeObject, keyOf, type ObjectKey } from '../../../schemas/meta/object.js';

@@ -1,5 +1,5 @@
 /** Applies one Deployment's rollout plan and records Kubernetes' events. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
 import { controllerOf, type Deployment, keyOfObject, type ReplicaSet } from '../../../schemas/meta/object.js';

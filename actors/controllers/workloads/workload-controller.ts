@@ -2,7 +2,7 @@
  * Runs a `Workload`: finds an owner's pods, adopts and releases pods, calls `decide`, applies the plan and writes the
  * status.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -2,7 +2,7 @@
  * The definition of a pod controller: a few properties of its kind and one pure decision function. `WorkloadController`
  * does the rest.
  */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { LabelSelector } from '../../../schemas/meta/label-selector.js';

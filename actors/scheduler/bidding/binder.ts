@@ -7,7 +7,7 @@ import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { AdmittedBinding } from '../../../schemas/messages/auction.js';
 import type { Bind, Guard, Written } from '../../../schemas/messages/resource.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
 import { isRetryableRejection } from '../refusals.js';
 

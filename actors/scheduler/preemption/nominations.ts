@@ -6,7 +6,7 @@ import type { KubeObject, ObjectKey, Pod } from '../../../schemas/meta/object.js
 import { isTerminalPhase } from '../../../schemas/meta/pod-phase.js';
 import type { CallForBids, PodRequest } from '../../../schemas/messages/auction.js';
 import type { Written } from '../../../schemas/messages/resource.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import { podRequestOf } from '../facts/pod-request.js';
 

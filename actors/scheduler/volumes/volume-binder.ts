@@ -7,7 +7,7 @@ import { BOUND_BY_CONTROLLER, SELECTED_NODE } from '../../../schemas/kinds/stora
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
 import type { Written } from '../../../schemas/messages/resource.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View } from '../../../runtime/views/view.js';
 import type { StorageViews } from './storage-facts.js';
 import type { VolumeChoice } from './volume-binding.js';

@@ -3,7 +3,7 @@
  * the role.
  */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { RBAC_GROUP } from '../../../schemas/kinds/access/role.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';

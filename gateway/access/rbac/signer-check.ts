@@ -2,7 +2,7 @@
  * The CertificateApproval and CertificateSigning admission plugins. Approving or signing a CertificateSigningRequest
  * requires a permission for its signer, in addition to the one for the subresource.
  */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { certificateSigningRequest } from '../../../schemas/kinds/access/certificate-signing-request.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';

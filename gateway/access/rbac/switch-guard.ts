@@ -2,7 +2,7 @@
  * Allows only users with cluster-admin privileges to turn off access enforcement. The switch is stored on a namespace,
  * so permission to update namespaces would otherwise be enough.
  */
-import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ENFORCED, isEnforced } from '../../../schemas/kinds/core/enforcement.js';
 import { isMaster, type RbacAuthorizer } from './rbac-authorizer.js';

@@ -1,5 +1,5 @@
 /** What an administrator lets nobody take without a quota that limits it. Pure. */
-import type { LimitedResource } from '../../admission-settings/limited-resources.js';
+import type { LimitedResource } from './limited-resources.js';
 import { excessOf } from '../../meta/quantity.js';
 import {
   amountsOf,

@@ -2,7 +2,7 @@
 import type { ApiRequest, ResponseSink } from '../../../gateway/api-request.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { ChangeFeeds } from '../../../runtime/views/change-feeds.js';
 import { TypeCaches } from '../../../runtime/views/type-caches.js';

@@ -1,5 +1,5 @@
 /** A controller of the simulated hosts: it keeps a service account for each config map of the users. Each run checks what controllers are promised of their views. */
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -6,7 +6,7 @@ import { authenticated } from '../../../gateway/access/user.js';
 import type { ApiRequest, RequestHandler } from '../../../gateway/api-request.js';
 import { NodeServer } from '../../../gateway/nodes/node-server.js';
 import { errorResponse } from '../../../gateway/respond.js';
-import { RefusalBook } from '../../../runtime/admission/refusal-book.js';
+import { RefusalBook } from '../../../runtime/writes/refusal-book.js';
 import { EnforcedRights } from '../../../gateway/access/enforced-rights.js';
 import { LiveViews } from '../../../runtime/views/live-views.js';
 import { defaultRoles } from '../../../schemas/kinds/access/default-roles.js';

@@ -3,7 +3,7 @@ import { authenticated, type User } from '../../../gateway/access/user.js';
 import type { ApiResponse, RequestHeaders, ResponseSink } from '../../../gateway/api-request.js';
 import { versionInfo } from '../../../gateway/discovery/version.js';
 import { GatewayCore } from '../../../gateway/gateway-server.js';
-import type { ResourceClient } from '../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
 import type { ChangeEvent } from '../../../runtime/views/change.js';

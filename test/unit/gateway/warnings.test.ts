@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { AdmissionPlugIn } from '../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
 import { ForbiddenError } from '../../../schemas/errors.js';
 import { ApiStage } from '../../harness/api-stage.js';
 

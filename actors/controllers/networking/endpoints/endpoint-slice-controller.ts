@@ -2,7 +2,7 @@
  * Maintains size-limited EndpointSlices for each Service with a selector:
  * https://kubernetes.io/docs/concepts/services-networking/endpoint-slices/.
  */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   type Controller,
   type ControllerContext,

@@ -1,5 +1,5 @@
 /** Maintains an Endpoints object for each Service with a selector, for clients that do not use EndpointSlices. */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   type Controller,
   type ControllerContext,

@@ -2,7 +2,7 @@
  * Mirrors the manually managed Endpoints of selectorless Services into EndpointSlices, because proxies and DNS read
  * only EndpointSlices.
  */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   type Controller,
   type ControllerContext,

@@ -1,5 +1,5 @@
 /** Applies EndpointSlice changes. Creates come first, so that no endpoint is briefly missing. */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { EndpointSlice } from '../../../../schemas/kinds/networking/endpoint-slice.js';
 import { controllerRef, type KubeObject, keyOfObject } from '../../../../schemas/meta/object.js';
 import { inBatches } from '../../in-batches.js';

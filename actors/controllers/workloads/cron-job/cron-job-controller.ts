@@ -1,5 +1,5 @@
 /** Creates the Jobs of CronJobs when they are due. The decisions are made in cron-decision.ts. */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

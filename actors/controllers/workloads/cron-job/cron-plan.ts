@@ -1,5 +1,5 @@
 /** The input and output of a CronJob's decision. */
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import type { CronJob, Job } from '../../../../schemas/meta/object.js';
 import type { Told } from '../pod-words.js';
 

@@ -3,7 +3,7 @@
  * upgrade would otherwise start missed runs. The time is the creation time of the controller's ServiceAccount, which
  * also exists in Kubernetes and is created at the controller's first start.
  */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View } from '../../../../runtime/views/view.js';
 import { type CronJob, keyOf } from '../../../../schemas/meta/object.js';

@@ -1,5 +1,5 @@
 /** Builds the Job for one scheduled time. Its deterministic name ensures that it is created only once. Pure. */
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { offsetAt } from '../../../../schemas/go/zone-offset.js';
 import { controllerRef, type CronJob, type Job } from '../../../../schemas/meta/object.js';
 import { parseTime } from '../../../../schemas/meta/time.js';

@@ -1,5 +1,5 @@
 /** DaemonSets: https://kubernetes.io/docs/concepts/workloads/controllers/daemonset/. */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View, ViewChange } from '../../../../runtime/views/view.js';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';

@@ -2,7 +2,7 @@
  * Removes the tracking finalizer from pods whose Job is deleted or finished. Nothing else removes it, so these pods and
  * their namespace could otherwise never be deleted.
  */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   type Controller,
   type ControllerContext,

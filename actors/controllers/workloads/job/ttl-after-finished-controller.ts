@@ -2,7 +2,7 @@
  * Deletes finished Jobs once their `ttlSecondsAfterFinished` has elapsed:
  * https://kubernetes.io/docs/concepts/workloads/controllers/ttlafterfinished/.
  */
-import type { ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import {
   again,
   type Controller,

@@ -2,7 +2,7 @@
  * Manages the PersistentVolumeClaims of a StatefulSet's pods. Claims outlive their pod unless the retention policy
  * specifies otherwise. Pure.
  */
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import {
   controllerRef,
   type KubeObject,

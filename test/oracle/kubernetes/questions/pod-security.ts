@@ -1,6 +1,6 @@
 import type { PodSpec } from '../../../../schemas/meta/object.js';
-import { policyOf, textOf } from '../../../../schemas/pod-security/policy-labels.js';
-import { detailsOf, reasonsOf, violationsOf } from '../../../../schemas/pod-security/violations.js';
+import { policyOf, textOf } from '../../../../admission/pod-security/policy-labels.js';
+import { detailsOf, reasonsOf, violationsOf } from '../../../../admission/pod-security/violations.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';
 
 type Fields = Readonly<Record<string, readonly unknown[]>>;

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { nodeUpSubject } from '../../../../bus/subjects.js';
-import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startLinkStage } from './link-stage.js';
 

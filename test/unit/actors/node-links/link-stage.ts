@@ -6,7 +6,7 @@ import type { MemoryBus } from '../../../../bus/memory-bus.js';
 import type { ControlPlane } from '../../../../server/control-plane/control-plane.js';
 import type { OpenCare } from '../../../../node-agent/agent/late-care.js';
 import { SimulatedFleet } from '../../../../node-agent/agent/simulated-fleet.js';
-import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
 import { type Logger, silentLogger } from '../../../../runtime/process/logger.js';
 import { SystemRandom } from '../../../../runtime/process/random.js';
 import { SystemTurn } from '../../../../runtime/process/turn.js';

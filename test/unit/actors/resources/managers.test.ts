@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { AskingClient } from '../../../../runtime/admission/asking-client.js';
+import type { AskingClient } from '../../../../runtime/writes/asking-client.js';
 import type { Patch, Written } from '../../../../schemas/messages/resource.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { startStage } from '../../../harness/stage.js';

@@ -1,7 +1,7 @@
 import test from 'ava';
 import { bindUntilKnown } from '../../../../actors/scheduler/bidding/binder.js';
 import { Evictions } from '../../../../actors/scheduler/preemption/evictions.js';
-import type { AskOptions, ResourceClient } from '../../../../runtime/admission/resource-client.js';
+import type { AskOptions, ResourceClient } from '../../../../runtime/writes/resource-client.js';
 import { RefusedAsks } from '../../../../runtime/host/ask-records.js';
 import { TimeoutError, ServiceUnavailableError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';

@@ -2,7 +2,7 @@ import test from 'ava';
 import type { AccessAttributes } from '../../../../gateway/access/authorizer.js';
 import { EnforcedRights } from '../../../../gateway/access/enforced-rights.js';
 import { SwitchGuard } from '../../../../gateway/access/rbac/switch-guard.js';
-import { RefusalBook } from '../../../../runtime/admission/refusal-book.js';
+import { RefusalBook } from '../../../../runtime/writes/refusal-book.js';
 import { LiveViews } from '../../../../runtime/views/live-views.js';
 import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
 import type { AccessReport } from '../../../../schemas/messages/access-report.js';

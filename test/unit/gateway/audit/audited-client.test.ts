@@ -2,8 +2,8 @@
 import test, { type ExecutionContext } from 'ava';
 import { systemOriginator } from '../../../../server/wiring/system-originator.js';
 import { AuditedClient } from '../../../../gateway/audit/audited-client.js';
-import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
-import type { Originator } from '../../../../runtime/admission/resource-client.js';
+import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import type { Originator } from '../../../../runtime/writes/resource-client.js';
 import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';

@@ -2,7 +2,7 @@
 import { PassThrough } from 'node:stream';
 import test, { type ExecutionContext } from 'ava';
 import { GatewayCore } from '../../../../gateway/gateway-server.js';
-import type { AdmissionPlugIn } from '../../../../runtime/admission/plug-in.js';
+import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
 import { StatusError } from '../../../../schemas/errors.js';
 import { startStage } from '../../../harness/stage.js';
 import { ADMIN } from '../fakes.js';

@@ -1,6 +1,6 @@
 import test, { type ExecutionContext } from 'ava';
 import { reconcileApiEndpoints } from '../../../../server/api/api-endpoint-reconciler.js';
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
 import { settle } from '../../../harness/manual-clock.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { keepApiService } from '../../../../server/api/api-service-keeper.js';
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
 import { settle } from '../../../harness/manual-clock.js';

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { keepFlowControl } from '../../../../server/api/flow-control-keeper.js';
-import type { Draft } from '../../../../runtime/admission/resource-client.js';
+import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
 import { settle } from '../../../harness/manual-clock.js';

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { LimitedResource } from '../../../../../schemas/admission-settings/limited-resources.js';
+import type { LimitedResource } from '../../../../../schemas/kinds/quota/limited-resources.js';
 import { usageOf } from '../../../../../schemas/kinds/quota/object-usage.js';
 import type { ResourceQuota } from '../../../../../schemas/kinds/quota/quota-usage.js';
 import { whyUncovered } from '../../../../../schemas/kinds/quota/uncovered-usage.js';

@@ -1,0 +1,39 @@
+/** Parses the configuration of the EventRateLimit admission plugin. */
+import { invalid, notSupported } from '../../schemas/meta/field-errors.js';
+import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+
+const eventLimitTypes = ['Namespace', 'Server', 'SourceAndObject', 'User'] as const;
+const DOCUMENT = { kind: 'Configuration', versions: ['eventratelimit.admission.k8s.io/v1alpha1'] };
+const KEYS_MAX = 4_096;
+
+export interface EventLimit {
+  readonly type: (typeof eventLimitTypes)[number];
+  readonly perSecond: number;
+  /** The size of the token bucket. */
+  readonly burst: number;
+  /** The maximum number of namespaces, users or objects that are tracked. */
+  readonly keysMax: number;
+}
+
+/** Throws AdmissionSettingsError. */
+export function eventLimits(document: unknown): readonly EventLimit[] {
+  const reader = new FieldReader();
+  const listed = reader.list(fieldsOf(reader, document, DOCUMENT, ['limits'])['limits'], 'limits');
+  if (listed.length === 0) reader.refuse(invalid('limits', null, 'must not be empty'));
+  const limits = listed.flatMap((one, i) => {
+    const path = `limits[${i}]`;
+    const fields = reader.fields(one, path, ['type', 'qps', 'burst', 'cacheSize']);
+    const number = (name: string) => reader.wholeNumber(fields[name], `${path}.${name}`);
+    const type = eventLimitTypes.find((known) => known === fields['type']);
+    const [perSecond, burst, keys] = [number('qps'), number('burst'), number('cacheSize')];
+    if (burst <= 0) reader.refuse(invalid(`${path}.burst`, burst, 'must be positive'));
+    if (perSecond <= 0) reader.refuse(invalid(`${path}.qps`, perSecond, 'must be positive'));
+    if (keys < 0 && type !== 'Server') reader.refuse(invalid(`${path}.cacheSize`, keys, 'must not be negative'));
+    if (type) return [{ type, perSecond, burst, keysMax: keys || KEYS_MAX }];
+    reader.refuse(notSupported(`${path}.type`, fields['type'] ?? '', eventLimitTypes));
+    return [];
+  });
+  refuseIfWrong(reader);
+  return limits;
+}

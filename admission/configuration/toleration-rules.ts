@@ -1,0 +1,35 @@
+/** Parses the configuration of the PodTolerationRestriction admission plugin. */
+import type { Toleration } from '../../schemas/meta/object.js';
+import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
+
+const DOCUMENT = { kind: 'Configuration', versions: ['podtolerationrestriction.admission.k8s.io/v1alpha1'] };
+
+/** Applies to namespaces without toleration annotations. */
+export interface TolerationRules {
+  readonly default: readonly Toleration[];
+  readonly whitelist: readonly Toleration[];
+}
+
+/** Throws AdmissionSettingsError. */
+export function tolerationRules(document: unknown): TolerationRules {
+  const reader = new FieldReader();
+  const fields = fieldsOf(reader, document, DOCUMENT, ['default', 'whitelist']);
+  const read = (name: string) =>
+    reader.list(fields[name], name).map((one, i): Toleration => {
+      const path = `${name}[${i}]`;
+      const { tolerationSeconds, ...texts } = reader.fields(one, path, [
+        'key',
+        'operator',
+        'value',
+        'effect',
+        'tolerationSeconds',
+      ]);
+      const said = Object.entries(texts).map(([key, text]) => [key, reader.text(text, `${path}.${key}`)]);
+      const seconds = reader.wholeNumber(tolerationSeconds, `${path}.tolerationSeconds`);
+      return { ...Object.fromEntries(said), ...(tolerationSeconds !== undefined && { tolerationSeconds: seconds }) };
+    });
+  const rules = { default: read('default'), whitelist: read('whitelist') };
+  refuseIfWrong(reader);
+  return rules;
+}

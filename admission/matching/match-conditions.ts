@@ -1,0 +1,49 @@
+/** Evaluates the `matchConditions` of webhooks and policies. */
+import type { IMatchCondition } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import { BOOL } from '../../schemas/cel/types/type.js';
+import { type Compiled, compiledFor } from '../../schemas/kinds/admission/admission-expression.js';
+import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
+import { BudgetError, Evaluation, type Facts } from '../policies/evaluation.js';
+
+/** The CEL cost budget for all conditions of one webhook or policy. */
+const COST_MAX = 2_500_000;
+
+export interface MatchConditions {
+  readonly variables: PolicyVariables;
+  readonly conditions: readonly { readonly text: string; readonly compiled: Compiled }[];
+}
+
+/** `variables` are those of the policy. Webhooks have none. */
+export function compiledConditions(
+  conditions: readonly IMatchCondition[] = [],
+  variables = compiledVariables([], false),
+): MatchConditions {
+  return {
+    variables,
+    conditions: conditions.map(({ expression }) => {
+      const text = expression.trim();
+      return { text, compiled: compiledFor(text, variables.known, [BOOL]) };
+    }),
+  };
+}
+
+/** A false condition wins even if others fail. Otherwise a failure throws. */
+export function areMet({ conditions, variables }: MatchConditions, facts: Facts): boolean {
+  if (conditions.length === 0) return true;
+  const evaluation = new Evaluation({ ...facts, namespaceObject: null }, variables, COST_MAX);
+  const errors: string[] = [];
+  for (const { text, compiled } of conditions) {
+    const answer = evaluation.answer(compiled, text);
+    if ('error' in answer) errors.push(answer.error);
+    else if (answer.value !== true) return false;
+  }
+  if (errors.length > 0) throw new ConditionError(errors.length === 1 ? errors[0] : `[${errors.join(', ')}]`);
+  return true;
+}
+
+/** A condition could not be evaluated. */
+class ConditionError extends Error {}
+
+/** Whether an error from `areMet` is an evaluation failure, which counts as a failure of the webhook or policy. */
+export const isConditionFailure = (error: unknown): error is Error =>
+  error instanceof ConditionError || error instanceof BudgetError;

@@ -1,0 +1,25 @@
+/** The administrator's selection and configuration of admission plugins. */
+import type { LimitedResource } from '../schemas/kinds/quota/limited-resources.js';
+import type { PodSecuritySettings } from './configuration/pod-security-settings.js';
+import type { KindCatalog } from '../runtime/kinds/kind-catalog.js';
+import type { Clock } from '../runtime/process/clock.js';
+import type { KnownObjects } from '../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../runtime/writes/plug-in.js';
+import type { ResourceClient } from '../runtime/writes/resource-client.js';
+import type { Rights } from './permissions/process-rights.js';
+
+export interface OptionalPlugInParts {
+  readonly known: KnownObjects;
+  readonly kinds: KindCatalog;
+  readonly clock: Clock;
+  readonly rights: Rights;
+}
+
+export interface PlugInChoice {
+  readonly podSecurity?: PodSecuritySettings | undefined;
+  readonly limitedResources?: readonly LimitedResource[] | undefined;
+  /** Creates the namespace of a user's new object. Absent unless NamespaceAutoProvision is enabled. */
+  readonly provideNamespace?: ((cluster: ResourceClient, name: string) => Promise<void>) | undefined;
+  /** Inserts the enabled plugins among the default ones, and removes the disabled ones. */
+  arranged(byDefault: readonly AdmissionPlugIn[], parts: OptionalPlugInParts): readonly AdmissionPlugIn[];
+}

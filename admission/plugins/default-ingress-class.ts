@@ -1,0 +1,20 @@
+/** DefaultIngressClass: gives an Ingress without a class the default one, so that its controller serves it. */
+import { CLASS_ANNOTATION, ingress } from '../../schemas/kinds/networking/ingress.js';
+import { defaultIngressClassOf } from '../../schemas/kinds/networking/default-ingress-class.js';
+import { ingressClass } from '../../schemas/kinds/networking/ingress-class.js';
+import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+export const defaultIngressClass = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'DefaultIngressClass',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === ingress.type && operation === 'CREATE' && subresource === '',
+  change({ object }) {
+    if (!object || object['spec']?.ingressClassName !== undefined) return undefined;
+    if (object.metadata.annotations?.[CLASS_ANNOTATION] !== undefined) return undefined;
+    return whenThere(known.all(ingressClass.type), (classes) => {
+      const chosen = defaultIngressClassOf(classes);
+      return chosen && { ...object, spec: { ...object['spec'], ingressClassName: chosen.metadata.name } };
+    });
+  },
+});

@@ -1,0 +1,23 @@
+/** Part of the Priority plugin: at most one PriorityClass may be the global default. */
+import { ForbiddenError } from '../../schemas/errors.js';
+import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
+import type { PriorityClass } from '../../schemas/meta/object.js';
+import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { defaultClass } from './priority.js';
+
+const { type, group, plural } = priorityClass;
+
+export const defaultPriorityClass = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'DefaultPriorityClass',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === type && subresource === '' && (operation === 'CREATE' || operation === 'UPDATE'),
+  async check({ object }) {
+    const { metadata, globalDefault } = object as PriorityClass;
+    if (!globalDefault) return;
+    const other = defaultClass(await known.all<PriorityClass>(type))?.metadata.name;
+    if (other === undefined || other === metadata.name) return;
+    const why = `PriorityClass ${other} is already marked as default. Only one default can exist`;
+    throw new ForbiddenError({ group, resource: plural, name: metadata.name }, why);
+  },
+});

@@ -1,0 +1,17 @@
+/** DefaultStorageClass: gives a claim without a class the default one, before it can be bound. */
+import type { PersistentVolumeClaim, StorageClass } from '../../schemas/meta/object.js';
+import { namesClass } from '../../schemas/kinds/storage/claim-spec.js';
+import { defaultClassOf, storageClass } from '../../schemas/kinds/storage/storage-class.js';
+import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+export const defaultStorageClass = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'DefaultStorageClass',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === 'persistentvolumeclaims' && operation === 'CREATE' && subresource === '',
+  async change({ object }) {
+    if (!object || namesClass(object as PersistentVolumeClaim)) return undefined;
+    const chosen = defaultClassOf(await known.all<StorageClass>(storageClass.type));
+    return chosen && { ...object, spec: { ...object['spec'], storageClassName: chosen.metadata.name } };
+  },
+});

@@ -1,0 +1,53 @@
+/** LimitRanger: applies the default requests and limits of a namespace's LimitRanges, and enforces their bounds. */
+import { ForbiddenError } from '../../schemas/errors.js';
+import { limitRange } from '../../schemas/kinds/core/limit-range.js';
+import { giveLimits, type LimitRange, whyOutOfRange } from '../../schemas/kinds/core/limits-of-range.js';
+import { cloneJson } from '../../schemas/meta/clone.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn, WriteKind } from '../../runtime/writes/plug-in.js';
+import { followedPresence, hasNone } from '../followed.js';
+import { completePod } from './completed-pod.js';
+
+/** A pod's resources change only through `resize`. */
+function isLimited({ definition, operation, subresource }: WriteKind): boolean {
+  if (definition.type === 'pods')
+    return operation === 'CREATE' ? subresource === '' : operation === 'UPDATE' && subresource === 'resize';
+  const isWritten = operation === 'CREATE' || operation === 'UPDATE';
+  return definition.type === 'persistentvolumeclaims' && isWritten && subresource === '';
+}
+
+export function limitRanger(caches: ResourceCaches): AdmissionPlugIn {
+  const known = new KnownObjects(caches);
+  const presence = followedPresence(caches, limitRange.type);
+  const rangesOf = ({ metadata }: KubeObject) => known.all<LimitRange>(limitRange.type, metadata.namespace);
+  return {
+    name: 'LimitRanger',
+    looksAt: (write) => isLimited(write) && (presence.known ?? true),
+    onChange: (listener) => presence.onChange(listener),
+    letsPass: ({ object }) => hasNone(caches, limitRange.type, object?.metadata.namespace),
+    change({ definition, operation, object, oldObject }) {
+      if (!object || definition.type !== 'pods' || oldObject?.metadata.deletionTimestamp) return undefined;
+      return whenThere(rangesOf(object), (ranges) => withLimits(object, ranges, operation === 'CREATE'));
+    },
+    async check({ definition, object, oldObject }) {
+      if (!object || oldObject?.metadata.deletionTimestamp) return;
+      for (const range of await rangesOf(object)) {
+        const why = whyOutOfRange(definition.type, object, range);
+        if (why === undefined) continue;
+        throw new ForbiddenError({ group: '', resource: definition.plural, name: object.metadata.name }, why);
+      }
+    },
+  };
+}
+
+/** Works on a copy unless `isOurs`, because the object of an update is shared. */
+function withLimits(object: KubeObject, ranges: readonly LimitRange[], isOurs: boolean): KubeObject {
+  if (ranges.length === 0) return object;
+  let isChanged = false;
+  const next = completePod(isOurs ? object : cloneJson(object), (pod: Pod) => {
+    for (const range of ranges) isChanged = giveLimits(pod, range) || isChanged;
+  });
+  return isChanged ? next : object;
+}

@@ -1,0 +1,58 @@
+/**
+ * Enforces `kubernetes.io/enforce-mountable-secrets`: pods of such a service account may use only the Secrets that it
+ * lists.
+ */
+import type { Container, Pod, ServiceAccount } from '../../schemas/meta/object.js';
+
+const HELD = 'kubernetes.io/enforce-mountable-secrets';
+/** The values that Go's ParseBool reads as true. */
+const TRUE = /^(1|t|T|TRUE|true|True)$/;
+
+export const isHeldToSecrets = ({ metadata }: ServiceAccount): boolean => TRUE.test(metadata.annotations?.[HELD] ?? '');
+
+/** Returns Kubernetes' denial message, or undefined if the pod may use all Secrets that it references. */
+export function whyNotMountable({ spec }: Pod, account: ServiceAccount): string | undefined {
+  const listed = new Set((account.secrets ?? []).map(({ name }) => name));
+  const { name } = account.metadata;
+  for (const { secret } of spec.volumes ?? [])
+    if (secret && !listed.has(secret.secretName))
+      return `volume with secret.secretName="${secret.secretName}" is ${unlisted(name)}`;
+  const why =
+    whyNotKnown(spec.initContainers, 'init container', listed, name) ??
+    whyNotKnown(spec.containers, 'container', listed, name);
+  if (why !== undefined) return why;
+  const pulling = new Set((account.imagePullSecrets ?? []).map((secret) => secret.name));
+  const other = (spec.imagePullSecrets ?? []).findIndex((secret) => !pulling.has(secret.name));
+  if (other < 0) return undefined;
+  const { name: secret = '' } = spec.imagePullSecrets![other]!;
+  return `imagePullSecrets[${other}].name="${secret}" is not allowed because service account ${name} does not reference that imagePullSecret`;
+}
+
+export const whyNotDebuggable = ({ spec }: Pod, { metadata, secrets = [] }: ServiceAccount): string | undefined =>
+  whyNotKnown(
+    spec.ephemeralContainers as readonly Container[] | undefined,
+    'ephemeral container',
+    new Set(secrets.map(({ name }) => name)),
+    metadata.name,
+  );
+
+const unlisted = (account: string) => `not allowed because service account ${account} does not reference that secret`;
+
+function whyNotKnown(
+  containers: readonly Container[] = [],
+  what: string,
+  listed: ReadonlySet<string | undefined>,
+  account: string,
+): string | undefined {
+  for (const { name: container, env = [], envFrom = [] } of containers) {
+    for (const { name, valueFrom } of env) {
+      const secret = valueFrom?.secretKeyRef;
+      if (secret && !listed.has(secret.name))
+        return `${what} ${container} with envVar ${name} referencing secret.secretName="${secret.name ?? ''}" is ${unlisted(account)}`;
+    }
+    for (const { secretRef } of envFrom)
+      if (secretRef && !listed.has(secretRef.name))
+        return `${what} ${container} with envFrom referencing secret.secretName="${secretRef.name ?? ''}" is ${unlisted(account)}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,36 @@
+/** MutatingAdmissionPolicy: applies mutations that administrators write as CEL expressions. */
+import { mutatingAdmissionPolicyBinding } from '../../schemas/kinds/admission/admission-policy-binding.js';
+import { mutatingAdmissionPolicy as policyKind } from '../../schemas/kinds/admission/mutating-admission-policy.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { AdmissionPlugIn, WriteOptions } from '../../runtime/writes/plug-in.js';
+import { type Binding, BoundPolicies } from '../policies/bound-policies.js';
+import type { PolicyParts } from '../policies/invocations.js';
+import type { MutatingPolicy } from '../policies/mutating-policy.js';
+import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
+import { RepeatedCalls } from '../webhooks/repeated-calls.js';
+
+export function mutatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyParts): AdmissionPlugIn {
+  const types = { policies: policyKind.type, bindings: mutatingAdmissionPolicyBinding.type };
+  const policies = new BoundPolicies<MutatingPolicy, Binding>(caches, parts.kinds, types);
+  /** Keyed by the write's options, which are the same object in both rounds. */
+  const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
+  return {
+    name: 'MutatingAdmissionPolicy',
+    isForeign: true,
+    looksAt: (write) => write.operation !== 'DELETE' && policies.mayMean(write),
+    onChange: (listener) => policies.onChange(listener),
+    async change(request, round) {
+      const { object, options, operation, subresource } = request;
+      const all = await policies.all();
+      if (!object || all.length === 0) return undefined;
+      const calls = (round === 2 && firstRounds.get(options)) || new RepeatedCalls();
+      if (round === 1) firstRounds.set(options, calls);
+      const isNew = operation === 'CREATE' && subresource === '';
+      const shown = isNew ? withoutIdentity(object) : object;
+      const { mutate } = await import('../policies/mutate.js');
+      const changed = await mutate({ ...request, object: shown }, all, parts, { calls, round });
+      if (changed === shown) return undefined;
+      return isNew ? withIdentityOf(object, changed) : changed;
+    },
+  };
+}

@@ -1,0 +1,60 @@
+/** MutatingAdmissionWebhook: calls webhooks in sequence, each with the result of the previous one. */
+import { mutatingWebhookConfiguration } from '../../schemas/kinds/admission/webhook-configuration.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { AdmissionPlugIn, AdmissionRequest, WriteOptions } from '../../runtime/writes/plug-in.js';
+import { configurationOf, type Invocation } from '../webhooks/admission-webhook.js';
+import { withIdentityOf, withoutIdentity } from '../webhooks/new-identity.js';
+import { changedBy } from '../webhooks/object-change.js';
+import { RegisteredWebhooks, type RegistryParts } from '../webhooks/registered-webhooks.js';
+import { RepeatedCalls } from '../webhooks/repeated-calls.js';
+import type { WebhookCaller } from '../webhooks/webhook-caller.js';
+
+/** Annotates the audit event with whether the webhook mutated the object. */
+function tellOf(invocation: Invocation, { originator }: AdmissionRequest, turn: string, mutated: boolean): void {
+  const value = { configuration: configurationOf(invocation), webhook: invocation.webhook.name, mutated };
+  originator.annotate?.(`mutation.webhook.admission.k8s.io/${turn}`, JSON.stringify(value));
+}
+
+export function mutatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCaller): AdmissionPlugIn {
+  const registered = new RegisteredWebhooks(parts, mutatingWebhookConfiguration.type);
+  /** Keyed by the write's options, which are the same object in both rounds. */
+  const firstRounds = new WeakMap<WriteOptions, RepeatedCalls>();
+
+  /** Returns the object after all webhooks, or `request.object` itself if none mutated it. */
+  async function afterAll(request: AdmissionRequest, round: 1 | 2): Promise<KubeObject | undefined> {
+    let { object } = request;
+    const calls = (round === 2 && firstRounds.get(request.options)) || new RepeatedCalls();
+    if (round === 1) firstRounds.set(request.options, calls);
+    else calls.begin(object);
+    for (const [index, invocation] of (await registered.ruling(request)).entries()) {
+      const { id, webhook } = invocation;
+      if (round === 2 && !calls.isDue(id)) continue;
+      const next = { ...request, object };
+      if (!(await registered.selects(invocation, next))) continue;
+      const turn = `round_${round - 1}_index_${index}`;
+      const changed = await changedBy(invocation, next, caller, turn);
+      tellOf(invocation, request, turn, changed !== undefined);
+      if (changed) {
+        object = changed;
+        calls.changed();
+      }
+      if (webhook.reinvocationPolicy === 'IfNeeded') calls.called(id);
+    }
+    calls.end(object);
+    return object;
+  }
+
+  return {
+    name: 'MutatingAdmissionWebhook',
+    isForeign: true,
+    looksAt: (write) => registered.mayMean(write),
+    onChange: (listener) => registered.onChange(listener),
+    async change(request, round) {
+      const { object, operation, subresource } = request;
+      if (!object || operation !== 'CREATE' || subresource !== '') return afterAll(request, round);
+      const shown = withoutIdentity(object);
+      const changed = await afterAll({ ...request, object: shown }, round);
+      return changed && changed !== shown ? withIdentityOf(object, changed) : undefined;
+    },
+  };
+}

@@ -1,0 +1,16 @@
+/**
+ * NamespaceLifecycle: prevents the deletion of system namespaces. Creations in a terminating namespace are rejected by
+ * a commit guard instead (creation-guards.ts).
+ */
+import { ForbiddenError } from '../../schemas/errors.js';
+import { PROTECTED_NAMESPACES } from '../../schemas/kinds/core/bootstrap-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+export const namespaceLifecycle: AdmissionPlugIn = {
+  name: 'NamespaceLifecycle',
+  looksAt: ({ definition, operation }) => definition.type === 'namespaces' && operation === 'DELETE',
+  check({ key }) {
+    if (!PROTECTED_NAMESPACES.includes(key)) return;
+    throw new ForbiddenError({ group: '', resource: 'namespaces', name: key }, 'this namespace may not be deleted');
+  },
+};

@@ -1,0 +1,25 @@
+/** NodeRestriction: limits which objects and fields a node may write. It applies to no other users. */
+import { ForbiddenError } from '../../schemas/errors.js';
+import { nodeOfUser } from '../../schemas/kinds/access/node-user.js';
+import { splitKey } from '../../schemas/meta/object.js';
+import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { Rights } from '../permissions/process-rights.js';
+
+export const nodeRestriction = (known: KnownObjects, rights: Rights): AdmissionPlugIn => ({
+  name: 'NodeRestriction',
+  // Writes by a node link are exempt: they come from the control plane, which knows the node's name itself.
+  isFor: ({ class: origin, username, groups }) => origin === 'user' && nodeOfUser(username, groups) !== undefined,
+  looksAt: ({ operation }) => operation !== 'CONNECT',
+  async change(request) {
+    const { originator, definition, key } = request;
+    const { NODE_WRITE_RULES } = await import('../node-restriction/node-write-rules.js');
+    const node = nodeOfUser(originator.username, originator.groups);
+    const why = node
+      ? await NODE_WRITE_RULES[definition.type]?.({ request, node, known, rights })
+      : `could not determine node from user "${originator.username}"`;
+    if (why === undefined) return undefined;
+    const { group, plural: resource } = definition;
+    throw new ForbiddenError({ group, resource, name: splitKey(key).name }, why);
+  },
+});

@@ -1,0 +1,58 @@
+/**
+ * AlwaysPullImages: forces a pull, so that a pod cannot use an image that was pulled with someone else's credentials.
+ */
+import { ForbiddenError } from '../../../schemas/errors.js';
+import { notSupported } from '../../../schemas/meta/field-errors.js';
+import type { PodSpec } from '../../../schemas/meta/object.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import { containersIn, isPodWrite, specOf, withSpec } from './pods.js';
+
+const ALWAYS = 'Always' as const;
+
+/** An update that adds no image needs no new pull. */
+function bringsImages({ operation, object, oldObject }: AdmissionRequest): boolean {
+  if (operation === 'CREATE') return true;
+  const before = new Set(containersIn(specOf(oldObject)).map(([, { image }]) => image));
+  return containersIn(specOf(object)).some(([, { image }]) => !before.has(image));
+}
+
+const pulling = <C extends object>(containers: readonly C[]): C[] =>
+  containers.map((container) => ({ ...container, imagePullPolicy: ALWAYS }));
+
+function alwaysPulled({ initContainers, containers = [], ephemeralContainers, volumes }: Partial<PodSpec>) {
+  return {
+    containers: pulling(containers),
+    ...(initContainers && { initContainers: pulling(initContainers) }),
+    ...(ephemeralContainers && { ephemeralContainers: pulling(ephemeralContainers) }),
+    ...(volumes?.some(({ image }) => image) && {
+      volumes: volumes.map((one) => (one.image ? { ...one, image: { ...one.image, pullPolicy: ALWAYS } } : one)),
+    }),
+  };
+}
+
+/** Returns the paths and values of all pull policies other than Always. */
+function others(spec: Partial<PodSpec>): readonly (readonly [path: string, policy: string | undefined])[] {
+  const containers = containersIn(spec).map(
+    ([path, { imagePullPolicy }]) => [`${path}.imagePullPolicy`, imagePullPolicy] as const,
+  );
+  const volumes = (spec.volumes ?? []).flatMap(({ image }, i) =>
+    image ? [[`spec.volumes[${i}].image.pullPolicy`, image.pullPolicy] as const] : [],
+  );
+  return [...containers, ...volumes].filter(([, policy]) => policy !== ALWAYS);
+}
+
+export const alwaysPullImages: AdmissionPlugIn = {
+  name: 'AlwaysPullImages',
+  looksAt: isPodWrite,
+  change: (request) =>
+    bringsImages(request) && others(specOf(request.object)).length > 0
+      ? withSpec(request, alwaysPulled(specOf(request.object)))
+      : undefined,
+  check(request) {
+    const [first] = bringsImages(request) ? others(specOf(request.object)) : [];
+    if (!first) return;
+    const { field, message } = notSupported(first[0], first[1] ?? '', [ALWAYS]);
+    const name = request.object?.metadata.name ?? '';
+    throw new ForbiddenError({ group: '', resource: 'pods', name }, `${field}: ${message}`);
+  },
+};

@@ -1,0 +1,26 @@
+/** ExtendedResourceToleration: a pod that requests an extended resource tolerates taints with that resource's name. */
+import { isExtendedResource } from '../../../schemas/kinds/resource-names.js';
+import type { PodSpec, Toleration } from '../../../schemas/meta/object.js';
+import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import { isPodWrite, specOf, withSpec } from './pods.js';
+
+function devicesIn({ containers = [], initContainers = [] }: Partial<PodSpec>): readonly string[] {
+  const names = [...containers, ...initContainers].flatMap(({ resources }) => Object.keys(resources?.requests ?? {}));
+  return [...new Set(names.filter(isExtendedResource))].sort();
+}
+
+const isSame = (key: string) => (one: Toleration) =>
+  one.key === key && one.operator === 'Exists' && one.effect === 'NoSchedule' && !one.value;
+
+export const extendedResourceToleration: AdmissionPlugIn = {
+  name: 'ExtendedResourceToleration',
+  looksAt: isPodWrite,
+  change(request) {
+    const spec = specOf(request.object);
+    const before: readonly Toleration[] = spec.tolerations ?? [];
+    const missing = devicesIn(spec).filter((key) => !before.some(isSame(key)));
+    if (missing.length === 0) return undefined;
+    const more = missing.map((key): Toleration => ({ key, operator: 'Exists', effect: 'NoSchedule' }));
+    return withSpec(request, { tolerations: [...before, ...more] });
+  },
+};

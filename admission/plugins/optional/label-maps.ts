@@ -1,0 +1,20 @@
+/** Parses the node selectors that are configured for namespaces, such as `zone=a,disk=ssd`. */
+import { StatusError } from '../../../schemas/errors.js';
+import type { Labels } from '../../../schemas/meta/label-selector.js';
+import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';
+
+/** Throws StatusError. */
+export function labelsIn(text: string): Labels {
+  if (text === '') return {};
+  const pairs = text.split(',').map((one) => one.split('=').map((part) => part.trim()));
+  for (const [key = '', value, more] of pairs) {
+    const why =
+      value === undefined || more !== undefined ? [`[${key}]`] : [...qualifiedName(key), ...labelValue(value)];
+    if (why.length > 0) throw new StatusError(500, '', `invalid selector: ${why.join('; ')}`);
+  }
+  return Object.fromEntries(pairs);
+}
+
+/** Whether the two have different values for the same label. */
+export const conflict = (a: Labels, b: Labels): boolean =>
+  Object.entries(a).some(([key, value]) => Object.hasOwn(b, key) && b[key] !== value);

@@ -1,0 +1,23 @@
+/**
+ * LimitPodHardAntiAffinityTopology: allows required anti-affinity only per node, not for wider topologies such as
+ * zones.
+ */
+import { ForbiddenError } from '../../../schemas/errors.js';
+import type { AdmissionPlugIn } from '../../../runtime/writes/plug-in.js';
+import { isPodWrite, specOf } from './pods.js';
+import { refusedName } from '../../../runtime/writes/refused-name.js';
+
+const HOSTNAME = 'kubernetes.io/hostname';
+
+export const limitPodHardAntiAffinityTopology: AdmissionPlugIn = {
+  name: 'LimitPodHardAntiAffinityTopology',
+  looksAt: isPodWrite,
+  letsPass: ({ object }) => !specOf(object).affinity?.podAntiAffinity,
+  check({ object }) {
+    const terms = specOf(object).affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+    const other = terms.find(({ topologyKey }) => topologyKey !== HOSTNAME);
+    if (!other) return;
+    const why = `affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey ${other.topologyKey} but only key ${HOSTNAME} is allowed`;
+    throw new ForbiddenError({ group: '', resource: 'pods', name: refusedName(object) }, why);
+  },
+};

@@ -1,0 +1,85 @@
+/**
+ * OwnerReferencesPermissionEnforcement: changing an object's owners requires permission to delete the object. Setting
+ * `blockOwnerDeletion` requires permission to update the owner's finalizers.
+ */
+import { ForbiddenError } from '../../../schemas/errors.js';
+import type { AccessAnswer, AccessQuestion } from '../../../schemas/cel/values/authorizer.js';
+import type { KindDefinition } from '../../../schemas/kinds/kind.js';
+import { deepEqual } from '../../../schemas/meta/deep-equal.js';
+import { apiVersionOf } from '../../../schemas/meta/group-version.js';
+import type { KubeObject } from '../../../schemas/meta/object.js';
+import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
+import type { AdmissionPlugIn, AdmissionRequest } from '../../../runtime/writes/plug-in.js';
+import type { Rights } from '../../permissions/process-rights.js';
+import { placeOf } from '../../webhooks/write-names.js';
+import { refusedName } from '../../../runtime/writes/refused-name.js';
+
+type Owner = NonNullable<KubeObject['metadata']['ownerReferences']>[number];
+type Asked = Omit<AccessQuestion, 'user' | 'isQuestion'>;
+
+const ownersOf = (object: KubeObject | undefined): readonly Owner[] => object?.metadata?.ownerReferences ?? [];
+
+/** Returns the owners for which the write newly sets `blockOwnerDeletion`. */
+function newlyBlocked({ object, oldObject }: AdmissionRequest): readonly Owner[] {
+  const before = new Set(
+    ownersOf(oldObject).flatMap(({ uid, blockOwnerDeletion }) => (blockOwnerDeletion ? [uid] : [])),
+  );
+  return ownersOf(object).filter(({ uid, blockOwnerDeletion }) => blockOwnerDeletion && !before.has(uid));
+}
+
+const finalizing = (group: string, resource: string, name: string, namespace?: string): Asked => ({
+  verb: 'update',
+  group,
+  version: '*',
+  resource,
+  subresource: 'finalizers',
+  namespace,
+  name,
+});
+
+const said = ({ reason, error = '<nil>' }: AccessAnswer): string => `${reason}, ${error}`;
+
+export function ownerReferencesPermissionEnforcement(kinds: KindCatalog, rights: Rights): AdmissionPlugIn {
+  async function check(request: AdmissionRequest): Promise<void> {
+    const { definition, operation, subresource, originator } = request;
+    const { username: name, uid, groups, extra } = originator;
+    const asked = async (question: Asked) =>
+      rights.authorize({ ...question, user: { name, uid, groups, extra }, isQuestion: true });
+    const place = placeOf(request);
+    if (operation !== 'CREATE') {
+      const { group, version, plural: resource } = definition;
+      const at = { namespace: place.namespace, name: place.name };
+      const answer = await asked({ verb: 'delete', group, version, resource, subresource, ...at });
+      if (!answer.allowed) refuse(request, `cannot set an ownerRef on a resource you can't delete: ${said(answer)}`);
+    }
+    const blocked = newlyBlocked(request);
+    if (blocked.length === 0 || (await asked(finalizing('*', '*', '*'))).allowed) return;
+    for (const owner of blocked) {
+      const { group, plural, namespaced } = kindOf(owner, request);
+      const answer = await asked(finalizing(group, plural, owner.name, namespaced ? place.namespace : undefined));
+      if (answer.allowed) continue;
+      const why = "cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on";
+      refuse(request, `${why}: ${said(answer)}`);
+    }
+  }
+
+  function kindOf({ apiVersion, kind }: Owner, request: AdmissionRequest): KindDefinition {
+    const found = kinds.kinds.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
+    if (found) return found;
+    const why = `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}`;
+    return refuse(request, `${why}: no matches for kind "${kind}" in version "${apiVersion}"`);
+  }
+
+  return {
+    name: 'OwnerReferencesPermissionEnforcement',
+    looksAt: ({ definition, operation, subresource }) =>
+      (operation === 'CREATE' || operation === 'UPDATE') && !(definition.type === 'pods' && subresource === 'status'),
+    letsPass: ({ object }) => ownersOf(object).length === 0,
+    check: (request) => (deepEqual(ownersOf(request.object), ownersOf(request.oldObject)) ? undefined : check(request)),
+  };
+}
+
+function refuse({ definition, object }: AdmissionRequest, why: string): never {
+  const { group, plural: resource } = definition;
+  throw new ForbiddenError({ group, resource, name: refusedName(object) }, why);
+}

@@ -1,0 +1,37 @@
+/** One token bucket per key, with a bounded number of keys. */
+import type { Clock } from '../../../runtime/process/clock.js';
+
+export interface Rate {
+  readonly perSecond: number;
+  /** The bucket's capacity. */
+  readonly burst: number;
+}
+
+interface Bucket {
+  readonly left: number;
+  readonly atMs: number;
+}
+
+export class TokenBuckets {
+  /** Least recently used first. */
+  readonly #buckets = new Map<string, Bucket>();
+
+  constructor(
+    private readonly rate: Rate,
+    private readonly keysMax: number,
+    private readonly clock: Clock,
+  ) {}
+
+  /** Takes a token, or returns false if there is none. An evicted key starts again with a full bucket. */
+  take(key: string): boolean {
+    const { perSecond, burst } = this.rate;
+    const atMs = this.clock.monotonic();
+    const before = this.#buckets.get(key) ?? { left: burst, atMs };
+    const there = Math.min(burst, before.left + ((atMs - before.atMs) / 1_000) * perSecond);
+    const isTaken = there >= 1;
+    this.#buckets.delete(key);
+    this.#buckets.set(key, { left: isTaken ? there - 1 : there, atMs });
+    if (this.#buckets.size > this.keysMax) this.#buckets.delete(this.#buckets.keys().next().value!);
+    return isTaken;
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * PodResizeValidator: denies a resize beyond the node's allocatable resources, which would otherwise fail only later.
+ */
+import { ForbiddenError } from '../../schemas/errors.js';
+import { amountsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { quoted } from '../../schemas/meta/field-errors.js';
+import type { KubeObject, Pod } from '../../schemas/meta/object.js';
+import type { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+const OS = 'kubernetes.io/os';
+const COMPARED = ['cpu', 'memory'];
+
+export const podResizeValidator = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'PodResizeValidator',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === 'pods' && operation === 'UPDATE' && subresource === 'resize',
+  async check({ object, oldObject }) {
+    const { spec, metadata } = object as Pod;
+    if (!spec.nodeName || deepEqual(spec, oldObject?.['spec'])) return;
+    const refuse = (why: string, reason?: string): never => {
+      const causes = reason === undefined ? undefined : [{ reason, message: '' }];
+      throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name }, why, causes);
+    };
+    const node = (await known.find('nodes', spec.nodeName))?.object;
+    if (!node) return refuse(`node ${quoted(spec.nodeName)} not found`);
+    const os = node.metadata.labels?.[OS] ?? 'linux';
+    if (os !== 'linux') {
+      const why = `pod resize is only supported on linux nodes, node ${quoted(spec.nodeName)} is ${quoted(os)}`;
+      refuse(why, 'UnsupportedPlatform');
+    }
+    const missing = missingAt(node, spec);
+    if (missing.length > 0)
+      refuse(`node didn't have enough allocatable resources: ${missing.join('; ')}`, 'NodeCapacity');
+  },
+});
+
+function missingAt(node: KubeObject, spec: Pod['spec']): readonly string[] {
+  const [needs, room] = [podNeeds(spec), amountsOf(node['status']?.allocatable)];
+  return COMPARED.flatMap((name) => {
+    const [requested, allocatable] = [needs[name] ?? 0, room[name] ?? 0];
+    return requested > allocatable ? `${name}, requested: ${requested}, allocatable: ${allocatable}` : [];
+  });
+}

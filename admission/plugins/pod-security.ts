@@ -1,0 +1,129 @@
+/**
+ * PodSecurity: enforces the Pod Security Standards that a namespace's labels select. Violating pods are denied.
+ * Workload templates and existing pods only produce warnings.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { PodSecuritySettings } from '../configuration/pod-security-settings.js';
+import { ForbiddenError, InvalidError } from '../../schemas/errors.js';
+import {
+  hasPolicy,
+  isAnyStrict,
+  isPrivileged,
+  isStricter,
+  policyOf,
+  textOf,
+} from '../pod-security/policy-labels.js';
+import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
+import { hasTemplate, isOtherPod, templateIn } from '../pod-security/pods-in.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../runtime/writes/plug-in.js';
+import { followedPresence } from '../followed.js';
+import { PodSecurityExemptions } from './pod-security-exemptions.js';
+import { warningsOfPods } from './pods-beyond.js';
+
+const PREFIX = 'pod-security.kubernetes.io/';
+
+type Standards = typeof import('../pod-security/violations.js');
+let loading: Promise<Standards> | undefined;
+
+/**
+ * Loaded lazily, because most clusters never need it. The promise is cached, because even a repeated `import` takes 20
+ * µs.
+ */
+const standards = (): Promise<Standards> => (loading ??= import('../pod-security/violations.js'));
+
+const isWritten = ({ operation, subresource }: WriteKind): boolean =>
+  subresource === '' && (operation === 'CREATE' || operation === 'UPDATE');
+
+function makesPods(write: WriteKind): boolean {
+  const { definition, subresource } = write;
+  if (definition.type === 'pods') return isWritten(write) || subresource === 'ephemeralcontainers';
+  return hasTemplate(definition.type) && isWritten(write);
+}
+
+export function podSecurity(caches: ResourceCaches, clock: Clock, settings?: PodSecuritySettings): AdmissionPlugIn {
+  const known = new KnownObjects(caches);
+  const labelled = followedPresence(caches, 'namespaces', hasPolicy);
+  const exemptions = new PodSecurityExemptions(settings);
+  const { defaults } = settings ?? {};
+  const isStrict = defaults !== undefined && isAnyStrict(defaults);
+
+  async function checkNamespace({ definition, object, oldObject, warnings }: AdmissionRequest): Promise<void> {
+    const { name, labels } = object!.metadata;
+    const { policy, errors } = policyOf(labels, defaults);
+    const before = oldObject && policyOf(oldObject.metadata.labels, defaults);
+    if (errors.length > 0 && !isDeepStrictEqual(errors, before?.errors))
+      throw new InvalidError({ ...definition, name }, errors);
+    if (exemptions.hasNamespace(name)) return void warnings.push(...exemptions.warningsFor(object!, policy));
+    if (!before || !isStricter(policy.enforce, before.policy.enforce)) return;
+    const pods = (await caches.of('pods')).list(name).filter((one) => !exemptions.isOfClass(one.object));
+    const { violationsOf, reasonsOf } = await standards();
+    const reasons = (pod: object) => reasonsOf(violationsOf(pod, policy.enforce));
+    warnings.push(...(await warningsOfPods({ name, level: textOf(policy.enforce) }, pods, reasons, clock)));
+  }
+
+  async function policyFor({ object }: AdmissionRequest): Promise<Policy> {
+    return policyOf((await known.find('namespaces', object!.metadata.namespace!))?.labels, defaults).policy;
+  }
+
+  return {
+    name: 'PodSecurity',
+    looksAt: (write) =>
+      write.definition.type === 'namespaces'
+        ? isWritten(write)
+        : makesPods(write) && (isStrict || (labelled.known ?? true)),
+    onChange: (listener) => labelled.onChange(listener),
+    letsPass({ object }) {
+      if (isStrict) return false;
+      const namespace = caches.loaded('namespaces')?.get(object?.metadata.namespace ?? '');
+      return namespace !== undefined && !hasPolicy(namespace.labels);
+    },
+    async check(request) {
+      const { definition, object, oldObject } = request;
+      if (!object) return;
+      if (definition.type === 'namespaces') return checkNamespace(request);
+      const pod = definition.type === 'pods' ? object : templateIn(definition.type, object);
+      const exemption = exemptions.of(request, pod);
+      if (exemption !== undefined) return request.originator.annotate?.(`${PREFIX}exempt`, exemption);
+      const { enforce, warn, audit } = await policyFor(request);
+      if (definition.type !== 'pods') {
+        await auditOf(request, pod, audit);
+        return warnOf(request, pod, warn);
+      }
+      if (oldObject && !isOtherPod(object, oldObject)) return;
+      request.originator.annotate?.(`${PREFIX}enforce-policy`, textOf(enforce));
+      await auditOf(request, object, audit);
+      await refuseBeyond(request, enforce);
+      if (textOf(warn) !== textOf(enforce)) await warnOf(request, object, warn);
+    },
+  };
+}
+
+async function refuseBeyond({ object }: AdmissionRequest, enforced: LevelVersion): Promise<void> {
+  if (isPrivileged(enforced)) return;
+  const { violationsOf, detailsOf } = await standards();
+  const violations = violationsOf(object!, enforced);
+  if (violations.length === 0) return;
+  const why = `violates PodSecurity "${textOf(enforced)}": ${detailsOf(violations)}`;
+  throw new ForbiddenError({ group: '', resource: 'pods', name: object!.metadata.name }, why);
+}
+
+/** Adds violations to the audit event, if auditing is enabled. */
+async function auditOf({ originator }: AdmissionRequest, pod: object | undefined, audited: LevelVersion) {
+  if (!pod || isPrivileged(audited) || !originator.annotate) return;
+  const { violationsOf, detailsOf } = await standards();
+  const violations = violationsOf(pod, audited);
+  if (violations.length === 0) return;
+  const why = `would violate PodSecurity "${textOf(audited)}": ${detailsOf(violations)}`;
+  originator.annotate(`${PREFIX}audit-violations`, why);
+}
+
+/** Skipped for originators that receive no warnings, such as controllers. */
+async function warnOf({ originator, warnings }: AdmissionRequest, pod: object | undefined, wanted: LevelVersion) {
+  if (!pod || isPrivileged(wanted) || !originator.warnings) return;
+  const { violationsOf, detailsOf } = await standards();
+  const violations = violationsOf(pod, wanted);
+  if (violations.length > 0) warnings.push(`would violate PodSecurity "${textOf(wanted)}": ${detailsOf(violations)}`);
+}

@@ -1,0 +1,24 @@
+/** PodTopologyLabels: copies the node's zone and region labels to a pod, so that the pod can read them. */
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+const LABELS = ['topology.kubernetes.io/zone', 'topology.kubernetes.io/region'];
+
+export const podTopologyLabels = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'PodTopologyLabels',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === 'pods' && operation === 'CREATE' && (subresource === '' || subresource === 'binding'),
+  change({ object, subresource }) {
+    const node: string | undefined = subresource === '' ? object?.['spec']?.nodeName : object?.['target']?.name;
+    if (!object || !node) return undefined;
+    return whenThere(known.find('nodes', node), (entry) => withLabels(object, entry?.labels));
+  },
+});
+
+function withLabels(object: KubeObject, ofNode: Readonly<Record<string, string>> = {}): KubeObject | undefined {
+  const found = LABELS.filter((name) => ofNode[name] !== undefined);
+  if (found.length === 0) return undefined;
+  const labels = { ...object.metadata.labels, ...Object.fromEntries(found.map((name) => [name, ofNode[name]!])) };
+  return { ...object, metadata: { ...object.metadata, labels } };
+}

@@ -1,0 +1,70 @@
+/** Priority: sets a pod's priority and preemption policy from its PriorityClass, or from the default one. */
+import type { KubeObject, Pod, PodSpec, PriorityClass } from '../../schemas/meta/object.js';
+import { priorityClass } from '../../schemas/kinds/core/priority-class.js';
+import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { completePod, forbidPod, isNewPod } from './completed-pod.js';
+
+export const priorityPlugIn = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'Priority',
+  looksAt: (write) =>
+    isNewPod(write) || (write.definition.type === 'pods' && write.operation === 'UPDATE' && write.subresource === ''),
+  change({ object, oldObject }) {
+    if (!object) return undefined;
+    if (oldObject) return withPriorityOf(oldObject, object);
+    const name: string | undefined = object['spec']?.priorityClassName;
+    // The lookup by name refreshes the cache if it lacks a newly created class.
+    const named = name ? known.find(priorityClass.type, name) : undefined;
+    return whenThere(named, () =>
+      whenThere(known.all<PriorityClass>(priorityClass.type), (classes) =>
+        completePod(object, (pod) => givePriority(pod, classes)),
+      ),
+    );
+  },
+});
+
+/** Restores the priority and preemption policy on update. They are immutable, and manifests omit them. */
+function withPriorityOf({ spec: before }: KubeObject, object: KubeObject): KubeObject | undefined {
+  const { priority = before.priority, preemptionPolicy = before.preemptionPolicy } = object['spec'];
+  if (priority === object['spec'].priority && preemptionPolicy === object['spec'].preemptionPolicy) return undefined;
+  return { ...object, spec: { ...object['spec'], priority, preemptionPolicy } };
+}
+
+/** Idempotent. Throws ForbiddenError for an unknown class, or for values that contradict the class. */
+export function givePriority(pod: Pod, classes: readonly PriorityClass[]): void {
+  const { spec } = pod;
+  const chosen = classOf(pod, classes);
+  const priority = chosen?.value ?? 0;
+  const policy = chosen?.preemptionPolicy ?? 'PreemptLowerPriority';
+  const computed = (value: number | string) =>
+    `must not be provided in pod spec; priority admission controller computed ${value} from the given PriorityClass name`;
+  if (spec.priority !== undefined && spec.priority !== priority) {
+    forbidPod(pod, `the integer value of priority (${spec.priority}) ${computed(priority)}`);
+  }
+  if (spec.preemptionPolicy !== undefined && spec.preemptionPolicy !== policy) {
+    forbidPod(pod, `the string value of PreemptionPolicy (${spec.preemptionPolicy}) ${computed(policy)}`);
+  }
+  spec.priority = priority;
+  spec.preemptionPolicy = policy as PodSpec['preemptionPolicy'];
+}
+
+function classOf(pod: Pod, classes: readonly PriorityClass[]): PriorityClass | undefined {
+  const { spec } = pod;
+  const name = spec.priorityClassName;
+  if (!name) {
+    const chosen = defaultClass(classes);
+    if (chosen) spec.priorityClassName = chosen.metadata.name;
+    return chosen;
+  }
+  const found = classes.find(({ metadata }) => metadata.name === name);
+  return found ?? forbidPod(pod, `no PriorityClass with name ${name} was found`);
+}
+
+/** Returns the global default class, or the one with the lowest value if there are several. */
+export function defaultClass(classes: readonly PriorityClass[]): PriorityClass | undefined {
+  let lowest: PriorityClass | undefined;
+  for (const one of classes) {
+    if (one.globalDefault && (!lowest || (one.value ?? 0) < (lowest.value ?? 0))) lowest = one;
+  }
+  return lowest;
+}

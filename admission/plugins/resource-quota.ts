@@ -1,0 +1,146 @@
+/**
+ * ResourceQuota: charges a write to its namespace's quotas before it is committed. Runs last, so that only writes which
+ * all other plugins admit are charged.
+ */
+import type { LimitedResource } from '../../schemas/kinds/quota/limited-resources.js';
+import { ForbiddenError, StatusError } from '../../schemas/errors.js';
+import { resourceQuota } from '../../schemas/kinds/core/resource-quota.js';
+import { whyRefused } from '../../schemas/kinds/quota/charges.js';
+import { isUncounted, measuredTypes, usageOf } from '../../schemas/kinds/quota/object-usage.js';
+import { isConcerned, limitedBy, type ResourceQuota, takenFrom } from '../../schemas/kinds/quota/quota-usage.js';
+import { mayNeedQuota, whyUncovered } from '../../schemas/kinds/quota/uncovered-usage.js';
+import type { Amounts } from '../../schemas/kinds/quota/usage.js';
+import { whyUnsaid } from '../../schemas/kinds/quota/unsaid-resources.js';
+import type { Charge } from '../../schemas/messages/account.js';
+import type { Written } from '../../schemas/messages/resource.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import { type KubeObject, keyOfObject, type ObjectKey, type Pod } from '../../schemas/meta/object.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { KnownObjects } from '../../runtime/writes/known-objects.js';
+import type { ObjectAsks } from '../../runtime/writes/object-asks.js';
+import type { AdmissionPlugIn, AdmissionRequest, Hold, WriteKind } from '../../runtime/writes/plug-in.js';
+import { followedPresence, hasNone } from '../followed.js';
+import { QuotaAccounts } from '../quota-accounts.js';
+import { refusedName } from '../../runtime/writes/refused-name.js';
+
+/** Subresources that can raise usage. A claim's status may report more allocated storage than its spec requests. */
+const TAKING_SUBRESOURCES: Readonly<Record<string, string>> = { pods: 'resize', persistentvolumeclaims: 'status' };
+
+function mayTake({ definition, operation, subresource }: WriteKind): boolean {
+  if (!definition.namespaced || isUncounted(definition.type)) return false;
+  if (operation === 'CREATE') return subresource === '';
+  if (operation !== 'UPDATE' || !measuredTypes.includes(definition.type)) return false;
+  return subresource === '' || subresource === TAKING_SUBRESOURCES[definition.type];
+}
+
+interface QuotaParts {
+  readonly known: KnownObjects;
+  readonly accounts: QuotaAccounts;
+  readonly limited: readonly LimitedResource[];
+}
+
+/** `limited` lists the resources that may be used only if a quota covers them. */
+export function resourceQuotaPlugIn(
+  caches: ResourceCaches,
+  asks: ObjectAsks,
+  limited: readonly LimitedResource[] = [],
+): AdmissionPlugIn {
+  const parts = { known: new KnownObjects(caches), accounts: new QuotaAccounts(asks), limited };
+  const presence = followedPresence(caches, resourceQuota.type);
+  return {
+    name: 'ResourceQuota',
+    looksAt: (write) => mayTake(write) && (mayNeedQuota(limited, write.definition.type) || (presence.known ?? true)),
+    onChange: (listener) => presence.onChange(listener),
+    letsPass: ({ definition, object }) =>
+      !mayNeedQuota(limited, definition.type) && hasNone(caches, resourceQuota.type, object?.metadata.namespace),
+    reserve: (request) => new QuotaHold(request, parts),
+  };
+}
+
+class QuotaHold implements Hold {
+  readonly #charged: ObjectKey[] = [];
+
+  constructor(
+    private readonly request: AdmissionRequest,
+    private readonly parts: QuotaParts,
+  ) {}
+
+  /** Charges the quotas in order of their names. Throws ForbiddenError. */
+  async take(): Promise<undefined> {
+    const { object, definition, dryRun } = this.request;
+    if (!object || !this.#isCharged()) return;
+    const quotas = await this.parts.known.all<ResourceQuota>(resourceQuota.type, object.metadata.namespace);
+    const taken = quotas.map((quota) => [quota, this.#takenFrom(quota, object)] as const);
+    this.#refuseUncovered(quotas, object);
+    for (const [quota, amounts] of taken) {
+      if (Object.keys(amounts).length === 0) continue;
+      const charge = { id: this.#id, type: definition.type, amounts };
+      const why = dryRun ? whyRefused(quota, charge) : await this.#charge(keyOfObject(quota), charge);
+      if (why !== undefined) this.#refuse(why);
+    }
+  }
+
+  /** The charge of a created object needs no settling, because the quota controller finds the object. */
+  async settle(written: Written | undefined): Promise<void> {
+    if (written && this.request.operation === 'CREATE') return;
+    const settled = { id: this.#id, isUsed: written !== undefined };
+    await Promise.allSettled(this.#charged.map((key) => this.parts.accounts.settle(key, settled)));
+  }
+
+  get #id(): string {
+    const { operation, object, id } = this.request;
+    return operation === 'CREATE' && object ? object.metadata.uid : id;
+  }
+
+  async #charge(key: ObjectKey, charge: Charge): Promise<string | undefined> {
+    this.#charged.push(key); // Recorded first, because the charge may succeed without a reply.
+    try {
+      const why = await this.parts.accounts.charge(key, charge);
+      if (why !== undefined) this.#charged.pop();
+      return why;
+    } catch (error) {
+      if (!(error instanceof StatusError) || error.code !== 404) throw error;
+      this.#charged.pop(); // The quota has been deleted.
+      return undefined;
+    }
+  }
+
+  #refuseUncovered(quotas: readonly ResourceQuota[], object: KubeObject): void {
+    const { limited } = this.parts;
+    const { definition, oldObject } = this.request;
+    const { type } = definition;
+    if (!mayNeedQuota(limited, type)) return;
+    const before = oldObject && usageOf(type, oldObject);
+    const why = whyUncovered(limited, quotas, { type, now: usageOf(type, object), before });
+    if (why !== undefined) this.#refuse(why);
+  }
+
+  #takenFrom(quota: ResourceQuota, object: KubeObject): Amounts {
+    const { definition, oldObject } = this.request;
+    const usage = usageOf(definition.type, object);
+    if (definition.type === 'pods' && isConcerned(quota, usage)) {
+      const why = whyUnsaid(object as Pod, Object.keys(limitedBy(quota) ?? {}));
+      if (why !== undefined) this.#refuse(`failed quota: ${quota.metadata.name}: ${why}`);
+    }
+    return takenFrom(quota, definition.type, usage, oldObject && usageOf(definition.type, oldObject));
+  }
+
+  /**
+   * Whether the write can change usage. Apart from a resize, a pod update can do so only by adding or removing its
+   * deadline, which changes its quota scopes. A status update with unchanged usage is never denied.
+   */
+  #isCharged(): boolean {
+    const { definition, operation, subresource, object, oldObject } = this.request;
+    if (subresource === 'status' && object && oldObject)
+      return !deepEqual(usageOf(definition.type, object), usageOf(definition.type, oldObject));
+    if (definition.type !== 'pods' || operation === 'CREATE' || subresource !== '') return true;
+    const hasDeadline = (pod: KubeObject | undefined) => pod?.['spec']?.activeDeadlineSeconds !== undefined;
+    return hasDeadline(object) !== hasDeadline(oldObject);
+  }
+
+  #refuse(why: string): never {
+    const { definition, object } = this.request;
+    const { group, plural } = definition;
+    throw new ForbiddenError({ group, resource: plural, name: refusedName(object) }, why);
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Warns about the parts of an Ingress that the ingress proxy will not apply. Without a warning, an ignored access rule
+ * would look like one that works.
+ */
+import { servedClasses } from '../../schemas/edge/ingress/served-classes.js';
+import { ingressClass } from '../../schemas/kinds/networking/ingress-class.js';
+import { type IngressItem, ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'ServedIngress',
+  looksAt: ({ definition, operation, subresource }) =>
+    definition.type === ingressFeed.type && (operation === 'CREATE' || operation === 'UPDATE') && subresource === '',
+  async check({ object, operation, warnings }) {
+    const item = object && ingressFeed.project(object);
+    if (!item) return;
+    const classes = await whenThere(known.all(ingressClass.type), (all) => all);
+    if (isServed(item, classes)) {
+      if (!item.annotations && !item.foreignAnnotations) return;
+      const { describeFlaw, ingressSettings } = await import(
+        '../../schemas/edge/ingress/annotations/ingress-settings.js'
+      );
+      for (const flaw of ingressSettings(item).flaws) warnings.push(`${describeFlaw(flaw)} (docs/ingress-nginx.md)`);
+    } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
+      warnings.push(
+        item.className
+          ? `nothing serves this Ingress: there is no IngressClass ${JSON.stringify(item.className)}`
+          : 'nothing serves this Ingress: it names no IngressClass, and none is the default',
+      );
+    }
+  },
+});
+
+function isServed({ className }: IngressItem, classes: readonly KubeObject[]): boolean {
+  const items = classes.flatMap((one) => {
+    const item = ingressClassFeed.project(one);
+    return item ? [[one.metadata.name, item] as const] : [];
+  });
+  return servedClasses(items).has(className);
+}

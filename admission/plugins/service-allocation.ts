@@ -1,0 +1,103 @@
+/**
+ * Allocates the cluster IPs and node ports of Services. They are reserved before the write, and those that the Service
+ * no longer uses are released after it. If the process dies in between, a controller releases the orphaned
+ * reservations.
+ */
+import { type FieldError, InvalidError } from '../../schemas/errors.js';
+import { service as definition } from '../../schemas/kinds/networking/service.js';
+import {
+  changesHoldings,
+  type Holding,
+  holdingsOf,
+  isForGood,
+} from '../../schemas/kinds/networking/service-holdings.js';
+import type { Allocation, Written } from '../../schemas/messages/resource.js';
+import type { Service } from '../../schemas/meta/object.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { AdmissionPlugIn, AdmissionRequest, Hold } from '../../runtime/writes/plug-in.js';
+import { giveBack, type Reservation, type ReservationParts, Reservations } from '../service-allocation/reservations.js';
+import { allocatedSpec } from '../service-allocation/allocated-spec.js';
+import { ServiceStock } from '../service-allocation/service-stock.js';
+
+export const serviceAllocation = (caches: ResourceCaches, random: Random): AdmissionPlugIn => ({
+  name: 'ServiceAllocation',
+  looksAt: ({ definition: { type }, operation }) => type === definition.type && operation !== 'CONNECT',
+  complete: (request, client) => new ServiceHold(request, { caches, random, client }),
+});
+
+const sameHolding = (a: Holding) => (b: Holding) => a.type === b.type && a.name === b.name;
+const without = (all: readonly Holding[], some: readonly Holding[]) =>
+  all.filter((one) => !some.some(sameHolding(one)));
+
+class ServiceHold implements Hold {
+  readonly #next: Service | undefined;
+  readonly #previous: Service | undefined;
+  /** Undefined if the write changes none of the Service's allocations. */
+  #reservations: Reservations | undefined;
+  /**
+   * The Service's reservations before the write. They are looked up first, because afterwards the same names may belong
+   * to another Service.
+   */
+  #before: readonly Reservation[] = [];
+
+  constructor(
+    private readonly request: AdmissionRequest,
+    private readonly parts: ReservationParts,
+  ) {
+    this.#next = request.object as Service | undefined;
+    this.#previous = request.oldObject as Service | undefined;
+  }
+
+  async take(): Promise<Allocation | undefined> {
+    const next = this.#next;
+    const previous = this.#previous;
+    if (previous) this.#before = await this.#reservationsOf(previous);
+    if (!next || !changesHoldings(next, previous)) return undefined;
+    if (!previous) refuseBadName(next);
+    this.#reservations = new Reservations(this.parts, next.metadata, this.request.dryRun);
+    const spec = await allocatedSpec(next, previous, new ServiceStock(this.parts), this.#reservations);
+    return { basis: previous?.metadata.resourceVersion ?? '', spec, reservations: this.#reservations.uids };
+  }
+
+  async settle(written: Written | undefined): Promise<void> {
+    const isDeleted = written?.result === 'deleted';
+    const held = written && !isDeleted ? holdingsOf(written.stored.object as Service) : [];
+    await this.#reservations?.giveBack(held);
+    if (!written || !this.#previous) return;
+    if (isDeleted) await this.#clearAway();
+    if (isDeleted || this.#reservations) await this.#release(without(holdingsOf(this.#previous), held));
+  }
+
+  async #release(former: readonly Holding[]): Promise<void> {
+    const released = this.#before.filter((reservation) => former.some(sameHolding(reservation)));
+    if (released.length > 0) await giveBack(this.parts.client, released);
+  }
+
+  /** As in Kubernetes, deletes the Endpoints of the same name, so that a new Service does not inherit them. */
+  async #clearAway(): Promise<void> {
+    const { caches, client } = this.parts;
+    const { key } = this.request;
+    const endpoints = (await caches.of('endpoints').catch(() => undefined))?.get(key);
+    if (endpoints) await client.delete('endpoints', key, { preconditions: { uid: endpoints.uid } }).catch(() => {});
+  }
+
+  async #reservationsOf(object: Service): Promise<readonly Reservation[]> {
+    const { caches, client } = this.parts;
+    const held = holdingsOf(object).filter((holding) => !isForGood(holding, object.metadata));
+    const found = held.map(async (holding): Promise<Reservation | undefined> => {
+      const { type, name } = holding;
+      const cached = (await caches.of(type)).get(name)?.uid;
+      const uid = cached ?? (await client.read(type, name))?.object.metadata.uid;
+      return uid === undefined ? undefined : { ...holding, uid };
+    });
+    return (await Promise.all(found)).filter((reservation) => reservation !== undefined);
+  }
+}
+
+/** A reservation needs valid metadata for its Service. Throws InvalidError. */
+function refuseBadName(next: Service): void {
+  const errors: FieldError[] = definition.validate(next);
+  if (errors.some(({ field }) => field.startsWith('metadata.')))
+    throw new InvalidError({ group: '', kind: 'Service', name: next.metadata.name }, errors);
+}

@@ -1,0 +1,25 @@
+/**
+ * StorageObjectInUseProtection: adds the finalizers that protect a claim while pods use it, and a volume while it is
+ * bound.
+ */
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { CLAIM_PROTECTION, VOLUME_PROTECTION } from '../../schemas/kinds/storage/storage-admission.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+const FINALIZERS: Readonly<Record<string, string>> = {
+  persistentvolumeclaims: CLAIM_PROTECTION,
+  persistentvolumes: VOLUME_PROTECTION,
+};
+
+export const storageObjectInUseProtection: AdmissionPlugIn = {
+  name: 'StorageObjectInUseProtection',
+  looksAt: ({ definition, operation, subresource }) =>
+    FINALIZERS[definition.type] !== undefined && operation === 'CREATE' && subresource === '',
+  change: ({ definition, object }) => object && protectedBy(object, FINALIZERS[definition.type]!),
+};
+
+function protectedBy(object: KubeObject, finalizer: string): KubeObject {
+  const { finalizers = [] } = object.metadata;
+  if (finalizers.includes(finalizer)) return object;
+  return { ...object, metadata: { ...object.metadata, finalizers: [...finalizers, finalizer] } };
+}

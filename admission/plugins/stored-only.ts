@@ -1,0 +1,31 @@
+/**
+ * Warns when a NetworkPolicy is created while some nodes do not enforce policies. Without a warning, an ignored policy
+ * would look like one that works.
+ */
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { enforcesPolicies } from '../../schemas/network/policies/enforcement.js';
+import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+
+const POLICY = 'networkpolicies.networking.k8s.io';
+const NAMES_MAX = 3;
+
+export const storedOnly = (known: KnownObjects): AdmissionPlugIn => ({
+  name: 'StoredOnly',
+  looksAt: ({ definition: { type }, operation, subresource }) =>
+    operation === 'CREATE' && subresource === '' && type === POLICY,
+  change({ warnings }) {
+    return whenThere(known.all('nodes'), (nodes) => {
+      const without = nodes.filter((node) => !enforcesPolicies(node));
+      if (without.length > 0)
+        warnings.push(`network policies hold nothing back at ${namesOf(without)} (docs/network.md)`);
+      return undefined;
+    });
+  },
+});
+
+function namesOf(nodes: readonly KubeObject[]): string {
+  const names = nodes.slice(0, NAMES_MAX).map(({ metadata }) => metadata.name);
+  const rest = nodes.length - names.length;
+  return `${nodes.length === 1 ? 'node' : 'nodes'} ${names.join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+}

@@ -1,0 +1,26 @@
+/** ValidatingAdmissionPolicy: checks rules that administrators write as CEL expressions. */
+import { validatingAdmissionPolicyBinding } from '../../schemas/kinds/admission/admission-policy-binding.js';
+import { validatingAdmissionPolicy as policyKind } from '../../schemas/kinds/admission/validating-admission-policy.js';
+import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import { BoundPolicies } from '../policies/bound-policies.js';
+import type { PolicyParts } from '../policies/invocations.js';
+import type { ValidatingBinding } from '../policies/validate.js';
+import type { ValidatingPolicy } from '../policies/validating-policy.js';
+
+export function validatingAdmissionPolicy(caches: ResourceCaches, parts: PolicyParts): AdmissionPlugIn {
+  const types = { policies: policyKind.type, bindings: validatingAdmissionPolicyBinding.type };
+  const policies = new BoundPolicies<ValidatingPolicy, ValidatingBinding>(caches, parts.kinds, types);
+  return {
+    name: 'ValidatingAdmissionPolicy',
+    isForeign: true,
+    looksAt: (write) => policies.mayMean(write),
+    onChange: (listener) => policies.onChange(listener),
+    async check(request) {
+      const all = await policies.all();
+      if (all.length === 0) return;
+      const { validate } = await import('../policies/validate.js');
+      await validate(request, all, parts);
+    },
+  };
+}

@@ -1,0 +1,31 @@
+/**
+ * ValidatingAdmissionWebhook: calls all matching webhooks in parallel with the object that would be stored. When all
+ * have finished, the denial that arrived first is thrown.
+ */
+import { validatingWebhookConfiguration } from '../../schemas/kinds/admission/webhook-configuration.js';
+import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
+import type { Invocation } from '../webhooks/admission-webhook.js';
+import { RegisteredWebhooks, type RegistryParts } from '../webhooks/registered-webhooks.js';
+import type { WebhookCaller } from '../webhooks/webhook-caller.js';
+
+export function validatingAdmissionWebhook(parts: RegistryParts, caller: WebhookCaller): AdmissionPlugIn {
+  const registered = new RegisteredWebhooks(parts, validatingWebhookConfiguration.type);
+  return {
+    name: 'ValidatingAdmissionWebhook',
+    isForeign: true,
+    looksAt: (write) => registered.mayMean(write),
+    onChange: (listener) => registered.onChange(listener),
+    async check(request) {
+      const selected: Invocation[] = [];
+      for (const invocation of await registered.ruling(request))
+        if (await registered.selects(invocation, request)) selected.push(invocation);
+      const refusals: unknown[] = [];
+      const judge = (invocation: Invocation, index: number) =>
+        caller
+          .patchBy(invocation, request, false, `round_0_index_${index}`)
+          .catch((error: unknown) => void refusals.push(error));
+      await Promise.all(selected.map(judge));
+      if (refusals.length > 0) throw refusals[0];
+    },
+  };
+}

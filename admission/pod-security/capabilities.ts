@@ -1,0 +1,59 @@
+/** Which of root's powers containers may have. */
+import type { Container } from '../../schemas/meta/object.js';
+import { type Check, exceptOnWindows, type Judge, listed, named, namesOf, sortedOnce } from './check.js';
+
+/** What container runtimes give anyway. */
+const USUAL: readonly string[] = [
+  'AUDIT_WRITE',
+  'CHOWN',
+  'DAC_OVERRIDE',
+  'FOWNER',
+  'FSETID',
+  'KILL',
+  'MKNOD',
+  'NET_BIND_SERVICE',
+  'SETFCAP',
+  'SETGID',
+  'SETPCAP',
+  'SETUID',
+  'SYS_CHROOT',
+];
+
+/** Undefined where all that is added is allowed. */
+function added(containers: readonly Container[], allowed: readonly string[]): string | undefined {
+  const beyond = ({ securityContext }: Container) =>
+    (securityContext?.capabilities?.add ?? []).filter((capability) => !allowed.includes(capability));
+  const names = namesOf(containers, (container) => beyond(container).length > 0);
+  if (names.length === 0) return undefined;
+  const capabilities = listed(sortedOnce(containers.flatMap(beyond)));
+  return `${named('container', names)} must not include ${capabilities} in securityContext.capabilities.add`;
+}
+
+const unusual: Judge = ({ containers }) => {
+  const detail = added(containers, USUAL);
+  return detail === undefined ? undefined : { reason: 'non-default capabilities', detail };
+};
+
+const unrestricted: Judge = ({ containers }) => {
+  const keeping = namesOf(containers, ({ securityContext }) => !securityContext?.capabilities?.drop?.includes('ALL'));
+  const details = [
+    ...(keeping.length > 0
+      ? [`${named('container', keeping)} must set securityContext.capabilities.drop=["ALL"]`]
+      : []),
+    added(containers, ['NET_BIND_SERVICE']) ?? [],
+  ].flat();
+  return details.length > 0 ? { reason: 'unrestricted capabilities', detail: details.join('; ') } : undefined;
+};
+
+export const capabilityChecks: readonly Check[] = [
+  { id: 'capabilities_baseline', level: 'baseline', since: [[0, unusual]] },
+  {
+    id: 'capabilities_restricted',
+    level: 'restricted',
+    since: [
+      [22, unrestricted],
+      [25, exceptOnWindows(unrestricted)],
+    ],
+    replaces: 'capabilities_baseline',
+  },
+];

@@ -1,0 +1,34 @@
+/** Where kinds have their pods or templates of pods. */
+import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
+
+type Find = (object: KubeObject) => PodTemplateSpec | undefined;
+
+const inSpec: Find = ({ spec }) => spec?.template;
+
+const TEMPLATES: Readonly<Record<string, Find>> = {
+  'cronjobs.batch': ({ spec }) => spec?.jobTemplate?.spec?.template,
+  'daemonsets.apps': inSpec,
+  'deployments.apps': inSpec,
+  'jobs.batch': inSpec,
+  podtemplates: (object) => object['template'],
+  'replicasets.apps': inSpec,
+  replicationcontrollers: inSpec,
+  'statefulsets.apps': inSpec,
+};
+
+export const hasTemplate = (type: string): boolean => Object.hasOwn(TEMPLATES, type);
+export const templateIn = (type: string, object: KubeObject): PodTemplateSpec | undefined => TEMPLATES[type]?.(object);
+
+type Images = readonly { readonly name: string; readonly image?: string }[];
+
+const areOther = (now: Images = [], before: Images = []): boolean =>
+  now.length !== before.length || now.some(({ image }, i) => image !== before[i]?.image);
+
+/** Whether an update brings the pod something to judge: other images, or more containers. Nothing else that could be wrong can change. */
+export function isOtherPod(now: KubeObject, before: KubeObject): boolean {
+  const [next, last] = [now['spec'], before['spec']];
+  if (areOther(next.containers, last.containers) || areOther(next.initContainers, last.initContainers)) return true;
+  const known = new Map((last.ephemeralContainers as Images | undefined)?.map(({ name, image }) => [name, image]));
+  const ephemeral: Images = next.ephemeralContainers ?? [];
+  return ephemeral.some(({ name, image }) => !known.has(name) || known.get(name) !== image);
+}

@@ -1,0 +1,77 @@
+/** Containers don't ask the kernel for everything. */
+import { quoted } from '../../schemas/meta/field-errors.js';
+import {
+  type Check,
+  counted,
+  exceptOnWindows,
+  type Judge,
+  listed,
+  named,
+  namesOf,
+  type SecurityContext,
+  settersOf,
+  sortedOnce,
+  valuesIn,
+} from './check.js';
+
+const OF_POD = 'seccomp.security.alpha.kubernetes.io/pod';
+const OF_CONTAINER = 'container.seccomp.security.alpha.kubernetes.io/';
+const reason = 'seccompProfile';
+
+const isAllowedText = (profile: string): boolean =>
+  profile === 'runtime/default' || profile === 'docker/default' || profile.startsWith('localhost/');
+
+/** Before there was a field. */
+const annotated: Judge = ({ annotations, containers }) => {
+  const keys = sortedOnce([OF_POD, ...containers.map(({ name }) => OF_CONTAINER + name)]);
+  const forbidden = keys.flatMap((key) => {
+    const profile = annotations[key];
+    return profile === undefined || isAllowedText(profile) ? [] : [`${key}=${quoted(profile)}`];
+  });
+  if (forbidden.length === 0) return undefined;
+  return { reason, detail: `forbidden ${counted('annotation', forbidden.length)} ${forbidden.sort().join(', ')}` };
+};
+
+/** The type of a profile that isn't allowed. */
+function forbiddenType({ seccompProfile }: Partial<SecurityContext>): string | undefined {
+  if (!seccompProfile) return undefined;
+  const type: string = seccompProfile.type ?? '';
+  return type === 'RuntimeDefault' || type === 'Localhost' ? undefined : type;
+}
+
+const explicit: Judge = (pod) => {
+  const setters = settersOf(pod, (context) => forbiddenType(context) !== undefined);
+  if (!setters) return undefined;
+  const types = listed(valuesIn(pod, forbiddenType));
+  return { reason, detail: `${setters} must not set securityContext.seccompProfile.type to ${types}` };
+};
+
+const missing: Judge = ({ spec, containers }) => {
+  if (spec.securityContext?.seccompProfile) return undefined;
+  const silent = namesOf(containers, ({ securityContext }) => securityContext?.seccompProfile === undefined);
+  if (silent.length === 0) return undefined;
+  const wanted = 'must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"';
+  return { reason, detail: `pod or ${named('container', silent)} ${wanted}` };
+};
+
+const restricted: Judge = (pod) => explicit(pod) ?? missing(pod);
+
+export const seccompChecks: readonly Check[] = [
+  {
+    id: 'seccompProfile_baseline',
+    level: 'baseline',
+    since: [
+      [0, annotated],
+      [19, explicit],
+    ],
+  },
+  {
+    id: 'seccompProfile_restricted',
+    level: 'restricted',
+    since: [
+      [19, restricted],
+      [25, exceptOnWindows(restricted)],
+    ],
+    replaces: 'seccompProfile_baseline',
+  },
+];

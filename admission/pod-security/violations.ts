@@ -1,0 +1,68 @@
+/** What a pod does against a level of the Pod Security Standards, as a version of Kubernetes has it. A new check is a line in one of the tables below. */
+import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
+import { capabilityChecks } from './capabilities.js';
+import type { Check, JudgedPod, Judge, Violation } from './check.js';
+import { hostAccessChecks } from './host-access.js';
+import type { LevelVersion } from './policy-labels.js';
+import { privilegeChecks } from './privileges.js';
+import { seccompChecks } from './seccomp.js';
+import { securityModuleChecks } from './security-modules.js';
+import { sysctlChecks } from './sysctls.js';
+import { userChecks } from './users.js';
+import { volumeChecks } from './volumes.js';
+
+/** In the order in which violations are told. */
+const CHECKS: readonly Check[] = [
+  privilegeChecks,
+  capabilityChecks,
+  hostAccessChecks,
+  volumeChecks,
+  userChecks,
+  seccompChecks,
+  securityModuleChecks,
+  sysctlChecks,
+]
+  .flat()
+  .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
+
+function placeOf({ level, id }: Check): string {
+  return `${level} ${id}`;
+}
+
+/** Later versions judge as this one does. */
+const NEWEST = Math.max(...CHECKS.flatMap(({ since }) => since.map(([minor]) => minor)));
+
+const judges = new Map<string, readonly Judge[]>();
+
+function judgesOf({ level, version }: LevelVersion): readonly Judge[] {
+  const minor = version === 'latest' ? NEWEST : Math.min(NEWEST, Number(version.slice('v1.'.length)));
+  const key = `${level} ${minor}`;
+  let found = judges.get(key);
+  if (!found) judges.set(key, (found = judgesAt(level, minor)));
+  return found;
+}
+
+function judgesAt(level: LevelVersion['level'], minor: number): readonly Judge[] {
+  const judging = CHECKS.flatMap((check) => {
+    const [, judge] = check.since.findLast(([from]) => from <= minor) ?? [];
+    const isMeant = level === 'restricted' || level === check.level;
+    return judge && isMeant ? [{ id: check.id, judge, replaces: check.replaces }] : [];
+  });
+  return judging.filter(({ id }) => !judging.some(({ replaces }) => replaces === id)).map(({ judge }) => judge);
+}
+
+/** `pod`: one, or a template of pods. */
+export function violationsOf(pod: Pick<KubeObject, 'spec'> | PodTemplateSpec, against: LevelVersion): Violation[] {
+  if (against.level === 'privileged') return [];
+  const { spec = { containers: [] }, metadata } = pod as PodTemplateSpec;
+  const { initContainers = [], containers, ephemeralContainers = [] } = spec;
+  const all = [...initContainers, ...containers, ...ephemeralContainers] as JudgedPod['containers'];
+  const judged = { annotations: metadata?.annotations ?? {}, spec, containers: all };
+  return judgesOf(against).flatMap((judge) => judge(judged) ?? []);
+}
+
+export const reasonsOf = (violations: readonly Violation[]): string =>
+  violations.map(({ reason }) => reason).join(', ');
+
+export const detailsOf = (violations: readonly Violation[]): string =>
+  violations.map(({ reason, detail }) => `${reason} (${detail})`).join(', ');

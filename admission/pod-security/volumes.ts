@@ -1,0 +1,65 @@
+/** Which kinds of volumes pods may bring along. */
+import type { Volume } from '../../schemas/meta/object.js';
+import { type Check, counted, type Judge, listed, named, sortedOnce } from './check.js';
+
+const ALLOWED = [
+  'configMap',
+  'csi',
+  'downwardAPI',
+  'emptyDir',
+  'ephemeral',
+  'image',
+  'persistentVolumeClaim',
+  'projected',
+  'secret',
+] as const;
+
+/** Of a volume that has several, the first counts. */
+const RESTRICTED = [
+  'hostPath',
+  'gcePersistentDisk',
+  'awsElasticBlockStore',
+  'gitRepo',
+  'nfs',
+  'iscsi',
+  'glusterfs',
+  'rbd',
+  'flexVolume',
+  'cinder',
+  'cephfs',
+  'flocker',
+  'fc',
+  'azureFile',
+  'vsphereVolume',
+  'quobyte',
+  'azureDisk',
+  'photonPersistentDisk',
+  'portworxVolume',
+  'scaleIO',
+  'storageos',
+] as const;
+
+const hostPaths: Judge = ({ spec: { volumes = [] } }) => {
+  const names = volumes.filter(({ hostPath }) => hostPath !== undefined).map(({ name }) => name);
+  return names.length > 0 ? { reason: 'hostPath volumes', detail: named('volume', names) } : undefined;
+};
+
+const isAllowed = (volume: Volume): boolean => ALLOWED.some((type) => volume[type] !== undefined);
+const typeOf = (volume: Volume): string => RESTRICTED.find((type) => volume[type] !== undefined) ?? 'unknown';
+
+const restrictedTypes: Judge = ({ spec: { volumes = [] } }) => {
+  const restricted = volumes.filter((volume) => !isAllowed(volume));
+  if (restricted.length === 0) return undefined;
+  const names = restricted.map(({ name }) => name);
+  const types = sortedOnce(restricted.map(typeOf));
+  const use = names.length === 1 ? 'uses' : 'use';
+  return {
+    reason: 'restricted volume types',
+    detail: `${named('volume', names)} ${use} ${counted('restricted volume type', types.length)} ${listed(types)}`,
+  };
+};
+
+export const volumeChecks: readonly Check[] = [
+  { id: 'hostPathVolumes', level: 'baseline', since: [[0, hostPaths]] },
+  { id: 'restrictedVolumes', level: 'restricted', since: [[0, restrictedTypes]], replaces: 'hostPathVolumes' },
+];

@@ -1,0 +1,87 @@
+/** Determines the combinations of policy, binding and parameters that apply to a write. */
+import type { IMatchResources } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
+import type { Turn } from '../../runtime/process/turn.js';
+import { ruledVersion } from '../matching/ruled-version.js';
+import { isSelected, type Selectors } from '../matching/selected.js';
+import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { placeOf } from '../webhooks/write-names.js';
+import type { Binding, BoundPolicy, Policy } from './bound-policies.js';
+import type { FactParts } from './facts.js';
+import { ConfigurationError, paramDefinition, parametersOf } from './parameters.js';
+
+/** One evaluation of a policy. */
+export interface Invocation<P, B> {
+  readonly policy: P;
+  readonly binding: B;
+  /** The version that the policy's rules matched. */
+  readonly version: KindDefinition;
+  readonly params: KubeObject | undefined;
+}
+
+/** A misconfigured policy or binding. Not reported if the failure policy is Ignore. */
+export interface Mistake<P, B> {
+  readonly policy: P;
+  readonly binding?: B;
+  readonly message: string;
+}
+
+export interface PolicyParts extends FactParts {
+  readonly turn: Turn;
+  readonly kinds: KindCatalog;
+}
+
+export async function invocationsOf<P extends Policy, B extends Binding>(
+  request: AdmissionRequest,
+  all: readonly BoundPolicy<P, B>[],
+  parts: PolicyParts,
+): Promise<{ readonly invocations: readonly Invocation<P, B>[]; readonly mistakes: readonly Mistake<P, B>[] }> {
+  const invocations: Invocation<P, B>[] = [];
+  const mistakes: Mistake<P, B>[] = [];
+  const attempt = async (policy: P, binding: B | undefined, act: () => Promise<void>) => {
+    try {
+      await act();
+    } catch (error) {
+      if (!(error instanceof ConfigurationError)) throw error;
+      if (policy.spec.failurePolicy === 'Ignore') return;
+      const message = `failed to configure ${binding ? 'binding' : 'policy'}: ${error.message}`;
+      mistakes.push({ policy, ...(binding && { binding }), message });
+    }
+  };
+  const { namespace } = placeOf(request);
+  for (const { policy, bindings } of all) {
+    const { matchConstraints, paramKind } = policy.spec;
+    const version = await matchedVersion(request, matchConstraints, parts);
+    if (!version) continue;
+    await attempt(policy, undefined, async () => {
+      const definition = paramKind && paramDefinition(paramKind, parts.kinds);
+      for (const binding of bindings) {
+        const { matchResources, paramRef } = binding.spec;
+        if (!(await matchedVersion(request, matchResources, parts))) continue;
+        await attempt(policy, binding, async () => {
+          const objects = await parametersOf(definition, paramRef, namespace, parts.known);
+          invocations.push(...objects.map((params) => ({ policy, binding, version, params })));
+        });
+      }
+    });
+  }
+  return { invocations, mistakes };
+}
+
+/** Returns undefined if the write does not match. Absent criteria match everything. */
+async function matchedVersion(
+  request: AdmissionRequest,
+  match: IMatchResources | undefined,
+  { known, kinds }: PolicyParts,
+): Promise<KindDefinition | undefined> {
+  const { definition } = request;
+  if (!match) return definition;
+  const { matchPolicy, resourceRules: rules, excludeResourceRules } = match;
+  const versions = kinds.versionsOf(definition.type);
+  const name = placeOf(request).name ?? '';
+  if (ruledVersion({ rules: excludeResourceRules, matchPolicy }, request, versions, name)) return undefined;
+  const version = rules?.length ? ruledVersion({ rules, matchPolicy }, request, versions, name) : definition;
+  return version && (await isSelected(match as Selectors, request, known)) ? version : undefined;
+}

@@ -1,0 +1,91 @@
+/** Applies all MutatingAdmissionPolicies to one write. Loaded when a policy first matches. */
+import { StatusError } from '../../schemas/errors.js';
+import { type KubeObject, keyOfObject } from '../../schemas/meta/object.js';
+import { isConditionFailure } from '../matching/match-conditions.js';
+import { shownIn } from '../matching/shown-in.js';
+import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { answeredBy } from '../permissions/asked-rights.js';
+import type { RepeatedCalls } from '../webhooks/repeated-calls.js';
+import { placeOf } from '../webhooks/write-names.js';
+import type { Binding, BoundPolicy } from './bound-policies.js';
+import { factsOf } from './facts.js';
+import { type Invocation, invocationsOf, type PolicyParts } from './invocations.js';
+import { isWanted, mutated, type MutatingPolicy } from './mutating-policy.js';
+import { formOf } from './object-form.js';
+
+interface Failure {
+  readonly policy: KubeObject;
+  readonly binding?: KubeObject;
+  readonly message: string;
+  /** Absent for a misconfigured policy, which is reported as Forbidden. */
+  readonly reason?: string;
+}
+
+/**
+ * Returns the request's own object if nothing changes. Throws a StatusError for the first failure that its policy does
+ * not ignore.
+ */
+export async function mutate(
+  request: AdmissionRequest & { readonly object: KubeObject },
+  all: readonly BoundPolicy<MutatingPolicy, Binding>[],
+  parts: PolicyParts,
+  { calls, round }: { readonly calls: RepeatedCalls; readonly round: 1 | 2 },
+): Promise<KubeObject> {
+  const { invocations, mistakes } = await invocationsOf(request, all, parts);
+  const failures: Failure[] = [...mistakes];
+  let { object } = request;
+  if (round === 2) calls.begin(object);
+  for (const invocation of invocations) {
+    const { policy, binding } = invocation;
+    const id = idOf(invocation);
+    if (round === 2 && !calls.isDue(id)) continue;
+    const next = await changed({ ...request, object }, invocation, parts, (message) => {
+      if (policy.spec.failurePolicy !== 'Ignore') failures.push({ policy, binding, message, reason: 'Invalid' });
+    });
+    if (!next) continue;
+    if (next !== object) calls.changed();
+    if (policy.spec.reinvocationPolicy === 'IfNeeded') calls.called(id);
+    object = next;
+  }
+  calls.end(object);
+  if (failures.length > 0) throw refusal(request, failures);
+  return object;
+}
+
+const idOf = ({ policy, binding, params }: Invocation<MutatingPolicy, Binding>): string =>
+  [policy, binding, params].map((one) => one && keyOfObject(one)).join(' ');
+
+/** Returns undefined if the policy's match conditions are not met or fail. */
+async function changed(
+  request: AdmissionRequest & { readonly object: KubeObject },
+  { policy, version, params }: Invocation<MutatingPolicy, Binding>,
+  parts: PolicyParts,
+  onFailure: (message: string) => void,
+): Promise<KubeObject | undefined> {
+  const { subresource, object } = request;
+  const facts = { ...(await factsOf(request, version, parts)), params };
+  try {
+    if (!(await answeredBy(() => isWanted(policy, facts)))) return undefined;
+  } catch (error) {
+    if (!isConditionFailure(error)) throw error;
+    onFailure(error.message);
+    return undefined;
+  }
+  const shown = shownIn(version, object, request);
+  const form = formOf(version, subresource);
+  const { result, failures } = await answeredBy(() => mutated(policy, shown, facts, form));
+  for (const failure of failures) onFailure(failure);
+  return result === shown ? object : shownIn(request.definition, result, { ...request, definition: version });
+}
+
+function refusal({ definition, ...request }: AdmissionRequest, failures: readonly Failure[]): StatusError {
+  const causes = failures.map(({ policy, binding, message }) => {
+    const { name } = policy.metadata;
+    const who = binding ? `policy '${name}' with binding '${binding.metadata.name}'` : `policy ${JSON.stringify(name)}`;
+    return { message: `${who} denied request: ${message}` };
+  });
+  const { group, plural: kind } = definition;
+  const name = placeOf({ definition, ...request }).name || request.object?.metadata?.generateName || 'Unknown';
+  const details = { name, ...(group && { group }), kind, causes };
+  return new StatusError(403, failures[0]!.reason ?? 'Forbidden', causes[0]!.message, details);
+}

@@ -1,0 +1,91 @@
+/** Evaluates one MutatingAdmissionPolicy against one object. */
+import type { IMutatingAdmissionPolicySpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import type { Compiled } from '../../schemas/kinds/admission/admission-expression.js';
+import { compiledMutation, mutationText } from '../../schemas/kinds/admission/mutation-expression.js';
+import { compiledVariables, type PolicyVariables } from '../../schemas/kinds/admission/policy-variables.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { areMet, compiledConditions, type MatchConditions } from '../matching/match-conditions.js';
+import { Evaluation, type Facts } from './evaluation.js';
+import { MutationError, withParts, withPatch } from './mutated-object.js';
+import type { ObjectForm } from './object-form.js';
+
+export type MutatingPolicy = KubeObject & { readonly spec: IMutatingAdmissionPolicySpec };
+
+/** The CEL cost budget of one mutation. */
+const COST_MAX = 10_000_000;
+
+interface Mutation {
+  readonly text: string;
+  readonly compiled: Compiled;
+  readonly isPatch: boolean;
+}
+
+interface CompiledPolicy {
+  readonly variables: PolicyVariables;
+  readonly conditions: MatchConditions;
+  readonly mutations: readonly Mutation[];
+}
+
+const ready = new WeakMap<MutatingPolicy, CompiledPolicy>();
+
+function compiledPolicy(policy: MutatingPolicy): CompiledPolicy {
+  let compiled = ready.get(policy);
+  if (!compiled) ready.set(policy, (compiled = compile(policy.spec)));
+  return compiled;
+}
+
+function compile({
+  variables: named,
+  paramKind,
+  matchConditions,
+  mutations = [],
+}: IMutatingAdmissionPolicySpec): CompiledPolicy {
+  const variables = compiledVariables(named, paramKind !== undefined);
+  return {
+    variables,
+    conditions: compiledConditions(matchConditions, variables),
+    mutations: mutations.map((mutation) => ({
+      text: mutationText(mutation),
+      compiled: compiledMutation(mutation, variables),
+      isPatch: mutation.patchType === 'JSONPatch',
+    })),
+  };
+}
+
+/** Whether the policy's match conditions are met. Throws what `areMet` throws. */
+export const isWanted = (policy: MutatingPolicy, facts: Facts): boolean =>
+  areMet(compiledPolicy(policy).conditions, facts);
+
+/** Each mutation sees the result of the previous ones. A failed mutation changes nothing. */
+export function mutated(
+  policy: MutatingPolicy,
+  object: KubeObject,
+  facts: Facts,
+  form: ObjectForm,
+): { readonly result: KubeObject; readonly failures: readonly string[] } {
+  const { mutations, variables } = compiledPolicy(policy);
+  const failures: string[] = [];
+  let result = object;
+  for (const mutation of mutations) {
+    try {
+      result = form.completed(result, changedBy(mutation, result, { ...facts, object: result }, variables, form));
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      failures.push(error.message);
+    }
+  }
+  return { result, failures };
+}
+
+function changedBy(
+  { compiled, text, isPatch }: Mutation,
+  object: KubeObject,
+  facts: Facts,
+  variables: PolicyVariables,
+  { schema }: ObjectForm,
+): KubeObject {
+  if ('error' in compiled) throw new MutationError(compiled.error);
+  const answer = new Evaluation(facts, variables, COST_MAX).answer(compiled, text);
+  if ('error' in answer) throw new MutationError(answer.error);
+  return isPatch ? withPatch(object, answer.value) : withParts(object, answer.value, schema);
+}

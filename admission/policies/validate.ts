@@ -1,0 +1,70 @@
+/** Evaluates all ValidatingAdmissionPolicies for one write. Loaded when a policy first matches. */
+import type { IValidatingAdmissionPolicyBindingSpec } from 'kubernetes-models/admissionregistration.k8s.io/v1';
+import { ForbiddenError, StatusError } from '../../schemas/errors.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { placeOf } from '../webhooks/write-names.js';
+import type { BoundPolicy } from './bound-policies.js';
+import { factsOf } from './facts.js';
+import { invocationsOf, type PolicyParts } from './invocations.js';
+import { type ValidatingPolicy, type Violation, violationsOf } from './validating-policy.js';
+
+export type ValidatingBinding = KubeObject & { readonly spec: IValidatingAdmissionPolicyBindingSpec };
+
+const FAILURE = 'validation.policy.admission.k8s.io/validation_failure';
+
+const CODES: Readonly<Record<string, number>> = { Forbidden: 403, Invalid: 422, RequestEntityTooLarge: 413 };
+
+/**
+ * Throws a StatusError for the first misconfiguration, or else the first violation whose binding has the Deny action.
+ */
+export async function validate(
+  request: AdmissionRequest,
+  all: readonly BoundPolicy<ValidatingPolicy, ValidatingBinding>[],
+  parts: PolicyParts,
+): Promise<void> {
+  const { invocations, mistakes } = await invocationsOf(request, all, parts);
+  const refusals = mistakes.map(({ policy, binding, message }) => refusal(request, policy, binding, { message }));
+  for (const { policy, binding, version, params } of invocations) {
+    const facts = { ...(await factsOf(request, version, parts)), params };
+    const actions: readonly string[] = binding.spec.validationActions ?? [];
+    const { annotate } = request.originator;
+    const tell = annotate && ((key: string, value: string) => annotate(`${policy.metadata.name}/${key}`, value));
+    for (const violation of await violationsOf(policy, facts, parts.turn, tell)) {
+      if (actions.includes('Audit')) annotate?.(FAILURE, failureText(policy, binding, violation));
+      if (actions.includes('Deny')) refusals.push(refusal(request, policy, binding, violation));
+      if (actions.includes('Warn')) request.warnings.push(warning(policy, binding, violation));
+    }
+  }
+  if (refusals[0]) throw refusals[0];
+}
+
+/** The audit annotation. As in Kubernetes, only the first failure is recorded. */
+const failureText = (policy: KubeObject, binding: ValidatingBinding, { message, index = 0 }: Violation): string =>
+  JSON.stringify([
+    {
+      message,
+      policy: policy.metadata.name,
+      binding: binding.metadata.name,
+      expressionIndex: index,
+      validationActions: binding.spec.validationActions,
+    },
+  ]);
+
+const warning = (policy: KubeObject, binding: KubeObject, { message }: Violation): string =>
+  `Validation failed for ValidatingAdmissionPolicy '${policy.metadata.name}' with binding '${binding.metadata.name}': ${message}`;
+
+function refusal(
+  request: AdmissionRequest,
+  policy: KubeObject,
+  binding: KubeObject | undefined,
+  { reason = 'Invalid', message }: Violation,
+): StatusError {
+  const through = binding ? ` with binding '${binding.metadata.name}'` : '';
+  const why = `ValidatingAdmissionPolicy '${policy.metadata.name}'${through} denied request: ${message}`;
+  const { group, plural: resource } = request.definition;
+  const name = placeOf(request).name || request.object?.metadata?.generateName || 'Unknown';
+  const forbidden = new ForbiddenError({ group, resource, name }, why);
+  const causes = [{ message: why }];
+  return new StatusError(CODES[reason] ?? 422, reason, forbidden.message, { ...forbidden.details, causes });
+}

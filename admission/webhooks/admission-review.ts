@@ -1,0 +1,20 @@
+/** Builds the AdmissionReview for a webhook. admission.k8s.io/v1 and v1beta1 have the same fields. */
+import type { KindDefinition } from '../../schemas/kinds/kind.js';
+import { requestFacts } from '../matching/request-facts.js';
+import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+
+const REVIEW_VERSIONS: readonly string[] = ['v1', 'v1beta1'];
+
+/** Returns the first supported version in the webhook's list. Every stored webhook has one. */
+export const reviewVersionOf = (versions: readonly string[]): string | undefined =>
+  versions.find((version) => REVIEW_VERSIONS.includes(version));
+
+/** The objects in `request` must already be in `version`, which the webhook's rules matched. */
+export function reviewOf(request: AdmissionRequest, version: KindDefinition, uid: string, reviewVersion: string) {
+  const { object = null, oldObject = null } = request;
+  return {
+    kind: 'AdmissionReview',
+    apiVersion: `admission.k8s.io/${reviewVersion}`,
+    request: { uid, options: null, ...requestFacts(request, version), object, oldObject },
+  };
+}

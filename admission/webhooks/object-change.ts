@@ -1,0 +1,62 @@
+/** Calls one mutating webhook and applies its patch. */
+import { flawOfSent } from '../../schemas/apply/managed-fields.js';
+import { InternalError } from '../../schemas/errors.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import type { AdmissionRequest } from '../../runtime/writes/plug-in.js';
+import { configurationOf, type Invocation } from './admission-webhook.js';
+import { patchedObject } from './patched-object.js';
+import type { WebhookCaller } from './webhook-caller.js';
+
+/**
+ * Returns undefined if nothing changed. Throws a StatusError if the webhook denies the write or its patch is invalid.
+ */
+export async function changedBy(
+  invocation: Invocation,
+  request: AdmissionRequest,
+  caller: WebhookCaller,
+  turn: string,
+): Promise<KubeObject | undefined> {
+  const { version, webhook } = invocation;
+  const shown = await caller.versions.shown(version, request);
+  const patch = await caller.patchBy(invocation, shown, true, turn);
+  if (patch === undefined || (Array.isArray(patch) && patch.length === 0)) return undefined;
+  if (!shown.object) {
+    const name = JSON.stringify(webhook.name);
+    const why = 'attempted to modify the object, which is not supported for this operation';
+    throw new InternalError(`admission webhook ${name} ${why}`);
+  }
+  tellOfPatch(invocation, request, turn, patch);
+  const patched = withSoundManagers(
+    patchedObject(shown.object, patch, version, request.subresource),
+    shown.object,
+    request,
+  );
+  return deepEqual(patched, shown.object) ? undefined : caller.versions.taken(version, patched, request);
+}
+
+const BROKEN_MANAGERS =
+  '.metadata.managedFields was in an invalid state after admission; this could be caused by an outdated mutating admission controller; please fix your requests';
+
+/** Restores managedFields, with a warning, if the webhook made them invalid. */
+function withSoundManagers(patched: KubeObject, before: KubeObject, { warnings }: AdmissionRequest): KubeObject {
+  const { managedFields, ...metadata } = patched.metadata;
+  const former = before.metadata['managedFields'];
+  const flaw =
+    Array.isArray(managedFields) && !deepEqual(managedFields, former) ? flawOfSent(managedFields) : undefined;
+  if (flaw === undefined) return patched;
+  warnings.push(`${BROKEN_MANAGERS}: ${flaw}`);
+  return { ...patched, metadata: former === undefined ? metadata : { ...metadata, managedFields: former } };
+}
+
+/** Audits the patch only at level Request or above, because it may contain data from the object. */
+function tellOfPatch(invocation: Invocation, { originator }: AdmissionRequest, turn: string, patch: unknown): void {
+  if (!originator.annotate) return;
+  const value = {
+    configuration: configurationOf(invocation),
+    webhook: invocation.webhook.name,
+    patch,
+    patchType: 'JSONPatch',
+  };
+  originator.annotate(`patch.webhook.admission.k8s.io/${turn}`, JSON.stringify(value), 'Request');
+}

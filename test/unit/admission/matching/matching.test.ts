@@ -1,0 +1,110 @@
+import test from 'ava';
+import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
+import { isBeyondRules, ruledVersion } from '../../../../admission/matching/ruled-version.js';
+import { isSelected } from '../../../../admission/matching/selected.js';
+import type { AdmissionRequest, Operation } from '../../../../runtime/writes/plug-in.js';
+import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import { TypeCaches } from '../../../../runtime/views/type-caches.js';
+import { hiddenKinds, kinds } from '../../../../schemas/kinds/registry.js';
+import { startStage } from '../../../harness/stage.js';
+
+const catalog = new KindCatalog(kinds, hiddenKinds);
+
+/** The version in which one rule for all operations means a write to `resource`, such as `apps/v1/deployments/scale`. */
+function meant(rule: object, resource: string, operation: Operation = 'CREATE', name?: string, matchPolicy?: string) {
+  const [group = '', version = '', plural = '', subresource = ''] = resource.split('/');
+  const definition = catalog.byResource(group, version, plural)!;
+  const rules = [{ operations: ['*' as const], apiGroups: ['*'], apiVersions: ['*'], resources: ['*'], ...rule }];
+  const write = { definition, operation, subresource };
+  const found = ruledVersion({ rules, matchPolicy }, write, catalog.versionsOf(definition.type), name);
+  return found && `${found.group}/${found.version}`;
+}
+
+const PODS = '/v1/pods';
+
+test('a rule means the resources and subresources that it names, and pods/* also pods', (t) => {
+  const all = [PODS, '/v1/pods/status', 'apps/v1/deployments/status', 'apps/v1/deployments'];
+  const means = (...resources: string[]) => all.filter((resource) => meant({ resources }, resource) !== undefined);
+  t.deepEqual(means('pods'), [PODS]);
+  t.deepEqual(means('pods/status'), ['/v1/pods/status']);
+  t.deepEqual(means('pods/*'), [PODS, '/v1/pods/status']);
+  t.deepEqual(means('*/status'), ['/v1/pods/status', 'apps/v1/deployments/status']);
+  t.deepEqual(means('*'), [PODS, 'apps/v1/deployments']);
+  t.deepEqual(means('*/*'), all);
+});
+
+test('a rule means its own operations, groups, scopes and names', (t) => {
+  t.is(meant({ operations: ['UPDATE'] }, PODS), undefined);
+  t.is(meant({ operations: ['UPDATE'] }, PODS, 'UPDATE'), '/v1');
+  t.is(meant({ apiGroups: ['apps'] }, PODS), undefined);
+  t.is(meant({ scope: 'Cluster' }, PODS), undefined);
+  t.is(meant({ scope: 'Cluster' }, '/v1/namespaces'), '/v1');
+  t.is(meant({ scope: 'Namespaced' }, '/v1/namespaces'), undefined);
+  t.is(meant({ resourceNames: ['a'] }, PODS, 'CREATE', 'b'), undefined);
+  t.is(meant({ resourceNames: ['a'] }, PODS, 'CREATE', 'a'), '/v1');
+  t.is(meant({ resourceNames: ['a'] }, PODS), '/v1', 'a pod of some name');
+});
+
+test('with the policy Equivalent a rule for another version of the same objects counts, and names that version', (t) => {
+  const scalers = 'autoscaling/v2/horizontalpodautoscalers';
+  const rule = { apiGroups: ['autoscaling'], apiVersions: ['v1'], resources: ['horizontalpodautoscalers'] };
+  t.is(meant(rule, scalers, 'CREATE', undefined, 'Equivalent'), 'autoscaling/v1');
+  t.is(meant(rule, scalers, 'CREATE', undefined, 'Exact'), undefined);
+  t.is(meant({ ...rule, apiVersions: ['*'] }, scalers, 'CREATE', undefined, 'Equivalent'), 'autoscaling/v2');
+});
+
+test('no rule reaches what configures the rules, nor what clients never see', (t) => {
+  const isBeyond = (type: string) => isBeyondRules(catalog.byType(type)!, catalog.versionsOf(type));
+  t.true(isBeyond('validatingwebhookconfigurations.admissionregistration.k8s.io'));
+  t.true(isBeyond('nodeports.troupe.dev'));
+  t.false(isBeyond('pods'));
+});
+
+const FOR_TESTS = { namespaceSelector: { matchLabels: { stage: 'test' } } };
+const aRequest = (type: string, key: string, labels: Record<string, string>, more: Partial<AdmissionRequest> = {}) => ({
+  id: '1',
+  key,
+  definition: catalog.byType(type)!,
+  operation: 'CREATE' as const,
+  subresource: '',
+  originator: { username: 'anna', groups: [], class: 'user' as const },
+  dryRun: false,
+  options: {},
+  warnings: [],
+  object: {
+    apiVersion: 'v1',
+    kind: 'Any',
+    metadata: { name: key, uid: '', resourceVersion: '', creationTimestamp: '', labels },
+  },
+  ...more,
+});
+
+test('objects are selected by the labels of their namespace, and a namespace by those that it gets', async (t) => {
+  const { controlPlane } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'lab', labels: { stage: 'test' } } };
+  await controlPlane.ensure([namespace]);
+  const known = new KnownObjects(controlPlane.wiring.get(TypeCaches));
+  const isOfTests = (request: AdmissionRequest) => isSelected(FOR_TESTS, request, known);
+  t.true(await isOfTests(aRequest('pods', 'lab/a', {})));
+  t.false(await isOfTests(aRequest('pods', 'default/a', { stage: 'test' })));
+  t.true(await isOfTests(aRequest('nodes', 'a', {})), 'what has no namespace is never held back');
+  t.true(await isOfTests(aRequest('namespaces', 'new', { stage: 'test' })));
+  t.false(await isOfTests(aRequest('namespaces', 'lab', {}, { operation: 'UPDATE' })));
+  t.true(await isOfTests(aRequest('namespaces', 'lab', {}, { operation: 'DELETE' })));
+  await t.throwsAsync(async () => isOfTests(aRequest('pods', 'gone/a', {})), {
+    message: 'namespaces "gone" not found',
+  });
+});
+
+test('an object is selected by the labels that it has or had', async (t) => {
+  const { controlPlane } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const known = new KnownObjects(controlPlane.wiring.get(TypeCaches));
+  const selectors = { objectSelector: { matchLabels: { app: 'web' } } };
+  const before = aRequest('pods', 'default/a', { app: 'web' });
+  const isWeb = (request: AdmissionRequest) => isSelected(selectors, request, known);
+  t.true(await isWeb(before));
+  t.true(await isWeb(aRequest('pods', 'default/a', {}, { oldObject: before.object })));
+  t.false(await isWeb(aRequest('pods', 'default/a', {}, { oldObject: aRequest('pods', 'default/a', {}).object })));
+});

@@ -1,0 +1,328 @@
+import test from 'ava';
+import { KnownObjects } from '../../../../runtime/writes/known-objects.js';
+import type { Operation } from '../../../../runtime/writes/plug-in.js';
+import { nodeRestriction } from '../../../../admission/plugins/node-restriction.js';
+import { kinds } from '../../../../schemas/kinds/registry.js';
+import { aCertificateRequest } from '../../../harness/certificate-request.js';
+import { FakeCache } from '../../gateway/fakes.js';
+
+const NODE_A = { username: 'system:node:a', groups: ['system:nodes'], class: 'user' } as const;
+
+const meta = (name: string, more: object = {}) => ({ metadata: { name, uid: `${name}-uid`, ...more } });
+const pod = (name: string, nodeName: string, more: object = {}) => ({
+  ...meta(name, { namespace: 'shop' }),
+  spec: { nodeName, containers: [] },
+  ...more,
+});
+const running = pod('near', 'a', {
+  spec: {
+    nodeName: 'a',
+    volumes: [
+      { name: 'token', projected: { sources: [{ serviceAccountToken: { path: 'token' } }] } },
+      { name: 'vault', projected: { sources: [{ serviceAccountToken: { path: 'token', audience: 'vault' } }] } },
+      { name: 'data', persistentVolumeClaim: { claimName: 'data' } },
+    ],
+  },
+});
+const stored: Readonly<Record<string, readonly object[]>> = {
+  pods: [running, pod('far', 'b')],
+  nodes: [meta('a')],
+  persistentvolumeclaims: [{ ...meta('data', { namespace: 'shop' }), spec: { volumeName: 'disk' } }],
+  persistentvolumes: [{ ...meta('disk'), spec: { csi: { driver: 'disks' } } }],
+  'csidrivers.storage.k8s.io': [{ ...meta('disks'), spec: { tokenRequests: [{ audience: 'disks' }] } }],
+};
+
+function start() {
+  const cacheOf = (type: string) => {
+    const cache = new FakeCache();
+    for (const object of stored[type] ?? []) cache.put(object as never);
+    return Object.assign(cache, { fresh: async () => {} });
+  };
+  const known = new KnownObjects({ loaded: cacheOf, of: async (type: string) => cacheOf(type) } as never);
+  return nodeRestriction(known, {
+    authorize: ({ verb, resource }) => ({
+      allowed: verb === 'request-serviceaccounts-token-audience' && resource === 'granted',
+      reason: '',
+    }),
+  });
+}
+
+/** `what`: a type with a subresource, then the key. */
+type Write = readonly [Operation, what: string, objects?: { object?: object; oldObject?: object }];
+type Case = readonly [title: string, write: Write, why: string | undefined];
+
+/** Undefined where node a may. */
+async function whyNot(...[operation, what, objects = {}]: Write) {
+  const [whole = '', key = ''] = what.split(' ');
+  const [type = '', subresource = ''] = whole.split('/');
+  const definition = kinds.find((kind) => kind.type === type)!;
+  const plugIn = start();
+  if (!plugIn.looksAt({ definition, operation, subresource })) return undefined;
+  const request = { definition, operation, subresource, key, originator: NODE_A, ...objects };
+  try {
+    await plugIn.change!(request as never, 1);
+    return undefined;
+  } catch (error) {
+    return (error as Error).message.replace(/^.* is forbidden: /, '');
+  }
+}
+
+const owner = { apiVersion: 'v1', kind: 'Node', name: 'a', uid: 'a-uid', controller: true };
+const mirror = (spec: object = {}, ownerReferences: readonly object[] = [owner], annotations = {}) => ({
+  metadata: {
+    name: 'm',
+    namespace: 'shop',
+    ownerReferences,
+    annotations: { 'kubernetes.io/config.mirror': 'x', ...annotations },
+  },
+  spec: { nodeName: 'a', containers: [], ...spec },
+});
+const volumes = (source: object) => ({ volumes: [{ name: 'v', ...source }] });
+const labelled = (labels: object, spec: object = {}) => ({ ...meta('a', { labels }), spec });
+const token = (boundObjectRef?: object, audiences?: readonly string[]) => ({
+  object: { spec: { boundObjectRef, audiences } },
+});
+const ofPod = (name: string, uid = `${name}-uid`, audiences: readonly string[] = []) =>
+  token({ apiVersion: 'v1', kind: 'Pod', name, uid }, audiences);
+const forAudience = (...audiences: readonly string[]) => ofPod('near', 'near-uid', audiences);
+const certificate = (name: string) => ({
+  object: {
+    ...meta('c'),
+    spec: {
+      signerName: 'kubernetes.io/kube-apiserver-client-kubelet',
+      request: aCertificateRequest(name, { groups: ['system:nodes'] }),
+    },
+  },
+});
+
+const SHOULD_OWN = 'node "a" can only create pods with an owner reference set to itself';
+const TOKEN = 'serviceaccounts/token shop/seller';
+const CLAIM = 'persistentvolumeclaims/status shop/data';
+const LEASE = 'leases.coordination.k8s.io';
+const SLICE = 'resourceslices.resource.k8s.io s';
+const CSR = 'certificatesigningrequests.certificates.k8s.io c';
+const claim = (status: object, labels = {}) => ({ ...meta('data', { labels }), spec: {}, status });
+
+const cases: readonly Case[] = [
+  ['a mirror pod', ['CREATE', 'pods shop/m', { object: mirror() }], undefined],
+  [
+    'a pod that mirrors nothing',
+    ['CREATE', 'pods shop/x', { object: pod('x', 'a') }],
+    'pod does not have "kubernetes.io/config.mirror" annotation, node "a" can only create mirror pods',
+  ],
+  [
+    'a mirror pod elsewhere',
+    ['CREATE', 'pods shop/m', { object: mirror({ nodeName: 'b' }) }],
+    'node "a" can only create pods with spec.nodeName set to itself',
+  ],
+  ['a mirror pod of nobody', ['CREATE', 'pods shop/m', { object: mirror({}, []) }], SHOULD_OWN],
+  ['a mirror pod of b', ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, name: 'b' }]) }], SHOULD_OWN],
+  [
+    'a mirror pod of two',
+    ['CREATE', 'pods shop/m', { object: mirror({}, [owner, owner]) }],
+    'node "a" can only create pods with a single owner reference set to itself',
+  ],
+  [
+    'a mirror pod that is not controlled',
+    ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, controller: false }]) }],
+    'node "a" can only create pods with a controller owner reference set to itself',
+  ],
+  [
+    'a mirror pod that holds its node back',
+    ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, blockOwnerDeletion: true }]) }],
+    'node "a" must not set blockOwnerDeletion on an owner reference',
+  ],
+  [
+    'a mirror pod of a former node',
+    ['CREATE', 'pods shop/m', { object: mirror({}, [{ ...owner, uid: 'old' }]) }],
+    'node a UID mismatch: expected old got a-uid',
+  ],
+  ...(
+    [
+      [{ serviceAccountName: 'seller' }, 'serviceaccounts'],
+      [{ imagePullSecrets: [{ name: 's' }] }, 'secrets'],
+      [{ containers: [{ name: 'c', envFrom: [{ configMapRef: { name: 's' } }] }] }, 'configmaps'],
+      [{ resourceClaims: [{ name: 'gpu' }] }, 'resourceclaims'],
+      [volumes({ persistentVolumeClaim: { claimName: 'data' } }), 'persistentvolumeclaims'],
+      [volumes({ csi: { driver: 'd' } }), 'csidrivers (via CSI volumes)'],
+      [
+        volumes({ projected: { sources: [{ serviceAccountToken: { path: 't' } }] } }),
+        'serviceaccounts (via projected volumes)',
+      ],
+    ] as const
+  ).map(
+    ([spec, what]): Case => [
+      `a mirror pod that needs ${what}`,
+      ['CREATE', 'pods shop/m', { object: mirror(spec) }],
+      `node "a" can not create pods that reference ${what}`,
+    ],
+  ),
+  ['an empty folder', ['CREATE', 'pods shop/m', { object: mirror(volumes({ emptyDir: {} })) }], undefined],
+  ['the end of its pod', ['DELETE', 'pods shop/near', { oldObject: pod('near', 'a') }], undefined],
+  [
+    'the end of another pod',
+    ['DELETE', 'pods shop/far', { oldObject: pod('far', 'b') }],
+    'node "a" can only delete pods with spec.nodeName set to itself',
+  ],
+  [
+    'a change of its pod',
+    ['UPDATE', 'pods shop/near', { object: pod('near', 'a') }],
+    'unexpected operation "UPDATE", node "a" can only create and delete mirror pods',
+  ],
+  [
+    'a binding',
+    ['CREATE', 'pods/binding shop/near'],
+    "unexpected pod subresource \"binding\", only 'status' and 'eviction' are allowed",
+  ],
+  [
+    'the status of its pod',
+    ['UPDATE', 'pods/status shop/near', { object: pod('near', 'a', { status: {} }), oldObject: pod('near', 'a') }],
+    undefined,
+  ],
+  [
+    'the status of another pod',
+    ['UPDATE', 'pods/status shop/far', { object: pod('far', 'b'), oldObject: pod('far', 'b') }],
+    'node "a" can only update pod status for pods with spec.nodeName set to itself',
+  ],
+  [
+    'labels through a status',
+    [
+      'UPDATE',
+      'pods/status shop/near',
+      { object: { ...pod('near', 'a'), ...meta('near', { labels: { a: 'b' } }) }, oldObject: pod('near', 'a') },
+    ],
+    'node "a" cannot update labels through pod status',
+  ],
+  [
+    'devices through a status',
+    [
+      'UPDATE',
+      'pods/status shop/near',
+      {
+        object: pod('near', 'a', { status: { resourceClaimStatuses: [{ name: 'gpu', resourceClaimName: 'other' }] } }),
+        oldObject: pod('near', 'a'),
+      },
+    ],
+    'node "a" cannot update resource claim statues',
+  ],
+  ['the eviction of its pod', ['CREATE', 'pods/eviction shop/near'], undefined],
+  [
+    'the eviction of another pod',
+    ['CREATE', 'pods/eviction shop/far'],
+    'node a can only evict pods with spec.nodeName set to itself',
+  ],
+  ['the eviction of no pod', ['CREATE', 'pods/eviction shop/gone'], 'pods "gone" not found'],
+  ['another node', ['UPDATE', 'nodes b', { object: meta('b') }], 'node "a" is not allowed to modify node "b"'],
+  [
+    'its own labels',
+    [
+      'CREATE',
+      'nodes a',
+      { object: labelled({ 'kubernetes.io/hostname': 'a', 'kubelet.kubernetes.io/x': '', mine: '' }) },
+    ],
+    undefined,
+  ],
+  [
+    'labels that draw pods',
+    [
+      'CREATE',
+      'nodes a',
+      { object: labelled({ 'x.node-restriction.kubernetes.io/y': '', 'node-role.kubernetes.io/control-plane': '' }) },
+    ],
+    'node "a" is not allowed to set the following labels: node-role.kubernetes.io/control-plane, x.node-restriction.kubernetes.io/y',
+  ],
+  [
+    'the removal of such a label',
+    ['UPDATE', 'nodes a', { object: labelled({}), oldObject: labelled({ 'example.k8s.io/x': '' }) }],
+    'is not allowed to modify labels: example.k8s.io/x',
+  ],
+  [
+    'its taints',
+    ['UPDATE', 'nodes a', { object: labelled({}), oldObject: labelled({}, { taints: [{ key: 'full' }] }) }],
+    'node "a" is not allowed to modify taints',
+  ],
+  [
+    'its owners',
+    ['UPDATE', 'nodes a', { object: meta('a', { ownerReferences: [owner] }), oldObject: meta('a') }],
+    'node "a" is not allowed to modify ownerReferences',
+  ],
+  [
+    'how far its claim has grown',
+    ['UPDATE', CLAIM, { object: claim({ capacity: { storage: '1Gi' } }), oldObject: claim({}) }],
+    undefined,
+  ],
+  [
+    'more of its claim',
+    ['UPDATE', CLAIM, { object: claim({}, { a: 'b' }), oldObject: claim({}) }],
+    'node "a" is not allowed to update fields other than status.quantity and status.conditions',
+  ],
+  ['a claim itself', ['UPDATE', 'persistentvolumeclaims shop/data'], 'may only update PVC status'],
+  ['a token for its pod', ['CREATE', TOKEN, ofPod('near')], undefined],
+  ['a token for whom the pod has one', ['CREATE', TOKEN, forAudience('vault')], undefined],
+  ['a token for the driver of its volume', ['CREATE', TOKEN, forAudience('disks')], undefined],
+  ['a token for whom a role allows it', ['CREATE', TOKEN, forAudience('granted')], undefined],
+  [
+    'a token for somebody else',
+    ['CREATE', TOKEN, forAudience('bank')],
+    'audience "bank" not found in pod spec volume, system:node:a is not authorized to request tokens for this audience',
+  ],
+  ['a token for two', ['CREATE', TOKEN, forAudience('vault', 'disks')], 'node may only request 0 or 1 audiences'],
+  ['a token for nobody', ['CREATE', TOKEN, token()], 'node requested token not bound to a pod'],
+  [
+    'a token without a uid',
+    ['CREATE', TOKEN, ofPod('near', '')],
+    'node requested token with a pod binding without a uid',
+  ],
+  [
+    'a token for a former pod',
+    ['CREATE', TOKEN, ofPod('near', 'old')],
+    'the UID in the bound object reference (old) does not match the UID in record. The object might have been deleted and then recreated',
+  ],
+  [
+    'a token for another pod',
+    ['CREATE', TOKEN, ofPod('far')],
+    'node requested token bound to a pod scheduled on a different node',
+  ],
+  ['its lease', ['CREATE', `${LEASE} kube-node-lease/a`], undefined],
+  [
+    'another lease',
+    ['CREATE', `${LEASE} kube-node-lease/b`],
+    'can only access node lease with the same name as the requesting node',
+  ],
+  [
+    'a lease elsewhere',
+    ['CREATE', `${LEASE} shop/a`],
+    'can only access leases in the "kube-node-lease" system namespace',
+  ],
+  [
+    'another CSINode',
+    ['CREATE', 'csinodes.storage.k8s.io b'],
+    'can only access CSINode with the same name as the requesting node',
+  ],
+  ['its devices', ['CREATE', SLICE, { object: { spec: { nodeName: 'a' } } }], undefined],
+  [
+    'the end of other devices',
+    ['DELETE', SLICE, { oldObject: { spec: { nodeName: 'b' } } }],
+    'can only delete ResourceSlice with the same NodeName as the requesting node',
+  ],
+  ['its certificate', ['CREATE', CSR, certificate('system:node:a')], undefined],
+  [
+    'the certificate of another node',
+    ['CREATE', CSR, certificate('system:node:b')],
+    'can only create a node CSR with CN=system:node:a',
+  ],
+  ['a ConfigMap, which is for authorization alone', ['CREATE', 'configmaps shop/x'], undefined],
+];
+
+for (const [title, write, why] of cases)
+  test(`node a writes ${title}: ${why === undefined ? 'let in' : 'refused'}`, async (t) => {
+    t.is(await whyNot(...write), why);
+  });
+
+test('only users that are nodes are looked at', (t) => {
+  const plugIn = start();
+  t.true(plugIn.isFor!(NODE_A));
+  t.false(plugIn.isFor!({ ...NODE_A, class: 'system' }));
+  t.false(plugIn.isFor!({ ...NODE_A, groups: [] }));
+  t.false(plugIn.isFor!({ ...NODE_A, username: 'jane' }));
+});

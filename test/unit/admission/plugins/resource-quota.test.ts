@@ -1,0 +1,225 @@
+import test from 'ava';
+import type { AdmissionPlugIn } from '../../../../runtime/writes/plug-in.js';
+import { ENFORCED } from '../../../../schemas/kinds/core/enforcement.js';
+import { quota as limits } from '../../../../schemas/limits.js';
+import { ApiStage } from '../../../harness/api-stage.js';
+
+const CORE = '/api/v1/namespaces/default';
+const merge = { 'content-type': 'application/merge-patch+json' };
+const aQuota = (name: string, hard: object, more: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'ResourceQuota',
+  metadata: { name, namespace: 'default' },
+  spec: { hard, ...more },
+});
+const aConfig = (name: string) => ({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: {} });
+const aPod = (name: string, resources: object = {}, spec: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name },
+  spec: { automountServiceAccountToken: false, containers: [{ name: 'c', image: 'app:1', resources }], ...spec },
+});
+
+/** A cluster that enforces, whose quotas have been counted. */
+class Quotas {
+  constructor(readonly api: ApiStage) {}
+
+  static async start(
+    t: Parameters<typeof ApiStage.start>[0],
+    quotas: readonly object[],
+    plugIns: readonly AdmissionPlugIn[] = [],
+  ): Promise<Quotas> {
+    const controllers = ['resourcequota-controller', 'service-account-controller'];
+    const api = await ApiStage.start(t, { controllers, plugIns });
+    const annotations = { [ENFORCED.annotation]: 'true' };
+    await api.ok('PATCH', `/api/v1/namespaces/${ENFORCED.namespace}`, { metadata: { annotations } }, merge);
+    await api.until(async () => (await api.request('GET', `${CORE}/serviceaccounts/default`)).status === 200);
+    const all = new Quotas(api);
+    for (const quota of quotas) await all.add(quota);
+    return all;
+  }
+
+  async add(quota: any): Promise<void> {
+    await this.api.ok('POST', `${CORE}/resourcequotas`, quota);
+    await this.api.until(async () => (await this.read(quota.metadata.name)).status.used !== undefined);
+  }
+
+  read(name: string): Promise<any> {
+    return this.api.ok('GET', `${CORE}/resourcequotas/${name}`);
+  }
+
+  async used(name: string): Promise<any> {
+    return (await this.read(name)).status.used;
+  }
+
+  /** Status and message of the answer. */
+  async post(plural: string, object: object, query = ''): Promise<[number, string | undefined]> {
+    const { status, body } = await this.api.request('POST', `${CORE}/${plural}${query}`, object);
+    return [status, body.message];
+  }
+}
+
+test('of many creates at once only as many succeed as the quota has room for, while it is being counted', async (t) => {
+  const quotas = await Quotas.start(t, [aQuota('q', { 'count/configmaps': '25' })]);
+  const answers: number[] = [];
+  const creates = Array.from({ length: 400 }, async (_, i) => {
+    answers.push((await quotas.post('configmaps', aConfig(`c${i}`)))[0]);
+  });
+  await quotas.api.until(() => answers.length === creates.length);
+  const created = answers.filter((status) => status === 201).length;
+  const { items } = await quotas.api.ok('GET', `${CORE}/configmaps`);
+  t.deepEqual([created, items.length], [25, 25]);
+  t.deepEqual(await quotas.used('q'), { 'count/configmaps': '25' });
+  await quotas.api.ok('DELETE', `${CORE}/configmaps/${items[0].metadata.name}`);
+  await quotas.api.until(async () => (await quotas.used('q'))['count/configmaps'] === '24');
+  t.is((await quotas.read('q')).metadata.annotations, undefined, 'nothing is left of the charges');
+  t.is((await quotas.post('configmaps', aConfig('new')))[0], 201);
+});
+
+const small = { requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '2', memory: '2Gi' } };
+
+for (const [title, hard, more, plural, object, why] of [
+  [
+    'too much',
+    { cpu: '3', 'limits.memory': '1Gi', pods: '0' },
+    {},
+    'pods',
+    aPod('x', small),
+    'pods "x" is forbidden: exceeded quota: q, requested: limits.memory=2Gi,pods=1, used: limits.memory=0,pods=0, limited: limits.memory=1Gi,pods=0',
+  ],
+  [
+    'nothing said',
+    { 'limits.cpu': '3', 'requests.memory': '1Gi' },
+    {},
+    'pods',
+    aPod('x'),
+    'pods "x" is forbidden: failed quota: q: must specify limits.cpu for: c; requests.memory for: c',
+  ],
+  ['said by the pod as a whole', { 'limits.cpu': '3' }, {}, 'pods', aPod('x', {}, { resources: small })],
+  ['another scope', { pods: '0' }, { scopes: ['BestEffort'] }, 'pods', aPod('x', small)],
+  [
+    'its scope',
+    { pods: '0' },
+    { scopes: ['BestEffort'] },
+    'pods',
+    aPod('x'),
+    'pods "x" is forbidden: exceeded quota: q, requested: pods=1, used: pods=0, limited: pods=0',
+  ],
+  ['another kind', { secrets: '0', 'requests.storage': '0' }, {}, 'configmaps', aConfig('x')],
+  [
+    'node ports of a balancer',
+    { 'services.nodeports': '1' },
+    {},
+    'services',
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 'x' },
+      spec: {
+        type: 'LoadBalancer',
+        ports: [
+          { name: 'a', port: 1 },
+          { name: 'b', port: 2 },
+        ],
+      },
+    },
+    'services "x" is forbidden: exceeded quota: q, requested: services.nodeports=2, used: services.nodeports=0, limited: services.nodeports=1',
+  ],
+] as const) {
+  test(`a quota and a new object: ${title}`, async (t) => {
+    const quotas = await Quotas.start(t, [aQuota('q', hard, more)]);
+    for (const query of ['?dryRun=All', '']) {
+      t.deepEqual(await quotas.post(plural, object, query), [why ? 403 : 201, why]);
+    }
+  });
+}
+
+test('where one of several quotas refuses, the others get back what they gave; a dry run takes nothing', async (t) => {
+  const quotas = await Quotas.start(t, [aQuota('a', { configmaps: '5' }), aQuota('b', { 'count/configmaps': '1' })]);
+  t.deepEqual(await quotas.post('configmaps', aConfig('x'), '?dryRun=All'), [201, undefined]);
+  t.deepEqual(await quotas.used('a'), { configmaps: '0' });
+  t.deepEqual(await quotas.post('configmaps', aConfig('x')), [201, undefined]);
+  const why = 'exceeded quota: b, requested: count/configmaps=1, used: count/configmaps=1, limited: count/configmaps=1';
+  t.deepEqual(await quotas.post('configmaps', aConfig('y')), [403, `configmaps "y" is forbidden: ${why}`]);
+  t.deepEqual([await quotas.used('a'), await quotas.used('b')], [{ configmaps: '1' }, { 'count/configmaps': '1' }]);
+});
+
+test('what isn’t written is given back at once', async (t) => {
+  const quotas = await Quotas.start(t, [aQuota('q', { configmaps: '2' })]);
+  t.is((await quotas.post('configmaps', aConfig('x')))[0], 201);
+  t.is((await quotas.post('configmaps', aConfig('x')))[0], 409);
+  t.deepEqual(await quotas.used('q'), { configmaps: '1' });
+});
+
+test('updates are charged for what they add; those that take no more are never refused', async (t) => {
+  const quotas = await Quotas.start(t, []);
+  const { api } = quotas;
+  const ports = [
+    { name: 'a', port: 1 },
+    { name: 'b', port: 2 },
+  ];
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 's' }, spec: { type: 'NodePort', ports } };
+  await quotas.post('services', service);
+  await quotas.add(aQuota('q', { 'services.nodeports': '1' }));
+  const patch = async (body: object) => {
+    const answer = await api.request('PATCH', `${CORE}/services/s`, body, merge);
+    return [answer.status, answer.body.message];
+  };
+  t.deepEqual(await patch({ metadata: { labels: { a: 'b' } } }), [200, undefined]);
+  const used = 'used: services.nodeports=2, limited: services.nodeports=1';
+  const why = `exceeded quota: q, requested: services.nodeports=1, ${used}`;
+  const more = [...ports, { name: 'c', port: 3 }];
+  t.deepEqual(await patch({ spec: { ports: more } }), [403, `services "s" is forbidden: ${why}`]);
+  t.deepEqual(await patch({ spec: { type: 'ClusterIP', ports: more.map((port) => ({ ...port, nodePort: null })) } }), [
+    200,
+    undefined,
+  ]);
+  await api.until(async () => (await quotas.used('q'))['services.nodeports'] === '0');
+  t.deepEqual(await patch({ spec: { type: 'NodePort', ports: [{ name: 'a', port: 1 }] } }), [200, undefined]);
+  t.deepEqual(await quotas.used('q'), { 'services.nodeports': '1' });
+});
+
+test('what is charged stays charged until its write is seen, or can’t happen any more', async (t) => {
+  const ends: (() => void)[] = [];
+  const slow: AdmissionPlugIn = {
+    name: 'Slow',
+    looksAt: ({ definition, operation }) => definition.type === 'configmaps' && operation === 'CREATE',
+    reserve: () => ({
+      take: () => new Promise((resolve) => ends.push(() => resolve(undefined))),
+      settle: async () => {},
+    }),
+  };
+  const quotas = await Quotas.start(t, [aQuota('q', { configmaps: '2' })], [slow]);
+  const { api } = quotas;
+  const isUsed = async (configmaps: string) => (await quotas.used('q')).configmaps === configmaps;
+  const creates = ['a', 'lost'].map((name) => quotas.post('configmaps', aConfig(name)));
+  await api.until(() => ends.length === 2);
+  await api.ok('POST', `${CORE}/secrets`, { ...aConfig('s'), kind: 'Secret' });
+  await api.stage.clock.advance(limits.chargeMs / 2);
+  t.true(await isUsed('2'), 'it has been counted several times since');
+  t.is((await quotas.post('configmaps', aConfig('c')))[0], 403);
+  ends[0]!();
+  t.is((await creates[0])![0], 201);
+  await api.stage.clock.advance(limits.chargeMs / 2 + 2_000);
+  await api.until(() => isUsed('1'));
+  t.is((await quotas.read('q')).metadata.annotations, undefined);
+});
+
+test('storage that the status of a claim says it was given is charged, and refused beyond the quota', async (t) => {
+  const quotas = await Quotas.start(t, [aQuota('q', { 'requests.storage': '3Gi' })]);
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  await quotas.api.ok('POST', `${CORE}/persistentvolumeclaims`, { metadata: { name: 'c' }, spec });
+  const report = async (status: object) => {
+    const answer = await quotas.api.request('PATCH', `${CORE}/persistentvolumeclaims/c/status`, { status }, merge);
+    return [answer.status, answer.body.message];
+  };
+  t.deepEqual(await report({ allocatedResources: { storage: '2Gi' } }), [200, undefined]);
+  t.deepEqual(await quotas.used('q'), { 'requests.storage': '2Gi' });
+  const amounts = 'requested: requests.storage=2Gi, used: requests.storage=2Gi, limited: requests.storage=3Gi';
+  t.deepEqual(await report({ allocatedResources: { storage: '4Gi' } }), [
+    403,
+    `persistentvolumeclaims "c" is forbidden: exceeded quota: q, ${amounts}`,
+  ]);
+  await quotas.add(aQuota('exceeded', { 'requests.storage': '1Gi' }));
+  t.deepEqual(await report({ phase: 'Lost' }), [200, undefined], 'a status that takes nothing more passes');
+});

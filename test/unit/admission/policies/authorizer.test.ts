@@ -1,0 +1,61 @@
+/** The `authorizer` of policies and conditions, answered by whoever authorizes requests. */
+import test, { type ExecutionContext } from 'ava';
+import { AllowAuthenticated, type Authorizer } from '../../../../gateway/access/authorizer.js';
+import { enforce } from '../../../harness/enforced.js';
+import { ApiStage } from '../../../harness/api-stage.js';
+import { aMap, bindPolicy, MAPS } from './bound-policy.js';
+
+/** Only jane may use the verb `approve`. `isLate`: this takes a while. */
+async function start(t: ExecutionContext, isLate: boolean) {
+  const asked: string[] = [];
+  const others = new AllowAuthenticated();
+  const authorizer: Authorizer = {
+    authorize: (attributes) => {
+      const { user, verb, resource, namespace, name } = attributes;
+      if (verb !== 'approve') return others.authorize(attributes);
+      asked.push(`${user.name} ${resource} ${namespace}/${name}`);
+      const decision = { allowed: user.name === 'jane', reason: '' };
+      return isLate ? new Promise((resolve) => setImmediate(resolve, decision)) : decision;
+    },
+    rulesFor: (user) => others.rulesFor(user),
+  };
+  const api = await ApiStage.start(t, { authorizer });
+  await enforce(api, true);
+  const as = async (user: string, name: string, data: object = {}) => {
+    const answer = await api.request('POST', MAPS, aMap(name, data), { 'impersonate-user': user });
+    return answer.status < 300
+      ? answer.body.data
+      : `${answer.status} ${answer.body.message.replace(/^.*request: /, '')}`;
+  };
+  return { api, as, asked };
+}
+
+const APPROVED = "authorizer.requestResource.check('approve').allowed()";
+
+for (const isLate of [false, true]) {
+  const how = isLate ? 'later' : 'at once';
+  test(`a validating policy asks what the writer may do, and is answered ${how}`, async (t) => {
+    const { api, as, asked } = await start(t, isLate);
+    const validations = [{ expression: 'variables.approved', message: 'not approved' }, { expression: APPROVED }];
+    const spec = { variables: [{ name: 'approved', expression: APPROVED }], validations };
+    await bindPolicy(api, { kind: 'ValidatingAdmissionPolicy', spec, binding: { validationActions: ['Deny'] } });
+    t.deepEqual(await as('jane', 'a', { a: 'b' }), { a: 'b' });
+    t.is(await as('joe', 'b'), '422 not approved');
+    t.deepEqual(asked, ['jane configmaps default/a', 'joe configmaps default/b'], 'once for each write');
+  });
+
+  test(`a mutating policy and its condition ask, and are answered ${how}`, async (t) => {
+    const { api, as } = await start(t, isLate);
+    const changed = `Object{data: {'approved': string(${APPROVED}), 'by': request.userInfo.username}}`;
+    const spec = {
+      matchConditions: [
+        { name: 'robots', expression: "authorizer.serviceAccount('a', 'b').path('/x').check('get').allowed()" },
+      ],
+      mutations: [{ patchType: 'ApplyConfiguration', applyConfiguration: { expression: changed } }],
+      reinvocationPolicy: 'Never',
+    };
+    await bindPolicy(api, { kind: 'MutatingAdmissionPolicy', spec });
+    t.deepEqual(await as('jane', 'a'), { approved: 'true', by: 'jane' });
+    t.deepEqual(await as('joe', 'b'), { approved: 'false', by: 'joe' });
+  });
+}

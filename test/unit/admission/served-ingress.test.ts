@@ -1,0 +1,33 @@
+import test from 'ava';
+import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
+import { startStage } from '../../harness/stage.js';
+
+const anIngress = (name: string, ingressClassName?: string) => ({
+  apiVersion: 'networking.k8s.io/v1',
+  kind: 'Ingress',
+  metadata: { name, namespace: 'default', annotations: { 'nginx.ingress.kubernetes.io/server-snippet': 'x' } },
+  spec: { ingressClassName, defaultBackend: { service: { name: 'web', port: { number: 80 } } } },
+});
+
+test('whoever writes an Ingress hears what of it is not served', async (t) => {
+  const { controlPlane } = await startStage();
+  t.teardown(() => controlPlane.stop());
+  const client = controlPlane.clientFor('test');
+  const warningsOf = async (object: ReturnType<typeof anIngress>) => {
+    const warnings: string[] = [];
+    await client
+      .as({ username: 'anna', groups: [], class: 'user', warnings })
+      .create('ingresses.networking.k8s.io', object);
+    return warnings;
+  };
+  t.deepEqual(await warningsOf(anIngress('a')), [
+    'nothing serves this Ingress: it names no IngressClass, and none is the default',
+  ]);
+  await client.create('ingressclasses.networking.k8s.io', edgeClass(true));
+  t.deepEqual(await warningsOf(anIngress('b')), [
+    'annotation nginx.ingress.kubernetes.io/server-snippet is not supported (docs/ingress-nginx.md)',
+  ]);
+  t.deepEqual(await warningsOf(anIngress('c', 'nginx')), [
+    'nothing serves this Ingress: there is no IngressClass "nginx"',
+  ]);
+});

@@ -1,0 +1,77 @@
+/** Originators of writes to Services who may die or sleep between two of their asks, and a look at who has which address and port. */
+import { ReservationController } from '../../../actors/controllers/networking/reservation-controller.js';
+import { StoreNamespaceGuards } from '../../../server/wiring/cluster-controllers.js';
+import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
+import type { AskingClient } from '../../../runtime/writes/asking-client.js';
+import { ADDRESS_TYPE, holdingsOf, NODE_PORT_TYPE } from '../../../schemas/kinds/networking/service-holdings.js';
+import type { Service } from '../../../schemas/meta/object.js';
+import { settle } from '../../harness/manual-clock.js';
+import { startStage } from '../../harness/stage.js';
+
+/** What becomes of an originator at its ask number `at`: it dies before the ask or before it hears the answer, or it sleeps until it is woken. */
+export interface Fate {
+  readonly kind: 'unsent' | 'unheard' | 'asleep';
+  readonly at: number;
+}
+
+export async function aServiceStage(cidrs: readonly string[]) {
+  const { clock, controlPlane, store } = await startStage({ cidrs });
+  const { caches } = controlPlane;
+  const client = controlPlane.clientFor('test');
+  await controlPlane.run([], [new ReservationController(new StoreNamespaceGuards(store))]);
+  const sleepers: (() => void)[] = [];
+  const conflicts: string[] = [];
+  const services = await caches.of('services');
+  const objectsOf = (type: string) => caches.loaded(type)!.list();
+
+  /** After every commit: whoever holds something holds it alone, and by a reservation. */
+  services.subscribe(() => {
+    const holders = new Map<string, string>();
+    for (const { key, object } of services.list()) {
+      for (const { type, name } of holdingsOf(object as Service)) {
+        const id = `${type}/${name}`;
+        const parent = caches.loaded(type)!.get(name)?.object['spec'].parentRef;
+        if (holders.has(id)) conflicts.push(`${id} belongs to ${holders.get(id)} and ${key}`);
+        if (`${parent?.namespace}/${parent?.name}` !== key) conflicts.push(`${id} is not reserved for ${key}`);
+        holders.set(id, key);
+      }
+    }
+  });
+
+  function originator(fate?: Fate): AskingClient {
+    let asks = 0;
+    const never = new Promise<never>(() => {});
+    const ask = async (parameters: AskParameters): Promise<unknown> => {
+      const isNow = fate?.at === ++asks;
+      if (isNow && fate?.kind === 'unsent') return never;
+      if (isNow && fate?.kind === 'asleep') await new Promise<void>((resolve) => sleepers.push(resolve));
+      const answer = await controlPlane.directory.ask(parameters);
+      return isNow && fate?.kind === 'unheard' ? never : answer;
+    };
+    return client.by(() => ({ ask })).as({ username: 'u', groups: [], class: 'user' });
+  }
+
+  return {
+    controlPlane,
+    conflicts,
+    client,
+    originator,
+    /** Lets everything settle that can, and `ms` pass. */
+    async pass(ms: number) {
+      for (let i = 0; i < 30; i++) await settle();
+      if (ms > 0) await clock.advance(ms);
+      for (let i = 0; i < 30; i++) await settle();
+    },
+    wakeAll: () => sleepers.splice(0).forEach((wake) => wake()),
+    services: () => objectsOf('services').map(({ object }) => object as Service),
+    reserved: () => [...objectsOf(ADDRESS_TYPE), ...objectsOf(NODE_PORT_TYPE)].map(({ name }) => name),
+    stop: () => controlPlane.stop(),
+  };
+}
+
+export const aService = (name: string, spec: object = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Service',
+  metadata: { name, namespace: 'default' },
+  spec: { ports: [{ port: 80 }], ...spec },
+});

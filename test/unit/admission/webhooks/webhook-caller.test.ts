@@ -1,0 +1,126 @@
+import test from 'ava';
+import type { AdmissionRequest } from '../../../../runtime/writes/plug-in.js';
+import { changedBy } from '../../../../admission/webhooks/object-change.js';
+import { WebhookCaller } from '../../../../admission/webhooks/webhook-caller.js';
+import { KindCatalog } from '../../../../runtime/kinds/kind-catalog.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+import type { PostJson } from '../../../../runtime/webhooks/post-json.js';
+import { StatusError } from '../../../../schemas/errors.js';
+import { kindByType } from '../../../../schemas/kinds/registry.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+const version = kindByType('configmaps')!;
+const metadata = { name: 'a', namespace: 'default', uid: '', resourceVersion: '', creationTimestamp: '' };
+const aRequest = (more: Partial<AdmissionRequest> = {}): AdmissionRequest => ({
+  id: '1',
+  definition: version,
+  key: 'default/a',
+  operation: 'CREATE',
+  subresource: '',
+  originator: { username: 'anna', groups: [], class: 'user' },
+  dryRun: false,
+  options: {},
+  warnings: [],
+  object: { apiVersion: 'v1', kind: 'ConfigMap', metadata },
+  ...more,
+});
+
+/** Calls a webhook that answers so; `posted` has where it was called, and for how long. */
+function open(answer: (review: any) => unknown, more: object = {}) {
+  const clock = new ManualClock();
+  const posted: { url: string; timeoutMs: number }[] = [];
+  const post: PostJson = async ({ url, timeoutMs }, review) => {
+    posted.push({ url, timeoutMs });
+    return answer(review);
+  };
+  const caches: any = {};
+  const kinds = new KindCatalog([version]);
+  const caller = new WebhookCaller({ caches, kinds, clock, random: new SystemRandom(), post });
+  const clientConfig = { url: 'https://hook.example.com/x' };
+  const basics = { name: 'hook.example.com', sideEffects: 'None', admissionReviewVersions: ['v1'], clientConfig };
+  const webhook: any = { ...basics, ...more };
+  const invocation = { webhook, version, id: 'company/hook.example.com' };
+  const ask = (request = aRequest()) => caller.patchBy(invocation, request, true, 'round_0_index_3');
+  const change = (request: AdmissionRequest) => changedBy(invocation, request, caller, 'round_0_index_3');
+  return { ask, change, posted, clock };
+}
+
+const allowed = ({ request, ...review }: any) => ({ ...review, response: { uid: request.uid, allowed: true } });
+
+test('a webhook with side effects is not called for a dry run, which then is refused', async (t) => {
+  const { ask, posted } = open(allowed, { sideEffects: 'Some' });
+  await t.throwsAsync(ask(aRequest({ dryRun: true })), {
+    message: 'admission webhook "hook.example.com" does not support dry run',
+  });
+  t.deepEqual(posted, []);
+  await ask();
+  t.is(posted.length, 1);
+});
+
+test('the first known version of the webhook is spoken, and in v1beta1 an answer need not say what it answers', async (t) => {
+  const seen: string[] = [];
+  const terse = ({ apiVersion }: any) => {
+    seen.push(apiVersion);
+    return { response: { allowed: true, patch: Buffer.from('[]').toString('base64') } };
+  };
+  await open(terse, { admissionReviewVersions: ['v7', 'v1beta1', 'v1'] }).ask();
+  await t.throwsAsync(open(terse, { admissionReviewVersions: ['v1'] }).ask(), { message: /expected response\.uid=/ });
+  t.deepEqual(seen, ['admission.k8s.io/v1beta1', 'admission.k8s.io/v1']);
+});
+
+test('the audit log is told of a webhook that was passed over, and of what one has changed if it has bodies', async (t) => {
+  const told: unknown[][] = [];
+  const annotate = (...what: unknown[]) => void told.push(what);
+  const request = aRequest({ originator: { username: 'anna', groups: [], class: 'user', annotate } });
+  const failing = () => {
+    throw new Error('away');
+  };
+  await open(failing, { failurePolicy: 'Ignore' }).ask(request);
+  const patch = [{ op: 'add', path: '/data', value: { a: 'b' } }];
+  const patching = ({ request: { uid }, ...review }: any) => {
+    const text = Buffer.from(JSON.stringify(patch)).toString('base64');
+    return { ...review, response: { uid, allowed: true, patchType: 'JSONPatch', patch: text } };
+  };
+  const object: any = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'a', namespace: 'default' } };
+  t.deepEqual((await open(patching).change({ ...request, object }))?.['data'], { a: 'b' });
+  const value = { configuration: 'company', webhook: 'hook.example.com', patch, patchType: 'JSONPatch' };
+  t.deepEqual(told, [
+    ['failed-open.mutation.webhook.admission.k8s.io/round_0_index_3', 'hook.example.com'],
+    ['patch.webhook.admission.k8s.io/round_0_index_3', JSON.stringify(value), 'Request'],
+  ]);
+});
+
+test('all webhooks of a write have 34 seconds together, and then it is of no use to ignore failures', async (t) => {
+  const { ask, posted, clock } = open(
+    () => {
+      throw new Error('too late');
+    },
+    { failurePolicy: 'Ignore', timeoutSeconds: 30 },
+  );
+  const request = aRequest();
+  t.is(await ask(request), undefined);
+  await clock.advance(30_000);
+  t.is(await ask(request), undefined);
+  await clock.advance(5_000);
+  await t.throwsAsync(ask(request), { message: 'Timeout: request did not complete within requested timeout' });
+  t.is(await ask(), undefined, 'another write has its own time');
+  t.deepEqual(
+    posted.map(({ timeoutMs }) => timeoutMs),
+    [30_000, 4_000, 30_000],
+  );
+  t.true(posted[1]!.url.endsWith('?timeout=4s'));
+});
+
+test('what a webhook says to the client is passed on, and a refusal needs a code of an error', async (t) => {
+  const refusing = ({ request, ...review }: any) => ({
+    ...review,
+    response: { uid: request.uid, warnings: ['old'], status: { code: 200, reason: 'Forbidden' } },
+  });
+  const request = aRequest();
+  const refused = await t.throwsAsync(open(refusing).ask(request), {
+    instanceOf: StatusError,
+    message: 'admission webhook "hook.example.com" denied the request: Forbidden',
+  });
+  t.is(refused?.code, 400);
+  t.deepEqual(request.warnings, ['old']);
+});

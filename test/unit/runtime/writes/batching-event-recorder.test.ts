@@ -1,0 +1,75 @@
+import test from 'ava';
+import { BatchingEventRecorder } from '../../../../runtime/writes/batching-event-recorder.js';
+import { events as limits } from '../../../../schemas/limits.js';
+import type { ResourceClient } from '../../../../runtime/writes/resource-client.js';
+import { slotOf } from '../../../../runtime/shards/slots.js';
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
+import { startStage } from '../../../harness/stage.js';
+
+const about = (name: string, message: string) => ({
+  involved: { apiVersion: 'v1', kind: 'Pod', namespace: 'default', name, uid: `uid-${name}` },
+  type: 'Warning' as const,
+  reason: 'BackOff',
+  message,
+  component: 'kubelet',
+});
+
+async function aRecorder() {
+  const { clock, controlPlane } = await startStage();
+  const all = new BatchingEventRecorder(clock);
+  const recorder = all.by(controlPlane.clientFor('test'));
+  const written = async () => {
+    for (let i = 0; i < 50; i++) await settle(); // Commits take turns of the event loop.
+    return (await controlPlane.caches.of('events'))
+      .list('default')
+      .map(({ object }) => [object['message'], object['count']]);
+  };
+  return { clock, all, recorder, written };
+}
+
+test('a repeat raises the count of the event that is there', async (t) => {
+  const { clock, recorder, written } = await aRecorder();
+  recorder.record(about('web', 'Back-off restarting failed container'));
+  await clock.advance(1_000);
+  t.deepEqual(await written(), [['Back-off restarting failed container', 1]]);
+  for (let i = 0; i < 4; i++) recorder.record(about('web', 'Back-off restarting failed container'));
+  await clock.advance(1_000);
+  t.deepEqual(await written(), [['Back-off restarting failed container', 5]]);
+});
+
+test('a flood about one object is cut to its allowance and does not silence another', async (t) => {
+  const { clock, all, recorder, written } = await aRecorder();
+  for (let i = 0; i < 500; i++) recorder.record(about('noisy', `message ${i}`));
+  recorder.record(about('quiet', 'one word'));
+  await clock.advance(10_000);
+  const messages = await written();
+  t.is(messages.length, limits.burstPerObject + 1);
+  t.true(messages.some(([message]) => message === 'one word'));
+  t.is(all.dropped, 500 - limits.burstPerObject);
+});
+
+test('an Event is named so that its actor is near, where there is a choice', async (t) => {
+  const { clock, controlPlane } = await startStage();
+  const isNear = (slot: number) => slot % 2 === 0;
+  const recorder = new BatchingEventRecorder(clock, isNear).by(controlPlane.clientFor('test'));
+  for (let i = 0; i < 20; i++) recorder.record(about(`pod-${i}`, 'Started'));
+  await clock.advance(1_000);
+  for (let i = 0; i < 50; i++) await settle();
+  const keys = (await controlPlane.caches.of('events')).list('default').map(({ key }) => key);
+  t.is(keys.length, 20);
+  t.true(keys.every((key) => isNear(slotOf('events', key))));
+});
+
+test('the longer a batch of Events takes, the longer the next one waits', async (t) => {
+  const clock = new ManualClock();
+  const sentMs: number[] = [];
+  const create = () => {
+    sentMs.push(clock.monotonic());
+    return new Promise((resolve) => clock.after(200, () => resolve(undefined)));
+  };
+  const recorder = new BatchingEventRecorder(clock).by({ create } as unknown as ResourceClient);
+  for (let i = 0; i <= limits.writtenPerTick; i++) recorder.record(about(`pod-${i}`, 'Started'));
+  await clock.advance(2_000);
+  t.is(sentMs.length, limits.writtenPerTick + 1);
+  t.is(sentMs.at(-1)! - sentMs[0]!, 200 + 200 * limits.restPerMs);
+});

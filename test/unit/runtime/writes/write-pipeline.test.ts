@@ -1,0 +1,246 @@
+import test from 'ava';
+import { Wiring } from '../../../../server/wiring/wiring.js';
+import type { AdmissionPlugIn, AdmissionRequest, WriteKind } from '../../../../runtime/writes/plug-in.js';
+import { TypeCaches } from '../../../../runtime/views/type-caches.js';
+import {
+  ConflictError,
+  ForbiddenError,
+  InvalidError,
+  NotFoundError,
+  TimeoutError,
+} from '../../../../schemas/errors.js';
+import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { startStage } from '../../../harness/stage.js';
+
+const ANNA = { username: 'anna', groups: [], class: 'user' } as const;
+const key = 'default/a';
+const aMap = (data: object = { key: 'value' }, metadata: object = {}): any => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'a', namespace: 'default', ...metadata },
+  data,
+});
+const patch = (data: object) => ({ patchType: 'merge', patch: { data }, target: '' }) as const;
+const ofMaps = ({ definition }: WriteKind) => definition.type === 'configmaps';
+
+/** What a plug-in saw, by stage. */
+function recorder(more: Partial<AdmissionPlugIn> = {}) {
+  const seen: { stage: string; request: AdmissionRequest }[] = [];
+  const plugIn: AdmissionPlugIn = {
+    name: 'Recorder',
+    looksAt: ofMaps,
+    change: (request, round) => void seen.push({ stage: `change ${round}`, request }),
+    check: (request) => void seen.push({ stage: 'check', request }),
+    ...more,
+  };
+  return { seen, plugIn, stages: () => seen.map(({ stage }) => stage) };
+}
+
+async function open(t: { teardown(end: () => void): void }, ...plugIns: AdmissionPlugIn[]) {
+  const { controlPlane } = await startStage({ plugIns });
+  t.teardown(() => controlPlane.stop());
+  return { controlPlane, client: controlPlane.clientFor('gateway').as(ANNA) };
+}
+
+test('a patch is seen with what it leads to, in all stages under one id, and belongs to who sent it', async (t) => {
+  const { seen, plugIn, stages } = recorder();
+  const { client } = await open(t, plugIn);
+  await client.create('configmaps', aMap());
+  seen.length = 0;
+  await client.patch('configmaps', key, patch({ other: 'x' }));
+  t.deepEqual(stages(), ['change 1', 'check']);
+  t.is(new Set(seen.map(({ request }) => request.id)).size, 1);
+  for (const { request } of seen) {
+    t.deepEqual([request.operation, request.originator.username, request.key], ['UPDATE', 'anna', key]);
+    t.deepEqual(request.object?.['data'], { key: 'value', other: 'x' });
+    t.deepEqual(request.oldObject?.['data'], { key: 'value' });
+  }
+});
+
+test('a plug-in changes what is written; what it adds belongs to nobody; a foreign one sends the write through the first stage again', async (t) => {
+  const { plugIn, stages } = recorder();
+  const adding: AdmissionPlugIn = {
+    name: 'Adding',
+    looksAt: ofMaps,
+    isForeign: true,
+    change: ({ object }) =>
+      object?.['data'].by ? undefined : { ...object!, data: { ...object?.['data'], by: 'plug-in' } },
+  };
+  const { client } = await open(t, adding, plugIn);
+  const made = await client.create('configmaps', aMap(), { fieldManager: 'anna' });
+  t.deepEqual(made.stored.object['data'], { key: 'value', by: 'plug-in' });
+  t.deepEqual(stages(), ['change 1', 'change 2', 'check']);
+  const { stored } = await client.patch('configmaps', key, {
+    ...patch({ by: null, other: 'x' }),
+    fieldManager: 'anna',
+  });
+  t.deepEqual(stored.object['data'], { key: 'value', other: 'x', by: 'plug-in' });
+  const owned = Buffer.from(stored.bytes).toString();
+  t.regex(owned, /"f:other"/);
+  t.notRegex(owned, /"f:by"/);
+});
+
+test('an invalid object is seen by those who may mend it, and by no check', async (t) => {
+  const { plugIn, stages } = recorder();
+  const { client } = await open(t, plugIn);
+  await t.throwsAsync(client.create('configmaps', aMap({ 'no key': 'x' })), { instanceOf: InvalidError });
+  t.deepEqual(stages(), ['change 1']);
+});
+
+test('a deletion is seen with what is deleted, and whoever refuses it keeps the object', async (t) => {
+  const refusing = recorder({
+    check: ({ operation, object, oldObject }) => {
+      if (operation !== 'DELETE') return;
+      t.deepEqual([object, oldObject?.['data']], [undefined, { key: 'value' }]);
+      throw new ForbiddenError({ group: '', resource: 'configmaps', name: 'a' }, 'it stays');
+    },
+  });
+  const { client } = await open(t, refusing.plugIn);
+  await client.create('configmaps', aMap());
+  await t.throwsAsync(client.delete('configmaps', key), { message: 'configmaps "a" is forbidden: it stays' });
+  t.truthy(await client.read('configmaps', key));
+  t.is((await client.delete('configmaps', key, {}, { isExpiry: true })).result, 'deleted');
+});
+
+test('a subresource is seen in its own kind', async (t) => {
+  const { seen, plugIn } = recorder({ looksAt: ({ subresource }) => subresource === 'scale' });
+  const { client } = await open(t, plugIn);
+  const labels = { app: 'a' };
+  const template = { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i' }] } };
+  const spec = { replicas: 1, selector: { matchLabels: labels }, template };
+  await client.create('deployments.apps', {
+    ...aMap(),
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    data: undefined,
+    spec,
+  });
+  const scaled = { patchType: 'merge', patch: { spec: { replicas: 3 } }, target: 'scale' } as const;
+  await client.patch('deployments.apps', key, scaled);
+  t.deepEqual(
+    seen.map(({ request: { object, oldObject } }) => [object?.kind, object?.['spec'], oldObject?.['spec']]),
+    Array.from({ length: 2 }, () => ['Scale', { replicas: 3 }, { replicas: 1 }]),
+  );
+});
+
+test('what was seen in an old state is seen again in the new one, but for a client that names a version', async (t) => {
+  const { seen, plugIn } = recorder();
+  const { controlPlane, client } = await open(t);
+  const old = (await client.create('configmaps', aMap())).stored;
+  const stale = {
+    uid: old.object.metadata.uid,
+    object: old.object,
+    bytes: old.bytes,
+    resourceVersion: old.resourceVersion,
+  };
+  await client.patch('configmaps', key, patch({ key: 'new' }));
+  const { caches } = controlPlane;
+  const lagging: any = {
+    of: (type: string) => caches.of(type),
+    loaded: (type: string) => (type === 'configmaps' ? { get: () => stale } : caches.loaded(type)),
+  };
+  const wiring = new Wiring({ ...controlPlane.wiring.ports, plugIns: [plugIn] });
+  wiring.replace(TypeCaches, lagging);
+  const behind = wiring.clientFor('test').as(ANNA);
+  const { stored } = await behind.patch('configmaps', key, patch({ other: 'x' }));
+  t.deepEqual(stored.object['data'], { key: 'new', other: 'x' });
+  const olds = seen.filter(({ stage }) => stage === 'check').map(({ request }) => request.oldObject?.['data'].key);
+  t.deepEqual(olds, ['value', 'new']);
+  const replacement = aMap({}, { resourceVersion: old.resourceVersion, uid: old.object.metadata.uid }) as KubeObject;
+  await t.throwsAsync(behind.replace('configmaps', replacement), { instanceOf: ConflictError });
+  await t.throwsAsync(client.patch('configmaps', 'default/gone', patch({})), { instanceOf: NotFoundError });
+});
+
+test('what a write takes is taken after the checks, settled by what was written, and given back where nothing was', async (t) => {
+  const told: string[] = [];
+  const quota: AdmissionPlugIn = {
+    name: 'Quota',
+    looksAt: (write) => ofMaps(write) && write.operation === 'CREATE',
+    reserve: ({ key: name }) => ({
+      take: async () => void told.push(`take ${name}`),
+      settle: async (written) => void told.push(written ? `keep ${written.stored.object.metadata.name}` : 'give back'),
+    }),
+  };
+  const { controlPlane, client } = await open(t, recorder({ check: () => void told.push('check') }).plugIn, quota);
+  await client.create('configmaps', aMap());
+  t.deepEqual(told.splice(0), ['check', `take ${key}`, 'keep a']);
+  await t.throwsAsync(client.create('configmaps', aMap()));
+  t.deepEqual(told.splice(0), ['check', `take ${key}`, 'give back']);
+  await client.create('configmaps', aMap({}, { name: 'dry' }), { dryRun: true });
+  t.deepEqual(told.splice(0), ['check', 'take default/dry', 'give back']);
+  // After a timeout the write may still happen: only a controller can tell.
+  const lost = controlPlane.clientFor('gateway').by(() => ({
+    ask: async () => {
+      throw new TimeoutError('too late');
+    },
+  }));
+  await t.throwsAsync(lost.create('configmaps', aMap({}, { name: 'b' })), { instanceOf: TimeoutError });
+  t.deepEqual(told, ['check', 'take default/b']);
+});
+
+test('plug-ins are asked once which writes they look at, until they say that the answer may be another', async (t) => {
+  let asked = 0;
+  let isOn = false;
+  let again = () => {};
+  const { plugIn, stages } = recorder({
+    looksAt: (write) => {
+      if (ofMaps(write)) asked++;
+      return isOn && ofMaps(write);
+    },
+    onChange: (listener) => (again = listener),
+  });
+  const { client } = await open(t, plugIn);
+  for (const name of ['a', 'b', 'c']) await client.create('configmaps', aMap({}, { name }));
+  t.deepEqual([asked, stages()], [1, []]);
+  isOn = true;
+  again();
+  await client.create('configmaps', aMap({}, { name: 'd' }));
+  t.deepEqual(stages(), ['change 1', 'check']);
+});
+
+test('a deletion that names an older version is refused, also where plug-ins look at it', async (t) => {
+  const { client } = await open(t);
+  const service = { apiVersion: 'v1', kind: 'Service', metadata: { name: 'a', namespace: 'default' } };
+  const { stored } = await client.create('services', { ...service, spec: { ports: [{ port: 80 }] } });
+  const labels = { patchType: 'merge', patch: { metadata: { labels: { a: 'b' } } }, target: '' } as const;
+  const newer = await client.patch('services', key, labels);
+  const ofVersion = ({ resourceVersion }: { resourceVersion: string }) => ({ preconditions: { resourceVersion } });
+  await t.throwsAsync(client.delete('services', key, ofVersion(stored)), { instanceOf: ConflictError });
+  t.truthy(await client.read('services', key));
+  t.is((await client.delete('services', key, ofVersion(newer.stored))).result, 'deleted');
+});
+
+test('what plug-ins say reaches whoever has asked for a write, whatever becomes of that', async (t) => {
+  const { plugIn } = recorder({
+    check({ operation, warnings }) {
+      warnings.push(operation);
+      if (operation === 'DELETE') throw new ForbiddenError({ group: '', resource: 'configmaps', name: 'a' }, 'no');
+    },
+  });
+  const { controlPlane } = await open(t, plugIn);
+  const warnings: string[] = [];
+  const client = controlPlane.clientFor('gateway').as({ ...ANNA, warnings });
+  await client.create('configmaps', aMap());
+  await client.patch('configmaps', key, patch({ other: 'x' }));
+  await t.throwsAsync(client.delete('configmaps', key));
+  t.deepEqual(warnings, ['CREATE', 'UPDATE', 'DELETE']);
+});
+
+test('a new object that a plug-in lets pass is checked by the others alone', async (t) => {
+  const letsPass = ({ object }: AdmissionRequest) => object?.['data'].key === 'free';
+  const [some, all] = [recorder({ letsPass }), recorder()];
+  const { client } = await open(t, some.plugIn, all.plugIn);
+  await client.create('configmaps', aMap({ key: 'free' }));
+  await client.create('configmaps', aMap({ key: 'other' }, { name: 'b' }));
+  t.deepEqual(some.stages(), ['change 1', 'change 1', 'check']);
+  t.deepEqual(all.stages(), ['change 1', 'check', 'change 1', 'check']);
+});
+
+test('plug-ins see what the client wishes beside the object', async (t) => {
+  const { seen, plugIn } = recorder({ check: () => undefined });
+  const { client } = await open(t, plugIn);
+  await client.create('configmaps', aMap(), { fieldManager: 'anna', fieldValidation: 'Strict' });
+  await client.delete('configmaps', key, { propagationPolicy: 'Foreground' });
+  const [{ fieldManager, fieldValidation }, { propagationPolicy }] = seen.map(({ request }) => request.options) as any;
+  t.deepEqual([fieldManager, fieldValidation, propagationPolicy], ['anna', 'Strict', 'Foreground']);
+});
