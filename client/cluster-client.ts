@@ -8,8 +8,8 @@ import https, { type RequestOptions } from 'node:https';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
-import { parseJson } from '../schemas/decoding/parse-json.js';
-import { decodeText } from '../schemas/yaml/decode-text.js';
+import { parseJson } from '../schemas/encoding/parse-json.js';
+import { decodeText } from '../schemas/encoding/yaml/decode-text.js';
 import { commandLine } from '../server/process/command-line.js';
 
 export interface Status {

@@ -1,5 +1,5 @@
 /** Encodes canonical JSON in the negotiated format. */
-import { parseJson } from '../schemas/decoding/parse-json.js';
+import { parseJson } from '../schemas/encoding/parse-json.js';
 import type { ApiRequest, BodyResponse, ResponseHeaders } from './api-request.js';
 import { type Negotiated, negotiate } from './negotiation.js';
 import { bytesResponse, errorResponse, JSON_TYPE } from './respond.js';

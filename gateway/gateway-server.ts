@@ -14,7 +14,7 @@ import { HttpsServer, type TlsFiles } from './http/https-server.js';
 import { LateHttpsServer } from './http/late-https-server.js';
 import { NodeServer } from './nodes/node-server.js';
 import type { PostJson } from '../runtime/webhooks/post-json.js';
-import { advertisedHostOf, joinHostPort } from '../schemas/network/listen-address.js';
+import { advertisedHostOf, joinHostPort } from '../schemas/addresses/listen-address.js';
 import type { GatewayParts } from './resource-call.js';
 import { WatchHubs } from './watch/watch-hubs.js';
 

@@ -1,8 +1,8 @@
 /** Decodes request bodies by media type. The decoders are in schemas/decoding. */
-import { type BodyType, builtInType } from '../schemas/decoding/body-type.js';
-import { decodeObject } from '../schemas/decoding/decode-object.js';
-import { formatOf, mediaTypesOf } from '../schemas/decoding/media-types.js';
-import { patchMediaTypesOf, patchTypeOf, readPatch } from '../schemas/decoding/read-patch.js';
+import { type BodyType, builtInType } from '../schemas/encoding/body-type.js';
+import { decodeObject } from '../schemas/encoding/decode-object.js';
+import { formatOf, mediaTypesOf } from '../schemas/encoding/media-types.js';
+import { patchMediaTypesOf, patchTypeOf, readPatch } from '../schemas/encoding/read-patch.js';
 import type { FieldValidation } from '../schemas/messages/resource.js';
 import type { PatchType } from '../schemas/patch/apply-patch.js';
 import type { ApiRequest } from './api-request.js';

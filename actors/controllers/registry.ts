@@ -5,8 +5,8 @@ import { hiddenKinds, kinds as builtInKinds } from '../../schemas/kinds/registry
 import type { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
 import type { FrontProxy, RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import type { UsageReader } from '../../runtime/usage/usage-reader.js';
-import type { BalancerSetting } from '../../schemas/network/balancer-pool.js';
-import type { PodRanges } from '../../schemas/network/pod-ranges.js';
+import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
+import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import { KindCatalog } from '../../runtime/kinds/kind-catalog.js';
 import type { Controller } from '../../runtime/reconcile/controller.js';
 import { ControllerShard } from '../../runtime/reconcile/controller-shard.js';

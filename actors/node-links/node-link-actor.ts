@@ -9,7 +9,7 @@ import type { Actor, ActorContext } from '../../runtime/actor/actor.js';
 import { ping } from '../../runtime/reconcile/node-ping.js';
 import { BadRequestError, ForbiddenError } from '../../schemas/errors.js';
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
-import { policyFeed } from '../../schemas/messages/policy-feed.js';
+import { policyFeed } from '../../networking/policies/policy-feed.js';
 import { checkedUp, upMethod } from '../../schemas/messages/node-link-check.js';
 import type { ApiCall, DesiredPods, NodeLinkProtocol, ReportOutcome } from '../../schemas/messages/node-link.js';
 import { ownAgent } from '../../schemas/messages/own-agent.js';

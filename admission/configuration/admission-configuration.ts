@@ -1,6 +1,6 @@
 /** Parses Kubernetes' AdmissionConfiguration file (apiserver.config.k8s.io), which configures admission plugins. */
 import { duplicate, required } from '../../schemas/meta/field-errors.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 
 const VERSIONS: readonly unknown[] = ['apiserver.config.k8s.io/v1', 'apiserver.k8s.io/v1alpha1'];
 

@@ -1,6 +1,6 @@
 /** Parses the configuration of the EventRateLimit admission plugin. */
 import { invalid, notSupported } from '../../schemas/meta/field-errors.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
 
 const eventLimitTypes = ['Namespace', 'Server', 'SourceAndObject', 'User'] as const;

@@ -1,6 +1,6 @@
 /** Parses the configuration of the ImagePolicyWebhook admission plugin, which is unversioned. */
 import { invalid, required } from '../../schemas/meta/field-errors.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import { refuseIfWrong } from './admission-configuration.js';
 
 const FIELD = 'imagePolicy';

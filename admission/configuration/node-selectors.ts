@@ -1,5 +1,5 @@
 /** Parses the configuration of the PodNodeSelector admission plugin, which is unversioned. */
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import { refuseIfWrong } from './admission-configuration.js';
 
 const FIELD = 'podNodeSelectorPluginConfig';

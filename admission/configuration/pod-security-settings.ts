@@ -2,7 +2,7 @@
 import { duplicate, invalid } from '../../schemas/meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain, type NameRule } from '../../schemas/meta/names.js';
 import { type Policy, policyOf } from '../pod-security/policy-labels.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
 
 const GROUP = 'pod-security.admission.config.k8s.io';

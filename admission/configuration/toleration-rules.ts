@@ -1,6 +1,6 @@
 /** Parses the configuration of the PodTolerationRestriction admission plugin. */
 import type { Toleration } from '../../schemas/meta/object.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from './admission-configuration.js';
 
 const DOCUMENT = { kind: 'Configuration', versions: ['podtolerationrestriction.admission.k8s.io/v1alpha1'] };

@@ -2,7 +2,7 @@
  * Warns about the parts of an Ingress that the ingress proxy will not apply. Without a warning, an ignored access rule
  * would look like one that works.
  */
-import { servedClasses } from '../../schemas/edge/ingress/served-classes.js';
+import { servedClasses } from '../../networking/ingress/served-classes.js';
 import { ingressClass } from '../../schemas/kinds/networking/ingress-class.js';
 import { type IngressItem, ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
@@ -20,7 +20,7 @@ export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
     if (isServed(item, classes)) {
       if (!item.annotations && !item.foreignAnnotations) return;
       const { describeFlaw, ingressSettings } = await import(
-        '../../schemas/edge/ingress/annotations/ingress-settings.js'
+        '../../networking/ingress/annotations/ingress-settings.js'
       );
       for (const flaw of ingressSettings(item).flaws) warnings.push(`${describeFlaw(flaw)} (docs/ingress-nginx.md)`);
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {

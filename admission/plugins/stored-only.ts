@@ -3,7 +3,7 @@
  * would look like one that works.
  */
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { enforcesPolicies } from '../../schemas/network/policies/enforcement.js';
+import { enforcesPolicies } from '../../networking/policies/enforcement.js';
 import { type KnownObjects, whenThere } from '../../runtime/writes/known-objects.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
 

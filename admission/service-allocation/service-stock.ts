@@ -1,7 +1,7 @@
 /** The ranges of Service addresses and node ports, and allocation from them. */
 import { InternalError } from '../../schemas/errors.js';
 import { isReady, type ServiceCidr } from '../../schemas/kinds/networking/service-cidr.js';
-import { DEFAULT_SERVICE_CIDR } from '../../schemas/network/service-ranges.js';
+import { DEFAULT_SERVICE_CIDR } from '../../schemas/addresses/service-ranges.js';
 import { ADDRESS_TYPE, type Holding, NODE_PORT_TYPE } from '../../schemas/kinds/networking/service-holdings.js';
 import {
   containsIp,

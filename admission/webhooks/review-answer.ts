@@ -1,5 +1,5 @@
 /** Parses and validates a webhook's AdmissionReview response. */
-import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../schemas/encoding/parse-json.js';
 import type { StatusDetails } from '../../schemas/errors.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
 import { goTypeOf } from '../../schemas/patch/merge-patch.js';

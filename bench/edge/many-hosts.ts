@@ -1,6 +1,6 @@
 /** 5,000 hosts with certificates of their own: HAProxy's memory, and how long a change takes. */
-import type { EdgeFilters } from '../../schemas/edge/edge-filters.js';
-import type { EdgeHost, EdgeTable } from '../../schemas/edge/edge-table.js';
+import type { EdgeFilters } from '../../networking/proxy/edge-filters.js';
+import type { EdgeHost, EdgeTable } from '../../networking/proxy/edge-table.js';
 import { certificateFor, type EdgeStand } from '../../test/harness/edge-stand.js';
 import { memoryOf } from '../harness/process-facts.js';
 

@@ -14,7 +14,7 @@ import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import { SystemTurn } from '../../runtime/process/turn.js';
-import type { Front } from '../../schemas/network/fronts.js';
+import type { Front } from '../../networking/services/fronts.js';
 import { ClusterProcesses } from '../../test/harness/cluster-processes.js';
 import { ModelledRules, noPrograms } from '../../test/simulation/modelled-services.js';
 import { targetOf } from '../harness/kubeconfig.js';

@@ -1,6 +1,6 @@
 /** Flags of the built-in load balancer, for every command that runs controllers. */
 import { type Command, Option } from 'commander';
-import { type BalancerSetting, balancerPoolOf } from '../../schemas/network/balancer-pool.js';
+import { type BalancerSetting, balancerPoolOf } from '../../schemas/addresses/balancer-pool.js';
 
 export interface BalancerPoolFlag {
   readonly loadBalancer?: 'on' | 'off' | undefined;

@@ -1,6 +1,6 @@
 /** Where nodes get the addresses of their pods from: flags of whoever runs controllers, in Kubernetes' words. */
 import type { Command } from 'commander';
-import { type PodRanges, podRangesOf } from '../../schemas/network/pod-ranges.js';
+import { type PodRanges, podRangesOf } from '../../schemas/addresses/pod-ranges.js';
 
 export interface PodRangeFlags {
   readonly clusterCidr?: string;

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os';
 import { CONTROL_MACHINES_MAX, type Fleet } from '../../schemas/fleet/machines.js';
 import type { SettingFlags } from '../../schemas/fleet/settings.js';
 import { containsIp, ipRangeText, parseIp, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
-import { balancerPoolOf } from '../../schemas/network/balancer-pool.js';
+import { balancerPoolOf } from '../../schemas/addresses/balancer-pool.js';
 import { probeAddress } from './arp-probe.js';
 
 type SharedAddresses = Pick<Fleet, 'storeAddress' | 'apiAddress'>;

@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from 'node:crypto';
 import { hostname, networkInterfaces } from 'node:os';
-import { isWildcardHost } from '../../schemas/network/listen-address.js';
+import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 import type { FrontProxyCertificates } from '../../runtime/aggregation/remote-servers.js';

@@ -3,7 +3,7 @@ import type { RemoteApi } from '../../runtime/aggregation/remote-api.js';
 import type { RemoteServers } from '../../runtime/aggregation/remote-servers.js';
 import { AGGREGATOR } from '../../runtime/aggregation/remote-user.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { type DocumentPart, partOf, type WholeDocument } from '../discovery/document-part.js';
 import { type DiscoveredResource, discoveredResources, type ListedVersion } from './discovered-resources.js';
 

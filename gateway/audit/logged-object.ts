@@ -1,7 +1,7 @@
 /** Formats request and response objects as single-line JSON for the audit log. */
-import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { isJsonObject } from '../../schemas/patch/json-value.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { BodyResponse } from '../api-request.js';
 import type { ResponseStatus } from './audit-event.js';
 

@@ -1,5 +1,5 @@
 /** OpenID Connect discovery, which lets other systems verify service account tokens themselves. */
-import { hostOfAuthority, isWildcardHost } from '../../schemas/network/listen-address.js';
+import { hostOfAuthority, isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import type { ApiRequest, ApiResponse } from '../api-request.js';
 import { bytesResponse } from '../respond.js';
 

@@ -1,6 +1,6 @@
 /** Server-side apply: a PATCH whose body is the client's intended configuration. */
 import { checkApplied } from '../../schemas/apply/check-applied.js';
-import { readApplied } from '../../schemas/decoding/read-applied.js';
+import { readApplied } from '../../schemas/encoding/read-applied.js';
 import { scaleSchema } from '../../schemas/kinds/scale.js';
 import type { Written, WriteTarget } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';

@@ -1,5 +1,5 @@
 /** POST pods/eviction (policy/v1): a deletion that respects disruption budgets. */
-import { builtInType } from '../../schemas/decoding/body-type.js';
+import { builtInType } from '../../schemas/encoding/body-type.js';
 import type { Status } from '../../schemas/errors.js';
 import type { Evict } from '../../schemas/messages/resource.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

@@ -1,5 +1,5 @@
 /** PATCH: the object's actor applies the patch. */
-import { APPLY } from '../../schemas/decoding/read-patch.js';
+import { APPLY } from '../../schemas/encoding/read-patch.js';
 import type { WriteTarget, Written } from '../../schemas/messages/resource.js';
 import type { ApiResponse } from '../api-request.js';
 import { decodePatch, mediaTypeOf } from '../request-body.js';

@@ -1,5 +1,5 @@
 /** The scale subresource: an autoscaling/v1 Scale that represents the object's `spec.replicas`. */
-import { APPLY } from '../../schemas/decoding/read-patch.js';
+import { APPLY } from '../../schemas/encoding/read-patch.js';
 import { scaleOfKind } from '../../schemas/kinds/custom-scale.js';
 import { scaleView } from '../../schemas/kinds/scale.js';
 import type { KubeObject } from '../../schemas/meta/object.js';

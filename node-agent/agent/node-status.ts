@@ -1,11 +1,11 @@
 /** A machine → its Node object and status, in the kubelet's words. Pure. */
-import { EDGE_CONDITION, type NodeEdgeSaid } from '../../schemas/edge/node-edge-condition.js';
+import { EDGE_CONDITION, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { quantityOfMilli } from '../../schemas/meta/quantity.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import { type NodeNetworkSaid, NETWORK_CONDITION } from '../../schemas/network/node-network-condition.js';
+import { type NodeNetworkSaid, NETWORK_CONDITION } from '../../networking/services/node-network-condition.js';
 import type { RuntimeInfo } from '../containers/container-runtime.js';
 import type { DeviceCounts } from '../devices/device-plugins.js';
 import { release } from '../../schemas/release.js';

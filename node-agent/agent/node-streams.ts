@@ -1,11 +1,11 @@
 /** Streams that are opened to a node: to its pods, to its own HTTP side, or to a port of the machine. What the machine uses is asked here, too. */
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import type { EdgeTold } from '../../schemas/edge/edge-told.js';
+import type { EdgeTold } from '../../networking/proxy/edge-told.js';
 import { InternalError } from '../../schemas/errors.js';
 import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
 import type { UsageSample } from '../../schemas/messages/node-usage.js';
-import type { NetworkQuestion, NetworkTold } from '../../schemas/network/network-told.js';
+import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import type { AgentEndpoints } from '../endpoints/agent-endpoints.js';
 import type { UsageReader } from '../endpoints/usage.js';

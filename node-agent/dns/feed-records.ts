@@ -1,6 +1,6 @@
 /** The cluster's records, made of what all nodes hear of Services and their ends. Nothing is copied: an answer is put together when it is asked for. */
 import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
-import { SlicesByService } from '../../schemas/network/slices-by-service.js';
+import { SlicesByService } from '../../networking/services/slices-by-service.js';
 import type { ClusterRecords, NamedEnd, NamedPort, NamedService } from './cluster-records.js';
 
 /** What is known of a type at present, by key. */

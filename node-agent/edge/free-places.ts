@@ -1,7 +1,7 @@
 /** Whether this machine lets somebody listen, and who is in the way. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';
-import type { TakenPlace } from '../../schemas/edge/edge-told.js';
+import type { TakenPlace } from '../../networking/proxy/edge-told.js';
 
 /** Of these, `127.0.0.1:80`, those where nobody can listen now. A port is tried for a moment, and given back. */
 export async function takenPlaces(places: readonly string[]): Promise<TakenPlace[]> {

@@ -1,7 +1,7 @@
 /** Gateways, their routes and what else decides about them, as this node has heard it. */
-import { type GatewayPlan, gatewayPlan } from '../../schemas/edge/gateway/gateway-plan.js';
-import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../schemas/edge/gateway/gateway-secrets.js';
-import type { GatewaySources } from '../../schemas/edge/gateway/gateway-sources.js';
+import { type GatewayPlan, gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
+import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
+import type { GatewaySources } from '../../networking/gateway-api/gateway-sources.js';
 import {
   backendPolicyFeed,
   gatewayClassFeed,
@@ -11,7 +11,7 @@ import {
   labelsOfNamespace,
   namespaceLabelFeed,
   routeFeeds,
-} from '../../schemas/messages/gateway-feeds.js';
+} from '../../networking/gateway-api/gateway-feeds.js';
 import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
 import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
 

@@ -1,10 +1,10 @@
 /** Opens this node's edge once somebody wants something from outside, and reads its code only then. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { EdgeTold } from '../../schemas/edge/edge-told.js';
-import { edgeSaid, type NodeEdge, type NodeEdgeSaid } from '../../schemas/edge/node-edge-condition.js';
+import type { EdgeTold } from '../../networking/proxy/edge-told.js';
+import { edgeSaid, type NodeEdge, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
 import { ingressClassFeed, ingressFeed } from '../../schemas/messages/edge-feeds.js';
-import { gatewayClassFeed } from '../../schemas/messages/gateway-feeds.js';
+import { gatewayClassFeed } from '../../networking/gateway-api/gateway-feeds.js';
 import type { ConfigMap, Secret } from '../../schemas/meta/object.js';
 import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
 import type { EdgeFollower } from './edge-follower.js';

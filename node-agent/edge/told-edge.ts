@@ -1,9 +1,9 @@
 /** A node's answer to `troupe edge`. Keys stay here. Pure. */
 import { X509Certificate } from 'node:crypto';
-import type { EdgeNote } from '../../schemas/edge/edge-plan.js';
-import type { EdgeCertificate, EdgeTable } from '../../schemas/edge/edge-table.js';
-import type { EdgeTold, TakenPlace, ToldCertificate } from '../../schemas/edge/edge-told.js';
-import { namesIn } from '../../schemas/edge/read-certificate.js';
+import type { EdgeNote } from '../../networking/proxy/edge-plan.js';
+import type { EdgeCertificate, EdgeTable } from '../../networking/proxy/edge-table.js';
+import type { EdgeTold, TakenPlace, ToldCertificate } from '../../networking/proxy/edge-told.js';
+import { namesIn } from '../../networking/proxy/read-certificate.js';
 import { formatTime } from '../../schemas/meta/time.js';
 import { placesOf } from './haproxy/compile-table.js';
 

@@ -2,9 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { ipRangeText, overlaps, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
 import { formatTime } from '../../schemas/meta/time.js';
-import type { FrontClaims } from '../../schemas/network/front-claims.js';
-import type { NodePlace } from '../../schemas/network/fronts.js';
-import { frontsToldMax, type NetworkQuestion, type NetworkTold } from '../../schemas/network/network-told.js';
+import type { FrontClaims } from '../../networking/services/front-claims.js';
+import type { NodePlace } from '../../networking/services/fronts.js';
+import { frontsToldMax, type NetworkQuestion, type NetworkTold } from '../../networking/services/network-told.js';
 import { type MachineRoute, routes6Of, routesOf } from './machine-routes.js';
 import type { ServiceDriver } from './services/service-driver.js';
 import { triedEnds } from './tried-ends.js';

@@ -1,8 +1,8 @@
 /** Connects to the ends of a Service as a probe does, to tell apart a pod that doesn't listen there from rules that lead elsewhere. */
 import { connect } from 'node:net';
-import type { End } from '../../schemas/network/chosen-ends.js';
-import type { Front } from '../../schemas/network/fronts.js';
-import type { TriedEnd } from '../../schemas/network/network-told.js';
+import type { End } from '../../networking/services/chosen-ends.js';
+import type { Front } from '../../networking/services/fronts.js';
+import type { TriedEnd } from '../../networking/services/network-told.js';
 
 const ANSWER_MS = 1_000;
 const ENDS_MAX = 20;

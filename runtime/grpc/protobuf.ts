@@ -4,7 +4,7 @@
  * inferred. Absent fields decode as undefined, and unknown fields are skipped.
  */
 import { bufferOf } from '../../schemas/meta/buffer-of.js';
-import { wire, WireError, WireReader } from '../../schemas/protobuf/wire-reader.js';
+import { wire, WireError, WireReader } from '../../schemas/encoding/protobuf/wire-reader.js';
 
 /** A varint, or bytes. */
 type Raw = bigint | Buffer;

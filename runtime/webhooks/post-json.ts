@@ -1,6 +1,6 @@
 /** Posts JSON to a webhook over HTTPS and parses the JSON response. */
 import type { Bus } from '../../bus/bus.js';
-import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../schemas/encoding/parse-json.js';
 import type { Destination } from '../services/destination.js';
 import { type HttpsAnswer, httpsCall } from '../services/https-call.js';
 import { KeptConnections } from '../services/kept-connections.js';

@@ -9,7 +9,7 @@ import { jsonOf } from '../cel/values/json-of.js';
 import { plainValue } from '../cel/values/plain.js';
 import { compiledFor } from '../kinds/admission/admission-expression.js';
 import { duplicate, invalid, required } from '../meta/field-errors.js';
-import type { FieldReader } from '../yaml/field-reader.js';
+import type { FieldReader } from '../encoding/yaml/field-reader.js';
 
 /** Kubernetes' cost limit for one expression: about a tenth of a second. */
 const COST_MAX = 1_000_000;

@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { parseUrl } from '../go/url.js';
 import { duplicate, invalid, required, tooMany } from '../meta/field-errors.js';
-import { child, type Fields, FieldReader } from '../yaml/field-reader.js';
+import { child, type Fields, FieldReader } from '../encoding/yaml/field-reader.js';
 import { readClaimMappings, readClaimRules, readUserRules } from './read-claims.js';
 import type { TokenIssuerRules } from './token-issuer.js';
 

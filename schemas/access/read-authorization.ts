@@ -4,7 +4,7 @@ import { BOOL, listOf, mapOf, objectType, STRING } from '../cel/types/type.js';
 import { declared } from '../kinds/admission/admission-variables.js';
 import { duplicate, invalid, notSupported, required, tooMany } from '../meta/field-errors.js';
 import { dns1123Subdomain } from '../meta/names.js';
-import { child, type Fields, FieldReader } from '../yaml/field-reader.js';
+import { child, type Fields, FieldReader } from '../encoding/yaml/field-reader.js';
 import { type AccessExpression, readExpression, refuseTwins } from './access-expression.js';
 import { type AuthorizerRules, plainAuthorizers, type WebhookAuthorizerRules } from './authorizer-rules.js';
 

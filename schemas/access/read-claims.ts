@@ -4,7 +4,7 @@ import { walkExpression } from '../cel/syntax/children.js';
 import { BOOL, DYN, listOf, mapOf, objectType, STRING } from '../cel/types/type.js';
 import { declared } from '../kinds/admission/admission-variables.js';
 import { invalid, required } from '../meta/field-errors.js';
-import { child, type FieldReader } from '../yaml/field-reader.js';
+import { child, type FieldReader } from '../encoding/yaml/field-reader.js';
 import { type AccessExpression, readExpression, refuseTwins } from './access-expression.js';
 import type { ClaimMapping, TokenIssuerRules, TokenRule } from './token-issuer.js';
 

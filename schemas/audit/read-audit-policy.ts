@@ -4,7 +4,7 @@
  */
 import { invalid, notSupported, required } from '../meta/field-errors.js';
 import { dns1123Subdomain } from '../meta/names.js';
-import { child, FieldReader } from '../yaml/field-reader.js';
+import { child, FieldReader } from '../encoding/yaml/field-reader.js';
 import {
   type AuditedResources,
   type AuditLevel,

@@ -16,7 +16,7 @@ import {
   listenerSetFeed,
   namespaceLabelFeed,
   routeFeeds,
-} from './gateway-feeds.js';
+} from '../../networking/gateway-api/gateway-feeds.js';
 import { namespaceFeed } from './namespace-feed.js';
 import { podRangesFeed } from './pod-ranges-feed.js';
 import { endsFeed, serviceFeed } from './service-feeds.js';

@@ -1,6 +1,6 @@
 /** Where the pods of each node are: its range of addresses, and the machine that leads there. */
 import type { KubeObject, Node } from '../meta/object.js';
-import { MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../network/pod-ranges.js';
+import { MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export interface PodRangeItem {

@@ -1,11 +1,11 @@
 /**
- * What every node knows of Services: their addresses and ports, and where these lead. The rules for packets (schemas/network/fronts.ts) and DNS are made of the same two
+ * What every node knows of Services: their addresses and ports, and where these lead. The rules for packets (networking/services/fronts.ts) and DNS are made of the same two
  * feeds. Absent fields are those that say nothing, so that most items are short.
  */
 import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
 import type { KubeObject, Service } from '../meta/object.js';
-import { announcerIn, GATEWAY_BALANCER } from '../network/balancer-pool.js';
+import { announcerIn, GATEWAY_BALANCER } from '../addresses/balancer-pool.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
@@ -31,7 +31,7 @@ export interface ServiceItem {
   readonly internalPolicy?: 'Local';
   readonly externalPolicy?: 'Local';
   readonly healthCheckNodePort?: number;
-  /** Who answers for its address on the local network (schemas/network/balancer-pool.ts). */
+  /** Who answers for its address on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;
 }
 

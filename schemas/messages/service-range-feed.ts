@@ -1,6 +1,6 @@
 /** The range of IPv6 that Services have addresses of: machines lead it to themselves. */
 import type { ServiceCidr } from '../kinds/networking/service-cidr.js';
-import { DEFAULT_SERVICE_CIDR } from '../network/service-ranges.js';
+import { DEFAULT_SERVICE_CIDR } from '../addresses/service-ranges.js';
 import type { NodeFeed } from './node-link-feeds.js';
 
 export const serviceRangeFeed: NodeFeed<string> = {

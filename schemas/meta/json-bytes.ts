@@ -6,7 +6,7 @@
  * nothing where there is none.
  */
 import { ExactNumber } from '../openapi/exact-number.js';
-import { parseSlowly } from '../decoding/slow-json.js';
+import { parseSlowly } from '../encoding/slow-json.js';
 
 /** Results share chunks of this size, so that few allocations serve many objects. Whoever keeps a result for long should copy it. */
 const CHUNK_BYTES = 64 * 1024;

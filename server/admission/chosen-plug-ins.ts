@@ -7,7 +7,7 @@ import path from 'node:path';
 import { impliedPlugIns, plugInChoice, plugInNames } from '../../admission/optional-plug-ins.js';
 import type { PlugInChoice } from '../../admission/plug-in-choice.js';
 import { admissionConfiguration } from '../../admission/configuration/admission-configuration.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { AdmissionFlags } from './admission-flags.js';
 import { reviewsBy } from '../auth/posted-reviews.js';
 

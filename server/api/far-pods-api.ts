@@ -5,7 +5,7 @@ import type { Bus, Subscription } from '../../bus/bus.js';
 import { apiCallsSubject } from '../../bus/subjects.js';
 import { connectTo } from '../../runtime/services/destination.js';
 import type { ApiCall } from '../../schemas/messages/node-link.js';
-import { localHostOf } from '../../schemas/network/listen-address.js';
+import { localHostOf } from '../../schemas/addresses/listen-address.js';
 
 /** `host`, `port`: where this gateway listens. */
 export const serveFarPods = (bus: Bus, host: string, port: number): Subscription =>

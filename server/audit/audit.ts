@@ -8,7 +8,7 @@ import { AuditedClient } from '../../gateway/audit/audited-client.js';
 import type { AuditSink } from '../../gateway/audit/audited-request.js';
 import type { AuditPolicy } from '../../schemas/audit/audit-policy.js';
 import { auditPolicy } from '../../schemas/audit/read-audit-policy.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
 import type { Audit, AuditFlags } from './audit-flags.js';
 import { openAuditLog } from './audit-log.js';

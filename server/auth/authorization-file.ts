@@ -4,7 +4,7 @@ import { AuthorizerChain } from '../../gateway/access/authorizer-chain.js';
 import { WebhookAuthorizer } from '../../gateway/access/webhook-authorizer.js';
 import type { AuthorizerRules } from '../../schemas/access/authorizer-rules.js';
 import { authorizationConfiguration } from '../../schemas/access/read-authorization.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 import type { Life } from '../process/process-ports.js';
 import { followFile } from '../process/followed-file.js';
 import { reviewsBy } from './posted-reviews.js';

@@ -1,7 +1,7 @@
 /** Posts JSON to a webhook that a kubeconfig describes: audit events, and token, access and image reviews. */
 import { httpsCall } from '../../runtime/services/https-call.js';
 import type { PostReview } from '../../runtime/webhooks/post-json.js';
-import { parseJson } from '../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../schemas/encoding/parse-json.js';
 import { addressIn, noPods } from './direct-connection.js';
 import { webhookConnection } from './webhook-connection.js';
 

@@ -4,7 +4,7 @@ import path from 'node:path';
 import type { TlsIdentity } from '../../runtime/services/https-call.js';
 import { parseUrl } from '../../schemas/go/url.js';
 import { isJsonObject, type JsonObject } from '../../schemas/patch/json-value.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 
 export interface WebhookConnection {
   readonly url: string;

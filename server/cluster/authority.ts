@@ -8,7 +8,7 @@ import {
 } from '../../gateway/access/certificates.js';
 import type { TokenRules } from '../../gateway/access/token-rules.js';
 import { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';
-import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import { boundObjects } from '../auth/bound-objects.js';
 import type { ProcessPorts } from '../process/process-ports.js';
 import { keptServiceRange } from '../control-plane/service-ranges.js';

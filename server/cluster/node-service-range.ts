@@ -7,7 +7,7 @@ import path from 'node:path';
 import type { UpLink } from '../../node-agent/agent/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { StatusError } from '../../schemas/errors.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
 import { type MachineParts, whyNotRegistered } from '../node/machine.js';
 import { keepServiceRange, serviceRangeIn } from '../node/machine-network.js';

@@ -3,7 +3,7 @@
  * connections.
  */
 import { UpLink } from '../../node-agent/agent/up-link.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../node/choose-machine.js';
 import { knownClusterId } from '../node/cluster-id.js';
 import type { NodeRegistrationFlags } from '../../cli/flags/node-registration-flags.js';

@@ -1,7 +1,7 @@
 /** The range of Services for a cluster that is being founded on this machine: one that none of its networks has addresses of. */
 import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
 import { parseIpRange } from '../../schemas/meta/ip-address.js';
-import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { FoundingParts } from './service-ranges.js';
 
 /** Where nothing is free it is the usual one, and the start goes on without the network. Throws an Error of one line where the asked one is in use. */

@@ -1,6 +1,6 @@
 /** Whether Ingresses lead to their Services. Earlier versions only stored them, and ports of the machine would open with an update: their owner says when. */
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
-import { EDGE_RECORD, type EdgeSwitch, edgeSwitchIn } from '../../schemas/edge/edge-record.js';
+import { EDGE_RECORD, type EdgeSwitch, edgeSwitchIn } from '../../networking/proxy/edge-record.js';
 import { shownNames } from './policy-switch.js';
 import type { Progress } from '../process/progress.js';
 

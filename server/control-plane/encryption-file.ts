@@ -4,7 +4,7 @@ import path from 'node:path';
 import { encryptionConfiguration } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import { ConfigurationError } from '../../runtime/snapshots/encryption/field-errors.js';
 import type { EncryptionFile } from '../../runtime/snapshots/encryption/open-encryption.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 
 /** A key's name and secret may look like numbers. */
 const texts = ['name', 'secret'];

@@ -2,7 +2,7 @@
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { dnsServiceObjects } from '../../schemas/kinds/core/dns-service-objects.js';
-import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 
 export async function ensureDnsService(
   logger: Logger,

@@ -6,7 +6,7 @@ import {
   SchedulerConfigurationError,
 } from '../../actors/scheduler/profiles/scheduler-configuration.js';
 import { defaultRebalancing } from '../../actors/scheduler/rebalancing/rebalance-settings.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 
 export interface SchedulingOptions {
   readonly schedulerConfig?: string;

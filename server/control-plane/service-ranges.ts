@@ -8,7 +8,7 @@ import {
   type ServiceRanges,
   serviceRangesOf,
   USUAL_SERVICE_RANGE,
-} from '../../schemas/network/service-ranges.js';
+} from '../../schemas/addresses/service-ranges.js';
 import { isFounded } from './edge-switch.js';
 import type { Progress } from '../process/progress.js';
 

@@ -4,8 +4,8 @@ import path from 'node:path';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import { invalid, notSupported, required } from '../../schemas/meta/field-errors.js';
-import { FieldReader } from '../../schemas/yaml/field-reader.js';
-import { readSettings } from '../../schemas/yaml/read-settings.js';
+import { FieldReader } from '../../schemas/encoding/yaml/field-reader.js';
+import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 
 const FLAG = '--image-credential-provider-config';
 const PROTOCOLS = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `credentialprovider.kubelet.k8s.io/${version}`);

@@ -6,7 +6,7 @@ import { LateEdge } from '../../node-agent/edge/late-edge.js';
 import type { LogPlace } from '../../node-agent/edge/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
-import { isWildcardHost } from '../../schemas/network/listen-address.js';
+import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
 import { type EdgeFlags, edgeFlagsIn, proxySettingsOf } from '../../cli/flags/edge-flags.js';
 import type { MachineParts } from './machine.js';
 import { machineAddress } from '../process/machine-address.js';

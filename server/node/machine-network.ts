@@ -13,8 +13,8 @@ import { type ServiceDriver, usualDriver } from '../../node-agent/network/servic
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { NodePlace } from '../../schemas/network/fronts.js';
-import { USUAL_SERVICE_RANGE } from '../../schemas/network/service-ranges.js';
+import type { NodePlace } from '../../networking/services/fronts.js';
+import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { machineAddress, machineAddress6 } from '../process/machine-address.js';
 import type { Progress } from '../process/progress.js';
 

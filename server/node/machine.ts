@@ -17,7 +17,7 @@ import { STANDS_IN_FOR } from '../../schemas/kinds/storage/folder-volumes.js';
 import { dns1123Subdomain, labelValue } from '../../schemas/meta/names.js';
 import type { EdgeFlags } from '../../cli/flags/edge-flags.js';
 import type { NetworkSwitch } from './machine-network.js';
-import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { DnsChoice } from './node-dns.js';
 import type { OpenNodePort } from '../api/node-port.js';
 import type { OpenPodsApi } from '../api/pods-api.js';

@@ -3,7 +3,7 @@ import type { NodeDns } from '../../node-agent/dns/node-dns.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { dnsAddress } from '../../schemas/kinds/core/dns-service-objects.js';
-import { apiServiceOf } from '../../schemas/network/service-ranges.js';
+import { apiServiceOf } from '../../schemas/addresses/service-ranges.js';
 import type { MachineParts } from './machine.js';
 
 export const CLUSTER_DOMAIN = 'cluster.local';

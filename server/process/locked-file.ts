@@ -2,7 +2,7 @@
 import { closeSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
-import { decodeText } from '../../schemas/yaml/decode-text.js';
+import { decodeText } from '../../schemas/encoding/yaml/decode-text.js';
 
 const lockTriesMax = 60;
 const lockPauseMs = 50;

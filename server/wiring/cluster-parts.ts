@@ -9,8 +9,8 @@ import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
 import type { FrontProxy } from '../../runtime/aggregation/remote-servers.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
-import type { BalancerSetting } from '../../schemas/network/balancer-pool.js';
-import type { PodRanges } from '../../schemas/network/pod-ranges.js';
+import type { BalancerSetting } from '../../schemas/addresses/balancer-pool.js';
+import type { PodRanges } from '../../schemas/addresses/pod-ranges.js';
 import type { Wiring } from './wiring.js';
 
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];

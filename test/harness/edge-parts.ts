@@ -1,11 +1,11 @@
 /** Ingresses and Services as the edge hears of them, written briefly. */
 import { parse } from 'yaml';
 import { makeCertificate } from '../../gateway/access/certificate.js';
-import { tableOf } from '../../schemas/edge/edge-plan.js';
-import type { EdgeAction, EdgeTable } from '../../schemas/edge/edge-table.js';
-import { type EdgeRequest, routeOf } from '../../schemas/edge/find-route.js';
-import { ingressPlan } from '../../schemas/edge/ingress/ingress-plan.js';
-import { edgeSecret } from '../../schemas/edge/ingress/ingress-sources.js';
+import { tableOf } from '../../networking/proxy/edge-plan.js';
+import type { EdgeAction, EdgeTable } from '../../networking/proxy/edge-table.js';
+import { type EdgeRequest, routeOf } from '../../networking/proxy/find-route.js';
+import { ingressPlan } from '../../networking/ingress/ingress-plan.js';
+import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
 import { type IngressItem, ingressFeed } from '../../schemas/messages/edge-feeds.js';
 import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 

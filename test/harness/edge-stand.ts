@@ -13,7 +13,7 @@ import type { EdgePlace } from '../../node-agent/edge/haproxy/compile-table.js';
 import { EdgeDriver, type Served } from '../../node-agent/edge/haproxy/edge-driver.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
-import type { EdgeCertificate, EdgeTable } from '../../schemas/edge/edge-table.js';
+import type { EdgeCertificate, EdgeTable } from '../../networking/proxy/edge-table.js';
 import { freePort } from './nats-server.js';
 
 export interface Asked {

@@ -7,8 +7,8 @@ import type {
   EdgeRule,
   EdgeTable,
   EdgeTarget,
-} from '../../schemas/edge/edge-table.js';
-import { isHostName, isLine, isToken } from '../../schemas/edge/edge-texts.js';
+} from '../../networking/proxy/edge-table.js';
+import { isHostName, isLine, isToken } from '../../networking/proxy/edge-texts.js';
 
 export function flawsOf(table: EdgeTable): string[] {
   return [

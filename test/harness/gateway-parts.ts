@@ -1,16 +1,16 @@
 /** Gateways and routes as the Gateway API's compiler receives them, written briefly. */
 import { parse } from 'yaml';
-import { tableOf } from '../../schemas/edge/edge-plan.js';
+import { tableOf } from '../../networking/proxy/edge-plan.js';
 import type {
   GatewayItem,
   GrantItem,
   ListenerSetItem,
   PolicyItem,
   RouteItem,
-} from '../../schemas/edge/gateway/gateway-objects.js';
-import { gatewayPlan } from '../../schemas/edge/gateway/gateway-plan.js';
-import { edgeSecret } from '../../schemas/edge/ingress/ingress-sources.js';
-import { readAuthorities } from '../../schemas/edge/read-authorities.js';
+} from '../../networking/gateway-api/gateway-objects.js';
+import { gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
+import { edgeSecret } from '../../networking/ingress/ingress-sources.js';
+import { readAuthorities } from '../../networking/proxy/read-authorities.js';
 import { aService, outcomeOf, tlsData } from './edge-parts.js';
 
 export const item = { created: '2026-01-01T00:00:00Z', generation: 1 };

@@ -1,6 +1,6 @@
 /** The scenarios of Kubernetes' archived ingress-controller-conformance: default backend, host rules, class, load balancing, path rules. They are asked of the edge table, and of HAProxy. */
-import type { EdgeTable } from '../../schemas/edge/edge-table.js';
-import type { EdgeRequest } from '../../schemas/edge/find-route.js';
+import type { EdgeTable } from '../../networking/proxy/edge-table.js';
+import type { EdgeRequest } from '../../networking/proxy/find-route.js';
 import { anIngress, aService, edgeTable, type EdgeWorld, theEnds, tlsData } from './edge-parts.js';
 
 const backend = (name: string, port = 'number: 8080') => `{ service: { name: ${name}, port: { ${port} } } }`;

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import type { EdgeTable } from '../../schemas/edge/edge-table.js';
+import type { EdgeTable } from '../../networking/proxy/edge-table.js';
 import { anIngress, aService, edgeTable } from '../harness/edge-parts.js';
 import { EdgeStand } from '../harness/edge-stand.js';
 import { until } from '../harness/kubectl-session.js';

@@ -12,8 +12,8 @@ import type {
   EdgeServerName,
   EdgeTable,
   EdgeTarget,
-} from '../../schemas/edge/edge-table.js';
-import type { EdgePool, EdgeTrust } from '../../schemas/edge/edge-pool.js';
+} from '../../networking/proxy/edge-table.js';
+import type { EdgePool, EdgeTrust } from '../../networking/proxy/edge-pool.js';
 import { findServer } from '../harness/debian-binary.js';
 import { byDefault, PODS, scenarios, scenarioTitle } from '../harness/ingress-scenarios.js';
 import { freePort } from '../harness/nats-server.js';

@@ -1,5 +1,5 @@
 /** Access rules hold for every spelling of a path or host that a common backend treats as the same. */
-import { canonicalPath } from '../../schemas/edge/canonical-path.js';
+import { canonicalPath } from '../../networking/proxy/canonical-path.js';
 import { echoOf, proxyTest, serveSite } from '../harness/ingress-site.js';
 import { SeededRandom } from '../simulation/world/seeded-random.js';
 

@@ -1,7 +1,7 @@
 /** The rules of generated clusters in a real kernel, asked by real connections, beside a slow model of Kubernetes. More by TROUPE_KERNEL_CLUSTERS=500. */
 import { setTimeout as pause } from 'node:timers/promises';
 import test from 'ava';
-import type { Front } from '../../schemas/network/fronts.js';
+import type { Front } from '../../networking/services/fronts.js';
 import { generatedPolicies } from '../harness/service-model/generated-policies.js';
 import { generatedCluster, OUTSIDER, POD } from '../harness/service-model/generated-services.js';
 import { KernelNode, NOBODY, whyNoKernel } from '../harness/service-model/kernel-node.js';

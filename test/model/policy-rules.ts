@@ -1,9 +1,9 @@
 /** Asks the rules of two nodes what their machines would do with a connection, without a machine. */
 import { parseIp } from '../../schemas/meta/ip-address.js';
 import type { Labels } from '../../schemas/meta/label-selector.js';
-import { membersOf, nodeRules, type NodeRules, type Policies } from '../../schemas/network/policies/node-rules.js';
-import { type Passage, passagesOf } from '../../schemas/network/policies/passages.js';
-import type { PolicyPod } from '../../schemas/network/policies/pod-sets.js';
+import { membersOf, nodeRules, type NodeRules, type Policies } from '../../networking/policies/node-rules.js';
+import { type Passage, passagesOf } from '../../networking/policies/passages.js';
+import type { PolicyPod } from '../../networking/policies/pod-sets.js';
 import type { Attempt, PolicyCluster } from './policy-cluster.js';
 
 interface Facts {

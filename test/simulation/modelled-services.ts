@@ -2,8 +2,8 @@
 import type { MachinePortsParts } from '../../node-agent/network/services/machine-ports.js';
 import type { ServiceRules } from '../../node-agent/network/services/service-rules.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
-import { frontName } from '../../schemas/network/front-claims.js';
-import type { Front } from '../../schemas/network/fronts.js';
+import { frontName } from '../../networking/services/front-claims.js';
+import type { Front } from '../../networking/services/fronts.js';
 import {
   type GeneratedCluster,
   type GeneratedService,

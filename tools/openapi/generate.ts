@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fieldNumbers from '../../schemas/protobuf/field-numbers.json' with { type: 'json' };
+import fieldNumbers from '../../schemas/encoding/protobuf/field-numbers.json' with { type: 'json' };
 import { buildTable } from './build-table.js';
 import { sharedDescriptions } from '../../schemas/openapi/paths/document-schemas.js';
 import { readModels } from './read-models.js';

@@ -5,7 +5,7 @@ import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
 import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.js';
 import { controllerUser } from '../../../runtime/aggregation/remote-user.js';
 import type { KindCatalog } from '../../../runtime/kinds/kind-catalog.js';
-import { parseJson } from '../../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../../schemas/encoding/parse-json.js';
 import { milliOf } from '../../../schemas/meta/quantity.js';
 import { messageOf } from '../write-errors.js';
 import type { Told } from './adapter-outcome.js';

@@ -3,7 +3,7 @@ import type { RemoteApi } from '../../../runtime/aggregation/remote-api.js';
 import type { RemoteApis } from '../../../runtime/aggregation/remote-apis.js';
 import type { RemoteServers } from '../../../runtime/aggregation/remote-servers.js';
 import { controllerUser } from '../../../runtime/aggregation/remote-user.js';
-import { parseJson } from '../../../schemas/decoding/parse-json.js';
+import { parseJson } from '../../../schemas/encoding/parse-json.js';
 import { messageOf } from '../write-errors.js';
 import type { Remains } from './namespace-conditions.js';
 

@@ -11,12 +11,12 @@ import {
   type Outcome,
 } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeOf } from '../../../schemas/edge/node-edge-condition.js';
+import { edgeOf } from '../../../networking/proxy/node-edge-condition.js';
 import { edgeNodeFeed } from '../../../schemas/messages/edge-node-feed.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import { balancerNode } from '../../../schemas/network/balancer-addresses.js';
+import { balancerNode } from '../../../networking/services/balancer-addresses.js';
 import {
   addressFor,
   ANNOUNCED,
@@ -28,7 +28,7 @@ import {
   type PooledService,
   type PoolNode,
   type PoolSpan,
-} from '../../../schemas/network/balancer-pool.js';
+} from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';

@@ -3,8 +3,8 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import { type Controller, type ControllerContext, done, type Outcome } from '../../../runtime/reconcile/controller.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { Node, ObjectKey, Service } from '../../../schemas/meta/object.js';
-import { internalAddressOf } from '../../../schemas/network/balancer-addresses.js';
-import { announcerIn, conditionsBesides } from '../../../schemas/network/balancer-pool.js';
+import { internalAddressOf } from '../../../networking/services/balancer-addresses.js';
+import { announcerIn, conditionsBesides } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 
 const nodeAddressesView: ViewSpec<string> = {

@@ -1,6 +1,6 @@
 /** Minimal views of Services and Secrets, enough for the Ingress and Gateway controllers to report what is missing. */
 import type { ViewSpec } from '../../../runtime/views/view.js';
-import { type EdgeSecret, type EdgeService, edgeSecret } from '../../../schemas/edge/ingress/ingress-sources.js';
+import { type EdgeSecret, type EdgeService, edgeSecret } from '../../../networking/ingress/ingress-sources.js';
 import { serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { Secret } from '../../../schemas/meta/object.js';
 

@@ -3,12 +3,12 @@
  */
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
+import { GATEWAY_GROUP } from '../../../networking/gateway-api/gateway-objects.js';
 import {
   type GatewayService,
   gatewayServiceKey,
   gatewayServiceName,
-} from '../../../schemas/edge/gateway/gateway-service.js';
+} from '../../../networking/gateway-api/gateway-service.js';
 import type { KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { isNamespaceTerminating, unlessGone } from '../write-errors.js';
 

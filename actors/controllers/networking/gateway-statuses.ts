@@ -3,22 +3,22 @@ import type { ResourceClient } from '../../../runtime/writes/resource-client.js'
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeSwitchIn } from '../../../schemas/edge/edge-record.js';
+import { edgeSwitchIn } from '../../../networking/proxy/edge-record.js';
 import type {
   GatewayItem,
   GrantItem,
   ListenerSetItem,
   PolicyItem,
   RouteItem,
-} from '../../../schemas/edge/gateway/gateway-objects.js';
-import { homeOf } from '../../../schemas/edge/gateway/gateway-places.js';
-import { gatewayPlan } from '../../../schemas/edge/gateway/gateway-plan.js';
+} from '../../../networking/gateway-api/gateway-objects.js';
+import { homeOf } from '../../../networking/gateway-api/gateway-places.js';
+import { gatewayPlan } from '../../../networking/gateway-api/gateway-plan.js';
 import {
   type GatewayService,
   gatewayService,
   gatewayServiceKey,
   needsPool,
-} from '../../../schemas/edge/gateway/gateway-service.js';
+} from '../../../networking/gateway-api/gateway-service.js';
 import {
   classStatus,
   type GatewayStatus,
@@ -29,10 +29,10 @@ import {
   routeStatus,
   setStatus,
   type StoredPolicyStatus,
-} from '../../../schemas/edge/gateway/gateway-status.js';
-import { type EdgeNode, servedAt } from '../../../schemas/edge/ingress/ingress-status.js';
-import type { EdgeSecret, EdgeService } from '../../../schemas/edge/ingress/ingress-sources.js';
-import { readAuthorities, type ReadAuthorities } from '../../../schemas/edge/read-authorities.js';
+} from '../../../networking/gateway-api/gateway-status.js';
+import { type EdgeNode, servedAt } from '../../../networking/ingress/ingress-status.js';
+import type { EdgeSecret, EdgeService } from '../../../networking/ingress/ingress-sources.js';
+import { readAuthorities, type ReadAuthorities } from '../../../networking/proxy/read-authorities.js';
 import { StatusError } from '../../../schemas/errors.js';
 import { edgeGatewayClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import {
@@ -44,13 +44,13 @@ import {
   listenerSetFeed,
   namespaceLabelFeed,
   routeFeeds,
-} from '../../../schemas/messages/gateway-feeds.js';
+} from '../../../networking/gateway-api/gateway-feeds.js';
 import type { NodeFeed } from '../../../schemas/messages/node-link-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { ConfigMap, KubeObject, ObjectKey } from '../../../schemas/meta/object.js';
 import { formatTime } from '../../../schemas/meta/time.js';
-import type { PoolSpan } from '../../../schemas/network/balancer-pool.js';
+import type { PoolSpan } from '../../../schemas/addresses/balancer-pool.js';
 import { makeOnce } from '../class-made-once.js';
 import { unlessGone } from '../write-errors.js';
 import { secretsView, servicesView } from './edge-views.js';

@@ -1,9 +1,9 @@
 /** Records events for problems that keep a valid Gateway from being served. Each is recorded once while it lasts. */
 import type { ControllerEvents } from '../../../runtime/reconcile/controller-events.js';
-import { GATEWAY_GROUP } from '../../../schemas/edge/gateway/gateway-objects.js';
-import { listenerIdOf } from '../../../schemas/edge/gateway/gateway-plan.js';
-import { isServed, type SeenListener } from '../../../schemas/edge/gateway/listeners.js';
-import type { EdgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
+import { GATEWAY_GROUP } from '../../../networking/gateway-api/gateway-objects.js';
+import { listenerIdOf } from '../../../networking/gateway-api/gateway-plan.js';
+import { isServed, type SeenListener } from '../../../networking/gateway-api/listeners.js';
+import type { EdgeNode } from '../../../networking/ingress/ingress-status.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 
 /** If all nodes have the same problem, reporting a few of them is enough. */

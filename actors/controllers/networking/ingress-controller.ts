@@ -13,9 +13,9 @@ import {
 } from '../../../runtime/reconcile/controller.js';
 import type { SnapshotStore } from '../../../runtime/snapshots/snapshot-store.js';
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
-import { edgeSwitchIn } from '../../../schemas/edge/edge-record.js';
-import { addressesAt, type EdgeNode, isOwnStatus } from '../../../schemas/edge/ingress/ingress-status.js';
-import { servedClasses } from '../../../schemas/edge/ingress/served-classes.js';
+import { edgeSwitchIn } from '../../../networking/proxy/edge-record.js';
+import { addressesAt, type EdgeNode, isOwnStatus } from '../../../networking/ingress/ingress-status.js';
+import { servedClasses } from '../../../networking/ingress/served-classes.js';
 import { edgeClass } from '../../../schemas/kinds/networking/default-ingress-class.js';
 import { type IngressClassItem, ingressClassFeed } from '../../../schemas/messages/edge-feeds.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';

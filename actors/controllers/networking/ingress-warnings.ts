@@ -4,9 +4,9 @@
  */
 import type { ControllerContext } from '../../../runtime/reconcile/controller.js';
 import type { View } from '../../../runtime/views/view.js';
-import type { EdgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
-import { ingressPlan } from '../../../schemas/edge/ingress/ingress-plan.js';
-import type { EdgeSecret, EdgeService } from '../../../schemas/edge/ingress/ingress-sources.js';
+import type { EdgeNode } from '../../../networking/ingress/ingress-status.js';
+import { ingressPlan } from '../../../networking/ingress/ingress-plan.js';
+import type { EdgeSecret, EdgeService } from '../../../networking/ingress/ingress-sources.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { ObjectKey } from '../../../schemas/meta/object.js';
 import { secretsView, servicesView } from './edge-views.js';

@@ -22,8 +22,8 @@ import {
   isSimulatedNode,
   planBalancer,
   simulatedBalancerNode,
-} from '../../../schemas/network/balancer-addresses.js';
-import { conditionsBesides } from '../../../schemas/network/balancer-pool.js';
+} from '../../../networking/services/balancer-addresses.js';
+import { conditionsBesides } from '../../../schemas/addresses/balancer-pool.js';
 import { unlessGone } from '../write-errors.js';
 import { BalancerContention, YIELD_MESSAGE, YIELD_REASON } from './balancer-contention.js';
 import { type ServedNodes, servedNodesView } from './endpoints/served-nodes-view.js';

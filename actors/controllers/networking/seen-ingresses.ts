@@ -2,7 +2,7 @@
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ViewSpec } from '../../../runtime/views/view.js';
 import { type IngressItem, ingressFeed } from '../../../schemas/messages/edge-feeds.js';
-import { type EdgeNode, edgeNode } from '../../../schemas/edge/ingress/ingress-status.js';
+import { type EdgeNode, edgeNode } from '../../../networking/ingress/ingress-status.js';
 import type { KubeObject, Node } from '../../../schemas/meta/object.js';
 
 export const edgeNodesView: ViewSpec<EdgeNode> = { type: 'nodes', project: (node) => edgeNode(node as Node) };

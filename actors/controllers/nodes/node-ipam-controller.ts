@@ -14,7 +14,7 @@ import {
 import type { View, ViewSpec } from '../../../runtime/views/view.js';
 import type { ServiceCidr } from '../../../schemas/kinds/networking/service-cidr.js';
 import type { Node, ObjectKey } from '../../../schemas/meta/object.js';
-import { PairedAddresses } from '../../../schemas/network/paired-addresses.js';
+import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
 import {
   freeRange,
   isInTheWay,
@@ -24,8 +24,8 @@ import {
   type Span,
   spanOf,
   usualPodRanges,
-} from '../../../schemas/network/pod-ranges.js';
-import { DEFAULT_SERVICE_CIDR } from '../../../schemas/network/service-ranges.js';
+} from '../../../schemas/addresses/pod-ranges.js';
+import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
 
 const REASON = 'CIDRNotAvailable';
 /** Retry interval when no range is free. Another node may be deleted in the meantime. */

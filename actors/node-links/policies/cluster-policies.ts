@@ -6,9 +6,9 @@ import { isDeepStrictEqual } from 'node:util';
 import type { View, Views, ViewSpec } from '../../../runtime/views/view.js';
 import type { Labels } from '../../../schemas/meta/label-selector.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import { type NodeRules, nodeRules } from '../../../schemas/network/policies/node-rules.js';
-import { type NetworkPolicy, passagesOf, type PolicyPassages } from '../../../schemas/network/policies/passages.js';
-import { policyPod, type PodSet, type PolicyPod } from '../../../schemas/network/policies/pod-sets.js';
+import { type NodeRules, nodeRules } from '../../../networking/policies/node-rules.js';
+import { type NetworkPolicy, passagesOf, type PolicyPassages } from '../../../networking/policies/passages.js';
+import { policyPod, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 import { SetMembers } from './set-members.js';
 
 export const policySpec: ViewSpec<PolicyPassages> = {

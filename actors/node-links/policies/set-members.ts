@@ -1,6 +1,6 @@
 /** The members of one pod set that policies refer to, updated incrementally as pods change. */
 import type { Labels } from '../../../schemas/meta/label-selector.js';
-import { elementsOf, type PodSet, type PolicyPod } from '../../../schemas/network/policies/pod-sets.js';
+import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 
 export type NamespaceLabels = (namespace: string) => Labels | undefined;
 

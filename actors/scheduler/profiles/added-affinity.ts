@@ -4,7 +4,7 @@ import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profi
 import type { FieldError } from '../../../schemas/errors.js';
 import { checkNodeAffinity } from '../../../schemas/kinds/pod/pod-scheduling.js';
 import { Path } from '../../../schemas/kinds/pod/pod-path.js';
-import { child, type Fields, type FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type Fields, type FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 const PREFERRED = 'preferredDuringSchedulingIgnoredDuringExecution';

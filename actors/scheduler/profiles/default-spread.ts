@@ -12,7 +12,7 @@ import {
 } from '../../../schemas/meta/field-errors.js';
 import { qualifiedName } from '../../../schemas/meta/names.js';
 import { systemSpread } from './default-profile.js';
-import { child, type Fields, type FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type Fields, type FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 
 const FIELDS = [
   'maxSkew',

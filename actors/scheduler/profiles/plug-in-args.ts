@@ -4,7 +4,7 @@ import { duplicate, forbidden, invalid } from '../../../schemas/meta/field-error
 import { readAddedAffinity } from './added-affinity.js';
 import { defaultProfile } from './default-profile.js';
 import { readDefaultSpread } from './default-spread.js';
-import { child, type Fields, type FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type Fields, type FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 import { plugIns, removedPlugIns } from './plug-ins.js';
 import { readBalancedResources, readFit } from './resource-args.js';
 

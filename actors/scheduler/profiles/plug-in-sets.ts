@@ -1,6 +1,6 @@
 /** Determines a profile's enabled plugins by merging its `plugins` field with the defaults, as Kubernetes does. */
 import { invalid } from '../../../schemas/meta/field-errors.js';
-import { child, type FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 import {
   defaultPlugIns,
   defaultScores,

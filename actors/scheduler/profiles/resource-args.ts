@@ -16,7 +16,7 @@ import {
 } from '../../../schemas/meta/field-errors.js';
 import { qualifiedName } from '../../../schemas/meta/names.js';
 import { defaultProfile } from './default-profile.js';
-import { child, type Fields, type FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type Fields, type FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 
 type Strategy = ScoringStrategy['type'];
 const strategies: readonly Strategy[] = ['LeastAllocated', 'MostAllocated', 'RequestedToCapacityRatio'];

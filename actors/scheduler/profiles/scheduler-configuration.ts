@@ -2,7 +2,7 @@
 import type { SchedulerProfile } from '../../../schemas/messages/scheduler-profile.js';
 import { duplicate, forbidden, invalid, required } from '../../../schemas/meta/field-errors.js';
 import { defaultProfile, type SchedulerConfiguration } from './default-profile.js';
-import { child, type Fields, FieldReader } from '../../../schemas/yaml/field-reader.js';
+import { child, type Fields, FieldReader } from '../../../schemas/encoding/yaml/field-reader.js';
 import { readPlugInConfig } from './plug-in-args.js';
 import { defaultScores } from './plug-ins.js';
 import { enabledAt, type PlugInSets, readPlugInSets } from './plug-in-sets.js';

@@ -1,7 +1,7 @@
 /** PodTolerationRestriction: adds a namespace's default tolerations to its pods, and enforces its whitelist. */
 import type { TolerationRules } from '../../configuration/toleration-rules.js';
 import { StatusError } from '../../../schemas/errors.js';
-import { parseHastily } from '../../../schemas/decoding/parse-json.js';
+import { parseHastily } from '../../../schemas/encoding/parse-json.js';
 import { qosClassOf } from '../../../schemas/kinds/pod/pod-qos.js';
 import { deepEqual } from '../../../schemas/meta/deep-equal.js';
 import type { KubeObject, Pod, Toleration } from '../../../schemas/meta/object.js';

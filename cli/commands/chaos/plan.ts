@@ -2,7 +2,7 @@
  * A chaos plan, bounded in time: `steps` run in sequence, and `rates` inject faults at random times. The seed
  * determines the schedule, and also which target is picked when a selector matches several.
  */
-import { readSettings } from '../../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { type Action, parseAction } from './actions.js';
 import { ChaosError } from './chaos-error.js';
 import { durationMs } from '../../../server/process/durations.js';

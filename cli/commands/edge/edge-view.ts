@@ -1,6 +1,6 @@
 /** What a node tells of its edge, as lines of text. Pure. */
-import type { EdgeAction, EdgeHost, EdgePath, EdgeServerName } from '../../../schemas/edge/edge-table.js';
-import type { EdgeTold } from '../../../schemas/edge/edge-told.js';
+import type { EdgeAction, EdgeHost, EdgePath, EdgeServerName } from '../../../networking/proxy/edge-table.js';
+import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
 import { parseTime } from '../../../schemas/meta/time.js';
 import { columnsOf } from '../../output/table.js';
 

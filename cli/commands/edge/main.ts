@@ -1,6 +1,6 @@
 /** `troupe edge`: what is served from outside, and which rule takes a URL. By way of the API. */
 import { text } from 'node:stream/consumers';
-import type { EdgeTold } from '../../../schemas/edge/edge-told.js';
+import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { withClient } from '../network/main.js';

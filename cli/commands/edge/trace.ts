@@ -1,7 +1,7 @@
 /** Which rule takes a URL, and why, as its node would decide. Pure. */
-import type { EdgeAction, EdgeListener } from '../../../schemas/edge/edge-table.js';
-import type { EdgeTold } from '../../../schemas/edge/edge-told.js';
-import { type EdgeRoute, routeOf } from '../../../schemas/edge/find-route.js';
+import type { EdgeAction, EdgeListener } from '../../../networking/proxy/edge-table.js';
+import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
+import { type EdgeRoute, routeOf } from '../../../networking/proxy/find-route.js';
 import { actionText, pathText } from './edge-view.js';
 
 interface Step {

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonObject } from '../../../schemas/patch/json-value.js';
-import { readDocuments } from '../../../schemas/yaml/read-documents.js';
+import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
 import { commandText, shellWord } from '../../../server/process/command-line.js';
 import type { ApiObject } from '../../../client/session.js';
 

@@ -1,6 +1,6 @@
 /** What a node tells of its network, and the way of a connection, as lines of text. */
-import type { Front } from '../../../schemas/network/fronts.js';
-import { frontsToldMax, type NetworkTold } from '../../../schemas/network/network-told.js';
+import type { Front } from '../../../networking/services/fronts.js';
+import { frontsToldMax, type NetworkTold } from '../../../networking/services/network-told.js';
 import { columnsOf } from '../../output/table.js';
 import type { Step, Trace } from './trace.js';
 

@@ -2,8 +2,8 @@
 import { gatewayOf } from '../../../node-agent/network/pod-range.js';
 import { parseIpRange } from '../../../schemas/meta/ip-address.js';
 import type { Pod } from '../../../schemas/meta/object.js';
-import type { End } from '../../../schemas/network/chosen-ends.js';
-import { policyPod } from '../../../schemas/network/policies/pod-sets.js';
+import type { End } from '../../../networking/services/chosen-ends.js';
+import { policyPod } from '../../../networking/policies/pod-sets.js';
 import { type Connection, isLetPass, judgedPolicies, type Way } from './policy-verdict.js';
 import { ruleLines, wayWords } from './policy-words.js';
 import type { Step } from './trace.js';

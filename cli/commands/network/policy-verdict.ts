@@ -1,8 +1,8 @@
 /** What NetworkPolicies say of one connection, rule by rule. Each rule is judged by the passages that nodes make of it, so the answer is theirs. Pure. */
 import { parseIp } from '../../../schemas/meta/ip-address.js';
 import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
-import { type NetworkPolicy, type Passage, passagesOf } from '../../../schemas/network/policies/passages.js';
-import { elementsOf, type PodSet, type PolicyPod } from '../../../schemas/network/policies/pod-sets.js';
+import { type NetworkPolicy, type Passage, passagesOf } from '../../../networking/policies/passages.js';
+import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/policies/pod-sets.js';
 
 export type Way = 'in' | 'out';
 type Ingress = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];

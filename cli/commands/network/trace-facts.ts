@@ -2,10 +2,10 @@
 import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
-import type { End } from '../../../schemas/network/chosen-ends.js';
-import type { NetworkTold } from '../../../schemas/network/network-told.js';
-import { enforcesPolicies } from '../../../schemas/network/policies/enforcement.js';
-import type { NetworkPolicy } from '../../../schemas/network/policies/passages.js';
+import type { End } from '../../../networking/services/chosen-ends.js';
+import type { NetworkTold } from '../../../networking/services/network-told.js';
+import { enforcesPolicies } from '../../../networking/policies/enforcement.js';
+import type { NetworkPolicy } from '../../../networking/policies/passages.js';
 import { type ClusterClient, ServerError } from '../../../client/cluster-client.js';
 import type { AskedService } from './asked-service.js';
 import type { KnownPolicies } from './policy-verdict.js';

@@ -1,7 +1,7 @@
 /** Follows a connection from a pod to a Service, step by step, up to where it ends. Pure. */
 import type { Service } from '../../../schemas/meta/object.js';
-import type { End } from '../../../schemas/network/chosen-ends.js';
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { End } from '../../../networking/services/chosen-ends.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import { whyNobodyServes } from './missing-ends.js';
 import { type PolicySteps, policySteps } from './policy-steps.js';
 import { endText, type TraceFacts } from './trace-facts.js';

@@ -13,7 +13,7 @@ import { fileLogger } from '../../../server/process/file-logger.js';
 import { keepMachine, keptMachine } from '../../../server/node/kept-machine.js';
 import { keepOutputRotated } from '../../../server/process/log-rotation.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
-import type { EdgeSwitch } from '../../../schemas/edge/edge-record.js';
+import type { EdgeSwitch } from '../../../networking/proxy/edge-record.js';
 import type { NetworkSwitch } from '../../../server/node/machine-network.js';
 import { sayNextSteps } from './next-steps.js';
 import { Progress } from '../../../server/process/progress.js';

@@ -9,7 +9,7 @@ import {
   type FeedSnapshot,
   NOTHING_YET,
 } from '../../../schemas/messages/node-link-feeds.js';
-import { policyFeed } from '../../../schemas/messages/policy-feed.js';
+import { policyFeed } from '../../../networking/policies/policy-feed.js';
 import { agentLimits } from '../agent-limits.js';
 import { HeardFeed } from './heard-feed.js';
 

@@ -1,6 +1,6 @@
 /** The checks that decide whether a client is admitted: certificate, address and login. Pure. */
-import type { EdgeClientCertificate, EdgeFilters, EdgeUsers } from '../../../schemas/edge/edge-filters.js';
-import { isWebServerHash } from '../../../schemas/edge/read-users.js';
+import type { EdgeClientCertificate, EdgeFilters, EdgeUsers } from '../../../networking/proxy/edge-filters.js';
+import { isWebServerHash } from '../../../networking/proxy/read-users.js';
 import { hexOf, isSet, quoted, refusal } from './config-text.js';
 import { authHeaderLines, authRefusalLines, IS_AUTHENTICATED, subrequestLines } from './forward-auth-lines.js';
 import type { SharedParts } from './shared-parts.js';

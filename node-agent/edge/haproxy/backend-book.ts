@@ -1,8 +1,8 @@
 /** The backends that an edge table needs, each made when a rule first leads there. Rules without filters share those of their pools. Pure. */
 import { hash } from 'node:crypto';
-import type { EdgeAuthServer, EdgeFilters } from '../../../schemas/edge/edge-filters.js';
-import type { EdgePool, EdgeTimeouts } from '../../../schemas/edge/edge-pool.js';
-import type { EdgeAction, EdgeAnswer, EdgePath, EdgeTable, EdgeTarget } from '../../../schemas/edge/edge-table.js';
+import type { EdgeAuthServer, EdgeFilters } from '../../../networking/proxy/edge-filters.js';
+import type { EdgePool, EdgeTimeouts } from '../../../networking/proxy/edge-pool.js';
+import type { EdgeAction, EdgeAnswer, EdgePath, EdgeTable, EdgeTarget } from '../../../networking/proxy/edge-table.js';
 import type { BackendNames } from './backend-names.js';
 import type { EdgePlace } from './compile-table.js';
 import { hexOf, isName, quoted, refusal } from './config-text.js';

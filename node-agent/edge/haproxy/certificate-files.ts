@@ -1,6 +1,6 @@
 /** Which certificate a client gets, as HAProxy's lists have it. Pure. */
 import { hash } from 'node:crypto';
-import type { EdgeServerName, EdgeTable, EdgeTls } from '../../../schemas/edge/edge-table.js';
+import type { EdgeServerName, EdgeTable, EdgeTls } from '../../../networking/proxy/edge-table.js';
 
 export const OWN_CERTIFICATE = 'own.pem';
 

@@ -6,7 +6,7 @@ import type {
   EdgeRule,
   EdgeTable,
   EdgeTls,
-} from '../../../schemas/edge/edge-table.js';
+} from '../../../networking/proxy/edge-table.js';
 import { LOGGED_HEADERS } from '../requests/request-line.js';
 import { BackendBook } from './backend-book.js';
 import { BackendNames } from './backend-names.js';

@@ -1,5 +1,5 @@
 /** Serves edge tables with an HAProxy. What it refuses harms nobody else. */
-import type { EdgeTable } from '../../../schemas/edge/edge-table.js';
+import type { EdgeTable } from '../../../networking/proxy/edge-table.js';
 import { BackendNames } from './backend-names.js';
 import { compileTable, type EdgePlace } from './compile-table.js';
 import { type Applied, EdgeProxy, type EdgeProxyParts } from './edge-proxy.js';

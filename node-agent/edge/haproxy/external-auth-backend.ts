@@ -1,7 +1,7 @@
 /** The backend for an authentication server outside the cluster. Pure. */
 import { isIP } from 'node:net';
-import type { EdgeAuthServer } from '../../../schemas/edge/edge-filters.js';
-import { isHostName } from '../../../schemas/edge/edge-texts.js';
+import type { EdgeAuthServer } from '../../../networking/proxy/edge-filters.js';
+import { isHostName } from '../../../networking/proxy/edge-texts.js';
 import { isSet } from './config-text.js';
 import type { ProxyBackend } from './proxy-files.js';
 import type { SharedParts } from './shared-parts.js';

@@ -1,6 +1,6 @@
 /** The filters of a rule as lines of its own backend, in the order in which they apply. Pure. */
-import type { EdgeFilters } from '../../../schemas/edge/edge-filters.js';
-import type { EdgePath } from '../../../schemas/edge/edge-table.js';
+import type { EdgeFilters } from '../../../networking/proxy/edge-filters.js';
+import type { EdgePath } from '../../../networking/proxy/edge-table.js';
 import { clientCertificateLines, loginLines, sourceLines } from './access-lines.js';
 import { templatesOf } from './forward-auth-lines.js';
 import { corsLines, headerLines, preflightLines } from './header-lines.js';

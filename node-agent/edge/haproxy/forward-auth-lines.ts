@@ -1,5 +1,5 @@
 /** External authentication; see lua/forward-auth.lua. Pure. */
-import type { EdgeForwardAuth } from '../../../schemas/edge/edge-filters.js';
+import type { EdgeForwardAuth } from '../../../networking/proxy/edge-filters.js';
 import { isSet, literalFormat, quoted, refusal } from './config-text.js';
 import { removeAliasesLine } from './header-lines.js';
 import { templateFormat } from './template-format.js';

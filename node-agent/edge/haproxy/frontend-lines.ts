@@ -1,5 +1,5 @@
 /** What an HTTP frontend does with every request before and after it has found the rule. Pure. */
-import type { EdgeHost } from '../../../schemas/edge/edge-table.js';
+import type { EdgeHost } from '../../../networking/proxy/edge-table.js';
 import { isSet, literalFormat, refusal } from './config-text.js';
 import { IS_SUBREQUEST } from './forward-auth-lines.js';
 import { DEFAULT_HSTS, type ProxySettings } from './proxy-settings.js';

@@ -1,6 +1,6 @@
 /** Changes to headers, and CORS. Response rules also apply to the proxy's own responses. Pure. */
-import { escapeRegex } from '../../../schemas/edge/canonical-path.js';
-import type { EdgeCors, EdgeHeaderChanges } from '../../../schemas/edge/edge-filters.js';
+import { escapeRegex } from '../../../networking/proxy/canonical-path.js';
+import type { EdgeCors, EdgeHeaderChanges } from '../../../networking/proxy/edge-filters.js';
 import { hexOf, isSet, literalFormat, quoted } from './config-text.js';
 
 export function headerLines(of: 'request' | 'response', changes: EdgeHeaderChanges = {}): string[] {

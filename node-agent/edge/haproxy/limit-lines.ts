@@ -1,5 +1,5 @@
 /** Rate limits and the size limit of request bodies; see lua/limits.lua. Pure. */
-import type { EdgeRate } from '../../../schemas/edge/edge-filters.js';
+import type { EdgeRate } from '../../../networking/proxy/edge-filters.js';
 import { isSet, refusal } from './config-text.js';
 import type { SharedParts } from './shared-parts.js';
 

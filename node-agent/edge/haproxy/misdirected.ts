@@ -2,7 +2,7 @@
  * Refuses requests for a host in a connection that was opened for one of another listener (421, RFC 9110): browsers share connections among all names of a certificate. They try
  * again with a new one. Pure.
  */
-import type { EdgeTls } from '../../../schemas/edge/edge-table.js';
+import type { EdgeTls } from '../../../networking/proxy/edge-table.js';
 import { hostKey } from './request-rules.js';
 
 export interface ScopeRules {

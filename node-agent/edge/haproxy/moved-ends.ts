@@ -1,6 +1,6 @@
 /** Pods come and go far more often than rules: where nothing but ends has changed, the rest is taken as it was. Pure. */
-import type { EdgePool } from '../../../schemas/edge/edge-pool.js';
-import type { EdgeTable } from '../../../schemas/edge/edge-table.js';
+import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
+import type { EdgeTable } from '../../../networking/proxy/edge-table.js';
 import type { EdgePlace } from './compile-table.js';
 import { serversOf } from './pool-servers.js';
 import type { ProxyFiles } from './proxy-files.js';

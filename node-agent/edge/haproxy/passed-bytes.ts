@@ -1,6 +1,6 @@
 /** Connections that go to their ends as they are: TLS by the server name of its first message, and plain TCP. Pure. */
 import { createHash } from 'node:crypto';
-import type { EdgeServerName, EdgeTarget, EdgeTls } from '../../../schemas/edge/edge-table.js';
+import type { EdgeServerName, EdgeTarget, EdgeTls } from '../../../networking/proxy/edge-table.js';
 import type { BackendBook } from './backend-book.js';
 import { drawLines, type Split } from './drawn-backends.js';
 

@@ -4,8 +4,8 @@
  * such requests. Pure.
  */
 import { hash } from 'node:crypto';
-import type { EdgeHost, EdgeListener } from '../../../schemas/edge/edge-table.js';
-import { guardOf } from '../../../schemas/edge/guarded-rules.js';
+import type { EdgeHost, EdgeListener } from '../../../networking/proxy/edge-table.js';
+import { guardOf } from '../../../networking/proxy/guarded-rules.js';
 import { linesText } from './proxy-files.js';
 
 export interface PathGuards {

@@ -1,5 +1,5 @@
 /** The ends of a pool as HAProxy's servers. Pure. */
-import type { EdgePool } from '../../../schemas/edge/edge-pool.js';
+import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
 import { fileOf } from './certificate-files.js';
 import { placeText } from './config-text.js';
 import type { ProxyServer } from './proxy-files.js';

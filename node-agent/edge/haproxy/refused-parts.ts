@@ -1,6 +1,6 @@
 /** What HAProxy has refused of a table, such as a rule with half a regular expression or a certificate with a weak key: the rest is served without it until it is mended. Pure. */
-import type { EdgeHost, EdgeRule, EdgeTable } from '../../../schemas/edge/edge-table.js';
-import { closedInstead } from '../../../schemas/edge/guarded-rules.js';
+import type { EdgeHost, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
+import { closedInstead } from '../../../networking/proxy/guarded-rules.js';
 import { CONFIG_FILE } from './proxy-files.js';
 
 interface Refused {

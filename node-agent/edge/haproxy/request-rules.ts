@@ -1,5 +1,5 @@
 /** How a frontend finds the rule that takes a request: one look into maps for hosts whose rules ask for paths alone, else the rules one after another. Pure. */
-import type { EdgeHost, EdgeName, EdgeRule } from '../../../schemas/edge/edge-table.js';
+import type { EdgeHost, EdgeName, EdgeRule } from '../../../networking/proxy/edge-table.js';
 import { DICE, drawnBy, type Split } from './drawn-backends.js';
 import { ruleConditions } from './rule-conditions.js';
 

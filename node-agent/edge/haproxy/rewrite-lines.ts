@@ -1,6 +1,6 @@
 /** Rewrites of the path, and redirects. Pure. */
-import type { EdgePathRewrite } from '../../../schemas/edge/edge-filters.js';
-import type { EdgePath, EdgeRedirect } from '../../../schemas/edge/edge-table.js';
+import type { EdgePathRewrite } from '../../../networking/proxy/edge-filters.js';
+import type { EdgePath, EdgeRedirect } from '../../../networking/proxy/edge-table.js';
 import { isSet, literalFormat, plainFormat, quoted, refusal } from './config-text.js';
 import { ASKED_HOST } from './request-rules.js';
 import { pathCondition } from './rule-conditions.js';

@@ -1,6 +1,6 @@
 /** What a rule asks for beyond the host, as HAProxy's conditions. Patterns of users are written as numbers, or as regular expressions between brackets. Pure. */
-import type { EdgeValueMatch } from '../../../schemas/edge/edge-filters.js';
-import type { EdgePath, EdgeRule } from '../../../schemas/edge/edge-table.js';
+import type { EdgeValueMatch } from '../../../networking/proxy/edge-filters.js';
+import type { EdgePath, EdgeRule } from '../../../networking/proxy/edge-table.js';
 import { hexOf, quoted } from './config-text.js';
 
 const NEVER = '{ always_false }';

@@ -1,10 +1,10 @@
 /** Leaves out of an edge table what could be read as something else in HAProxy's files. Whoever makes tables checks this, too; here nothing depends on it. Pure. */
 import { isIP } from 'node:net';
-import { routedPath } from '../../../schemas/edge/canonical-path.js';
-import type { EdgeHost, EdgeListener, EdgePath, EdgeRule, EdgeTable } from '../../../schemas/edge/edge-table.js';
-import type { EdgePool } from '../../../schemas/edge/edge-pool.js';
-import { isHostName, isLine, isToken } from '../../../schemas/edge/edge-texts.js';
-import { closedInstead } from '../../../schemas/edge/guarded-rules.js';
+import { routedPath } from '../../../networking/proxy/canonical-path.js';
+import type { EdgeHost, EdgeListener, EdgePath, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
+import type { EdgePool } from '../../../networking/proxy/edge-pool.js';
+import { isHostName, isLine, isToken } from '../../../networking/proxy/edge-texts.js';
+import { closedInstead } from '../../../networking/proxy/guarded-rules.js';
 import { isName } from './config-text.js';
 
 export interface SoundTable {

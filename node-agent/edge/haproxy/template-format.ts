@@ -1,5 +1,5 @@
 /** Converts templates (edge-template.ts) to HAProxy's log formats. Pure. */
-import type { EdgePath } from '../../../schemas/edge/edge-table.js';
+import type { EdgePath } from '../../../networking/proxy/edge-table.js';
 import {
   headerOfVariable,
   isCapture,
@@ -7,7 +7,7 @@ import {
   parseTemplate,
   type RequestVariable,
   variablesOf,
-} from '../../../schemas/edge/edge-template.js';
+} from '../../../networking/proxy/edge-template.js';
 import { plainFormat, quoted } from './config-text.js';
 import { ASKED_HOST } from './request-rules.js';
 

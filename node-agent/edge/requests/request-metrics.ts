@@ -1,5 +1,5 @@
 /** What Prometheus is told of the edge. The names are those of ingress-nginx, so that its dashboards and alerts go on working. Pure. */
-import type { EdgeAction, EdgeHost, EdgeTable } from '../../../schemas/edge/edge-table.js';
+import type { EdgeAction, EdgeHost, EdgeTable } from '../../../networking/proxy/edge-table.js';
 import { type Labels, labelText, metricsText, type Point } from '../../endpoints/prometheus-text.js';
 import { BOUNDS, type RequestCounts, type RuleTimes } from './request-counts.js';
 

@@ -6,7 +6,7 @@ import { networkInterfaces } from 'node:os';
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
-import { ANNOUNCED_MS } from '../../../schemas/network/balancer-pool.js';
+import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
 import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
 import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';

@@ -1,6 +1,6 @@
 /** The networks that a machine knows, for an annotation of its Node: pods of the cluster must have other addresses. Pure. */
 import { ipRangeText } from '../../../schemas/meta/ip-address.js';
-import { NETWORKS_MAX } from '../../../schemas/network/pod-ranges.js';
+import { NETWORKS_MAX } from '../../../schemas/addresses/pod-ranges.js';
 import type { MachineRoute } from '../machine-routes.js';
 
 /** The widest first: they say the most. Interfaces of single pods belong to a range that is known. */

@@ -1,7 +1,7 @@
 /** Takes from the machine what leads to its pods and to those of other machines, as one cluster had it. */
 import { hash } from 'node:crypto';
 import { ipRangeText, parseIpRange } from '../../../schemas/meta/ip-address.js';
-import { PairedAddresses } from '../../../schemas/network/paired-addresses.js';
+import { PairedAddresses } from '../../../networking/services/paired-addresses.js';
 import { letInterfacePassNoMore, letPodsPassNoMore } from '../forwarding.js';
 import { runProgram } from '../machine-program.js';
 import { gatewayOf } from '../pod-range.js';

@@ -1,7 +1,7 @@
 /** Pods' interfaces whose containers begin only when what network policies forbid is held back, whoever joins them to the network. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { policyFeed } from '../../../schemas/messages/policy-feed.js';
+import { policyFeed } from '../../../networking/policies/policy-feed.js';
 import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
 import { policyTableOf } from '../node-network.js';

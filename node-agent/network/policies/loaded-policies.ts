@@ -1,5 +1,5 @@
 /** What the table has, as this agent has made it, and the commands that lead from there to what it should have. A pod that comes or goes elsewhere is one element. */
-import { type PolicyItem, readMember, readPolicies } from '../../../schemas/messages/policy-feed.js';
+import { type PolicyItem, readMember, readPolicies } from '../../../networking/policies/policy-feed.js';
 import { changeCommands } from '../services/element-changes.js';
 import type { HeldAddress } from './policy-rules.js';
 import { memberText, type TableRules, tableRules, typeOfSet } from './policy-table.js';

@@ -1,7 +1,7 @@
 /** Network policies by nftables, difference by difference. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { PolicyItem } from '../../../schemas/messages/policy-feed.js';
+import type { PolicyItem } from '../../../networking/policies/policy-feed.js';
 import { hasTable, runProgram } from '../machine-program.js';
 import { NftSession } from '../services/nft-session.js';
 import { LoadedPolicies } from './loaded-policies.js';

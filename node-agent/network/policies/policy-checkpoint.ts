@@ -3,7 +3,7 @@ import { hash } from 'node:crypto';
 import { readFile, rm } from 'node:fs/promises';
 import { writeFileAtomic } from '../../../runtime/process/atomic-file.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import { memberItem, type PolicyItem, readMember } from '../../../schemas/messages/policy-feed.js';
+import { memberItem, type PolicyItem, readMember } from '../../../networking/policies/policy-feed.js';
 import { digitOf } from '../services/rule-families.js';
 import type { HeldAddress } from './policy-rules.js';
 

@@ -1,6 +1,6 @@
 /** The port to whatever holds back what policies forbid on a machine. Calls follow each other. */
-import type { PolicyItem } from '../../../schemas/messages/policy-feed.js';
-import type { PodPolicies } from '../../../schemas/network/policies/node-rules.js';
+import type { PolicyItem } from '../../../networking/policies/policy-feed.js';
+import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 
 /** An address that a pod has on this machine. */
 export interface HeldAddress {

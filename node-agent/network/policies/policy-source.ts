@@ -1,7 +1,7 @@
 /** Decides which policies a node enforces: those of the control plane, else those of its checkpoint. */
 import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
-import { ANY_POLICY, type PolicyItem, podItem } from '../../../schemas/messages/policy-feed.js';
-import type { PodPolicies } from '../../../schemas/network/policies/node-rules.js';
+import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
+import type { PodPolicies } from '../../../networking/policies/node-rules.js';
 import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
 import { type LoadedCheckpoint, restoreItems } from './policy-checkpoint.js';
 import type { HeldAddress } from './policy-rules.js';

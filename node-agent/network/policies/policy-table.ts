@@ -3,9 +3,9 @@
  * the side that began is asked for, so a connection ends with the policy that allowed it. Pure.
  */
 import { hash } from 'node:crypto';
-import type { ReadPolicies } from '../../../schemas/messages/policy-feed.js';
-import type { PodPolicies } from '../../../schemas/network/policies/node-rules.js';
-import type { Passage } from '../../../schemas/network/policies/passages.js';
+import type { ReadPolicies } from '../../../networking/policies/policy-feed.js';
+import type { PodPolicies } from '../../../networking/policies/node-rules.js';
+import type { Passage } from '../../../networking/policies/passages.js';
 import type { Elements } from '../services/front-elements.js';
 import { digitOf, type FamilyDigit, frontOf, type RuleFamily, ruleFamilies } from '../services/rule-families.js';
 import type { HeldAddress } from './policy-rules.js';

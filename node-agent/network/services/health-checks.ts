@@ -6,7 +6,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { EndsItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
 import { splitKey } from '../../../schemas/meta/object.js';
-import type { Place } from '../../../schemas/network/chosen-ends.js';
+import type { Place } from '../../../networking/services/chosen-ends.js';
 
 interface Check {
   readonly port: number;

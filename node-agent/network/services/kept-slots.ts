@@ -1,5 +1,5 @@
 /** Keeps ends in their slots while others come and go, so that a change of one is a change of few elements. Pure. */
-import type { End } from '../../../schemas/network/chosen-ends.js';
+import type { End } from '../../../networking/services/chosen-ends.js';
 
 export const endText = ({ address, port }: End): string => `${address} . ${port}`;
 

@@ -2,7 +2,7 @@
  * What the rule table has, as this agent has made it: nobody reads it back, since that takes seconds where there is much. Only the fronts are kept. Their elements are several times as
  * large, and are made anew when a front changes.
  */
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import { changeCommands } from './element-changes.js';
 import { type Elements, elementsOf, frontKey, chainsOf } from './front-elements.js';
 import { endText, inSlotsOf } from './kept-slots.js';

@@ -3,7 +3,7 @@
  * runs the machine.
  */
 import type { EndsItem, ServiceItem } from '../../../schemas/messages/service-feeds.js';
-import { portText } from '../../../schemas/network/fronts.js';
+import { portText } from '../../../networking/services/fronts.js';
 
 export interface MachinePortsParts {
   readonly addresses: readonly string[];

@@ -1,7 +1,7 @@
 /** Fronts by nftables, difference by difference. */
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import { runProgram } from '../machine-program.js';
 import { LoadedFronts } from './loaded-fronts.js';
 import { NftSession } from './nft-session.js';

@@ -1,5 +1,5 @@
 /** The port to whatever leads a machine's connections from fronts to their ends. Calls follow each other: none begins before the last one's answer. */
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { Front } from '../../../networking/services/fronts.js';
 
 export interface ServiceRules {
   /** All that there is: replaces what an earlier agent has left, while connections go on. Repeatable. */

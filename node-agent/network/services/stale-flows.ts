@@ -4,8 +4,8 @@
  */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
-import type { End } from '../../../schemas/network/chosen-ends.js';
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { End } from '../../../networking/services/chosen-ends.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import { runProgram } from '../machine-program.js';
 import { frontKey } from './front-elements.js';
 

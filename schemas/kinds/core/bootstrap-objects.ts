@@ -3,8 +3,8 @@ import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
 import type { KubeObject } from '../../meta/object.js';
-import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from '../../network/listen-address.js';
-import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../network/service-ranges.js';
+import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from '../../addresses/listen-address.js';
+import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../addresses/service-ranges.js';
 
 export interface BootstrapFacts {
   /** The cluster's CA, PEM. */

@@ -3,7 +3,7 @@ import type { IServiceCIDR } from 'kubernetes-models/networking.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid, pushInvalid, required } from '../../meta/field-errors.js';
 import type { KubeObject } from '../../meta/object.js';
-import { DEFAULT_SERVICE_CIDR } from '../../network/service-ranges.js';
+import { DEFAULT_SERVICE_CIDR } from '../../addresses/service-ranges.js';
 import { validateObjectMeta } from '../../meta/metadata-validation.js';
 import { dns1123Subdomain } from '../../meta/names.js';
 import { AGE_COLUMN, ageCell, column, defineKind, keepMetadata, NAME_COLUMN, STATUS_VERBS } from '../define-kind.js';

@@ -1,7 +1,7 @@
 /** Parses the configuration of the ResourceQuota admission plugin: resources that can only be used under a quota. */
 import { required } from '../../meta/field-errors.js';
 import type { ScopeRequirement } from './usage.js';
-import { FieldReader } from '../../yaml/field-reader.js';
+import { FieldReader } from '../../encoding/yaml/field-reader.js';
 import { fieldsOf, refuseIfWrong } from '../../../admission/configuration/admission-configuration.js';
 
 const VERSIONS = [

@@ -4,7 +4,7 @@ import type { FieldError } from '../../../schemas/errors.js';
 import { validateTaints } from '../../../schemas/kinds/core/taint-rules.js';
 import { labelValue, qualifiedName } from '../../../schemas/meta/names.js';
 import { compareQuantities, whyNoQuantity } from '../../../schemas/meta/quantity.js';
-import { readSettings } from '../../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { durationMs } from '../../process/durations.js';
 import { ShapesError } from './shapes-error.js';
 

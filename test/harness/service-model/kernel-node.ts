@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { programPath } from '../../../node-agent/network/machine-program.js';
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 import {
   END_PORTS,

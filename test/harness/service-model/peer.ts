@@ -12,7 +12,7 @@ import type { ServiceDriver } from '../../../node-agent/network/services/service
 import type { ServiceRules } from '../../../node-agent/network/services/service-rules.js';
 import { endStaleFlows } from '../../../node-agent/network/services/stale-flows.js';
 import { silentLogger } from '../../../runtime/process/logger.js';
-import type { Front } from '../../../schemas/network/fronts.js';
+import type { Front } from '../../../networking/services/fronts.js';
 import { ManualClock } from '../manual-clock.js';
 import type { ProductPolicies } from './product-policies.js';
 import { withIpv6 } from './with-ipv6.js';

@@ -1,8 +1,8 @@
 /** The product's answer to the same objects: feeds, fronts, and who has which. */
 import { endsFeed, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
-import { FrontClaims } from '../../../schemas/network/front-claims.js';
-import { type Front, frontsOf } from '../../../schemas/network/fronts.js';
+import { FrontClaims } from '../../../networking/services/front-claims.js';
+import { type Front, frontsOf } from '../../../networking/services/fronts.js';
 import { type GeneratedCluster, NODE_ADDRESS } from './generated-services.js';
 
 export function productFronts({ services, slices, zone }: GeneratedCluster): readonly Front[] {

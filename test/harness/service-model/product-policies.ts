@@ -1,8 +1,8 @@
 /** What the product tells a node of generated policies. One kernel stands for the nodes of all pods. */
 import type { HeldAddress } from '../../../node-agent/network/policies/policy-rules.js';
-import { memberItem, type PolicyItem, ruleItems } from '../../../schemas/messages/policy-feed.js';
-import { membersOf, nodeRules } from '../../../schemas/network/policies/node-rules.js';
-import { passagesOf } from '../../../schemas/network/policies/passages.js';
+import { memberItem, type PolicyItem, ruleItems } from '../../../networking/policies/policy-feed.js';
+import { membersOf, nodeRules } from '../../../networking/policies/node-rules.js';
+import { passagesOf } from '../../../networking/policies/passages.js';
 import type { PolicyCluster } from '../../model/policy-cluster.js';
 
 export interface ProductPolicies {

@@ -1,5 +1,5 @@
 /** A model's world with the other family of addresses. */
-import { PAIRED_BITS, PairedAddresses } from '../../../schemas/network/paired-addresses.js';
+import { PAIRED_BITS, PairedAddresses } from '../../../networking/services/paired-addresses.js';
 
 const six = new PairedAddresses('the model');
 

@@ -5,11 +5,11 @@ import test from 'ava';
 import { schedulerConfiguration } from '../../../actors/scheduler/profiles/scheduler-configuration.js';
 import { planOf } from '../../../cli/commands/chaos/plan.js';
 import { nodeShapesOf } from '../../../server/node/shapes/node-shapes.js';
-import { builtInType } from '../../../schemas/decoding/body-type.js';
-import { decodeObject } from '../../../schemas/decoding/decode-object.js';
-import { formatOf } from '../../../schemas/decoding/media-types.js';
-import { readDocuments } from '../../../schemas/yaml/read-documents.js';
-import { readSettings } from '../../../schemas/yaml/read-settings.js';
+import { builtInType } from '../../../schemas/encoding/body-type.js';
+import { decodeObject } from '../../../schemas/encoding/decode-object.js';
+import { formatOf } from '../../../schemas/encoding/media-types.js';
+import { readDocuments } from '../../../schemas/encoding/yaml/read-documents.js';
+import { readSettings } from '../../../schemas/encoding/yaml/read-settings.js';
 import { root } from '../../harness/source-rules.js';
 
 const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();

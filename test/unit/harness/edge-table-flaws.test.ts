@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { EdgeHost, EdgeListener, EdgeRule, EdgeTable } from '../../../schemas/edge/edge-table.js';
+import type { EdgeHost, EdgeListener, EdgeRule, EdgeTable } from '../../../networking/proxy/edge-table.js';
 import { flawsOf } from '../../harness/edge-table-flaws.js';
 
 const aRule = (rule: Partial<EdgeRule> = {}): EdgeRule => ({

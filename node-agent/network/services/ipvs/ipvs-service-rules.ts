@@ -3,7 +3,7 @@
  * check, so that what others did is put right, and connections outlive the agent. A change goes by what is remembered, since the kernel can only list all Services at once.
  */
 import { readFile } from 'node:fs/promises';
-import type { Front } from '../../../../schemas/network/fronts.js';
+import type { Front } from '../../../../networking/services/fronts.js';
 import { runProgram } from '../../machine-program.js';
 import { frontKey } from '../front-elements.js';
 import { digitOf } from '../rule-families.js';

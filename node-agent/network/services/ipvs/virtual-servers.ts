@@ -1,7 +1,7 @@
 /** Fronts as the kernel's load balancer has them (`/proc/net/ip_vs`), and the lines by which ipvsadm makes them so. Pure. */
 import type { Protocol } from '../../../../schemas/messages/service-feeds.js';
-import type { End } from '../../../../schemas/network/chosen-ends.js';
-import type { Front } from '../../../../schemas/network/fronts.js';
+import type { End } from '../../../../networking/services/chosen-ends.js';
+import type { Front } from '../../../../networking/services/fronts.js';
 
 export interface LoadedEnd {
   /** 0: it gets no new clients. */

@@ -1,5 +1,5 @@
 /** Files of several documents between lines of `---`, or of JSON values one after the other, with either usual line end. */
-import { readDocuments } from '../../../../schemas/yaml/read-documents.js';
+import { readDocuments } from '../../../../schemas/encoding/yaml/read-documents.js';
 import { type Mechanism, oneOf, orRefusal, type Pick, picksFor } from '../mechanism.js';
 import { isYamlError, yamlJson } from './yaml-bodies.js';
 

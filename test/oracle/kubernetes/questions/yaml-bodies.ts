@@ -1,6 +1,6 @@
 /** Texts in every style that YAML has, some of them with a character too many or too few. */
-import { parseYaml } from '../../../../schemas/yaml/parse-yaml.js';
-import { YamlSyntaxError } from '../../../../schemas/yaml/yaml-error.js';
+import { parseYaml } from '../../../../schemas/encoding/yaml/parse-yaml.js';
+import { YamlSyntaxError } from '../../../../schemas/encoding/yaml/yaml-error.js';
 import { type Mechanism, oneOf, orRefusal, type Pick, picksFor, sortedJson } from '../mechanism.js';
 
 const KEYS = ['a', 'b', 'c', 'name', 'a b', '"q"', "'s'", 'x.y/z', '1', 'yes', '1.50'];

@@ -2,7 +2,7 @@
 import test from 'ava';
 import { nodeDownSubject } from '../../../../bus/subjects.js';
 import type { FeedDifference, FeedSnapshot } from '../../../../schemas/messages/node-link-feeds.js';
-import { type PolicyItem, policyFeed } from '../../../../schemas/messages/policy-feed.js';
+import { type PolicyItem, policyFeed } from '../../../../networking/policies/policy-feed.js';
 import { startLinkStage } from './link-stage.js';
 
 const POLICIES = 'networkpolicies.networking.k8s.io';

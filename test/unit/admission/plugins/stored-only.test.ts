@@ -1,5 +1,5 @@
 import test from 'ava';
-import { policyAnnotation } from '../../../../schemas/network/policies/enforcement.js';
+import { policyAnnotation } from '../../../../networking/policies/enforcement.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 
 test('whoever makes a network policy is warned once where it holds nothing back, and nobody is for what does act', async (t) => {

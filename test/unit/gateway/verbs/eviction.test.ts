@@ -1,10 +1,10 @@
 import test from 'ava';
-import { builtInType } from '../../../../schemas/decoding/body-type.js';
-import { decodeObject } from '../../../../schemas/decoding/decode-object.js';
-import { formatOf } from '../../../../schemas/decoding/media-types.js';
+import { builtInType } from '../../../../schemas/encoding/body-type.js';
+import { decodeObject } from '../../../../schemas/encoding/decode-object.js';
+import { formatOf } from '../../../../schemas/encoding/media-types.js';
 import { ApiStage } from '../../../harness/api-stage.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
-import { body, bytes } from '../../schemas/protobuf/encode.js';
+import { body, bytes } from '../../schemas/encoding/protobuf/encode.js';
 
 const CORE = '/api/v1/namespaces/default';
 

@@ -6,7 +6,7 @@ import { runtimeChange } from '../../../../node-agent/edge/haproxy/proxy-changes
 import { textsOf } from '../../../../node-agent/edge/haproxy/proxy-files.js';
 import type { RuntimeCommand } from '../../../../node-agent/edge/haproxy/runtime-command.js';
 import { trialTexts } from '../../../../node-agent/edge/haproxy/trial-texts.js';
-import type { EdgeTable } from '../../../../schemas/edge/edge-table.js';
+import type { EdgeTable } from '../../../../networking/proxy/edge-table.js';
 import { aService, anIngress, edgeTable, theEnds, tlsData } from '../../../harness/edge-parts.js';
 
 const place = { addresses: ['127.0.0.1'], ownCertificate: 'OWN' };

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { ReadConfig } from '../../../../node-agent/edge/read-config.js';
-import { edgeSecret } from '../../../../schemas/edge/ingress/ingress-sources.js';
+import { edgeSecret } from '../../../../networking/ingress/ingress-sources.js';
 import type { Secret } from '../../../../schemas/meta/object.js';
 import { tlsData } from '../../../harness/edge-parts.js';
 

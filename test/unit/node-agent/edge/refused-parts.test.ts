@@ -2,7 +2,7 @@ import test from 'ava';
 import { compileTable } from '../../../../node-agent/edge/haproxy/compile-table.js';
 import { CONFIG_FILE, textsOf } from '../../../../node-agent/edge/haproxy/proxy-files.js';
 import { RefusedParts } from '../../../../node-agent/edge/haproxy/refused-parts.js';
-import type { EdgeRule, EdgeTable } from '../../../../schemas/edge/edge-table.js';
+import type { EdgeRule, EdgeTable } from '../../../../networking/proxy/edge-table.js';
 
 const ruleOf = (id: string, regex: string): EdgeRule => ({
   id,

@@ -1,6 +1,6 @@
 import test from 'ava';
 import { certificateEnds } from '../../../../node-agent/edge/told-edge.js';
-import type { EdgeServerName, EdgeTable } from '../../../../schemas/edge/edge-table.js';
+import type { EdgeServerName, EdgeTable } from '../../../../networking/proxy/edge-table.js';
 import { tlsData } from '../../../harness/edge-parts.js';
 
 test('a certificate is read once, however many hosts have it and however often somebody asks when it ends', (t) => {

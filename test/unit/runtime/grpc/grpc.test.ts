@@ -6,7 +6,7 @@ import { GrpcClient } from '../../../../runtime/grpc/grpc-client.js';
 import { GrpcError, grpcCode } from '../../../../runtime/grpc/grpc-error.js';
 import { GrpcServer } from '../../../../runtime/grpc/grpc-server.js';
 import { decode, encode, flag, list, message, text, textMap, whole } from '../../../../runtime/grpc/protobuf.js';
-import { WireError } from '../../../../schemas/protobuf/wire-reader.js';
+import { WireError } from '../../../../schemas/encoding/protobuf/wire-reader.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const fields = {

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'ava';
 import { auditPolicy } from '../../../../schemas/audit/read-audit-policy.js';
-import { readSettings } from '../../../../schemas/yaml/read-settings.js';
+import { readSettings } from '../../../../schemas/encoding/yaml/read-settings.js';
 import { root } from '../../../harness/source-rules.js';
 
 const policy = (rules: string, more = '') =>

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { parseYaml } from '../../../../schemas/yaml/parse-yaml.js';
+import { parseYaml } from '../../../../schemas/encoding/yaml/parse-yaml.js';
 import { yamlText } from '../../../../schemas/openapi/yaml-text.js';
 
 test('texts that look like numbers to Go, or have line breaks of their own, stay texts', (t) => {

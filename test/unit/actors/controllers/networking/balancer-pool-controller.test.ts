@@ -1,8 +1,8 @@
 import test from 'ava';
 import { BalancerPoolController } from '../../../../../actors/controllers/networking/balancer-pool-controller.js';
-import { EDGE_CONDITION, edgeSaid } from '../../../../../schemas/edge/node-edge-condition.js';
-import { balancerPoolOf, GATEWAY_BALANCER } from '../../../../../schemas/network/balancer-pool.js';
-import { NETWORK_CONDITION, networkSaid } from '../../../../../schemas/network/node-network-condition.js';
+import { EDGE_CONDITION, edgeSaid } from '../../../../../networking/proxy/node-edge-condition.js';
+import { balancerPoolOf, GATEWAY_BALANCER } from '../../../../../schemas/addresses/balancer-pool.js';
+import { NETWORK_CONDITION, networkSaid } from '../../../../../networking/services/node-network-condition.js';
 import { Stage } from '../fakes.js';
 import { aService } from './reachable-pods.js';
 

@@ -2,8 +2,8 @@ import test from 'ava';
 import { GatewayController } from '../../../../../actors/controllers/networking/gateway-controller.js';
 import type { KindCatalog } from '../../../../../runtime/kinds/kind-catalog.js';
 import { InvalidError } from '../../../../../schemas/errors.js';
-import { EDGE_CONDITION, edgeSaid } from '../../../../../schemas/edge/node-edge-condition.js';
-import { balancerPoolOf, type PoolSpan } from '../../../../../schemas/network/balancer-pool.js';
+import { EDGE_CONDITION, edgeSaid } from '../../../../../networking/proxy/node-edge-condition.js';
+import { balancerPoolOf, type PoolSpan } from '../../../../../schemas/addresses/balancer-pool.js';
 import { Stage } from '../fakes.js';
 
 const GROUP = 'gateway.networking.k8s.io';

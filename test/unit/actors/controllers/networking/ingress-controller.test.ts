@@ -1,6 +1,6 @@
 import test from 'ava';
 import { IngressController } from '../../../../../actors/controllers/networking/ingress-controller.js';
-import { EDGE_CONDITION, edgeSaid, type NodeEdge } from '../../../../../schemas/edge/node-edge-condition.js';
+import { EDGE_CONDITION, edgeSaid, type NodeEdge } from '../../../../../networking/proxy/node-edge-condition.js';
 import { Stage } from '../fakes.js';
 
 const INGRESSES = 'ingresses.networking.k8s.io';

@@ -1,8 +1,8 @@
 import test from 'ava';
 import { BalancerReleaseController } from '../../../../../actors/controllers/networking/balancer-release-controller.js';
-import { ANNOUNCED } from '../../../../../schemas/network/balancer-pool.js';
+import { ANNOUNCED } from '../../../../../schemas/addresses/balancer-pool.js';
 import { LoadBalancerController } from '../../../../../actors/controllers/networking/load-balancer-controller.js';
-import { networkSaid, NETWORK_CONDITION } from '../../../../../schemas/network/node-network-condition.js';
+import { networkSaid, NETWORK_CONDITION } from '../../../../../networking/services/node-network-condition.js';
 import { Stage } from '../fakes.js';
 import { aService } from './reachable-pods.js';
 

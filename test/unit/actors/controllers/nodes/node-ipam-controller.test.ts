@@ -1,6 +1,6 @@
 import test from 'ava';
 import { NodeIpamController } from '../../../../../actors/controllers/nodes/node-ipam-controller.js';
-import { NETWORKS_ANNOTATION, type PodRanges, podRangesOf } from '../../../../../schemas/network/pod-ranges.js';
+import { NETWORKS_ANNOTATION, type PodRanges, podRangesOf } from '../../../../../schemas/addresses/pod-ranges.js';
 import { Stage } from '../fakes.js';
 
 const aNode = (name: string, networks?: string, podCIDR?: string) => ({

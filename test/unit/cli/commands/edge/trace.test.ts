@@ -1,7 +1,7 @@
 import test from 'ava';
 import { edgeLines } from '../../../../../cli/commands/edge/edge-view.js';
 import { traceUrl } from '../../../../../cli/commands/edge/trace.js';
-import type { EdgeTold } from '../../../../../schemas/edge/edge-told.js';
+import type { EdgeTold } from '../../../../../networking/proxy/edge-told.js';
 import { aService, anIngress, edgeTable, theEnds } from '../../../../harness/edge-parts.js';
 
 const spec = `

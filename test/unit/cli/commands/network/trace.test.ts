@@ -2,8 +2,8 @@ import test from 'ava';
 import { traceLines } from '../../../../../cli/commands/network/network-view.js';
 import { type Trace, traceConnection } from '../../../../../cli/commands/network/trace.js';
 import type { TraceFacts } from '../../../../../cli/commands/network/trace-facts.js';
-import type { Front } from '../../../../../schemas/network/fronts.js';
-import type { NetworkTold, TriedEnd } from '../../../../../schemas/network/network-told.js';
+import type { Front } from '../../../../../networking/services/fronts.js';
+import type { NetworkTold, TriedEnd } from '../../../../../networking/services/network-told.js';
 
 const aPod = (name: string, ip: string, { labels = { app: 'web' }, isReady = true, ports = [] as object[] } = {}) => ({
   metadata: { name, namespace: 'shop', labels },

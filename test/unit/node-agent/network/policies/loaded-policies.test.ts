@@ -2,7 +2,7 @@
 import test from 'ava';
 import { LoadedPolicies } from '../../../../../node-agent/network/policies/loaded-policies.js';
 import type { HeldAddress } from '../../../../../node-agent/network/policies/policy-rules.js';
-import { ANY_POLICY, memberItem, type PolicyItem, podItem } from '../../../../../schemas/messages/policy-feed.js';
+import { ANY_POLICY, memberItem, type PolicyItem, podItem } from '../../../../../networking/policies/policy-feed.js';
 import { picksOf } from '../../../../harness/any-fields.js';
 
 /** Sets, maps and chains with what is in them. Refuses what nft refuses: to add what is there, to delete or mention what isn't. */

@@ -7,7 +7,7 @@ import type {
 } from '../../../../../node-agent/network/policies/policy-checkpoint.js';
 import type { HeldAddress, PolicyRules } from '../../../../../node-agent/network/policies/policy-rules.js';
 import { silentLogger } from '../../../../../runtime/process/logger.js';
-import { ANY_POLICY, type PolicyItem, podItem, policyFeed } from '../../../../../schemas/messages/policy-feed.js';
+import { ANY_POLICY, type PolicyItem, podItem, policyFeed } from '../../../../../networking/policies/policy-feed.js';
 import { ManualClock, settle } from '../../../../harness/manual-clock.js';
 
 const any = [ANY_POLICY, true] as const;

@@ -1,7 +1,7 @@
 /** The commands of each change are obeyed by a model of nftables' maps, which refuses what the kernel refuses; it must lead where the front says. */
 import test from 'ava';
 import { LoadedFronts } from '../../../../../node-agent/network/services/loaded-fronts.js';
-import type { Front } from '../../../../../schemas/network/fronts.js';
+import type { Front } from '../../../../../networking/services/fronts.js';
 import { withIpv6 } from '../../../../harness/service-model/with-ipv6.js';
 import { SeededRandom } from '../../../../simulation/world/seeded-random.js';
 

@@ -13,7 +13,7 @@ import {
   serviceFeed,
 } from '../../../../../schemas/messages/service-feeds.js';
 import { zoneFeed } from '../../../../../schemas/messages/zone-feed.js';
-import type { Front } from '../../../../../schemas/network/fronts.js';
+import type { Front } from '../../../../../networking/services/fronts.js';
 import { ManualClock } from '../../../../harness/manual-clock.js';
 
 const web: ServiceItem = {

@@ -8,7 +8,7 @@ import {
   serversIn,
   type VirtualServer,
 } from '../../../../../node-agent/network/services/ipvs/virtual-servers.js';
-import type { Front } from '../../../../../schemas/network/fronts.js';
+import type { Front } from '../../../../../networking/services/fronts.js';
 
 const table = `IP Virtual Server version 1.2.1 (size=4096)
 Prot LocalAddress:Port Scheduler Flags

@@ -1,0 +1,56 @@
+/** The certificate that a Gateway shows to pods that ask for one (GEP-3155). Pure. */
+import type { PlannedPool } from '../proxy/edge-plan.js';
+import type { EdgeCertificate, EdgeTarget } from '../proxy/edge-table.js';
+import { GATEWAY_GROUP, type GatewayItem } from './gateway-objects.js';
+import { type GatewaySources, isGranted, namespaceOf } from './gateway-sources.js';
+import type { RankedRule } from './precedence.js';
+
+export type BackendCertificate =
+  | { readonly certificate: EdgeCertificate & { readonly id: string } }
+  | { readonly flaw: { readonly reason: string; readonly message: string } };
+
+/** Undefined where it names none. */
+export function backendCertificate(
+  { grants, secrets }: GatewaySources,
+  key: string,
+  { tls }: GatewayItem,
+): BackendCertificate | undefined {
+  const reference = tls?.backend?.clientCertificateRef;
+  if (!reference) return undefined;
+  const from = { group: GATEWAY_GROUP, kind: 'Gateway', namespace: namespaceOf(key) };
+  const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
+  const secret = `${namespace}/${name}`;
+  const flaw = (reason: string, message: string) => ({ flaw: { reason, message } });
+  if (group !== '' || kind !== 'Secret')
+    return flaw('InvalidClientCertificateRef', `certificates are in Secrets, not in ${kind}`);
+  if (!isGranted(grants, from, { group, kind, name, namespace }))
+    return flaw('RefNotPermitted', `no ReferenceGrant lets it have Secret ${secret}`);
+  const read = secrets.get(secret)?.certificate;
+  return read && !('flaw' in read)
+    ? { certificate: read }
+    : flaw('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'is not there'}`);
+}
+
+/** The same rules and pools for one Gateway: those whose pods speak TLS are its own. */
+export function withCertificate(
+  rules: readonly RankedRule[],
+  pools: Readonly<Record<string, PlannedPool>>,
+  certificate: string,
+): { readonly rules: readonly RankedRule[]; readonly pools: Readonly<Record<string, PlannedPool>> } {
+  const mark = certificate.slice(0, 8);
+  const own: Record<string, PlannedPool> = {};
+  const targetOf = (target: EdgeTarget): EdgeTarget => {
+    const pool = 'pool' in target ? pools[target.pool] : undefined;
+    if (!('pool' in target) || !pool?.trust) return target;
+    const id = `${target.pool}.${mark}`;
+    own[id] = { ...pool, trust: { ...pool.trust, certificate } };
+    return { ...target, pool: id };
+  };
+  const changed = rules.map((rule): RankedRule => {
+    if (rule.action.kind !== 'forward') return rule;
+    const { targets } = rule.action;
+    if (!targets.some((target) => 'pool' in target && pools[target.pool]?.trust)) return rule;
+    return { ...rule, id: `${rule.id}.${mark}`, action: { ...rule.action, targets: targets.map(targetOf) } };
+  });
+  return { rules: changed, pools: own };
+}

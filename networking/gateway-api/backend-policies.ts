@@ -1,0 +1,120 @@
+/** BackendTLSPolicies: which one speaks for a port of a Service, and what each says of itself. Pure. */
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { EdgeTrust } from '../proxy/edge-pool.js';
+import { isHostName } from '../proxy/edge-texts.js';
+import { type ConditionCause, GATEWAY_GROUP, type GatewayCondition, type PolicyItem } from './gateway-objects.js';
+import { byAge, type GatewaySources, namespaceOf } from './gateway-sources.js';
+import { conditionUnless, describeIgnored } from './route-conditions.js';
+import { type TrustedAuthorities, trustedAuthorities } from './trusted-authorities.js';
+
+export interface PolicyStatus {
+  /** Those that lead to a Service of its. */
+  readonly gateways: readonly ObjectKey[];
+  readonly conditions: readonly GatewayCondition[];
+}
+
+interface Policy {
+  readonly item: PolicyItem;
+  readonly authorities: TrustedAuthorities;
+  readonly invalid: ConditionCause | undefined;
+  readonly missingTarget: ConditionCause | undefined;
+  readonly gateways: Set<ObjectKey>;
+  /** An older one has a target of its. */
+  isLate: boolean;
+}
+
+export class BackendPolicies {
+  readonly #policies = new Map<ObjectKey, Policy>();
+  /** By `namespace/service`, or `namespace/service:port`, which counts more. */
+  readonly #byTarget = new Map<string, Policy>();
+  readonly #byService = new Map<ObjectKey, Policy[]>();
+
+  constructor(sources: GatewaySources) {
+    for (const [key, item] of [...sources.policies].sort(byAge)) {
+      const namespace = namespaceOf(key);
+      const from = { group: GATEWAY_GROUP, kind: 'BackendTLSPolicy', namespace };
+      const authorities = trustedAuthorities(sources, from, item.validation.caCertificateRefs);
+      const [invalid, missingTarget] = [validatePolicy(item, authorities), findMissingPort(sources, namespace, item)];
+      const policy: Policy = { item, authorities, invalid, missingTarget, gateways: new Set(), isLate: false };
+      this.#policies.set(key, policy);
+      for (const { group = '', kind, name, sectionName } of item.targetRefs)
+        if (group === '' && kind === 'Service') this.#aim(policy, `${namespace}/${name}`, sectionName);
+    }
+  }
+
+  #aim(policy: Policy, service: ObjectKey, port: string | undefined): void {
+    const target = port === undefined ? service : `${service}:${port}`;
+    if (this.#byTarget.has(target)) policy.isLate = true;
+    else this.#byTarget.set(target, policy);
+    this.#byService.set(service, [...(this.#byService.get(service) ?? []), policy]);
+  }
+
+  /** Undefined where nothing is said, and `invalid` where nobody could be trusted. */
+  trustOf(service: ObjectKey, port: string): EdgeTrust | 'invalid' | undefined {
+    const policy = this.#byTarget.get(`${service}:${port}`) ?? this.#byTarget.get(service);
+    if (!policy) return undefined;
+    const { hostname, subjectAltNames = [] } = policy.item.validation;
+    if (policy.invalid) return 'invalid';
+    const names = subjectAltNames.map(({ type, hostname: host = '', uri = '' }) =>
+      type === 'URI' ? ({ kind: 'uri', value: uri } as const) : ({ kind: 'host', value: host } as const),
+    );
+    return {
+      name: hostname,
+      ...(policy.authorities.pem && { authorities: policy.authorities.pem }),
+      ...(names.length > 0 && { names }),
+    };
+  }
+
+  /** A route of the Gateway leads to the Service. */
+  note(service: ObjectKey, gateway: ObjectKey): void {
+    for (const { gateways } of this.#byService.get(service) ?? []) gateways.add(gateway);
+  }
+
+  get statuses(): ReadonlyMap<ObjectKey, PolicyStatus> {
+    return new Map(
+      Array.from(this.#policies, ([key, policy]) => [
+        key,
+        { gateways: [...policy.gateways], conditions: conditionsOf(policy) },
+      ]),
+    );
+  }
+}
+
+function validatePolicy({ validation }: PolicyItem, { pem, flaw }: TrustedAuthorities): ConditionCause | undefined {
+  const { hostname, wellKnownCACertificates: wellKnown } = validation;
+  if (!isHostName(hostname)) return { reason: 'Invalid', message: 'validation.hostname is not a valid hostname' };
+  if (wellKnown && wellKnown !== 'System')
+    return { reason: 'Invalid', message: `wellKnownCACertificates ${wellKnown} is not supported; use System` };
+  if (pem || wellKnown) return undefined;
+  return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'it specifies no CA certificate' };
+}
+
+/** A misspelled port name would otherwise leave the connections unencrypted while the policy looks accepted. */
+function findMissingPort(
+  { services }: GatewaySources,
+  namespace: string,
+  policy: PolicyItem,
+): ConditionCause | undefined {
+  const target = policy.targetRefs.find(
+    ({ kind, name, sectionName }) =>
+      kind === 'Service' &&
+      sectionName !== undefined &&
+      services.get(`${namespace}/${name}`)?.ports.every((port) => port.name !== sectionName),
+  );
+  return (
+    target && { reason: 'TargetNotFound', message: `Service ${target.name} has no port named ${target.sectionName}` }
+  );
+}
+
+function conditionsOf({ item, isLate, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
+  const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has one of its targets' };
+  const unresolved = flaw && {
+    reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
+    message: flaw.message,
+  };
+  const ignored = describeIgnored(Object.keys(item.options ?? {}).map((name) => `spec.options[${name}]`));
+  return [
+    conditionUnless('Accepted', isLate ? conflict : (invalid ?? missingTarget), ignored),
+    conditionUnless('ResolvedRefs', unresolved),
+  ];
+}

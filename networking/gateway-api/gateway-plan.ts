@@ -1,0 +1,232 @@
+/** What Gateways and their routes ask of the edge, and all that their statuses say. Pure. */
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { EdgePlan, PlannedPool } from '../proxy/edge-plan.js';
+import type { EdgeCertificate, EdgeHost, EdgeListener, EdgeRule, EdgeServerName, EdgeTarget } from '../proxy/edge-table.js';
+import { type BackendCertificate, backendCertificate, withCertificate } from './backend-certificate.js';
+import { BackendPolicies, type PolicyStatus } from './backend-policies.js';
+import { isInsecure } from './client-validation.js';
+import {
+  type ConditionCause,
+  GATEWAY_GROUP,
+  type GatewayCondition,
+  type ParentReference,
+  type RouteItem,
+} from './gateway-objects.js';
+import { wireOf } from './gateway-places.js';
+import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
+import { common, takersOf } from './hostnames.js';
+import { type OwnSet, ownGateways, ownSets } from './listener-sets.js';
+import { isServed, type SeenListener, seenListeners } from './listeners.js';
+import { type RankedRule, sortByPrecedence, unshadowed } from './precedence.js';
+import { isInvalid, routeConditions } from './route-conditions.js';
+import { compileRoute } from './route-rules.js';
+
+export interface ParentStatus {
+  readonly parentRef: ParentReference;
+  readonly conditions: readonly GatewayCondition[];
+}
+
+export interface GatewayPlan extends EdgePlan {
+  readonly gateways: ReadonlyMap<ObjectKey, OwnGateway>;
+  readonly sets: ReadonlyMap<ObjectKey, OwnSet>;
+  readonly policies: ReadonlyMap<ObjectKey, PolicyStatus>;
+  readonly listenersSeen: readonly (SeenListener & { readonly attachedRoutes: number })[];
+  /** By `HTTPRoute/namespace/name`: of the parents that are ours. */
+  readonly parents: ReadonlyMap<string, readonly ParentStatus[]>;
+}
+
+/** What a Gateway says beside its listeners. */
+export interface OwnGateway {
+  /** For pods that ask for one. */
+  readonly backendCertificate: BackendCertificate | undefined;
+  /** It lets in clients whose certificates aren't good. */
+  readonly isInsecure: boolean;
+}
+
+/** Of one listener: hostname → rules. */
+type Attached = Map<string, RankedRule[]>;
+
+export function gatewayPlan(sources: GatewaySources): GatewayPlan {
+  const sets = ownSets(sources);
+  const listeners = seenListeners(sources, sets);
+  const policies = new BackendPolicies(sources);
+  const gateways = new Map(
+    ownGateways(sources).map(([key, item]): [ObjectKey, OwnGateway] => [
+      key,
+      { backendCertificate: backendCertificate(sources, key, item), isInsecure: isInsecure(item) },
+    ]),
+  );
+  const owners = new Set([
+    ...Array.from(gateways.keys(), (key) => `Gateway/${key}`),
+    ...Array.from(sets.keys(), (key) => `ListenerSet/${key}`),
+  ]);
+  const attached = new Map(listeners.map((one): [SeenListener, Attached] => [one, new Map()]));
+  const counts = new Map<SeenListener, Set<string>>();
+  const parents = new Map<string, ParentStatus[]>();
+  const pools: Record<string, PlannedPool> = {};
+  for (const [name, route] of [...sources.routes].sort(byAge)) {
+    const key = name.slice(name.indexOf('/') + 1);
+    const own = route.parentRefs.filter((one) => owners.has(ownerOf(one, key)));
+    if (own.length === 0) continue;
+    const context = { sources, policies, key, kind: route.kind };
+    const compiled = compileRoute({ ...context, terminatesTls: false }, route);
+    const compileFor = ({ listener }: SeenListener) =>
+      listener.protocol === 'TLS' && listener.tls?.mode !== 'Passthrough'
+        ? compileRoute({ ...context, terminatesTls: true }, route)
+        : compiled;
+    const statuses = own.map((parentRef) => {
+      const found = hostsFor(sources, listeners, parentRef, key, route);
+      if ('reason' in found) return { parentRef, conditions: routeConditions(found, compiled) };
+      let reported = compiled;
+      for (const [listener, hosts] of found) {
+        const read = compileFor(listener);
+        if (read.unresolved.length > 0) reported = read;
+        for (const service of servicesOf(key, route)) policies.note(service, listener.gateway);
+        const shown = gateways.get(listener.gateway)?.backendCertificate;
+        const own =
+          shown && 'certificate' in shown ? withCertificate(read.rules, read.pools, shown.certificate.id) : read;
+        Object.assign(pools, read.pools, own.pools);
+        // An invalid route does not count as attached, but its rules stay so that their requests receive an error.
+        if (!isInvalid(read)) counts.set(listener, (counts.get(listener) ?? new Set()).add(name));
+        const rules = attached.get(listener)!;
+        for (const host of hosts) rules.set(host, [...(rules.get(host) ?? []), ...own.rules]);
+      }
+      return { parentRef, conditions: routeConditions(undefined, reported) };
+    });
+    parents.set(name, statuses);
+  }
+  const served = listeners.filter(isServed);
+  const shown = [...gateways.values()].flatMap(({ backendCertificate: one }) =>
+    one && 'certificate' in one ? [one.certificate] : [],
+  );
+  const certificates = [...served.flatMap((one) => one.certificates), ...shown];
+  return {
+    listeners: Array.from(Map.groupBy(served, placeOf).values(), (all) => tableListener(all, attached)),
+    pools,
+    certificates: Object.fromEntries(
+      certificates.map(({ id, chain, key }): [string, EdgeCertificate] => [id, { chain, key }]),
+    ),
+    notes: [],
+    gateways,
+    sets,
+    policies: policies.statuses,
+    listenersSeen: listeners.map((one) => ({ ...one, attachedRoutes: counts.get(one)?.size ?? 0 })),
+    parents,
+  };
+}
+
+const servicesOf = (key: ObjectKey, { rules }: RouteItem): ObjectKey[] =>
+  rules.flatMap(({ backendRefs = [] }) =>
+    backendRefs.map(({ name, namespace = namespaceOf(key) }) => `${namespace}/${name}`),
+  );
+
+/** Of listeners. */
+function ownerOf(
+  { group = GATEWAY_GROUP, kind = 'Gateway', name, namespace }: ParentReference,
+  route: ObjectKey,
+): string {
+  return group === GATEWAY_GROUP ? `${kind}/${namespace ?? namespaceOf(route)}/${name}` : '';
+}
+
+/** The listeners that take the route, each with the hosts that both have. */
+function hostsFor(
+  { labelsOf }: GatewaySources,
+  listeners: readonly SeenListener[],
+  parent: ParentReference,
+  key: ObjectKey,
+  { kind, hostnames }: RouteItem,
+): Map<SeenListener, readonly string[]> | ConditionCause {
+  const { sectionName, port } = parent;
+  const named = listeners.filter(
+    ({ owner, listener }) =>
+      owner === ownerOf(parent, key) &&
+      (sectionName ?? listener.name) === listener.name &&
+      (port ?? listener.port) === listener.port,
+  );
+  if (named.length === 0) return { reason: 'NoMatchingParent', message: 'it has no such listener' };
+  const open = named.filter(({ owner, listener, kinds }) => {
+    const allowed = { from: 'Same', ...listener.allowedRoutes?.namespaces };
+    return kinds.includes(kind) && isAllowed(allowed, owner.split('/')[1]!, namespaceOf(key), labelsOf);
+  });
+  if (open.length === 0)
+    return { reason: 'NotAllowedByListeners', message: 'no listener takes such routes of this namespace' };
+  const hosts = open.map((one) => {
+    const all = (hostnames.length > 0 ? hostnames : ['']).flatMap((name) => common(name, one.hostname) ?? []);
+    return [one, [...new Set(all)]] as const;
+  });
+  const fitting = hosts.filter(([, all]) => all.length > 0);
+  return fitting.length > 0
+    ? new Map(fitting)
+    : { reason: 'NoMatchingListenerHostname', message: 'no listener has one of its hostnames' };
+}
+
+const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
+
+/** Answers the id of the table's listener that serves a Gateway's listener. */
+export const listenerIdOf = ({ address, listener: { protocol, port } }: SeenListener): string =>
+  [wireOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
+
+/** Makes one listener of those that share an address and a port. */
+function tableListener(
+  listeners: readonly SeenListener[],
+  attached: ReadonlyMap<SeenListener, Attached>,
+): EdgeListener {
+  const [first] = listeners;
+  const { address, listener } = first!;
+  const { port } = listener;
+  const protocol = wireOf(listener.protocol);
+  const at = { id: listenerIdOf(first!), port, ...(address && { address }) };
+  if (protocol === 'TCP')
+    return { ...at, serves: { protocol: 'TCP', targets: targetsOf(attached.get(first!)!.get('')) } };
+  const ofRequests = listeners.filter((one) => one.listener.protocol !== 'TLS');
+  const names = new Set(ofRequests.flatMap((one) => [one.hostname, ...attached.get(one)!.keys()]));
+  const hosts = Array.from(names, (name) => hostOf(name, ofRequests, attached));
+  if (protocol === 'HTTP') return { ...at, serves: { protocol: 'HTTP', hosts } };
+  const ended = ofRequests.map(
+    ({ hostname, certificates, clients, invited }): EdgeServerName => ({
+      ...nameOf(hostname),
+      mode: 'http',
+      certificates: certificates.map(({ id }) => id),
+      scope: hostname || '*',
+      ...(clients && { clients }),
+      ...(invited && { invited }),
+    }),
+  );
+  const passed = listeners
+    .filter((one) => !ofRequests.includes(one))
+    .flatMap((one) => passedNames(one, attached.get(one)!));
+  const otherNames = ofRequests.some(({ hostname }) => hostname === '') ? 'serve' : 'refuse';
+  return { ...at, serves: { protocol: 'TLS', names: [...ended, ...passed], hosts, otherNames } };
+}
+
+/** Connections go to the oldest route alone. */
+function targetsOf(rules: readonly EdgeRule[] = []): readonly EdgeTarget[] {
+  const action = rules[0]?.action;
+  return action?.kind === 'forward' ? action.targets : [];
+}
+
+/** What the listener's own name covers and no route takes goes nowhere, whatever other listeners take. */
+function passedNames({ hostname, listener, certificates }: SeenListener, attached: Attached): EdgeServerName[] {
+  const isPassed = listener.tls?.mode === 'Passthrough';
+  return Array.from(new Set([hostname, ...attached.keys()]), (name) => ({
+    ...nameOf(name),
+    mode: isPassed ? 'passthrough' : 'tcp',
+    ...(!isPassed && { certificates: certificates.map(({ id }) => id) }),
+    targets: targetsOf(attached.get(name)),
+  }));
+}
+
+const nameOf = (name: string) => ({ name, ...(name.startsWith('*') && { labels: 'any' as const }) });
+
+/** A request belongs to one listener: the one whose hostname is closest. There, routes for closer hostnames come first. */
+function hostOf(
+  name: string,
+  listeners: readonly SeenListener[],
+  attached: ReadonlyMap<SeenListener, Attached>,
+): EdgeHost {
+  const takers = takersOf(name);
+  const hostname = takers.find((taker) => listeners.some((one) => one.hostname === taker))!;
+  const owner = listeners.find((one) => one.hostname === hostname)!;
+  const groups = takers.map((taker) => sortByPrecedence(attached.get(owner)!.get(taker) ?? []));
+  return { ...nameOf(name), scope: hostname || '*', rules: unshadowed(groups.flat()) };
+}

@@ -1,0 +1,20 @@
+/** What Gateways and policies name beside Services, as `namespace/name`: Secrets with certificates, and ConfigMaps with authorities. Pure. */
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { GatewayItem, ListenerSetItem, ObjectReference, PolicyItem } from './gateway-objects.js';
+import { namespaceOf } from './gateway-sources.js';
+
+const keysOf = (of: ObjectKey, references: readonly (ObjectReference | undefined)[] = []): ObjectKey[] =>
+  references.flatMap((one) => (one ? [`${one.namespace ?? namespaceOf(of)}/${one.name}`] : []));
+
+export const gatewaySecrets = (key: ObjectKey, { listeners, ...more }: GatewayItem | ListenerSetItem): ObjectKey[] => [
+  ...listeners.flatMap(({ tls }) => keysOf(key, tls?.certificateRefs)),
+  ...keysOf(key, 'tls' in more ? [more.tls?.backend?.clientCertificateRef] : []),
+];
+
+export const gatewayAuthorities = (key: ObjectKey, { tls }: Pick<GatewayItem, 'tls'>): ObjectKey[] =>
+  [tls?.frontend?.default, ...(tls?.frontend?.perPort ?? []).map((one) => one.tls)].flatMap((one) =>
+    keysOf(key, one?.validation?.caCertificateRefs),
+  );
+
+export const policyAuthorities = (key: ObjectKey, { validation }: PolicyItem): ObjectKey[] =>
+  keysOf(key, validation.caCertificateRefs);

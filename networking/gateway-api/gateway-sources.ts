@@ -1,0 +1,75 @@
+/** What Gateways and their routes are made into a table from. */
+import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { ReadAuthorities } from '../proxy/read-authorities.js';
+import type { EdgeSecret, EdgeService } from '../ingress/ingress-sources.js';
+import type {
+  AllowedNamespaces,
+  GatewayItem,
+  GrantItem,
+  ListenerSetItem,
+  ObjectReference,
+  PolicyItem,
+  RouteItem,
+} from './gateway-objects.js';
+
+type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
+
+export interface GatewaySources {
+  readonly gateways: Iterable<readonly [ObjectKey, GatewayItem]>;
+  readonly sets: Iterable<readonly [ObjectKey, ListenerSetItem]>;
+  /** The names of those that we serve. */
+  readonly classes: Pick<ReadonlySet<string>, 'has'>;
+  /** By `HTTPRoute/namespace/name`. */
+  readonly routes: Iterable<readonly [string, RouteItem]>;
+  readonly grants: Iterable<readonly [ObjectKey, GrantItem]>;
+  /** Where clients reach the nodes. */
+  readonly addresses: readonly string[];
+  readonly labelsOf: (namespace: string) => Labels | undefined;
+  readonly services: Known<EdgeService>;
+  readonly secrets: Known<EdgeSecret>;
+  readonly policies: Iterable<readonly [ObjectKey, PolicyItem]>;
+  /** By ConfigMaps that hold them. */
+  readonly authorities: Known<ReadAuthorities>;
+}
+
+export const namespaceOf = (key: ObjectKey): string => key.slice(0, key.indexOf('/'));
+
+/** `own`: the namespace of who allows it. */
+export function isAllowed(
+  { from, selector }: AllowedNamespaces,
+  own: string,
+  namespace: string,
+  labelsOf: GatewaySources['labelsOf'],
+): boolean {
+  if (from === 'Same') return namespace === own;
+  return from === 'All' || (from === 'Selector' && matchesSelector(selector, labelsOf(namespace)));
+}
+
+/** May objects of a kind in one namespace speak of this one in another? */
+export function isGranted(
+  grants: GatewaySources['grants'],
+  from: { readonly group: string; readonly kind: string; readonly namespace: string },
+  { group = '', kind = '', name, namespace = from.namespace }: ObjectReference,
+): boolean {
+  if (namespace === from.namespace) return true;
+  for (const [key, grant] of grants) {
+    const isFrom = grant.from.some(
+      (one) => one.group === from.group && one.kind === from.kind && one.namespace === from.namespace,
+    );
+    const isTo = grant.to.some(
+      (one) => one.group === group && one.kind === kind && (one.name === undefined || one.name === name),
+    );
+    if (namespaceOf(key) === namespace && isFrom && isTo) return true;
+  }
+  return false;
+}
+
+/** The oldest first. */
+export function byAge<Item extends { readonly created: string }>(
+  [keyA, a]: readonly [string, Item],
+  [keyB, b]: readonly [string, Item],
+): number {
+  if (a.created !== b.created) return a.created < b.created ? -1 : 1;
+  return keyA < keyB ? -1 : 1;
+}

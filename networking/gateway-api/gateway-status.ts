@@ -1,0 +1,275 @@
+/** The statuses of the Gateway API's objects, as `kubectl` shows them. Pure. */
+import { EDGE_CONTROLLER } from '../../schemas/kinds/networking/default-ingress-class.js';
+import { type GatewayCondition, GATEWAY_GROUP, type ParentReference } from './gateway-objects.js';
+import type { PolicyStatus } from './backend-policies.js';
+import type { GatewayPlan, OwnGateway, ParentStatus } from './gateway-plan.js';
+import type { OwnSet } from './listener-sets.js';
+import { listenerConditions } from './listeners.js';
+import { conditionUnless } from './route-conditions.js';
+
+export interface StoredCondition extends GatewayCondition {
+  readonly observedGeneration?: number;
+  readonly lastTransitionTime: string;
+}
+
+/** When it is said, and of which generation of the object: clients wait until that is the newest. */
+export interface Saying {
+  readonly generation: number;
+  readonly now: string;
+}
+
+/** The specification allows these conditions only while they are true. */
+const TRANSIENT: readonly string[] = ['PartiallyInvalid', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'];
+
+/** Conditions of other types stay. */
+function said(
+  wanted: readonly GatewayCondition[],
+  before: readonly StoredCondition[] = [],
+  { generation, now }: Saying,
+): StoredCondition[] {
+  const others = before.filter(({ type }) => !TRANSIENT.includes(type) && !wanted.some((one) => one.type === type));
+  const own = wanted.map((one) => {
+    const earlier = before.find(({ type }) => type === one.type);
+    const lastTransitionTime = earlier?.status === one.status ? earlier.lastTransitionTime : now;
+    return { ...one, observedGeneration: generation, lastTransitionTime };
+  });
+  return [...own, ...others];
+}
+
+interface ClassStatus {
+  readonly conditions?: readonly StoredCondition[];
+}
+
+/** Beside what every implementation has, by their names in the Gateway API, sorted. */
+const FEATURES = [
+  'BackendTLSPolicy',
+  'BackendTLSPolicySANValidation',
+  'GRPCRoute',
+  'GRPCRouteNamedRouteRule',
+  'Gateway',
+  'GatewayAddressEmpty',
+  'GatewayBackendClientCertificate',
+  'GatewayFrontendClientCertificateValidation',
+  'GatewayFrontendClientCertificateValidationInsecureFallback',
+  'GatewayHTTPListenerIsolation',
+  'GatewayHTTPSListenerDetectMisdirectedRequests',
+  'GatewayInfrastructure',
+  'GatewayPort8080',
+  'GatewayStaticAddresses',
+  'HTTPRoute',
+  'HTTPRoute303RedirectStatusCode',
+  'HTTPRoute307RedirectStatusCode',
+  'HTTPRoute308RedirectStatusCode',
+  'HTTPRouteBackendProtocolH2C',
+  'HTTPRouteBackendProtocolWebSocket',
+  'HTTPRouteBackendRequestHeaderModification',
+  'HTTPRouteBackendTimeout',
+  'HTTPRouteCORS',
+  'HTTPRouteDestinationPortMatching',
+  'HTTPRouteHostRewrite',
+  'HTTPRouteMethodMatching',
+  'HTTPRouteNamedRouteRule',
+  'HTTPRouteParentRefPort',
+  'HTTPRoutePathRedirect',
+  'HTTPRoutePathRewrite',
+  'HTTPRoutePortRedirect',
+  'HTTPRouteQueryParamMatching',
+  'HTTPRouteRequestTimeout',
+  'HTTPRouteResponseHeaderModification',
+  'HTTPRouteSchemeRedirect',
+  'ListenerSet',
+  'ReferenceGrant',
+  'TCPRoute',
+  'TLSRoute',
+  'TLSRouteModeMixed',
+  'TLSRouteModeTerminate',
+];
+
+/** No kind of parameters is supported, so a class with a `parametersRef` is not accepted. */
+export function classStatus(
+  before: ClassStatus | undefined,
+  saying: Saying,
+  parametersRef?: { readonly kind: string },
+) {
+  const cause = parametersRef && {
+    reason: 'InvalidParameters',
+    message: `parameters of kind ${parametersRef.kind} are not supported and have no effect; remove spec.parametersRef`,
+  };
+  return {
+    ...before,
+    supportedFeatures: FEATURES.map((name) => ({ name })),
+    conditions: said([conditionUnless('Accepted', cause)], before?.conditions, saying),
+  };
+}
+
+export interface GatewayStatus extends ClassStatus {
+  readonly addresses?: readonly { readonly type?: string; readonly value: string }[];
+  readonly listeners?: readonly { readonly name: string; readonly conditions: readonly StoredCondition[] }[];
+  readonly attachedListenerSets?: number;
+}
+
+/** The API takes no more. */
+const ADDRESSES_MAX = 16;
+
+type Seen = GatewayPlan['listenersSeen'];
+
+const namesOf = (seen: Seen): string => seen.map(({ listener }) => listener.name).join(', ');
+
+/** The conditions of a Gateway besides Accepted and Programmed. */
+function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: Seen): GatewayCondition[] {
+  const flaw = backendCertificate && 'flaw' in backendCertificate ? backendCertificate.flaw : undefined;
+  const names = namesOf(seen.filter(({ unresolved }) => unresolved));
+  const ofListeners = { reason: 'ListenersNotResolved', message: `listeners with unresolved references: ${names}` };
+  const insecure = {
+    type: 'InsecureFrontendValidationMode',
+    status: 'True',
+    reason: 'ConfigurationChanged',
+    message: 'clients are admitted without a valid certificate',
+  } as const;
+  return [
+    conditionUnless('ResolvedRefs', flaw ?? (names ? ofListeners : undefined)),
+    ...(isInsecure ? [insecure] : []),
+  ];
+}
+
+/** `addresses`: where nodes serve. `sets`: how many ListenerSets it has taken. */
+export function gatewayStatus(
+  gateway: OwnGateway,
+  all: Seen,
+  addresses: readonly string[],
+  sets: number,
+  before: GatewayStatus | undefined,
+  saying: Saying,
+): GatewayStatus {
+  const seen = all.filter(({ owner }) => owner.startsWith('Gateway/'));
+  const holder = all.find((one) => one.holder)?.holder;
+  const misplaced = all.find((one) => one.misplaced)?.misplaced;
+  const isStrange = misplaced && misplaced.reason !== 'AddressNotUsable';
+  const own = all[0]?.address ?? all[0]?.asked;
+  const why = holder ? `Gateway ${holder} has a port and hostname that it wants` : 'no node serves it yet';
+  const isOpen = !holder && !misplaced && addresses.length > 0;
+  const shown = isOpen ? (own ? [own] : addresses.slice(0, ADDRESSES_MAX)) : [];
+  const invalid = seen.filter(({ refused, conflict }) => refused ?? conflict);
+  const ofListeners = { reason: 'ListenersNotValid', message: `listeners that are not accepted: ${namesOf(invalid)}` };
+  const cause = isStrange ? misplaced : invalid.length > 0 ? ofListeners : undefined;
+  const isAccepted = !isStrange && (invalid.length < seen.length || seen.length === 0);
+  const pending = isOpen ? undefined : (misplaced ?? { reason: 'AddressNotAssigned', message: why });
+  const conditions: GatewayCondition[] = [
+    { ...conditionUnless('Accepted', cause), status: isAccepted ? 'True' : 'False' },
+    conditionUnless('Programmed', isAccepted ? pending : { reason: 'Invalid', message: cause!.message }),
+    ...ownConditions(gateway, seen),
+  ];
+  return {
+    ...before,
+    addresses: shown.map((value) => ({ type: 'IPAddress', value })),
+    conditions: said(conditions, before?.conditions, saying),
+    listeners: listenerStatuses(seen, before, saying),
+    ...((sets > 0 || before?.attachedListenerSets !== undefined) && { attachedListenerSets: sets }),
+  };
+}
+
+const listenerStatuses = (seen: Seen, before: GatewayStatus | undefined, saying: Saying) =>
+  seen.map((one) => {
+    const { name } = one.listener;
+    const earlier = before?.listeners?.find((other) => other.name === name)?.conditions;
+    return {
+      name,
+      attachedRoutes: one.attachedRoutes,
+      supportedKinds: one.kinds.map((kind) => ({ group: GATEWAY_GROUP, kind })),
+      conditions: said(listenerConditions(one), earlier, saying),
+    };
+  });
+
+const isSound = ({ refused, conflict, isUnusable }: Seen[number]): boolean => !refused && !conflict && !isUnusable;
+
+/** `seen`: its listeners. */
+export const isSetAccepted = ({ flaw }: OwnSet, seen: Seen): boolean => !flaw && seen.some(isSound);
+
+/** `isOpen`: its Gateway is served. */
+export function setStatus(set: OwnSet, seen: Seen, isOpen: boolean, before: GatewayStatus | undefined, saying: Saying) {
+  const isAccepted = isSetAccepted(set, seen);
+  const flaw = set.flaw ?? { reason: 'ListenersNotValid', message: 'see the conditions of its listeners' };
+  const { reason, message } = seen.every(isSound) ? { reason: 'Accepted', message: '' } : flaw;
+  const waiting = { reason: 'Pending', message: 'its Gateway is not served yet' };
+  const conditions: GatewayCondition[] = [
+    { type: 'Accepted', status: isAccepted ? 'True' : 'False', ...(isAccepted ? { reason, message } : flaw) },
+    {
+      type: 'Programmed',
+      status: isAccepted && isOpen ? 'True' : 'False',
+      ...(!isAccepted ? flaw : isOpen ? { reason: 'Programmed', message: '' } : waiting),
+    },
+  ];
+  return {
+    ...before,
+    conditions: said(conditions, before?.conditions, saying),
+    listeners: listenerStatuses(seen, before, saying),
+  };
+}
+
+interface StoredParent {
+  readonly parentRef: ParentReference;
+  readonly controllerName: string;
+  readonly conditions: readonly StoredCondition[];
+}
+
+export interface RouteStatus {
+  readonly parents?: readonly StoredParent[];
+}
+
+/** What other controllers say of their Gateways stays. */
+export function routeStatus(
+  own: readonly ParentStatus[],
+  before: RouteStatus | undefined,
+  saying: Saying,
+): RouteStatus {
+  const all = before?.parents ?? [];
+  const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
+  const isSame = (a: ParentReference, b: ParentReference) =>
+    a.kind === b.kind &&
+    a.name === b.name &&
+    a.namespace === b.namespace &&
+    a.sectionName === b.sectionName &&
+    a.port === b.port;
+  const ours = own.map(({ parentRef, conditions }) => {
+    const earlier = all.find((one) => one.controllerName === EDGE_CONTROLLER && isSame(one.parentRef, parentRef));
+    return { parentRef, controllerName: EDGE_CONTROLLER, conditions: said(conditions, earlier?.conditions, saying) };
+  });
+  return { ...before, parents: [...others, ...ours] };
+}
+
+interface StoredAncestor {
+  readonly ancestorRef: ParentReference;
+  readonly controllerName: string;
+  readonly conditions: readonly StoredCondition[];
+}
+
+export interface StoredPolicyStatus {
+  readonly ancestors?: readonly StoredAncestor[];
+}
+
+/** As GEP-713 has it: for each Gateway that it concerns. */
+const ANCESTORS_MAX = 16;
+
+export function policyStatus(
+  { gateways, conditions }: PolicyStatus,
+  before: StoredPolicyStatus | undefined,
+  saying: Saying,
+): StoredPolicyStatus {
+  const all = before?.ancestors ?? [];
+  const others = all.filter(({ controllerName }) => controllerName !== EDGE_CONTROLLER);
+  const ours = gateways.toSorted().map((gateway) => {
+    const [namespace = '', name = ''] = gateway.split('/');
+    const earlier = all.find(
+      (one) =>
+        one.controllerName === EDGE_CONTROLLER &&
+        one.ancestorRef.name === name &&
+        one.ancestorRef.namespace === namespace,
+    );
+    return {
+      ancestorRef: { group: GATEWAY_GROUP, kind: 'Gateway', namespace, name },
+      controllerName: EDGE_CONTROLLER,
+      conditions: said(conditions, earlier?.conditions, saying),
+    };
+  });
+  return { ...before, ancestors: [...others, ...ours].slice(0, ANCESTORS_MAX) };
+}

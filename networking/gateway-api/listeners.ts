@@ -1,0 +1,208 @@
+/** The listeners of Gateways: what each serves, and what is wrong with it. Pure. */
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { EdgeCertificate } from '../proxy/edge-table.js';
+import { isHostName } from '../proxy/edge-texts.js';
+import { askedClients } from './client-validation.js';
+import {
+  type ConditionCause,
+  GATEWAY_GROUP,
+  type GatewayCondition,
+  type GatewayItem,
+  type GatewayListener,
+  type RouteKind,
+} from './gateway-objects.js';
+import { type GatewayPlace, GatewayPlaces, wireOf } from './gateway-places.js';
+import { gatewayServiceKey } from './gateway-service.js';
+import { type GatewaySources, isGranted } from './gateway-sources.js';
+import { common } from './hostnames.js';
+import { type OwnSet, ownGateways } from './listener-sets.js';
+import { describeIgnored } from './route-conditions.js';
+
+export interface SeenListener extends GatewayPlace {
+  readonly gateway: ObjectKey;
+  /** Who names it: `Gateway/namespace/name` or `ListenerSet/namespace/name`. */
+  readonly owner: string;
+  readonly listener: GatewayListener;
+  readonly hostname: string;
+  readonly kinds: readonly RouteKind[];
+  readonly certificates: readonly (EdgeCertificate & { readonly id: string })[];
+  /** See EdgeServerName. */
+  readonly clients?: string;
+  readonly invited?: string;
+  /** It serves nothing. */
+  readonly refused?: ConditionCause;
+  readonly conflict?: ConditionCause;
+  readonly unresolved?: ConditionCause;
+  /** Its certificates or CAs are unresolved, or it supports none of its route kinds, so it cannot be served. */
+  readonly isUnusable: boolean;
+  /** The name of another TLS listener on its port that matches some of the same hostnames. */
+  readonly overlapping?: string;
+}
+
+export const isServed = (seen: SeenListener): boolean =>
+  !seen.refused && !seen.conflict && !seen.isUnusable && !seen.holder && !seen.misplaced;
+
+/** Which routes a listener may have. */
+const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
+  HTTP: ['HTTPRoute', 'GRPCRoute'],
+  HTTPS: ['HTTPRoute', 'GRPCRoute'],
+  TLS: ['TLSRoute'],
+  TCP: ['TCPRoute'],
+};
+
+/** Those of our classes, the oldest Gateway first, each with the listeners of its ListenerSets. */
+export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectKey, OwnSet>): SeenListener[] {
+  const own = ownGateways(sources);
+  const places = new GatewayPlaces(
+    own,
+    sources.addresses,
+    (key) => sources.services.get(gatewayServiceKey(key))?.gatewayIP,
+  );
+  return own.flatMap(([key, gateway]) => {
+    const seen = gateway.listeners.map((listener) =>
+      seenListener(
+        sources,
+        gateway,
+        { gateway: key, owner: `Gateway/${key}` },
+        listener,
+        conflictOf(listener, gateway.listeners),
+      ),
+    );
+    for (const [name, { gateway: parent, item, flaw }] of sets) {
+      if (parent !== key || flaw) continue;
+      for (const listener of item.listeners) {
+        const taken = seen.filter(({ conflict }) => !conflict).map((one) => one.listener);
+        const conflict = conflictOf(listener, taken); // Who was there first has it.
+        seen.push(seenListener(sources, gateway, { gateway: key, owner: `ListenerSet/${name}` }, listener, conflict));
+      }
+    }
+    const place = places.take(
+      key,
+      gateway,
+      seen.filter((one) => !one.refused && !one.conflict),
+    );
+    return seen.map((one) => ({ ...one, ...place, ...findOverlap(one, seen) }));
+  });
+}
+
+function findOverlap(one: SeenListener, all: readonly SeenListener[]): Pick<SeenListener, 'overlapping'> {
+  const isTls = ({ listener, conflict }: SeenListener) => wireOf(listener.protocol) === 'TLS' && !conflict;
+  const overlaps = (other: SeenListener) =>
+    other !== one &&
+    isTls(other) &&
+    other.listener.port === one.listener.port &&
+    common(one.hostname, other.hostname) !== undefined;
+  const other = isTls(one) ? all.find(overlaps) : undefined;
+  return other ? { overlapping: other.listener.name } : {};
+}
+
+function seenListener(
+  sources: GatewaySources,
+  gateway: GatewayItem,
+  whose: Pick<SeenListener, 'gateway' | 'owner'>,
+  listener: GatewayListener,
+  conflict: ConditionCause | undefined,
+): SeenListener {
+  const hostname = (listener.protocol !== 'TCP' && listener.hostname?.toLowerCase()) || '';
+  const kinds = kindsOf(listener);
+  const asked = askedClients(sources, whose.gateway, gateway, listener);
+  const refused = refusalOf(listener, hostname) ?? asked.refused;
+  const { certificates, flaw = asked.unresolved } = certificatesOf(sources, whose.owner, listener);
+  const wrongKind = listener.allowedRoutes?.kinds?.find(
+    ({ group = GATEWAY_GROUP, kind }) => group !== GATEWAY_GROUP || !kinds.some((one) => one === kind),
+  );
+  const unresolved = wrongKind
+    ? { reason: 'InvalidRouteKinds', message: `route kind ${wrongKind.kind} is not supported on this listener` }
+    : flaw;
+  return {
+    ...whose,
+    listener,
+    hostname,
+    kinds,
+    certificates,
+    isUnusable: flaw !== undefined || kinds.length === 0,
+    ...(asked.clients && { clients: asked.clients }),
+    ...(asked.invited && { invited: asked.invited }),
+    ...(refused && { refused }),
+    ...(conflict && { conflict }),
+    ...(unresolved && { unresolved }),
+  };
+}
+
+function refusalOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
+  if (!Object.hasOwn(kindsOfProtocol, protocol))
+    return { reason: 'UnsupportedProtocol', message: `${protocol} is not served here` };
+  return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'its hostname is none' } : undefined;
+}
+
+function kindsOf({ protocol, allowedRoutes }: GatewayListener): readonly RouteKind[] {
+  const kinds = Object.hasOwn(kindsOfProtocol, protocol) ? kindsOfProtocol[protocol]! : [];
+  const allowed = allowedRoutes?.kinds;
+  if (!allowed?.length) return kinds;
+  return kinds.filter((kind) =>
+    allowed.some((one) => one.kind === kind && (one.group ?? GATEWAY_GROUP) === GATEWAY_GROUP),
+  );
+}
+
+/** Of a Gateway's own, both are refused: neither was there first. */
+function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]): ConditionCause | undefined {
+  // A listener with an unsupported protocol, such as UDP beside TCP, opens no port.
+  const opensPort = ({ protocol }: GatewayListener) => Object.hasOwn(kindsOfProtocol, protocol);
+  if (!opensPort(listener)) return undefined;
+  const others = all.filter((one) => one !== listener && one.port === listener.port && opensPort(one));
+  if (others.some(({ protocol }) => wireOf(protocol) !== wireOf(listener.protocol)))
+    return { reason: 'ProtocolConflict', message: `another listener has port ${listener.port} with another protocol` };
+  if (others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')))
+    return { reason: 'HostnameConflict', message: `another listener has port ${listener.port} with the same hostname` };
+  return undefined;
+}
+
+function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { protocol, tls }: GatewayListener) {
+  const certificates: (EdgeCertificate & { id: string })[] = [];
+  const [ownerKind = '', ownNamespace = ''] = owner.split('/');
+  const from = { group: GATEWAY_GROUP, kind: ownerKind, namespace: ownNamespace };
+  let flaw: ConditionCause | undefined;
+  const isEnded = protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
+  if (isEnded && !tls?.certificateRefs?.length)
+    flaw = { reason: 'InvalidCertificateRef', message: 'it names no certificate' };
+  for (const reference of (isEnded && tls?.certificateRefs) || []) {
+    const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
+    const key = `${namespace}/${name}`;
+    const read = group === '' && kind === 'Secret' ? secrets.get(key)?.certificate : undefined;
+    if (!isGranted(grants, from, { group, kind, name, namespace }))
+      flaw = { reason: 'RefNotPermitted', message: `no ReferenceGrant lets it have Secret ${key}` };
+    else if (!read || 'flaw' in read)
+      flaw = { reason: 'InvalidCertificateRef', message: `${kind} ${key} ${read ? read.flaw : 'is not there'}` };
+    else certificates.push(read);
+  }
+  return { certificates, flaw };
+}
+
+/** Its conditions, in the API's words. */
+export function listenerConditions(seen: SeenListener): GatewayCondition[] {
+  const { refused, conflict, unresolved, holder, misplaced, isUnusable, overlapping } = seen;
+  const said = (type: string, flaw: ConditionCause | undefined, good: string, isBad = false): GatewayCondition => ({
+    type,
+    status: (flaw === undefined) === isBad ? 'False' : 'True',
+    reason: flaw?.reason ?? good,
+    message: flaw?.message ?? '',
+  });
+  const invalid =
+    conflict ??
+    (isUnusable || refused || misplaced ? { reason: 'Invalid', message: 'see its other conditions' } : undefined);
+  const waiting =
+    holder === undefined ? undefined : { reason: 'Pending', message: `Gateway ${holder} has its port and hostname` };
+  const accepted = said('Accepted', refused ?? conflict, 'Accepted');
+  const options = Object.keys(seen.listener.tls?.options ?? {}).map((name) => `tls.options[${name}]`);
+  const overlap = {
+    reason: 'OverlappingHostnames',
+    message: `its hostname overlaps with that of listener ${overlapping}`,
+  };
+  return [
+    { ...accepted, message: accepted.message || describeIgnored(options) },
+    said('Programmed', invalid ?? waiting, 'Programmed'),
+    said('ResolvedRefs', unresolved, 'ResolvedRefs'),
+    said('Conflicted', conflict, 'NoConflicts', true),
+    ...(overlapping === undefined ? [] : [said('OverlappingTLSConfig', overlap, '', true)]),
+  ];
+}

@@ -1,0 +1,39 @@
+/** Which of several rules takes a request, as the Gateway API has it. Pure. */
+import type { EdgePath, EdgeRule } from '../proxy/edge-table.js';
+
+/** The specification's criteria for a match, the most significant first. Higher values win. */
+export type Rank = readonly [number, number, number, number, number];
+
+export type RankedRule = EdgeRule & { readonly rank: Rank };
+
+/** Rules of equal rank keep their order, which is that of age. */
+export const sortByPrecedence = (rules: readonly RankedRule[]): EdgeRule[] =>
+  rules.toSorted(compareRanks).map(withoutRank);
+
+function withoutRank(ranked: RankedRule): EdgeRule {
+  const { rank: _, ...rule } = ranked;
+  return rule;
+}
+
+function compareRanks({ rank: a }: RankedRule, { rank: b }: RankedRule): number {
+  const index = a.findIndex((value, i) => value !== b[i]);
+  return index < 0 ? 0 : b[index]! - a[index]!;
+}
+
+/** Without those that never get a request, since an earlier one takes all of theirs. What is left may be looked up by its path in any order. */
+export function unshadowed(rules: readonly EdgeRule[]): EdgeRule[] {
+  const kept: EdgeRule[] = [];
+  const open: EdgePath[] = [];
+  for (const rule of rules) {
+    if (open.some((path) => covers(path, rule.path))) continue;
+    kept.push(rule);
+    if (!rule.method && !rule.headers && !rule.query) open.push(rule.path);
+  }
+  return kept;
+}
+
+function covers(a: EdgePath, b: EdgePath): boolean {
+  if (a.kind === 'prefix' && b.kind !== 'regex')
+    return a.value === '/' || a.value === b.value || b.value.startsWith(`${a.value}/`);
+  return a.kind === b.kind && a.value === b.value;
+}

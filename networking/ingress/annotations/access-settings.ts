@@ -1,0 +1,49 @@
+/** The annotations that decide who may use an Ingress. One that cannot be enforced closes the Ingress. */
+import type { EdgeFilters } from '../../proxy/edge-filters.js';
+import type { AnnotationValues } from './annotation-values.js';
+import { type ClientCertificateSettings, clientCertificateSettings } from './client-certificate-settings.js';
+import { type ForwardAuthSettings, forwardAuthSettings } from './forward-auth-settings.js';
+
+export interface AccessSettings {
+  readonly filters: Pick<EdgeFilters, 'allowedSources' | 'deniedSources' | 'satisfiesAny'>;
+  readonly login?: { readonly secret: string; readonly realm: string } | undefined;
+  readonly forwardAuth?: ForwardAuthSettings | undefined;
+  readonly clientCertificate?: ClientCertificateSettings | undefined;
+}
+
+const SOURCE_RANGES = ['allowlist-source-range', 'whitelist-source-range', 'denylist-source-range'];
+const LOGIN_DETAILS = ['auth-secret', 'auth-secret-type', 'auth-realm'];
+export const accessAnnotations = [...SOURCE_RANGES, 'auth-type', ...LOGIN_DETAILS, 'satisfy'];
+
+export function accessSettings(values: AnnotationValues): AccessSettings {
+  const allowed = values.ranges('allowlist-source-range') ?? values.ranges('whitelist-source-range');
+  const denied = values.ranges('denylist-source-range');
+  // An empty list is usually a template value that was forgotten. ingress-nginx closes the site, too.
+  for (const name of SOURCE_RANGES.filter((one) => values.names.includes(one) && values.text(one) === undefined))
+    if (name === 'denylist-source-range' || !allowed) values.flaw(name, 'is empty');
+  const satisfiesAny = values.oneOf('satisfy', ['all', 'any']) === 'any';
+  const isForAll = !satisfiesAny && allowed?.includes('0.0.0.0/0') && allowed.includes('::/0');
+  return {
+    filters: {
+      ...(allowed && !isForAll && { allowedSources: allowed }),
+      ...(denied && { deniedSources: denied }),
+      ...(satisfiesAny && { satisfiesAny }),
+    },
+    login: loginOf(values),
+    forwardAuth: forwardAuthSettings(values),
+    clientCertificate: clientCertificateSettings(values),
+  };
+}
+
+export const restrictsAccess = ({ filters, login, forwardAuth, clientCertificate }: AccessSettings): boolean =>
+  [filters.allowedSources, filters.deniedSources, login, forwardAuth, clientCertificate].some(Boolean);
+
+function loginOf(values: AnnotationValues): AccessSettings['login'] {
+  values.requireFor('auth-type', LOGIN_DETAILS);
+  if (!values.oneOf('auth-type', ['basic'])) return undefined;
+  const secret = values.token('auth-secret');
+  if (!secret) return values.flaw('auth-secret', 'must name a Secret');
+  values.oneOf('auth-secret-type', ['auth-file', 'auth-map']); // The keys of the Secret show which it is.
+  const realm = values.text('auth-realm')?.replace(/^"(.*)"$/, '$1') || 'Authentication Required';
+  return { secret, realm: realm.replaceAll(/[^ -~]/g, '?') };
+}

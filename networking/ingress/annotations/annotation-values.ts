@@ -1,0 +1,116 @@
+/** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and counts as absent. */
+import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
+import { encodeNonAscii } from '../../proxy/canonical-path.js';
+import { isFieldName, isLine, isToken } from '../../proxy/edge-texts.js';
+import { readTemplate } from './template-variables.js';
+
+const SIZE_UNITS = { '': 1, k: 1_024, m: 1_024 ** 2, g: 1_024 ** 3 } as const;
+
+export class AnnotationValues {
+  /** By annotation: what is wrong with it, as the rest of a sentence. */
+  readonly flaws = new Map<string, string>();
+
+  constructor(private readonly values: Readonly<Record<string, string>> = {}) {}
+
+  get names(): readonly string[] {
+    return Object.keys(this.values);
+  }
+
+  flaw(name: string, why: string): undefined {
+    this.flaws.set(name, why);
+  }
+
+  /** Records that those of `names` that are set do nothing unless the annotation `needed` is set too. */
+  requireFor(needed: string, names: readonly string[]): void {
+    if (this.text(needed) !== undefined) return;
+    for (const name of names) if (this.text(name) !== undefined) this.flaw(name, `has no effect without ${needed}`);
+  }
+
+  /** Trimmed; undefined if it is empty. */
+  text(name: string): string | undefined {
+    return this.values[name]?.trim() || undefined;
+  }
+
+  /** Printable ASCII. */
+  line(name: string): string | undefined {
+    const text = this.text(name);
+    return text === undefined || isLine(text) ? text : this.flaw(name, 'contains line breaks or non-ASCII characters');
+  }
+
+  /** One word of printable ASCII. */
+  token(name: string): string | undefined {
+    const text = this.text(name);
+    return text === undefined || isToken(text) ? text : this.flaw(name, 'contains spaces or non-ASCII characters');
+  }
+
+  /** Separated by commas or white space. */
+  list(name: string): readonly string[] | undefined {
+    return this.text(name)
+      ?.split(/[\s,]+/)
+      .filter(Boolean);
+  }
+
+  /** Names of headers or methods, or `*`. */
+  fieldNames(name: string): readonly string[] | undefined {
+    const names = this.list(name);
+    const wrong = names?.find((one) => !isFieldName(one));
+    return wrong === undefined
+      ? names
+      : this.flaw(name, `contains ${JSON.stringify(wrong)}, which is not a valid name`);
+  }
+
+  /** CIDRs or single addresses, as canonical CIDRs. */
+  ranges(name: string): readonly string[] | undefined {
+    const ranges = this.list(name)?.map((text) => ({ text, range: canonicalRange(text) }));
+    const wrong = ranges?.find(({ range }) => range === undefined);
+    if (wrong) return this.flaw(name, `contains ${JSON.stringify(wrong.text)}, which is not an IP address or CIDR`);
+    return ranges?.map(({ range }) => range!);
+  }
+
+  /** A URL, path or host with nginx variables, as a Token and Template. */
+  template(name: string): string | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    const encoded = encodeNonAscii(text);
+    const read = isToken(encoded) ? readTemplate(encoded) : { flaw: 'contains control characters' };
+    return typeof read === 'string' ? read : this.flaw(name, read.flaw);
+  }
+
+  /** As Go's `strconv.ParseBool`, in any case. */
+  flag(name: string): boolean | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    if (/^(?:1|t|true)$/i.test(text)) return true;
+    return /^(?:0|f|false)$/i.test(text) ? false : this.flaw(name, 'must be "true" or "false"');
+  }
+
+  /** A whole number that is not negative. Larger ones than `most` count as `most`. Seconds may be written `60s`. */
+  number(name: string, most: number): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    if (!/^\+?\d+s?$/.test(text)) return this.flaw(name, 'must be a whole number, such as "60"');
+    return Math.min(Number.parseInt(text, 10), most);
+  }
+
+  /** In bytes. */
+  size(name: string): number | undefined {
+    const text = this.text(name)?.toLowerCase();
+    if (text === undefined) return undefined;
+    const [, count, unit = ''] = /^(\d+)([kmg]?)$/.exec(text) ?? [];
+    if (count === undefined) return this.flaw(name, 'must be a size such as "512k", "8m" or "1g"');
+    return Math.min(Number(count) * SIZE_UNITS[unit as keyof typeof SIZE_UNITS], Number.MAX_SAFE_INTEGER);
+  }
+
+  oneOf<Value extends string>(name: string, values: readonly Value[]): Value | undefined {
+    const text = this.text(name)?.toLowerCase();
+    if (text === undefined) return undefined;
+    const found = values.find((value) => value.toLowerCase() === text);
+    return found ?? this.flaw(name, `must be ${values.length > 1 ? 'one of ' : ''}${values.join(', ')}`);
+  }
+}
+
+function canonicalRange(text: string): string | undefined {
+  const address = parseIp(text);
+  const range = parseIpRange(address ? `${ipText(address)}/${address.family === 'IPv4' ? 32 : 128}` : text);
+  return range && ipRangeText(range);
+}

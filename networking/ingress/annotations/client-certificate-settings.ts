@@ -1,0 +1,39 @@
+/** The `auth-tls-*` annotations: client certificates for the hosts of an Ingress. */
+import type { EdgeClientCertificate } from '../../proxy/edge-filters.js';
+import type { AnnotationValues } from './annotation-values.js';
+
+export interface ClientCertificateSettings {
+  /** Has `ca.crt`, and optionally `ca.crl`. */
+  readonly secret: string;
+  readonly check: EdgeClientCertificate;
+}
+
+const DETAILS = ['auth-tls-match-cn', 'auth-tls-error-page', 'auth-tls-pass-certificate-to-upstream'];
+export const clientCertificateAnnotations = ['auth-tls-secret', 'auth-tls-verify-client', ...DETAILS];
+
+const MODES = { on: 'required', optional: 'optional', optional_no_ca: 'unverified' } as const;
+
+export function clientCertificateSettings(values: AnnotationValues): ClientCertificateSettings | undefined {
+  const verify = values.oneOf('auth-tls-verify-client', ['on', 'off', 'optional', 'optional_no_ca']);
+  const subject = values.line('auth-tls-match-cn');
+  if (verify === 'off')
+    return subject ? values.flaw('auth-tls-match-cn', 'cannot match while auth-tls-verify-client is "off"') : undefined;
+  const secret = values.token('auth-tls-secret');
+  if (!secret) {
+    if (verify || subject) return values.flaw('auth-tls-secret', 'must name a Secret with ca.crt');
+    values.requireFor('auth-tls-secret', DETAILS);
+    return undefined;
+  }
+  const errorPage = values.template('auth-tls-error-page');
+  if (errorPage && !/^https?:\/\//.test(errorPage))
+    return values.flaw('auth-tls-error-page', 'must be an absolute URL');
+  return {
+    secret,
+    check: {
+      mode: MODES[verify ?? 'on'],
+      ...(subject && { subject }),
+      ...(errorPage && { errorPage }),
+      ...(values.flag('auth-tls-pass-certificate-to-upstream') && { isForwarded: true }),
+    },
+  };
+}

@@ -1,0 +1,80 @@
+/** Everything that the annotations of one Ingress specify, and what is wrong with them. Pure. */
+import { type IngressItem, NGINX_PREFIX } from '../../../schemas/messages/edge-feeds.js';
+import type { EdgeCors } from '../../proxy/edge-filters.js';
+import { type AccessSettings, accessAnnotations, accessSettings, restrictsAccess } from './access-settings.js';
+import { AnnotationValues } from './annotation-values.js';
+import { type CanarySettings, canaryAnnotations, canarySettings } from './canary-settings.js';
+import { clientCertificateAnnotations } from './client-certificate-settings.js';
+import { corsAnnotations, corsSettings } from './cors-settings.js';
+import { foreignFlaws } from './foreign-annotations.js';
+import { forwardAuthAnnotations } from './forward-auth-settings.js';
+import { type LimitSettings, limitAnnotations, limitSettings } from './limit-settings.js';
+import { type PoolSettings, poolAnnotations, poolSettings } from './pool-settings.js';
+import { type RouteSettings, routeAnnotations, routeSettings } from './route-settings.js';
+import { flagUnsupported, scopeToClose } from './unsupported-annotations.js';
+
+export interface IngressSettings {
+  readonly pool: PoolSettings;
+  readonly access: AccessSettings;
+  readonly limits: LimitSettings;
+  readonly route: RouteSettings;
+  readonly cors?: EdgeCors | undefined;
+  readonly canary?: CanarySettings | undefined;
+  readonly flaws: readonly AnnotationFlaw[];
+}
+
+/** An annotation that is not applied. */
+export interface AnnotationFlaw {
+  /** With its prefix. */
+  readonly name: string;
+  /** The rest of a sentence. */
+  readonly why: string;
+  /** It restricts access, so the paths of its Ingress, or all paths of its hosts, refuse every request. */
+  readonly closes?: 'ingress' | 'host' | undefined;
+}
+
+const supported: ReadonlySet<string> = new Set([
+  ...poolAnnotations,
+  ...accessAnnotations,
+  ...forwardAuthAnnotations,
+  ...clientCertificateAnnotations,
+  ...limitAnnotations,
+  ...routeAnnotations,
+  ...corsAnnotations,
+  ...canaryAnnotations,
+]);
+
+export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreignAnnotations'>): IngressSettings {
+  const values = new AnnotationValues(item.annotations);
+  const [access, route] = [accessSettings(values), routeSettings(values)];
+  const settings = {
+    access,
+    route,
+    pool: poolSettings(values),
+    limits: limitSettings(values),
+    cors: corsSettings(values),
+    canary: canarySettings(values),
+  };
+  flagUnsupported(values, supported);
+  const flaws = Array.from(values.flaws, ([name, why]): AnnotationFlaw => {
+    return { name: `${NGINX_PREFIX}${name}`, why, closes: scopeToClose(values, name, why) };
+  });
+  if (route.passesTls && restrictsAccess(access)) {
+    const why = 'bypasses the access rules of this Ingress';
+    flaws.push({ name: `${NGINX_PREFIX}ssl-passthrough`, why, closes: 'ingress' });
+  }
+  return { ...settings, flaws: [...flaws, ...foreignFlaws(item.foreignAnnotations)] };
+}
+
+/** For the warning at the write and for the event. */
+export function describeFlaw({ name, why, closes }: AnnotationFlaw): string {
+  if (closes === undefined) return `annotation ${name} ${why}`;
+  const paths = closes === 'host' ? 'all paths of its hosts' : 'all paths of this Ingress';
+  return `annotation ${name} ${why}. It restricts access, so the site is closed: ${paths} return 503 until you correct or remove it`;
+}
+
+export const isClosedByFlaw = ({ flaws }: IngressSettings): boolean => flaws.some(({ closes }) => closes !== undefined);
+
+/** Whether the Ingress refuses any clients. */
+export const isGuarded = (settings: IngressSettings): boolean =>
+  restrictsAccess(settings.access) || isClosedByFlaw(settings);

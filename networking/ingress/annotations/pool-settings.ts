@@ -1,0 +1,80 @@
+/** How the proxy talks to the endpoints of an Ingress: protocol, timeouts, header size and session affinity. */
+import type { EdgeAffinity, EdgePool } from '../../proxy/edge-pool.js';
+import { isFieldName } from '../../proxy/edge-texts.js';
+import type { AnnotationValues } from './annotation-values.js';
+
+export type PoolSettings = Pick<EdgePool, 'protocol' | 'timeouts' | 'affinity' | 'headerBytesMax'>;
+
+const AFFINITY_DETAILS = [
+  'affinity-mode',
+  'session-cookie-name',
+  'session-cookie-path',
+  'session-cookie-domain',
+  'session-cookie-max-age',
+  'session-cookie-expires',
+  'session-cookie-secure',
+  'session-cookie-samesite',
+];
+
+export const poolAnnotations = [
+  'backend-protocol',
+  'proxy-connect-timeout',
+  'proxy-read-timeout',
+  'proxy-send-timeout',
+  'proxy-buffer-size',
+  'affinity',
+  ...AFFINITY_DETAILS,
+];
+
+const SECONDS_MAX = 2 ** 31 - 1;
+/** One Ingress raises the buffer size of all connections of a node, so its influence is limited. */
+const HEADER_BYTES_MAX = 128 * 1_024;
+const protocols = { HTTP: 'http', AUTO_HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'https' } as const;
+
+export function poolSettings(values: AnnotationValues): PoolSettings {
+  const named = values.oneOf('backend-protocol', ['HTTP', 'AUTO_HTTP', 'HTTPS', 'GRPC', 'GRPCS']);
+  const [timeouts, affinity, headerBytesMax] = [timeoutsOf(values), affinityOf(values), headerBytesOf(values)];
+  return {
+    protocol: protocols[named ?? 'HTTP'],
+    ...(timeouts && { timeouts }),
+    ...(affinity && { affinity }),
+    ...(headerBytesMax && { headerBytesMax }),
+  };
+}
+
+function timeoutsOf(values: AnnotationValues): EdgePool['timeouts'] {
+  const timeouts = (['connect', 'read', 'send'] as const).flatMap((phase) => {
+    const seconds = values.number(`proxy-${phase}-timeout`, SECONDS_MAX); // 0 means no timeout.
+    return seconds === undefined ? [] : [[`${phase}Ms`, seconds * 1_000] as const];
+  });
+  return timeouts.length > 0 ? Object.fromEntries(timeouts) : undefined;
+}
+
+function headerBytesOf(values: AnnotationValues): number | undefined {
+  const bytes = values.size('proxy-buffer-size');
+  if (bytes === undefined || bytes <= HEADER_BYTES_MAX) return bytes;
+  values.flaw('proxy-buffer-size', 'is limited to 128k; the flag --edge-max-header-size allows more');
+  return HEADER_BYTES_MAX;
+}
+
+function affinityOf(values: AnnotationValues): EdgeAffinity | undefined {
+  values.requireFor('affinity', AFFINITY_DETAILS);
+  if (!values.oneOf('affinity', ['cookie'])) return undefined;
+  values.oneOf('affinity-mode', ['balanced', 'persistent']); // Clients keep their endpoint in both modes.
+  const read = (name: string, isValid: (text: string) => boolean): string | undefined => {
+    const text = values.token(name);
+    return text === undefined || isValid(text) ? text : values.flaw(name, 'is not valid in a cookie');
+  };
+  const [path, domain] = ['path', 'domain'].map((one) => read(`session-cookie-${one}`, (text) => !text.includes(';')));
+  const maxAgeSeconds =
+    values.number('session-cookie-max-age', SECONDS_MAX) ?? values.number('session-cookie-expires', SECONDS_MAX);
+  const sameSite = values.oneOf('session-cookie-samesite', ['None', 'Lax', 'Strict']);
+  return {
+    cookie: read('session-cookie-name', isFieldName) ?? 'INGRESSCOOKIE',
+    ...(path && { path }),
+    ...(domain && { domain }),
+    ...(maxAgeSeconds !== undefined && { maxAgeSeconds }),
+    ...(values.flag('session-cookie-secure') && { isSecure: true }),
+    ...(sameSite && { sameSite }),
+  };
+}

@@ -1,0 +1,37 @@
+/** The nginx variables that annotations may use. Pure. */
+import { headerOfVariable, isCapture, isRequestVariable, substitute, variablesOf } from '../../proxy/edge-template.js';
+
+/** The variables that are constant for one path of an Ingress. */
+const RULE_VARIABLES = [
+  'ingress_name',
+  'location_path',
+  'namespace',
+  'server_name',
+  'service_name',
+  'service_port',
+] as const;
+
+export type RuleVariables = Readonly<Record<(typeof RULE_VARIABLES)[number], string>>;
+
+const ALIASES = {
+  best_http_host: '${http_host}',
+  document_uri: '${uri}',
+  pass_access_scheme: '${scheme}',
+  pass_port: '${server_port}',
+  pass_server_port: '${server_port}',
+  query_string: '${args}',
+  req_id: '${request_id}',
+} as const;
+
+const isKnown = (name: string): boolean =>
+  isRequestVariable(name) ||
+  isCapture(name) ||
+  headerOfVariable(name) !== undefined ||
+  (RULE_VARIABLES as readonly string[]).includes(name);
+
+/** Returns the template with each variable in braces and under its main name. */
+export function readTemplate(text: string): string | { readonly flaw: string } {
+  const template = substitute(text, ALIASES);
+  const unknown = variablesOf(template).find((name) => !isKnown(name));
+  return unknown === undefined ? template : { flaw: `uses the variable $${unknown}, which is not supported` };
+}

@@ -1,0 +1,91 @@
+/** The settings that hold for a whole host, whichever of its Ingresses specifies them. Pure. */
+import { hash } from 'node:crypto';
+import type { EdgeClientCertificate } from '../proxy/edge-filters.js';
+import type { EdgeClientTrust, EdgeServerName } from '../proxy/edge-table.js';
+import { hostNamesOf, type IngressDraft, type OwnIngress, secretOf } from './ingress-sources.js';
+import { serverName, wildcardOf } from './ingress-tls.js';
+
+export interface HostPolicy {
+  readonly hasCertificate: boolean;
+  readonly hasRegex: boolean;
+  /** The Ingress whose host-wide access rule cannot be enforced. */
+  readonly closedBy?: OwnIngress;
+  readonly clientCertificate?: ClientCertificatePolicy;
+}
+
+interface ClientCertificatePolicy {
+  readonly check: EdgeClientCertificate;
+  readonly trust: EdgeClientTrust;
+  /** Requests are served only on connections whose server name has the same CAs. */
+  readonly scope: string;
+}
+
+export class HostPolicies {
+  readonly #hosts = new Map<string, HostPolicy>();
+
+  /** `ingresses`: the oldest first. */
+  constructor(
+    private readonly draft: IngressDraft,
+    ingresses: readonly OwnIngress[],
+    private readonly securedHosts: ReadonlySet<string>,
+  ) {
+    for (const ingress of ingresses.filter(({ settings }) => !settings.canary))
+      for (const host of hostNamesOf(ingress)) this.#hosts.set(host, this.#merged(host, ingress));
+  }
+
+  of(host: string): HostPolicy {
+    return this.#hosts.get(host) ?? { hasCertificate: this.securedHosts.has(host), hasRegex: false };
+  }
+
+  /** Whether a rule of an Ingress names this host, exactly or by a wildcard. */
+  isServed(host: string): boolean {
+    return this.#hosts.has(host) || this.#hosts.has(wildcardOf(host));
+  }
+
+  /** Adds the request for a client certificate to the server names of the hosts that need one. */
+  withClientCertificates(names: readonly EdgeServerName[]): EdgeServerName[] {
+    const byName = new Map(names.map((one) => [one.name, one]));
+    const terminated = (host: string): EdgeServerName => {
+      const certificates = (byName.get(host) ?? byName.get(wildcardOf(host)))?.certificates;
+      return serverName(host, { mode: 'http', ...(certificates && { certificates }) });
+    };
+    for (const [host, { clientCertificate: own }] of this.#hosts) {
+      // A wildcard's handshake would also be used for a host below it that has rules of its own.
+      const isBelowWildcard = !byName.has(host) && this.of(wildcardOf(host)).clientCertificate !== undefined;
+      if (own) byName.set(host, { ...terminated(host), requested: own.trust, scope: own.scope });
+      else if (isBelowWildcard) byName.set(host, terminated(host));
+    }
+    return [...byName.values()];
+  }
+
+  #merged(host: string, ingress: OwnIngress): HostPolicy {
+    const { route, flaws, access } = ingress.settings;
+    const before = this.of(host);
+    const policy = { ...before, hasRegex: before.hasRegex || route.isRegex };
+    if (flaws.some(({ closes }) => closes === 'host')) return { closedBy: ingress, ...policy };
+    if (!access.clientCertificate) return policy;
+    const own = this.#clientCertificate(host, ingress, access.clientCertificate.secret);
+    if (typeof own === 'string') {
+      this.draft.warn(
+        ingress,
+        'NobodyMayPass',
+        `${own}, so the site is closed: all paths of ${host || '*'} return 503`,
+      );
+      return { closedBy: ingress, ...policy };
+    }
+    return { clientCertificate: { ...own, check: access.clientCertificate.check }, ...policy };
+  }
+
+  /** Returns a string that says why client certificates cannot be verified. */
+  #clientCertificate(host: string, ingress: OwnIngress, name: string): Omit<ClientCertificatePolicy, 'check'> | string {
+    if (host === '') return 'auth-tls-secret needs a rule with a host';
+    const secret = secretOf(this.draft.sources, ingress, name);
+    if (typeof secret === 'string') return secret;
+    const trust = secret.clientTrust;
+    if ('flaw' in trust) return `Secret ${name} ${trust.flaw}`;
+    const scope = `ingress-ca.${hash('sha256', JSON.stringify(trust)).slice(0, 32)}`;
+    const older = this.of(host).clientCertificate;
+    if (older && older.scope !== scope) return 'an older Ingress of this host trusts other CAs for client certificates';
+    return { trust, scope };
+  }
+}

@@ -1,0 +1,100 @@
+/** Resolves the access rules of one path against Secrets and Services. What cannot be resolved closes the path. Pure. */
+import { parseIp } from '../../schemas/meta/ip-address.js';
+import type { EdgeAuthServer, EdgeFilters, EdgeForwardAuth, EdgeUsers } from '../proxy/edge-filters.js';
+import { substitute } from '../proxy/edge-template.js';
+import { isHostName } from '../proxy/edge-texts.js';
+import type { ForwardAuthSettings } from './annotations/forward-auth-settings.js';
+import { isClosedByFlaw } from './annotations/ingress-settings.js';
+import type { RuleVariables } from './annotations/template-variables.js';
+import { targetOf } from './ingress-backend.js';
+import type { RulePlace } from './ingress-rule.js';
+import { type IngressDraft, type OwnIngress, secretOf } from './ingress-sources.js';
+
+/** As in ingress-nginx, a path of cert-manager's solver needs no login. */
+const ACME_PATH = '/.well-known/acme-challenge/';
+
+/** Undefined if the path is closed. */
+export function accessFilters(
+  draft: IngressDraft,
+  place: RulePlace,
+  variables: RuleVariables,
+): EdgeFilters | undefined {
+  const { ingress, host, policies } = place;
+  const policy = policies.of(host);
+  const { filters, login, forwardAuth: auth } = ingress.settings.access;
+  const close = (why: string): undefined => {
+    draft.warn(ingress, 'NobodyMayPass', `${why}, so the site is closed: its paths return 503`);
+  };
+  if (isClosedByFlaw(ingress.settings) || policy.closedBy === ingress) return undefined; // Already reported.
+  if (policy.closedBy)
+    return close(`Ingress ${policy.closedBy.key} has an access rule for all of ${host || '*'} that cannot be enforced`);
+  if (isAcmePath(place)) return filters.satisfiesAny ? {} : filters;
+  const own = ingress.settings.access.clientCertificate;
+  if (own && !policy.clientCertificate) return close('auth-tls-secret applies only to the hosts of its rules');
+  const check = own?.check ?? policy.clientCertificate?.check;
+  const users = login && usersOf(draft, ingress, login);
+  if (typeof users === 'string') return close(users);
+  const forwardAuth = auth && forwardAuthOf(draft, place, auth, variables);
+  if (typeof forwardAuth === 'string') return close(forwardAuth);
+  const errorPage = check?.errorPage && substitute(check.errorPage, variables);
+  return {
+    ...(check && { clientCertificate: { ...check, ...(errorPage && { errorPage }) } }),
+    ...filters,
+    ...(users && { users }),
+    ...(forwardAuth && { forwardAuth }),
+  };
+}
+
+const isAcmePath = ({ written: { path = '' } }: RulePlace): boolean =>
+  path.startsWith(ACME_PATH) && /^[\w-]*$/.test(path.slice(ACME_PATH.length));
+
+function usersOf(
+  { sources }: IngressDraft,
+  ingress: OwnIngress,
+  { secret: name, realm }: { readonly secret: string; readonly realm: string },
+): EdgeUsers | string {
+  const secret = secretOf(sources, ingress, name);
+  if (typeof secret === 'string') return secret;
+  const { users } = secret;
+  return users.length > 0 ? { realm, users } : `Secret ${name} has no user in the format of htpasswd`;
+}
+
+function forwardAuthOf(
+  draft: IngressDraft,
+  place: RulePlace,
+  { isTls, host, port, target, headers, signIn, ...rest }: ForwardAuthSettings,
+  variables: RuleVariables,
+): EdgeForwardAuth | string {
+  const server = authServerOf(draft, place, { isTls, port, host: substitute(host, variables) });
+  if (typeof server === 'string') return server;
+  return {
+    ...rest,
+    server,
+    target: substitute(target, variables),
+    headers: headers.map(({ name, value }) => ({ name, value: substitute(value, variables) })),
+    ...(signIn && { signIn: substitute(signIn, variables) }),
+  };
+}
+
+/** `name`, `name.namespace`, `name.namespace.svc` or the full DNS name of a Service. */
+const SERVICE_NAME = /^([a-z\d-]+)(?:\.([a-z\d-]+)(\.svc(?:\.cluster\.local)?)?)?$/;
+
+function authServerOf(
+  draft: IngressDraft,
+  { ingress, policies }: RulePlace,
+  { isTls, host: written, port }: Pick<ForwardAuthSettings, 'isTls' | 'host' | 'port'>,
+): EdgeAuthServer | string {
+  // The client chooses these names, so they are never looked up in DNS.
+  if (written === '${host}' || written === '${http_host}') return { kind: 'local' };
+  const host = written.replace(/\.$/, '').replace(/^\[(.*)\]$/, '$1');
+  const [, name, namespace = ingress.namespace, suffix] = SERVICE_NAME.exec(host) ?? [];
+  if (name && (suffix || !host.includes('.') || draft.sources.services.get(`${namespace}/${name}`))) {
+    const backend = { service: { name, port: { number: port } } };
+    const target = targetOf(draft, ingress, backend, { protocol: isTls ? 'https' : 'http' }, namespace);
+    if ('pool' in target) return { kind: 'pool', pool: target.pool };
+    return `auth-url names port ${port} of Service ${namespace}/${name}, which cannot be used`;
+  }
+  if (port === (isTls ? 443 : 80) && policies.isServed(host)) return { kind: 'local' };
+  if (parseIp(host) || isHostName(host)) return { kind: 'external', host, port, isTls };
+  return 'the host in auth-url must be a name, an IP address or $host';
+}

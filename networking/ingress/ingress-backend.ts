@@ -1,0 +1,54 @@
+/** Resolves the backend of an Ingress to a pool. Requests for an invalid backend get 503, and an event says why. */
+import { hash } from 'node:crypto';
+import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
+import type { ServicePortItem } from '../../schemas/messages/service-feeds.js';
+import type { EdgeTarget } from '../proxy/edge-table.js';
+import type { PoolSettings } from './annotations/pool-settings.js';
+import type { IngressDraft, OwnIngress } from './ingress-sources.js';
+
+const PLAIN = JSON.stringify({ protocol: 'http' } satisfies PoolSettings);
+
+export function targetOf(
+  draft: IngressDraft,
+  ingress: OwnIngress,
+  backend: IIngressBackend,
+  settings: PoolSettings,
+  namespace = ingress.namespace,
+): EdgeTarget {
+  const weight = 1;
+  const unserved = (reason: string, answer: string, message: string): EdgeTarget => {
+    draft.warn(ingress, reason, message);
+    return { weight, answer: { status: 503, reason: answer } };
+  };
+  const { service: wanted, resource } = backend;
+  if (!wanted)
+    return unserved('UnservedBackend', 'resource', `nothing serves ${resource?.kind} ${resource?.name} here`);
+  const key = `${namespace}/${wanted.name}`;
+  const service = draft.sources.services.get(key);
+  if (!service) return unserved('ServiceNotFound', 'no-service', `there is no Service ${key}`);
+  if (service.type === 'ExternalName') {
+    return unserved(
+      'UnservedBackend',
+      'external-name',
+      `Service ${key} is the name of another host, which isn't served`,
+    );
+  }
+  const port = service.ports.find((one) => isMeant(one, wanted.port));
+  if (!port) {
+    const name = wanted.port?.name ?? wanted.port?.number;
+    return unserved('ServicePortNotFound', 'no-port', `Service ${key} has no TCP port ${name}`);
+  }
+  const id = `${namespace}.${wanted.name}.${port.port}${suffixOf(settings)}`;
+  draft.pools[id] ??= { source: `${key}:${port.port}`, ...settings, service: key, port: port.name };
+  return { weight, pool: id };
+}
+
+/** The same ends are another pool where they are spoken to otherwise. */
+function suffixOf(settings: PoolSettings): string {
+  const text = JSON.stringify(settings);
+  return text === PLAIN ? '' : `.${hash('sha1', text).slice(0, 8)}`;
+}
+
+/** It is the Service's port that is named, never that of the pods. */
+const isMeant = (port: ServicePortItem, wanted: NonNullable<IIngressBackend['service']>['port'] = {}): boolean =>
+  port.protocol === 'TCP' && (wanted.name ? port.name === wanted.name : port.port === wanted.number);

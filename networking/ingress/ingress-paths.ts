@@ -1,0 +1,48 @@
+/** Converts the paths of Ingresses to those of an edge table. Pure. */
+import { canonicalPath, encodeNonAscii, escapeRegex } from '../proxy/canonical-path.js';
+import type { EdgePath } from '../proxy/edge-table.js';
+import { isToken } from '../proxy/edge-texts.js';
+
+/** Longer than any that a person writes, and short enough for a line of a proxy's file. */
+const PATH_CHARS_MAX = 1_000;
+
+export interface IngressPath {
+  readonly path?: string;
+  readonly pathType: string;
+}
+
+/** Returns a string that says what is wrong with an invalid path. */
+export function edgePath({ path = '', pathType }: IngressPath, isRegex: boolean): EdgePath | string {
+  const value = encodeNonAscii(path || '/');
+  if (value.length > PATH_CHARS_MAX) return `has more than ${PATH_CHARS_MAX} characters`;
+  if (!value.startsWith('/')) return 'does not begin with a slash';
+  if (!isToken(value)) return 'contains control characters';
+  if (pathType === 'Exact') return { kind: 'exact', value: canonicalPath(value) };
+  if (isRegex && value !== '/') return { kind: 'regex', value, ignoresCase: true };
+  return { kind: 'prefix', value: canonicalPath(value).replace(/(?<=.)\/$/, '') };
+}
+
+/**
+ * Widens a guarded path to what ingress-nginx matches, so that a migration opens nothing. There, an
+ * ImplementationSpecific `/admin` also matches `/admin.php`, and one Ingress with regular expressions turns every path
+ * of its host into one.
+ */
+export function guardedPath(path: EdgePath, written: IngressPath, isRegexHost: boolean): EdgePath {
+  if (path.kind === 'regex' || path.value === '/') return path;
+  const source = encodeNonAscii(written.path ?? '');
+  const literal = `${escapeRegex(path.value)}${path.kind === 'prefix' && source.endsWith('/') ? '(?:/|$)' : ''}`;
+  if (isRegexHost) {
+    const value = /[$(*+.?[\\^{|]/.test(source) && isRegex(source) ? `${literal}|${source}` : literal;
+    return { kind: 'regex', value, ignoresCase: true };
+  }
+  const isStringPrefix = written.pathType === 'ImplementationSpecific' && !source.endsWith('/');
+  return isStringPrefix ? { kind: 'regex', value: literal } : path;
+}
+
+function isRegex(source: string): boolean {
+  try {
+    return new RegExp(source) instanceof RegExp;
+  } catch {
+    return false;
+  }
+}

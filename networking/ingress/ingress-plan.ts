@@ -1,0 +1,30 @@
+/** What Ingresses ask of the edge (docs/edge.md). Pure. */
+import type { EdgePlan } from '../proxy/edge-plan.js';
+import { describeFlaw } from './annotations/ingress-settings.js';
+import { HostPolicies } from './host-policies.js';
+import { hostsOf } from './ingress-hosts.js';
+import { IngressDraft, type IngressSources, ownIngresses } from './ingress-sources.js';
+import { tlsOf } from './ingress-tls.js';
+
+export function ingressPlan(sources: IngressSources): EdgePlan {
+  const draft = new IngressDraft(sources);
+  const ingresses = ownIngresses(sources);
+  if (ingresses.length === 0) return { listeners: [], pools: {}, certificates: {}, notes: [] };
+  for (const ingress of ingresses)
+    for (const flaw of ingress.settings.flaws)
+      draft.warn(ingress, flaw.closes ? 'NobodyMayPass' : 'AnnotationIgnored', describeFlaw(flaw));
+  const tls = tlsOf(draft, ingresses);
+  const policies = new HostPolicies(draft, ingresses, tls.securedHosts);
+  const hosts = hostsOf(draft, ingresses, policies);
+  const [names, certificates] = [policies.withClientCertificates(tls.names), tls.certificates];
+  const { http, https } = sources.ports;
+  return {
+    listeners: [
+      { id: `http-${http}`, port: http, serves: { protocol: 'HTTP', hosts } },
+      { id: `tls-${https}`, port: https, serves: { protocol: 'TLS', names, hosts, otherNames: 'serve' } },
+    ],
+    pools: draft.pools,
+    certificates,
+    notes: draft.notes,
+  };
+}

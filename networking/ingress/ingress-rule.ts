@@ -1,0 +1,90 @@
+/** Converts one path of an Ingress, with its annotations, to a rule. Pure. */
+import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
+import { encodeNonAscii } from '../proxy/canonical-path.js';
+import type { EdgeFilters } from '../proxy/edge-filters.js';
+import type { EdgeAction, EdgePath, EdgeRedirect, EdgeRule } from '../proxy/edge-table.js';
+import { substitute } from '../proxy/edge-template.js';
+import { CLOSED } from '../proxy/guarded-rules.js';
+import type { RuleVariables } from './annotations/template-variables.js';
+import type { HostPolicies } from './host-policies.js';
+import { accessFilters } from './ingress-access.js';
+import { targetOf } from './ingress-backend.js';
+import type { IngressDraft, OwnIngress } from './ingress-sources.js';
+
+export interface RulePlace {
+  readonly ingress: OwnIngress;
+  readonly host: string;
+  readonly policies: HostPolicies;
+  readonly id: string;
+  readonly path: EdgePath;
+  /** The path as the Ingress has it. */
+  readonly written: { readonly path?: string };
+}
+
+export function ruleOf(draft: IngressDraft, place: RulePlace, backend: IIngressBackend): EdgeRule {
+  const { ingress, host, policies, id, path } = place;
+  const policy = policies.of(host);
+  const { route, cors } = ingress.settings;
+  const isRedirected = route.tls === 'force' || (route.tls === 'wanted' && policy.hasCertificate);
+  // Browsers would apply HSTS for localhost to every development server on the machine.
+  const hasHsts = isRedirected && policy.hasCertificate && !/^$|(?:^|\.)localhost$/.test(host);
+  const variables = variablesOf(place, backend);
+  const access = accessFilters(draft, place, variables);
+  const filters = access ? { ...access, ...otherFilters(place, variables) } : { ...(cors && { cors }) };
+  return {
+    id,
+    source: `Ingress/${ingress.key}`,
+    path,
+    ...(isRedirected && { toHttps: { status: 308, port: draft.sources.ports.https } }),
+    ...(hasHsts && { hasHsts }),
+    ...(Object.keys(filters).length > 0 && { filters }),
+    action: access ? actionOf(draft, place, backend, variables) : CLOSED,
+  };
+}
+
+/** Redirects `/` to the application's root. It has the access rules of `rule`, and is closed with it. */
+export function appRootRule({ filters, ...rule }: EdgeRule, redirect: EdgeRedirect): EdgeRule {
+  const { path: _, host: __, ...kept } = filters ?? {};
+  return {
+    ...rule,
+    id: `${rule.id}.root`,
+    path: { kind: 'exact', value: '/' },
+    ...(Object.keys(kept).length > 0 && { filters: kept }),
+    action: rule.action === CLOSED ? CLOSED : redirect,
+  };
+}
+
+const variablesOf = ({ ingress, host, written }: RulePlace, { service }: IIngressBackend): RuleVariables => ({
+  ingress_name: ingress.key.slice(ingress.namespace.length + 1),
+  location_path: encodeNonAscii(written.path ?? '/').replaceAll('$', '%24'),
+  namespace: ingress.namespace,
+  server_name: host === '' || host.startsWith('*') ? '${host}' : host,
+  service_name: service?.name ?? '',
+  service_port: String(service?.port?.name ?? service?.port?.number ?? ''),
+});
+
+function actionOf(draft: IngressDraft, place: RulePlace, backend: IIngressBackend, values: RuleVariables): EdgeAction {
+  const { ingress, written } = place;
+  const { route, pool } = ingress.settings;
+  if (route.redirect) return { ...route.redirect, location: substitute(route.redirect.location!, values) };
+  // Each path has its own cookie, or two Services of one host would overwrite each other's.
+  const path =
+    !route.isRegex && /^\/[\w./~-]+$/.test(written.path ?? '') ? written.path!.replace(/\/$/, '') : undefined;
+  const settings = pool.affinity && path ? { ...pool, affinity: { path, ...pool.affinity } } : pool;
+  return { kind: 'forward', targets: [targetOf(draft, ingress, backend, settings)] };
+}
+
+function otherFilters({ ingress, written }: RulePlace, variables: RuleVariables): EdgeFilters {
+  const { limits, cors, route } = ingress.settings;
+  // ingress-nginx skips a rewrite whose target is the path itself: `rewrite-target: /` leaves the paths below `/` alone.
+  const rewrite = route.rewrite?.value === (written.path || '/') ? undefined : route.rewrite;
+  const prefix = route.forwardedPrefix;
+  return {
+    ...limits,
+    ...(limits.rate && { rate: { ...limits.rate, zone: ingress.key.replace('/', '.') } }),
+    ...(cors && { cors }),
+    ...(prefix && { requestHeaders: { set: [{ name: 'X-Forwarded-Prefix', value: prefix }] } }),
+    ...(route.host && { host: substitute(route.host, variables) }),
+    ...(rewrite && { path: { ...rewrite, value: substitute(rewrite.value, variables) } }),
+  };
+}

@@ -1,0 +1,92 @@
+/** What Ingresses are made into a table from, and what is collected on the way. */
+import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
+import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
+import type { ObjectKey } from '../../schemas/meta/object.js';
+import type { EdgeUsers } from '../proxy/edge-filters.js';
+import type { EdgeNote, PlannedPool } from '../proxy/edge-plan.js';
+import { isHostName } from '../proxy/edge-texts.js';
+import { type ReadCertificate, readCertificate } from '../proxy/read-certificate.js';
+import { byAge } from '../gateway-api/gateway-sources.js';
+import { type ReadClientTrust, readClientTrust } from '../proxy/read-client-trust.js';
+import { readUsers } from '../proxy/read-users.js';
+import { type IngressSettings, ingressSettings } from './annotations/ingress-settings.js';
+
+type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
+
+/** What is asked of a Service. */
+export type EdgeService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'announcer'>;
+
+/** What a Secret may be for. */
+export interface EdgeSecret {
+  readonly certificate: ReadCertificate;
+  readonly users: EdgeUsers['users'];
+  readonly clientTrust: ReadClientTrust;
+}
+
+/** `data` of a Secret, in base64. */
+export const edgeSecret = (data: Readonly<Record<string, string>> | undefined): EdgeSecret => ({
+  certificate: readCertificate(data),
+  users: readUsers(data),
+  clientTrust: readClientTrust(data),
+});
+
+export interface IngressSources {
+  readonly ingresses: Iterable<readonly [ObjectKey, IngressItem]>;
+  /** The names of those that we serve. */
+  readonly classes: Pick<ReadonlySet<string>, 'has'>;
+  readonly services: Known<EdgeService>;
+  readonly secrets: Known<EdgeSecret>;
+  readonly ports: { readonly http: number; readonly https: number };
+}
+
+export interface OwnIngress extends IngressItem {
+  readonly key: ObjectKey;
+  readonly namespace: string;
+  readonly settings: IngressSettings;
+}
+
+/** Those that we serve, the oldest first. */
+export function ownIngresses({ ingresses, classes }: IngressSources): OwnIngress[] {
+  const own = Array.from(ingresses).filter(([, { className }]) => classes.has(className));
+  return own.sort(byAge).map(([key, item]) => {
+    const namespace = key.slice(0, key.indexOf('/'));
+    return { ...item, key, namespace, settings: ingressSettings(item) };
+  });
+}
+
+/** The valid hosts of its rules; '' for a rule without a host. */
+export const hostNamesOf = ({ rules = [] }: OwnIngress): string[] =>
+  rules.map(({ host = '' }) => host).filter((host) => host === '' || isHostName(host));
+
+/** For `from-to-www-redirect`: pairs of the name that is redirected and its target. */
+export const wwwAliasesOf = (ingress: OwnIngress): (readonly [alias: string, host: string])[] =>
+  (ingress.settings.route.joinsWww ? hostNamesOf(ingress) : [])
+    .filter((host) => host !== '' && !host.startsWith('*'))
+    .map((host) => [host.startsWith('www.') ? host.slice('www.'.length) : `www.${host}`, host]);
+
+/** `reference` is `name` or `namespace/name`. An Ingress can use only Secrets of its own namespace. */
+export function secretOf(
+  { secrets }: IngressSources,
+  { namespace }: OwnIngress,
+  reference: string,
+): EdgeSecret | string {
+  const key = reference.includes('/') ? reference : `${namespace}/${reference}`;
+  if (!key.startsWith(`${namespace}/`)) return `Secret ${key} is not in the namespace of the Ingress`;
+  return secrets.get(key) ?? `Secret ${key} does not exist`;
+}
+
+export class IngressDraft {
+  readonly pools: Record<string, PlannedPool> = {};
+  readonly #notes = new Map<string, EdgeNote>();
+
+  constructor(readonly sources: IngressSources) {}
+
+  /** Each once. */
+  get notes(): EdgeNote[] {
+    return [...this.#notes.values()];
+  }
+
+  warn({ key }: Pick<OwnIngress, 'key'>, reason: string, message: string): void {
+    this.#notes.set(`${key} ${message}`, { kind: 'Ingress', key, reason, message });
+  }
+}

@@ -1,0 +1,10 @@
+/** The Secrets that an Ingress needs where it is served, as `namespace/name`. Pure. */
+import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
+import type { ObjectKey } from '../../schemas/meta/object.js';
+
+export function mentionedSecrets(key: ObjectKey, { tls = [], annotations }: IngressItem): ObjectKey[] {
+  const namespace = key.slice(0, key.indexOf('/'));
+  const annotated = ['auth-secret', 'auth-tls-secret'].map((name) => annotations?.[name]?.trim().split('/').at(-1));
+  const names = [...tls.map(({ secretName }) => secretName), ...annotated];
+  return names.flatMap((name) => (name ? [`${namespace}/${name}`] : []));
+}

@@ -1,0 +1,52 @@
+/** The addresses of ipBlocks, as ranges that don't overlap: what is excepted is cut out, since rules of a machine know no exceptions. Pure. */
+import { type IpFamily, ipText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
+
+export interface IpBlock {
+  readonly cidr: string;
+  readonly except?: readonly string[] | undefined;
+}
+
+interface Span {
+  readonly family: IpFamily;
+  readonly first: bigint;
+  readonly last: bigint;
+}
+
+/** `10.0.0.0-10.0.0.255`, in order. An address that one block excepts may be in another. */
+export function rangesOf(blocks: readonly IpBlock[]): readonly string[] {
+  return joined(blocks.flatMap(spansOf)).map(
+    ({ family, first, last }) => `${ipText({ family, value: first })}-${ipText({ family, value: last })}`,
+  );
+}
+
+function spansOf({ cidr, except = [] }: IpBlock): readonly Span[] {
+  const holes = except.flatMap(spanOf);
+  return holes.reduce((spans, hole) => spans.flatMap((span) => without(span, hole)), spanOf(cidr));
+}
+
+function spanOf(cidr: string): readonly Span[] {
+  const range = parseIpRange(cidr);
+  return range ? [{ family: range.family, first: range.base, last: range.base + sizeOf(range) - 1n }] : [];
+}
+
+function without(span: Span, hole: Span): readonly Span[] {
+  if (hole.family !== span.family || hole.last < span.first || hole.first > span.last) return [span];
+  const rest = [
+    { ...span, last: hole.first - 1n },
+    { ...span, first: hole.last + 1n },
+  ];
+  return rest.filter(({ first, last }) => first <= last);
+}
+
+function joined(spans: readonly Span[]): readonly Span[] {
+  const result: Span[] = [];
+  for (const span of spans.toSorted(inOrder)) {
+    const before = result.at(-1);
+    if (before?.family !== span.family || span.first > before.last + 1n) result.push(span);
+    else if (span.last > before.last) result[result.length - 1] = { ...before, last: span.last };
+  }
+  return result;
+}
+
+const inOrder = (a: Span, b: Span): number =>
+  a.family === b.family ? Number(a.first > b.first) - Number(a.first < b.first) : a.family < b.family ? -1 : 1;

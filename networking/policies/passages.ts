@@ -1,0 +1,134 @@
+/** A NetworkPolicy → what it lets pass, each way. A connection needs one passage of any of a pod's policies. Pure. */
+import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
+import type { Protocol } from '../../schemas/messages/service-feeds.js';
+import type { LabelSelector } from '../../schemas/meta/label-selector.js';
+import type { KubeObject } from '../../schemas/meta/object.js';
+import { type IpBlock, rangesOf } from './address-ranges.js';
+import { type PodSet, setName } from './pod-sets.js';
+
+export type NetworkPolicy = Omit<INetworkPolicy, 'metadata'> & KubeObject;
+type Spec = NonNullable<INetworkPolicy['spec']>;
+type Port = NonNullable<NonNullable<Spec['ingress']>[number]['ports']>[number];
+type Peer = NonNullable<NonNullable<Spec['ingress']>[number]['from']>[number];
+
+/** All that is present must hold. */
+export interface Passage {
+  /** The other side is in this set of pods, */
+  readonly pods?: string;
+  /** or in one of these ranges of addresses. */
+  readonly ranges?: readonly string[];
+  /** The connection leads to such a port, */
+  readonly ports?: { readonly protocol: Protocol; readonly ranges: readonly string[] };
+  /** or to one of this set of ends. */
+  readonly ends?: string;
+}
+
+export interface PolicyPassages {
+  readonly namespace: string;
+  readonly selector: LabelSelector;
+  /** Absent where the policy says nothing of what comes in. Without passages nothing does. */
+  readonly in?: readonly Passage[];
+  readonly out?: readonly Passage[];
+  /** By the names that passages call them. */
+  readonly sets: ReadonlyMap<string, PodSet>;
+}
+
+export function passagesOf({ metadata, spec }: NetworkPolicy): PolicyPassages {
+  const { podSelector = {}, ingress = [], egress = [], policyTypes } = spec ?? {};
+  const namespace = metadata.namespace ?? '';
+  const selector = podSelector as LabelSelector;
+  const types = policyTypes?.length ? policyTypes : ['Ingress', ...(egress.length > 0 ? ['Egress'] : [])];
+  const sets = new Map<string, PodSet>();
+  const nameOf = (set: PodSet): string => {
+    const name = setName(set);
+    sets.set(name, set);
+    return name;
+  };
+  const selected = { namespace, pods: selector };
+  const comingIn = () =>
+    ingress.flatMap(({ from, ports }) => inward(peersOf(from, namespace), ports, selected, nameOf));
+  const goingOut = () => egress.flatMap(({ to, ports }) => outward(peersOf(to, namespace), ports, nameOf));
+  return {
+    namespace,
+    selector,
+    ...(types.includes('Ingress') && { in: comingIn() }),
+    ...(types.includes('Egress') && { out: goingOut() }),
+    sets,
+  };
+}
+
+/** One of them: a set of pods, ranges, or everybody. */
+type Side = { readonly set: PodSet } | { readonly ranges: readonly string[] } | 'anybody';
+type NameOf = (set: PodSet) => string;
+
+function peersOf(peers: readonly Peer[] | undefined, namespace: string): readonly Side[] {
+  if (!peers?.length) return ['anybody'];
+  const ranges = rangesOf(peers.flatMap(({ ipBlock }) => (ipBlock ? [ipBlock as IpBlock] : [])));
+  const sets = peers.filter(({ ipBlock }) => !ipBlock).map((peer) => ({ set: podsOf(peer, namespace) }));
+  return ranges.length > 0 ? [...sets, { ranges }] : sets;
+}
+
+const podsOf = ({ podSelector, namespaceSelector }: Peer, namespace: string): PodSet => ({
+  ...(namespaceSelector ? { namespaces: namespaceSelector as LabelSelector } : { namespace }),
+  ...(podSelector && { pods: podSelector as LabelSelector }),
+});
+
+/** A port's name means what the selected pods call so. */
+const inward = (sides: readonly Side[], ports: readonly Port[] | undefined, selected: PodSet, nameOf: NameOf) =>
+  sides.flatMap((side) =>
+    portsOf(ports).map((port): Passage => {
+      if (!port || 'ranges' in port) return { ...passageOf(side, nameOf), ...(port && { ports: port }) };
+      return { ...passageOf(side, nameOf), ends: nameOf({ ...selected, port }) };
+    }),
+  );
+
+/** A port's name means what each of the others calls so, and only pods have any. */
+const outward = (sides: readonly Side[], ports: readonly Port[] | undefined, nameOf: NameOf) =>
+  sides.flatMap((side) =>
+    portsOf(ports).map((port): Passage => {
+      if (!port || 'ranges' in port) return { ...passageOf(side, nameOf), ...(port && { ports: port }) };
+      if (side !== 'anybody' && 'set' in side) return { ends: nameOf({ ...side.set, port }) };
+      return { ...passageOf(side, nameOf), ends: nameOf({ port }) };
+    }),
+  );
+
+function passageOf(side: Side, nameOf: NameOf): Passage {
+  if (side === 'anybody') return {};
+  return 'set' in side ? { pods: nameOf(side.set) } : { ranges: side.ranges };
+}
+
+type NamedPort = NonNullable<PodSet['port']>;
+
+/** Numbers of one protocol together; undefined stands for any port. */
+function portsOf(
+  ports: readonly Port[] | undefined,
+): readonly (NonNullable<Passage['ports']> | NamedPort | undefined)[] {
+  if (!ports?.length) return [undefined];
+  const named = ports.flatMap(({ port, protocol = 'TCP' }) =>
+    typeof port === 'string' ? [{ name: port, protocol: protocol as Protocol }] : [],
+  );
+  const numbers = Map.groupBy(
+    ports.filter(({ port }) => typeof port !== 'string'),
+    ({ protocol = 'TCP' }) => protocol as Protocol,
+  );
+  return [...[...numbers].map(([protocol, list]) => ({ protocol, ranges: portRanges(list) })), ...named];
+}
+
+const PORT_MAX = 65_535;
+
+/** Those that touch are joined: a machine refuses ranges that overlap. */
+function portRanges(ports: readonly Port[]): readonly string[] {
+  const spans = ports
+    .map(({ port, endPort }) => ({
+      first: Number(port ?? 0),
+      last: port === undefined ? PORT_MAX : (endPort ?? Number(port)),
+    }))
+    .toSorted((a, b) => a.first - b.first);
+  const result: { first: number; last: number }[] = [];
+  for (const span of spans) {
+    const before = result.at(-1);
+    if (before && span.first <= before.last + 1) before.last = Math.max(before.last, span.last);
+    else result.push(span);
+  }
+  return result.map(({ first, last }) => (first === last ? String(first) : `${first}-${last}`));
+}

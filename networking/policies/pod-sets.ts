@@ -1,0 +1,59 @@
+/** Sets of pods that policies speak of, as what a machine can compare: addresses, or addresses with the port that a name means there. Pure. */
+import { hash } from 'node:crypto';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { type LabelSelector, type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import type { Protocol } from '../../schemas/messages/service-feeds.js';
+
+/** What policies know of a pod. */
+export interface PolicyPod {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly node: string;
+  readonly labels: Labels;
+  readonly addresses: readonly string[];
+  /** Those that have a name. */
+  readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port: number }[];
+}
+
+/** Absent fields select everything. */
+export interface PodSet {
+  readonly namespace?: string;
+  readonly namespaces?: LabelSelector;
+  readonly pods?: LabelSelector;
+  /** Then its elements are ends of connections, otherwise addresses. */
+  readonly port?: { readonly name: string; readonly protocol: Protocol };
+}
+
+/** Undefined for pods that no policy can speak of: those on their machine's network can't be told from it. */
+export function policyPod({ metadata, spec, status }: Pod): PolicyPod | undefined {
+  if (!spec.nodeName || spec.hostNetwork || isTerminalPhase(status?.phase)) return undefined;
+  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  return {
+    uid: metadata.uid,
+    namespace: metadata.namespace ?? '',
+    node: spec.nodeName,
+    labels: metadata.labels ?? {},
+    addresses: (status?.podIPs ?? []).flatMap(({ ip }) => ip ?? []),
+    ports: containers.flatMap(({ ports = [] }) =>
+      ports.flatMap(({ name, protocol = 'TCP', containerPort }) =>
+        name ? [{ name, protocol: protocol as Protocol, port: containerPort }] : [],
+      ),
+    ),
+  };
+}
+
+/** The same for the same set, whoever speaks of it. */
+export const setName = (set: PodSet): string =>
+  `${set.port ? 'ends' : 'pods'}_${hash('sha1', JSON.stringify(set)).slice(0, 12)}`;
+
+/** What a pod has in a set: `10.200.0.5`, or `10.200.0.5 TCP 8080`. */
+export function elementsOf(set: PodSet, pod: PolicyPod, namespaceLabels: Labels | undefined): readonly string[] {
+  if (set.namespace !== undefined && set.namespace !== pod.namespace) return [];
+  if (set.namespaces && !matchesSelector(set.namespaces, namespaceLabels)) return [];
+  if (set.pods && !matchesSelector(set.pods, pod.labels)) return [];
+  const { port: wanted } = set;
+  if (!wanted) return pod.addresses;
+  const ports = pod.ports.filter(({ name, protocol }) => name === wanted.name && protocol === wanted.protocol);
+  return ports.flatMap(({ protocol, port }) => pod.addresses.map((address) => `${address} ${protocol} ${port}`));
+}

@@ -1,0 +1,36 @@
+/** Reads the CAs and revocation lists for client certificates from a Secret. The PEM is re-encoded, not copied. */
+import { createSecureContext } from 'node:tls';
+import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
+import type { EdgeClientTrust } from './edge-table.js';
+import { readAuthorities } from './read-authorities.js';
+
+export type ReadClientTrust = EdgeClientTrust | { readonly flaw: string };
+
+/** `data` of the Secret, in base64. */
+export function readClientTrust(data: Readonly<Record<string, string>> = {}): ReadClientTrust {
+  const [bundle = '', list = ''] = [data['ca.crt'], data['ca.crl']].map((value = '') =>
+    Buffer.from(value, 'base64').toString('latin1'),
+  );
+  const read = readAuthorities({ 'ca.crt': bundle });
+  if ('flaw' in read) return read;
+  if (list === '') return { authorities: read.pem };
+  const revoked = revocationLists(list);
+  return revoked ? { authorities: read.pem, revoked } : { flaw: 'has an unreadable ca.crl' };
+}
+
+function revocationLists(text: string): string | undefined {
+  const lists = pemBlocks(text)
+    .filter(({ type }) => type === 'X509 CRL')
+    .map(({ der }) =>
+      Buffer.from(der)
+        .toString('base64')
+        .replaceAll(/.{1,64}/g, '$&\n'),
+    )
+    .map((lines) => `-----BEGIN X509 CRL-----\n${lines}-----END X509 CRL-----\n`);
+  try {
+    createSecureContext({ crl: lists, ca: [] }); // Node has no other parser for revocation lists.
+    return lists.join('');
+  } catch {
+    return undefined;
+  }
+}

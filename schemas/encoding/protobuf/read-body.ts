@@ -1,0 +1,72 @@
+/** Request bodies of `application/vnd.kubernetes.protobuf` to values: the same that the JSON of the same Go value would have given. */
+import { cannotBeHandled, unrecognized } from '../body-errors.js';
+import type { BodyType } from '../body-type.js';
+import type { BodyValue } from '../media-types.js';
+import { withTypeMeta } from '../type-meta.js';
+import { readMessage } from './message-plan.js';
+import { wire, WireError, WireReader } from './wire-reader.js';
+
+/** `k8s` and a zero byte: what every such body begins with. */
+const magic = [0x6b, 0x38, 0x73, 0];
+const noBytes = new Uint8Array(0);
+
+/** runtime.Unknown, the message around the object's own. */
+interface Envelope {
+  readonly typeMeta: { apiVersion?: string; kind?: string };
+  readonly raw: Uint8Array;
+}
+
+/** `type` must be one that hasMessage(). Throws BadRequestError for what can't be read or is of another type. */
+export function readProtobuf(bytes: Uint8Array, type: BodyType): BodyValue {
+  const { typeMeta, raw } = envelopeOf(bytes, type);
+  const object = withTypeMeta({ ...typeMeta }, type); // Before the fields: another kind's bytes would make no sense.
+  try {
+    return { value: readMessage(new WireReader(raw), type.schema, object), duplicates: [] };
+  } catch (error) {
+    if (error instanceof WireError) throw cannotBeHandled(object, type, error.message);
+    if (error instanceof RangeError) throw cannotBeHandled(object, type, 'exceeded max depth'); // Types that contain themselves.
+    throw error;
+  }
+}
+
+function envelopeOf(bytes: Uint8Array, type: BodyType): Envelope {
+  if (bytes.length === 0) throw unrecognized(bytes, type, 'empty data');
+  if (magic.some((byte, index) => bytes[index] !== byte))
+    throw unrecognized(
+      bytes,
+      type,
+      `provided data does not appear to be a protobuf message, expected prefix [${magic.join(' ')}]`,
+    );
+  if (bytes.length === magic.length) throw unrecognized(bytes, type, 'empty body');
+  try {
+    return readEnvelope(new WireReader(bytes.subarray(magic.length)));
+  } catch (error) {
+    if (error instanceof WireError) throw unrecognized(bytes, type, error.message);
+    throw error;
+  }
+}
+
+function readEnvelope(reader: WireReader): Envelope {
+  const typeMeta: Envelope['typeMeta'] = {};
+  let raw = noBytes;
+  while (!reader.isAtEnd) {
+    const { number, type } = reader.tag('Unknown');
+    if ((number === 1 || number === 2) && type !== wire.bytes)
+      throw new WireError(`proto: wrong wireType = ${type} for field ${number === 1 ? 'TypeMeta' : 'Raw'}`);
+    if (number === 1) reader.within(() => readTypeMeta(reader, typeMeta));
+    else if (number === 2) raw = reader.bytes() as typeof noBytes;
+    else reader.skip(type);
+  }
+  return { typeMeta, raw };
+}
+
+/** Empty ones are left out: they say nothing. */
+function readTypeMeta(reader: WireReader, into: Envelope['typeMeta']): void {
+  while (!reader.isAtEnd) {
+    const { number, type } = reader.tag('TypeMeta');
+    if (number > 2) reader.skip(type);
+    else if (type !== wire.bytes)
+      throw new WireError(`proto: wrong wireType = ${type} for field ${number === 1 ? 'APIVersion' : 'Kind'}`);
+    else into[number === 1 ? 'apiVersion' : 'kind'] = reader.string() || undefined;
+  }
+}

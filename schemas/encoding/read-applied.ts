@@ -1,0 +1,45 @@
+/** The bodies of server-side apply: YAML, of which JSON is a part. */
+import { BadRequestError } from '../errors.js';
+import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
+import type { FieldValidation } from '../messages/resource.js';
+import type { Decoded } from './field-validation.js';
+import { parseJson } from './parse-json.js';
+import { parseYaml } from './yaml/parse-yaml.js';
+import type { ParsedText } from './slow-json.js';
+
+const OPEN_BRACE = 0x7b;
+/** No type nests so deep, and the functions that merge objects must not run out of stack. */
+const DEPTH_MAX = 200;
+
+/** Whether the object fits its kind is for checkApplied() to say. Throws BadRequestError. */
+export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
+  const { value, duplicates } = parsed(bytes);
+  if (value !== null && (typeof value !== 'object' || Array.isArray(value)))
+    throw new BadRequestError(
+      'error decoding YAML: error unmarshaling JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
+    );
+  if (isDeeper(value, DEPTH_MAX)) throw new BadRequestError('error decoding YAML: exceeded max depth');
+  const object = value ?? {};
+  const dropped = droppedFieldWarnings(object);
+  if (duplicates.length === 0 || mode === 'Ignore') return { object, warnings: dropped };
+  const why = `error converting YAML to JSON: yaml: unmarshal errors:\n${duplicates.map(repeatedKey).join('\n')}`;
+  if (mode === 'Strict') throw new BadRequestError(`error strict decoding YAML: ${why}`);
+  return { object, warnings: [why, ...dropped] };
+}
+
+/** The JSON parser gives the paths of duplicates, the YAML parser whole sentences. */
+const repeatedKey = (text: string): string =>
+  text.startsWith('line ') ? `  ${text}` : `  line 1: key ${JSON.stringify(text.split('.').at(-1))} already set in map`;
+
+function parsed(bytes: Uint8Array): ParsedText {
+  try {
+    return bytes[0] === OPEN_BRACE ? parseJson(bytes) : parseYaml(bytes);
+  } catch (error) {
+    throw new BadRequestError(`error decoding YAML: ${(error as Error).message}`);
+  }
+}
+
+function isDeeper(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return depth === 0 || Object.values(value).some((inner) => isDeeper(inner, depth - 1));
+}

@@ -1,0 +1,35 @@
+/** Bounds what aliases may make of a small text. Kubernetes' YAML library allows the same. */
+import { yaml } from '../../limits.js';
+import { yamlError } from './yaml-error.js';
+import type { YamlAlias, YamlNode } from './yaml-node.js';
+
+export class AliasBudget {
+  readonly #open = new Set<YamlAlias>();
+  #nodes = 0;
+  #aliased = 0;
+
+  /** Counts a node whose value is made. Throws YamlSyntaxError if too many come from aliases. */
+  count({ line }: YamlNode): void {
+    this.#nodes++;
+    if (this.#open.size === 0) return;
+    this.#aliased++;
+    if (this.#aliased > yaml.aliasedFreely && this.#nodes > yaml.nodesFreely && this.#aliased > this.#most())
+      throw yamlError(line, 'document contains excessive aliasing');
+  }
+
+  /** Makes the value of what an alias names. Throws YamlSyntaxError if that contains the alias. */
+  within<T>(alias: YamlAlias, make: () => T): T {
+    if (this.#open.has(alias)) throw yamlError(alias.line, `anchor '${alias.name}' value contains itself`);
+    this.#open.add(alias);
+    const made = make();
+    this.#open.delete(alias);
+    return made;
+  }
+
+  /** Nearly all nodes of a small text may come from aliases, but few of a large one. */
+  #most(): number {
+    const { nodesSmall, nodesLarge, aliasedShareSmall, aliasedShareLarge } = yaml;
+    const growth = Math.min(Math.max((this.#nodes - nodesSmall) / (nodesLarge - nodesSmall), 0), 1);
+    return this.#nodes * (aliasedShareSmall - growth * (aliasedShareSmall - aliasedShareLarge));
+  }
+}

@@ -1,0 +1,60 @@
+/** Reads a document that people wrote: what is not known or of the wrong type is a problem with its path, in Kubernetes' words. */
+import type { FieldError } from '../../errors.js';
+import { typeInvalid } from '../../meta/field-errors.js';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export const child = (path: string, name: string): string => (path ? `${path}.${name}` : name);
+
+export class FieldReader {
+  readonly problems: string[] = [];
+
+  say(problem: string): void {
+    this.problems.push(problem);
+  }
+
+  /** Answers nothing, for readers that end with it. */
+  refuse(...errors: readonly FieldError[]): undefined {
+    for (const { field, message } of errors) this.say(`${field}: ${message}`);
+  }
+
+  /** Empty where there is none. `known`: the names that it may have. */
+  fields(value: unknown, path: string, known: readonly string[]): Fields {
+    if (value === undefined || value === null) return {};
+    if (typeof value !== 'object' || Array.isArray(value)) {
+      this.refuse(typeInvalid(path || 'the configuration', value, 'must be an object'));
+      return {};
+    }
+    for (const name in value) {
+      if (!known.includes(name)) this.say(`strict decoding error: unknown field "${child(path, name)}"`);
+    }
+    return value as Fields;
+  }
+
+  list(value: unknown, path: string): readonly unknown[] {
+    return this.#typed(value, path, [], 'must be a list', Array.isArray) as readonly unknown[];
+  }
+
+  text(value: unknown, path: string, fallback = ''): string {
+    return this.#typed(value, path, fallback, 'must be a string', (it) => typeof it === 'string');
+  }
+
+  texts(value: unknown, path: string): readonly string[] {
+    return this.list(value, path).map((text, i) => this.text(text, `${path}[${i}]`));
+  }
+
+  flag(value: unknown, path: string, fallback = false): boolean {
+    return this.#typed(value, path, fallback, 'must be true or false', (it) => typeof it === 'boolean');
+  }
+
+  wholeNumber(value: unknown, path: string, fallback = 0): number {
+    return this.#typed(value, path, fallback, 'must be a whole number', Number.isInteger);
+  }
+
+  #typed<T>(value: unknown, path: string, fallback: T, why: string, is: (value: unknown) => boolean): T {
+    if (value === undefined || value === null) return fallback;
+    if (is(value)) return value as T;
+    this.refuse(typeInvalid(path, value, why));
+    return fallback;
+  }
+}

@@ -1,0 +1,55 @@
+/** The text that nodes are read from, and the names that they were given so far. */
+import { api } from '../../limits.js';
+import { Cursor } from './cursor.js';
+import { joined, type Properties } from './node-properties.js';
+import type { YamlNode, YamlScalar } from './yaml-node.js';
+
+export class NodeSource {
+  readonly cursor: Cursor;
+  readonly #anchors = new Map<string, YamlNode>();
+  #depth = 0;
+
+  constructor(text: string, firstLine: number) {
+    this.cursor = new Cursor(text, firstLine);
+  }
+
+  /** Gives a node its anchor, if it has one. */
+  named<N extends YamlNode>(node: N, properties: Properties | undefined): N {
+    if (properties?.anchor !== undefined) this.#anchors.set(properties.anchor, node);
+    return node;
+  }
+
+  /** `line` is where the text begins. */
+  scalar(text: string, isPlain: boolean, line: number, properties: Properties | undefined): YamlScalar {
+    const { tag } = properties ?? {};
+    return this.named({ kind: 'scalar', text, isPlain, tag, line: properties?.line ?? line }, properties);
+  }
+
+  /** A node whose anchor or tag may also stand in a line before it. */
+  withMore(node: YamlNode, own: Properties | undefined, outer: Properties | undefined): YamlNode {
+    if (!outer) return node;
+    if (node.kind === 'alias') this.cursor.fail('did not find expected node content');
+    joined(this.cursor, outer, own);
+    if (node.kind === 'scalar') node.tag ??= outer.tag;
+    return this.named(node, outer);
+  }
+
+  /** What is there where nothing is written. */
+  empty(properties?: Properties, line = this.cursor.line): YamlScalar {
+    return this.scalar('', true, line, properties);
+  }
+
+  alias(name: string): YamlNode {
+    const target = this.#anchors.get(name);
+    if (!target) this.cursor.fail(`unknown anchor '${name}' referenced`);
+    return { kind: 'alias', name, target, line: this.cursor.line };
+  }
+
+  /** Reads what is inside a collection. */
+  within<T>(read: () => T): T {
+    if (++this.#depth > api.anyDepthMax) this.cursor.fail(`exceeded max depth of ${api.anyDepthMax}`);
+    const inner = read();
+    this.#depth--;
+    return inner;
+  }
+}

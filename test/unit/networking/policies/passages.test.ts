@@ -1,0 +1,102 @@
+/** What a policy lets pass, as data for a machine's rules. */
+import test from 'ava';
+import { rangesOf } from '../../../../networking/policies/address-ranges.js';
+import { type NetworkPolicy, passagesOf } from '../../../../networking/policies/passages.js';
+
+type Spec = NonNullable<NetworkPolicy['spec']>;
+
+const compiled = (spec: Omit<Spec, 'podSelector'>) => {
+  const metadata = { name: 'p', namespace: 'shop' } as NetworkPolicy['metadata'];
+  const policy = {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata,
+    spec: { podSelector: {}, ...spec },
+  };
+  const { in: into, out, sets } = passagesOf(policy as NetworkPolicy);
+  // Names of sets are made from what is in them.
+  const names = [...sets].map(([name, set]) => [name, JSON.stringify(set)] as const);
+  const readable = names.reduce(
+    (text, [name, set]) => text.replaceAll(`"${name}"`, set),
+    JSON.stringify({ in: into, out }),
+  );
+  return JSON.parse(readable) as unknown;
+};
+
+const tcp = (...ranges: string[]) => ({ ports: { protocol: 'TCP', ranges } });
+
+const cases: readonly [title: string, spec: Omit<Spec, 'podSelector'>, passages: object][] = [
+  ['a policy without rules lets nothing in and everything out', {}, { in: [] }],
+  ['a rule without peers and ports lets everything in', { ingress: [{}] }, { in: [{}] }],
+  ['egress rules make it a policy of both ways', { egress: [{}] }, { in: [], out: [{}] }],
+  ['what policyTypes leave out is not looked at', { policyTypes: ['Egress'], ingress: [{}] }, { out: [] }],
+  [
+    'pods are those of the namespace unless namespaces are selected',
+    {
+      ingress: [
+        {
+          from: [
+            { podSelector: { matchLabels: { a: 'b' } } },
+            { namespaceSelector: {} },
+            { namespaceSelector: {}, podSelector: { matchLabels: { a: 'b' } } },
+          ],
+        },
+      ],
+    },
+    {
+      in: [
+        { pods: { namespace: 'shop', pods: { matchLabels: { a: 'b' } } } },
+        { pods: { namespaces: {} } },
+        { pods: { namespaces: {}, pods: { matchLabels: { a: 'b' } } } },
+      ],
+    },
+  ],
+  [
+    'ports of one protocol are together, and those that touch are joined',
+    { ingress: [{ ports: [{ port: 80 }, { port: 90, endPort: 99 }, { port: 81 }, { port: 95, endPort: 120 }] }] },
+    { in: [tcp('80-81', '90-120')] },
+  ],
+  [
+    'a protocol without a port means all of its ports',
+    { ingress: [{ ports: [{ protocol: 'UDP' }, { port: 53, protocol: 'UDP' }] }] },
+    { in: [{ ports: { protocol: 'UDP', ranges: ['0-65535'] } }] },
+  ],
+  [
+    "a port's name means what the selected pods call so, for what comes in",
+    { ingress: [{ from: [{ ipBlock: { cidr: '10.0.0.0/30' } }], ports: [{ port: 'http' }] }] },
+    {
+      in: [
+        {
+          ranges: ['10.0.0.0-10.0.0.3'],
+          ends: { namespace: 'shop', pods: {}, port: { name: 'http', protocol: 'TCP' } },
+        },
+      ],
+    },
+  ],
+  [
+    "a port's name means what the others call so, for what goes out",
+    {
+      policyTypes: ['Egress'],
+      egress: [{ to: [{ podSelector: {} }, { ipBlock: { cidr: '10.0.0.9/32' } }], ports: [{ port: 'http' }] }],
+    },
+    {
+      out: [
+        { ends: { namespace: 'shop', pods: {}, port: { name: 'http', protocol: 'TCP' } } },
+        { ranges: ['10.0.0.9-10.0.0.9'], ends: { port: { name: 'http', protocol: 'TCP' } } },
+      ],
+    },
+  ],
+];
+
+for (const [title, spec, passages] of cases) test(title, (t) => t.deepEqual(compiled(spec), passages));
+
+test('what a block excepts is cut out of it, but not out of another', (t) => {
+  t.deepEqual(rangesOf([{ cidr: '10.0.0.0/24', except: ['10.0.0.0/26', '10.0.0.128/32'] }]), [
+    '10.0.0.64-10.0.0.127',
+    '10.0.0.129-10.0.0.255',
+  ]);
+  t.deepEqual(
+    rangesOf([{ cidr: '10.0.0.0/24', except: ['10.0.0.0/25'] }, { cidr: '10.0.0.8/29' }, { cidr: 'fd00::/126' }]),
+    ['10.0.0.8-10.0.0.15', '10.0.0.128-10.0.0.255', 'fd00::-fd00::3'],
+  );
+});

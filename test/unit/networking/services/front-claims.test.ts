@@ -1,0 +1,50 @@
+import test from 'ava';
+import { FrontClaims } from '../../../../networking/services/front-claims.js';
+import type { Front, FrontKind } from '../../../../networking/services/fronts.js';
+
+const front = (kind: FrontKind, end: string, address = '192.0.2.1'): Front => ({
+  kind,
+  address,
+  protocol: 'TCP',
+  port: 80,
+  ends: [{ address: end, port: 8_080 }],
+  whenEmpty: 'refuse',
+});
+
+const leadsTo = (claims: FrontClaims) =>
+  claims.changes().map(({ before, after }) => [before?.ends[0]?.address, after?.ends[0]?.address]);
+
+test('an address from outside never takes what the cluster has given out, whichever came first', (t) => {
+  const claims = new FrontClaims();
+  claims.put('a/thief', [front('externalIP', 'thief')]);
+  claims.put('z/owner', [front('clusterIP', 'owner')]);
+  t.deepEqual(leadsTo(claims), [[undefined, 'owner']]);
+  claims.put('a/thief', [front('externalIP', 'other')]);
+  t.deepEqual(leadsTo(claims), [['owner', 'owner']]);
+  t.deepEqual(
+    claims.claimsTo(front('clusterIP', '')).map(({ service }) => service),
+    ['z/owner', 'a/thief'],
+  );
+});
+
+test('of equals the same one has it on every node, and the next takes over when it goes', (t) => {
+  const claims = new FrontClaims();
+  claims.put('b/two', [front('externalIP', 'two')]);
+  claims.put('a/one', [front('externalIP', 'one')]);
+  t.deepEqual(leadsTo(claims), [[undefined, 'one']]);
+  claims.put('a/one', []);
+  t.deepEqual(leadsTo(claims), [['one', 'two']]);
+  claims.put('b/two', []);
+  t.deepEqual(leadsTo(claims), [['two', undefined]]);
+  t.deepEqual([...claims.all()], []);
+});
+
+test('an address that a Service names twice keeps the ranges that may ask', (t) => {
+  const claims = new FrontClaims();
+  const ranged = { ...front('loadBalancer', 'one'), sources: ['192.0.2.0/24'] };
+  claims.put('a/one', [ranged, front('externalIP', 'one')]);
+  t.deepEqual(
+    claims.changes().map(({ after }) => after?.sources),
+    [['192.0.2.0/24']],
+  );
+});

@@ -1,0 +1,35 @@
+import test from 'ava';
+import { parseIpRange } from '../../../../schemas/meta/ip-address.js';
+import { apiServiceOf, freeServiceRange, serviceRangesOf } from '../../../../schemas/addresses/service-ranges.js';
+
+const FIRST = '10.96.0.0/12';
+
+test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
+  t.deepEqual(serviceRangesOf(`${FIRST}, fd00:10:96::5/112`), { range: FIRST, range6: 'fd00:10:96::/112' });
+  t.deepEqual(serviceRangesOf('172.28.3.1/16'), { range: '172.28.0.0/16' });
+  for (const [text, why] of [
+    ['', /"" is no range/],
+    ['fd00::/112', /comes first/],
+    [`${FIRST},10.0.0.0/24`, /one range of IPv6/],
+    [`${FIRST},fd00::/112,fd01::/112`, /one range of IPv6/],
+    [`${FIRST},fd00::/32`, /from \/64 to \/120/],
+    ['10.0.0.0/8', /from \/12 to \/24/],
+    ['10.0.0.0/29', /from \/12 to \/24/],
+    ['10.210.0.0/16', /pods have addresses of 10\.208\.0\.0\/12/],
+    ['127.1.0.0/16', /lead nowhere/],
+  ] as const) {
+    const said = serviceRangesOf(text);
+    t.regex(typeof said === 'string' ? said : '', why);
+  }
+});
+
+test('the usual range is chosen unless a network has one of its addresses', (t) => {
+  const freeBeside = (...networks: string[]) => freeServiceRange(networks.map((text) => parseIpRange(text)!));
+  t.is(freeBeside('192.168.1.0/24', '10.95.0.0/16', '10.112.0.0/24'), FIRST);
+  t.is(freeBeside('10.111.255.255/32'), '10.112.0.0/12');
+  t.is(freeBeside('10.0.0.0/8'), '198.18.0.0/16');
+  t.is(freeBeside('10.0.0.0/8', '198.18.0.0/15'), undefined);
+});
+
+test('the API has the first address of the range', (t) =>
+  t.deepEqual(apiServiceOf('172.28.0.0/16'), { host: '172.28.0.1', port: 443 }));
