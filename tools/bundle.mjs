@@ -10,7 +10,7 @@ const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
 
 /** tsc does not copy HAProxy's Lua scripts, so they become a module (lua/sources.d.mts declares it). */
 function embedLuaScripts() {
-  const directory = 'node-agent/edge/haproxy/lua';
+  const directory = 'node-agent/ingress-proxy/haproxy/lua';
   const files = readdirSync(path.join(root, directory)).filter((name) => name.endsWith('.lua'));
   const sources = Object.fromEntries(
     files.map((name) => [name, readFileSync(path.join(root, directory, name), 'utf8')]),

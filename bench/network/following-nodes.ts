@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connectNatsBus } from '../../bus/nats-bus.js';
-import { SimulatedFleet } from '../../node-agent/agent/simulated-fleet.js';
+import { SimulatedFleet } from '../../node-agent/node/simulated-fleet.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { NftServiceRules } from '../../node-agent/network/services/nft-service-rules.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';

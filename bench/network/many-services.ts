@@ -3,7 +3,7 @@
  * (`ManyServices`).
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { HeardFeed } from '../../node-agent/agent/feeds/heard-feed.js';
+import { HeardFeed } from '../../node-agent/feeds/heard-feed.js';
 import { FeedRecords } from '../../node-agent/dns/feed-records.js';
 import { programPath } from '../../node-agent/network/machine-program.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';

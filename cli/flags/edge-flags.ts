@@ -5,7 +5,7 @@ import {
   DEFAULT_HEADERS,
   DEFAULT_HSTS,
   type ProxySettings,
-} from '../../node-agent/edge/haproxy/proxy-settings.js';
+} from '../../node-agent/ingress-proxy/haproxy/proxy-settings.js';
 import { ipRangeText, parseIpRange } from '../../schemas/meta/ip-address.js';
 
 const PORT_MAX = 65_535;

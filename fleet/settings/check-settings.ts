@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { thresholdsIn } from '../../node-agent/care/thresholds.js';
+import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import { upstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import { silentLogger } from '../../runtime/process/logger.js';
 import { SETTINGS_BYTES_MAX, type SettingFlags, type SettingValues } from '../../schemas/fleet/settings.js';

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { PodShare } from '../../schemas/kinds/pod/pod-share.js';
-import { podFolder } from '../endpoints/cgroup-paths.js';
+import { podFolder } from '../kubelet-api/cgroup-paths.js';
 import { cpuQuotaOf, cpuSharesOf } from './cgroup-parent.js';
 
 /** `parent`: the CgroupParent of its containers. */

@@ -1,7 +1,7 @@
 /** Where the cluster's DNS was last, which pods that run on have in their settings. */
 import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
-import { FileText } from '../care/kept-text.js';
+import { FileText } from '../housekeeping/kept-text.js';
 import { addressFile } from './dns-files.js';
 
 export async function keptPlace(dataFolder: string): Promise<string | undefined> {

@@ -10,7 +10,7 @@ import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../../s
 import type { NodePlace } from '../../networking/services/fronts.js';
 import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
 import { PairedAddresses } from '../../networking/services/paired-addresses.js';
-import type { HeardFeeds } from '../agent/feeds/heard-feeds.js';
+import type { HeardFeeds } from '../feeds/heard-feeds.js';
 import { letPodsPass } from './forwarding.js';
 import { markOf } from './machines/paths-removal.js';
 import { hasTable, programPath, runProgram } from './machine-program.js';

@@ -4,7 +4,7 @@ import type { Random } from '../../runtime/process/random.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
-import type { ProbeFindings } from '../agent/pod-observation.js';
+import type { ProbeFindings } from '../pod/pod-observation.js';
 import { type ProbeCount, ProbeCounts } from './probe-counts.js';
 import { type ProbeType, ProbeWorker } from './probe-worker.js';
 import { type Probe, type ProbeMeans, type ProbeResult, runProbe } from './run-probe.js';

@@ -7,7 +7,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { claimNameOf } from '../../schemas/kinds/pod/pod-claims.js';
 import type { VolumeFolder } from '../../schemas/messages/node-link.js';
 import type { Pod, Volume } from '../../schemas/meta/object.js';
-import { agentLimits } from '../agent/agent-limits.js';
+import { agentLimits } from '../agent-limits.js';
 import type { NodePlugins } from '../csi/node-plugins.js';
 import { performRootTask, type RootWork } from '../root-work/root-tasks.js';
 import type { NodeAllocatable } from './downward-api.js';

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { UpLink } from '../../node-agent/agent/up-link.js';
+import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { StatusError } from '../../schemas/errors.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';

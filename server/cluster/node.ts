@@ -2,7 +2,7 @@
  * `troupe node`: the node agent for this machine or for simulated nodes. It connects to NATS and needs no inbound
  * connections.
  */
-import { UpLink } from '../../node-agent/agent/up-link.js';
+import { UpLink } from '../../node-agent/node/up-link.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { chooseMachine, type MachineChoice } from '../node/choose-machine.js';
 import { knownClusterId } from '../node/cluster-id.js';

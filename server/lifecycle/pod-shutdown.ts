@@ -1,8 +1,8 @@
 /** `down`: the pods of a cluster whose process has ended get to end in order. */
 import path from 'node:path';
-import { FileAgentState } from '../../node-agent/agent/agent-state.js';
-import type { KillerServices } from '../../node-agent/agent/container-killer.js';
-import { NodeShutdown } from '../../node-agent/agent/node-shutdown.js';
+import { FileAgentState } from '../../node-agent/node/agent-state.js';
+import type { KillerServices } from '../../node-agent/pod/container-killer.js';
+import { NodeShutdown } from '../../node-agent/node/node-shutdown.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { nodesInDocker } from '../../node-agent/containers/docker-cleanup.js';
 import { DockerRuntime } from '../../node-agent/containers/docker-runtime.js';

@@ -1,5 +1,5 @@
 /** What runs containers here: Docker where it answers or can be installed, else nothing real. */
-import { thresholdsIn } from '../../node-agent/care/thresholds.js';
+import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';

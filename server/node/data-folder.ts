@@ -1,7 +1,7 @@
 /** What belongs to a cluster in its data folder. Others may keep theirs inside, by default a node in ./.troupe/node, and live on. */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { logsFolder, pulledImagesFile } from '../../node-agent/care/care-files.js';
+import { logsFolder, pulledImagesFile } from '../../node-agent/housekeeping/care-files.js';
 import { dnsFiles } from '../../node-agent/dns/dns-files.js';
 import { claimedVolumes, imageVolumes, ownersOf } from '../../node-agent/volumes/volume-folders.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';

@@ -1,9 +1,9 @@
 /** The agent of this machine, over its Docker Engine, put together. */
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
-import { FileAgentState } from '../../node-agent/agent/agent-state.js';
-import type { NodeAgentOptions } from '../../node-agent/agent/agent-parts.js';
-import type { NodeAgent } from '../../node-agent/agent/node-agent.js';
+import { FileAgentState } from '../../node-agent/node/agent-state.js';
+import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
+import type { NodeAgent } from '../../node-agent/node/node-agent.js';
 import type { RootProcessOptions } from '../../node-agent/containers/docker-root-process.js';
 import type { NodePlugins, NodePluginsParts } from '../../node-agent/csi/node-plugins.js';
 import type { ApiDoor } from '../../node-agent/network/machines/api-door.js';
@@ -37,8 +37,8 @@ export async function loadDocker() {
       import('../../node-agent/containers/docker-runtime.js'),
       import('../../node-agent/volumes/disk-volumes.js'),
       import('../../node-agent/probes/network-probe-transport.js'),
-      import('../../node-agent/agent/node-agent.js'),
-      import('../../node-agent/endpoints/linux-host.js'),
+      import('../../node-agent/node/node-agent.js'),
+      import('../../node-agent/kubelet-api/linux-host.js'),
     ]);
   return { DockerRuntime, DiskVolumes, NetworkProbeTransport, NodeAgent, LinuxHost };
 }

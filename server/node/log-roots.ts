@@ -1,6 +1,6 @@
 /** Below which folder containers' logs are linked: `/var/log`, where collectors look, belongs to the machine's own engine. */
 import path from 'node:path';
-import { logsFolder } from '../../node-agent/care/care-files.js';
+import { logsFolder } from '../../node-agent/housekeeping/care-files.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { Clock } from '../../runtime/process/clock.js';
 
@@ -16,7 +16,7 @@ export function logRootsOf(docker: DockerAddress, dataFolder: string): readonly 
 /** Those to containers that are gone. Never rejects. */
 export async function removeLogLinks(docker: DockerAddress, dataFolder: string, clock: Clock): Promise<void> {
   const [{ removeDeadLinks }, { logFolderIn }] = await Promise.all([
-    import('../../node-agent/care/log-links.js'),
+    import('../../node-agent/housekeeping/log-links.js'),
     import('../../node-agent/containers/docker-cleanup.js'),
   ]);
   const folder = await logFolderIn(docker, clock).catch(() => undefined);

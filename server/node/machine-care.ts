@@ -1,7 +1,7 @@
 /** How an agent looks after its machine: as a kubelet does, but on the machine of `troupe up`, which is its user's own, too. */
-import type { OpenCare } from '../../node-agent/agent/late-care.js';
-import type { UpkeepOptions } from '../../node-agent/care/machine-upkeep.js';
-import { type Threshold, thresholdsIn } from '../../node-agent/care/thresholds.js';
+import type { OpenCare } from '../../node-agent/node/late-care.js';
+import type { UpkeepOptions } from '../../node-agent/housekeeping/machine-upkeep.js';
+import { type Threshold, thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import { evictionDefaults } from './eviction-defaults.js';
 import { logRootsOf } from './log-roots.js';
@@ -28,7 +28,7 @@ export function careOf(
   const images = { highPercent: 85, lowPercent: 80, ...(isControlPlane && { freeBytes: LAPTOP_FREE_BYTES }) };
   const logs = { roots: logRootsOf(docker, dataFolder), say: progress.say.bind(progress) };
   return async (agent) => {
-    const { MachineUpkeep } = await import('../../node-agent/care/machine-upkeep.js');
+    const { MachineUpkeep } = await import('../../node-agent/housekeeping/machine-upkeep.js');
     return new MachineUpkeep({ dataFolder, images, logs, ...more }, agent);
   };
 }

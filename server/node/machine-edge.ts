@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
-import { LateEdge } from '../../node-agent/edge/late-edge.js';
-import type { LogPlace } from '../../node-agent/edge/requests/request-log.js';
+import { LateEdge } from '../../node-agent/ingress-proxy/late-edge.js';
+import type { LogPlace } from '../../node-agent/ingress-proxy/requests/request-log.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { isWildcardHost } from '../../schemas/addresses/listen-address.js';
@@ -85,7 +85,7 @@ const folderOf = (dataFolder: string, clusterId: string): string =>
 export async function removeEdgeOf(dataFolder: string): Promise<void> {
   const folder = keptEdge(dataFolder)?.folder;
   if (folder === undefined || !existsSync(folder)) return;
-  const { removeEdge } = await import('../../node-agent/edge/remove-edge.js');
+  const { removeEdge } = await import('../../node-agent/ingress-proxy/remove-edge.js');
   await removeEdge(folder);
 }
 

@@ -4,7 +4,7 @@
  */
 import { existsSync, rmSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { HeardFeeds } from '../../node-agent/agent/feeds/heard-feeds.js';
+import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
 import type { PodInterfaces } from '../../node-agent/containers/pod-interfaces.js';
 import type { NftHostPorts } from '../../node-agent/network/host-ports/nft-host-ports.js';
 import type { NodeNetwork, NodeNetworkOptions } from '../../node-agent/network/node-network.js';

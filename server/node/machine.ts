@@ -1,9 +1,9 @@
 /** The node or nodes of this process: the machine's agent over Docker, or simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
-import type { NodeAgentOptions } from '../../node-agent/agent/agent-parts.js';
-import type { SimulatedShape } from '../../node-agent/agent/simulated-fleet.js';
-import type { Threshold } from '../../node-agent/care/thresholds.js';
+import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
+import type { SimulatedShape } from '../../node-agent/node/simulated-fleet.js';
+import type { Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
@@ -156,7 +156,7 @@ export function machineName(host = hostname()): string {
 export async function loadMachine({ runtime }: MachineOptions): Promise<unknown> {
   return runtime === 'docker'
     ? (await import('./docker-machine.js')).loadDocker()
-    : import('../../node-agent/agent/simulated-fleet.js');
+    : import('../../node-agent/node/simulated-fleet.js');
 }
 
 async function startSimulated(
@@ -165,7 +165,7 @@ async function startSimulated(
   { bus, clock, random, turn, logger }: MachineParts,
   options: NodeAgentOptions,
 ): Promise<Machine> {
-  const { SimulatedFleet } = await import('../../node-agent/agent/simulated-fleet.js');
+  const { SimulatedFleet } = await import('../../node-agent/node/simulated-fleet.js');
   const fleet = new SimulatedFleet({ bus, clock, random, turn, logger, options });
   const registered = fleet.start(nodeNames, shapes && ((index) => shapes[index]!));
   return { nodeNames, registered, stop: () => fleet.stop() };

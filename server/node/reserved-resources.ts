@@ -1,5 +1,5 @@
 /** What of a machine its pods don't get. */
-import { leastOf, type Threshold } from '../../node-agent/care/thresholds.js';
+import { leastOf, type Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 
 type Quantities = Readonly<Record<string, string>>;

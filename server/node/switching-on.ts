@@ -1,6 +1,6 @@
 /** What `--network on` would change in a cluster that an earlier version founded, so that its owner can look before anything opens or is cut. */
-import type { HeardFeeds } from '../../node-agent/agent/feeds/heard-feeds.js';
-import { heardOnce } from '../../node-agent/agent/feeds/heard-once.js';
+import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
+import { heardOnce } from '../../node-agent/feeds/heard-once.js';
 import { policyFeed, readPolicies } from '../../networking/policies/policy-feed.js';
 import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
 import { portText } from '../../networking/services/fronts.js';

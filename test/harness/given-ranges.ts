@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { MemoryBus } from '../../bus/memory-bus.js';
-import { HeardFeeds } from '../../node-agent/agent/feeds/heard-feeds.js';
+import { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
 import { runProgram } from '../../node-agent/network/machine-program.js';
 import { ClusterNetwork, type OwnRanges } from '../../node-agent/network/machines/cluster-network.js';
 import { linkEnd } from '../../node-agent/network/machines/peer-lines.js';

@@ -1,7 +1,7 @@
 /** Ingresses served by the real compiler and a real HAProxy, in front of servers that echo what they receive. */
 import { connect } from 'node:net';
 import test, { type ExecutionContext } from 'ava';
-import type { EdgePlace } from '../../node-agent/edge/haproxy/compile-table.js';
+import type { EdgePlace } from '../../node-agent/ingress-proxy/haproxy/compile-table.js';
 import type { EndsItem } from '../../schemas/messages/service-feeds.js';
 import { findServer } from './debian-binary.js';
 import { anIngress, aService, edgeTable, planOf } from './edge-parts.js';

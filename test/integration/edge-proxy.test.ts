@@ -4,7 +4,7 @@ import https from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import test, { type ExecutionContext } from 'ava';
-import { takenPlaces } from '../../node-agent/edge/free-places.js';
+import { takenPlaces } from '../../node-agent/ingress-proxy/free-places.js';
 import type {
   EdgeCertificate,
   EdgeHost,

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'ava';
-import { Logind } from '../../node-agent/care/logind.js';
+import { Logind } from '../../node-agent/housekeeping/logind.js';
 
 test.serial('the shutdown is heard of while the lock is held, and the lock ends with its release', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'troupe-logind-'));

@@ -1,5 +1,5 @@
 /** Who has to go when a machine's disk is full: never a pod that keeps to its request while another doesn't, and nobody while there is room. */
-import type { PodActor } from '../../node-agent/agent/pod-actor.js';
+import type { PodActor } from '../../node-agent/pod/pod-actor.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { diskBytes, GIB, type SimDisk } from './sim-disk.js';
 import type { World } from './world/world.js';

@@ -1,7 +1,7 @@
 /** Simulated containers and volumes that take room on a disk. Images have to be pulled, and whoever deletes one that is in use is found out. */
 import { type ContainerSpec, type ImageInfo, RuntimeError } from '../../node-agent/containers/container-runtime.js';
 import { SimulatedRuntime, type SimulatedRuntimeOptions } from '../../node-agent/containers/simulated-runtime.js';
-import { fullName } from '../../node-agent/care/pulled-images.js';
+import { fullName } from '../../node-agent/housekeeping/pulled-images.js';
 import { SimulatedVolumes } from '../../node-agent/volumes/simulated-volumes.js';
 import type { VolumeSources } from '../../node-agent/volumes/pod-volumes.js';
 import { sleep } from '../../runtime/process/clock.js';

@@ -1,7 +1,7 @@
 /** The one disk of a simulated machine: its images, what containers write, and the folders of pods. It has been in use for a while before its life begins. */
-import type { KeptText } from '../../node-agent/care/kept-text.js';
-import { fullName } from '../../node-agent/care/pulled-images.js';
-import type { Observed } from '../../node-agent/care/thresholds.js';
+import type { KeptText } from '../../node-agent/housekeeping/kept-text.js';
+import { fullName } from '../../node-agent/housekeeping/pulled-images.js';
+import type { Observed } from '../../node-agent/housekeeping/thresholds.js';
 import type { RuntimeEvent } from '../../node-agent/containers/container-runtime.js';
 import type { SeededRandom } from './world/seeded-random.js';
 

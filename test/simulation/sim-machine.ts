@@ -1,20 +1,20 @@
 /** One simulated machine: its hardware and containers outlive its agent, which may crash and come again. */
 import type { Bus } from '../../bus/bus.js';
-import { MemoryAgentState } from '../../node-agent/agent/agent-state.js';
-import type { CaredAgent, MachineCare } from '../../node-agent/agent/late-care.js';
-import { NodeAgent } from '../../node-agent/agent/node-agent.js';
+import { MemoryAgentState } from '../../node-agent/node/agent-state.js';
+import type { CaredAgent, MachineCare } from '../../node-agent/node/late-care.js';
+import { NodeAgent } from '../../node-agent/node/node-agent.js';
 // Loaded before a life begins: to read a file takes time that no seed knows.
-import '../../node-agent/care/evictor.js';
-import '../../node-agent/care/image-keeper.js';
-import '../../node-agent/endpoints/agent-endpoints.js';
-import type { MachineGauge } from '../../node-agent/care/machine-gauge.js';
-import { MachineUpkeep } from '../../node-agent/care/machine-upkeep.js';
-import { thresholdsIn } from '../../node-agent/care/thresholds.js';
+import '../../node-agent/housekeeping/evictor.js';
+import '../../node-agent/housekeeping/image-keeper.js';
+import '../../node-agent/kubelet-api/agent-endpoints.js';
+import type { MachineGauge } from '../../node-agent/housekeeping/machine-gauge.js';
+import { MachineUpkeep } from '../../node-agent/housekeeping/machine-upkeep.js';
+import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import { MachinePorts } from '../../node-agent/network/services/machine-ports.js';
 import { ServiceFollower } from '../../node-agent/network/services/service-follower.js';
 import type { SimulatedNetwork } from '../../node-agent/containers/simulated-network.js';
 import { SimulatedTransport } from '../../node-agent/containers/simulated-transport.js';
-import { SimulatedUsage } from '../../node-agent/endpoints/simulated-usage.js';
+import { SimulatedUsage } from '../../node-agent/kubelet-api/simulated-usage.js';
 import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
 import { DiskAudit } from './disk-audit.js';
 import { DiskFolders, DiskRuntime } from './disk-runtime.js';

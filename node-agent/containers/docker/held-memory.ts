@@ -1,5 +1,5 @@
 /** The memory that a container could not give back. */
-import { CgroupUsage } from '../../endpoints/cgroup-usage.js';
+import { CgroupUsage } from '../../kubelet-api/cgroup-usage.js';
 import type { Engine } from './engine.js';
 import { engineStats } from './stats.js';
 

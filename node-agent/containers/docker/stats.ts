@@ -1,6 +1,6 @@
 /** What Docker says that a container uses: for machines whose own counters can't be read from here, such as Docker Desktop's. Pure. */
 import type { ContainerStats } from 'dockerode';
-import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../endpoints/usage.js';
+import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../kubelet-api/usage.js';
 
 export interface EngineStats {
   readonly usage: Usage;

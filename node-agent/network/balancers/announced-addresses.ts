@@ -8,8 +8,8 @@ import type { Logger } from '../../../runtime/process/logger.js';
 import { type ServiceItem, serviceFeed } from '../../../schemas/messages/service-feeds.js';
 import { ANNOUNCED_MS } from '../../../schemas/addresses/balancer-pool.js';
 import { containsIp, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
-import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
-import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
+import type { HeardFeed } from '../../feeds/heard-feed.js';
+import type { HeardFeeds } from '../../feeds/heard-feeds.js';
 import { LeasedAddresses } from '../leased-addresses/leased-addresses.js';
 
 export interface AnnouncingParts {

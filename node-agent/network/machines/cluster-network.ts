@@ -9,8 +9,8 @@ import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.j
 import type { NodePlace } from '../../../networking/services/fronts.js';
 import { MACHINE6_ANNOTATION, NETWORKS_ANNOTATION, WIREGUARD_ANNOTATION } from '../../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
-import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
-import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
+import type { HeardFeed } from '../../feeds/heard-feed.js';
+import type { HeardFeeds } from '../../feeds/heard-feeds.js';
 import { hasIpv6 } from '../ipv6-machine.js';
 import { runProgram } from '../machine-program.js';
 import { assertMachineFits, NodeNetwork, type NodeNetworkOptions, NoNetworkError } from '../node-network.js';

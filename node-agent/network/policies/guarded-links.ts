@@ -2,7 +2,7 @@
 import type { Clock } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { policyFeed } from '../../../networking/policies/policy-feed.js';
-import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
+import type { HeardFeeds } from '../../feeds/heard-feeds.js';
 import type { PodInterfaces } from '../../containers/pod-interfaces.js';
 import { policyTableOf } from '../node-network.js';
 import { type LoadedCheckpoint, PolicyCheckpointFile } from './policy-checkpoint.js';

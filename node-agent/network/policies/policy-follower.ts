@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
-import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
+import type { HeardFeed } from '../../feeds/heard-feed.js';
 import type { LoadedCheckpoint, PolicyCheckpoint } from './policy-checkpoint.js';
 import type { HeldAddress, PolicyRules } from './policy-rules.js';
 import { PolicySource } from './policy-source.js';

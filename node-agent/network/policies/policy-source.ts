@@ -2,7 +2,7 @@
 import { NOTHING_YET } from '../../../schemas/messages/node-link-feeds.js';
 import { ANY_POLICY, type PolicyItem, podItem } from '../../../networking/policies/policy-feed.js';
 import type { PodPolicies } from '../../../networking/policies/node-rules.js';
-import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
+import type { HeardFeed } from '../../feeds/heard-feed.js';
 import { type LoadedCheckpoint, restoreItems } from './policy-checkpoint.js';
 import type { HeldAddress } from './policy-rules.js';
 

@@ -8,8 +8,8 @@ import { type ClaimChange, FrontClaims } from '../../../networking/services/fron
 import { type Front, frontsOf, type NodePlace } from '../../../networking/services/fronts.js';
 import { zoneFeed } from '../../../schemas/messages/zone-feed.js';
 import { SlicesByService } from '../../../networking/services/slices-by-service.js';
-import type { HeardFeed } from '../../agent/feeds/heard-feed.js';
-import type { HeardFeeds } from '../../agent/feeds/heard-feeds.js';
+import type { HeardFeed } from '../../feeds/heard-feed.js';
+import type { HeardFeeds } from '../../feeds/heard-feeds.js';
 import type { HealthChecks } from './health-checks.js';
 import { endText } from './kept-slots.js';
 import type { MachinePorts } from './machine-ports.js';

@@ -1,6 +1,6 @@
 /** Which shape each simulated node has. Pure: the same file and number give the same nodes. */
 import { readFileSync } from 'node:fs';
-import type { SimulatedShape } from '../../../node-agent/agent/simulated-fleet.js';
+import type { SimulatedShape } from '../../../node-agent/node/simulated-fleet.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
 import { SeededRandom } from '../../process/seeded-random.js';
 import { type NodeShape, type NodeShapes, nodeShapesOf } from './node-shapes.js';

@@ -6,7 +6,7 @@ import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync, writeSync
 import { join } from 'node:path';
 import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
 import { keptPassword, privateFolder } from '../../../fleet/permissions/secret-files.js';
-import { FileText } from '../../../node-agent/care/kept-text.js';
+import { FileText } from '../../../node-agent/housekeeping/kept-text.js';
 import { renameDurablySync } from '../../../runtime/process/atomic-file.js';
 
 const [root = '', mode] = process.argv.slice(2);

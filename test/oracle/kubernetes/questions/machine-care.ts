@@ -1,10 +1,10 @@
 /** What a machine does when it runs out of something: which pods go, with which words, and which images. */
-import { whyNotUnder } from '../../../../node-agent/agent/pressure.js';
-import { evictionMessage, evictionOrder } from '../../../../node-agent/care/eviction-order.js';
-import type { PodUse, UsingPod } from '../../../../node-agent/care/pod-use.js';
-import { whyOverLimit } from '../../../../node-agent/care/storage-limits.js';
-import { type Observed, shortagesOf, thresholdsIn } from '../../../../node-agent/care/thresholds.js';
-import { bytesToFree, unusedImages } from '../../../../node-agent/care/unused-images.js';
+import { whyNotUnder } from '../../../../node-agent/node/pressure.js';
+import { evictionMessage, evictionOrder } from '../../../../node-agent/housekeeping/eviction-order.js';
+import type { PodUse, UsingPod } from '../../../../node-agent/housekeeping/pod-use.js';
+import { whyOverLimit } from '../../../../node-agent/housekeeping/storage-limits.js';
+import { type Observed, shortagesOf, thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
+import { bytesToFree, unusedImages } from '../../../../node-agent/housekeeping/unused-images.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';
 

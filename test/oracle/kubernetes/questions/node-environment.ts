@@ -1,9 +1,9 @@
 /** The environment of a container, and which change of it lets one that has failed start at once. */
-import { ContainerConfigError, environmentOf } from '../../../../node-agent/agent/environment.js';
-import { fieldOf } from '../../../../node-agent/agent/pod-fields.js';
-import { isCorrected } from '../../../../node-agent/agent/restart-back-off.js';
-import { linkVariables } from '../../../../node-agent/agent/service-variables.js';
-import { variableIn } from '../../../../node-agent/agent/variable-file.js';
+import { ContainerConfigError, environmentOf } from '../../../../node-agent/pod/environment.js';
+import { fieldOf } from '../../../../node-agent/pod/pod-fields.js';
+import { isCorrected } from '../../../../node-agent/pod/restart-back-off.js';
+import { linkVariables } from '../../../../node-agent/pod/service-variables.js';
+import { variableIn } from '../../../../node-agent/pod/variable-file.js';
 import type { ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 import type { ConfigMap, Container, Pod, Secret, Service } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf, sortedJson } from '../mechanism.js';

@@ -1,5 +1,5 @@
 /** What a pod is told of names: its own, and by whom it finds others. */
-import { kernelNameOf, nameAndDomainOf } from '../../../../node-agent/agent/pod-hostname.js';
+import { kernelNameOf, nameAndDomainOf } from '../../../../node-agent/pod/pod-hostname.js';
 import { dnsOf } from '../../../../node-agent/network/resolv-conf.js';
 import { parseResolvConf } from '../../../../node-agent/volumes/resolv-conf.js';
 import type { Pod } from '../../../../schemas/meta/object.js';

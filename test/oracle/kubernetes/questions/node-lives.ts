@@ -1,8 +1,8 @@
 /** What is started, killed and begun anew in a pod's life, whatever happens to it. */
-import { giveUp, type ObservedContainer } from '../../../../node-agent/agent/pod-observation.js';
-import { type PodAction, planPod } from '../../../../node-agent/agent/pod-plan.js';
-import { isRestartingAll, roundOf } from '../../../../node-agent/agent/restart-rounds.js';
-import { runtimeLabels } from '../../../../node-agent/agent/runtime-labels.js';
+import { giveUp, type ObservedContainer } from '../../../../node-agent/pod/pod-observation.js';
+import { type PodAction, planPod } from '../../../../node-agent/pod/pod-plan.js';
+import { isRestartingAll, roundOf } from '../../../../node-agent/pod/restart-rounds.js';
+import { runtimeLabels } from '../../../../node-agent/pod/runtime-labels.js';
 import type { ContainerState, Sandbox } from '../../../../node-agent/containers/container-runtime.js';
 import type { Container, Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';

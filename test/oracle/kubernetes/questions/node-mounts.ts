@@ -1,9 +1,9 @@
 /** What a container gets mounted, where and how. */
 import { posix } from 'node:path';
-import { mountsOf } from '../../../../node-agent/agent/container-mounts.js';
-import type { StartOrder } from '../../../../node-agent/agent/container-starter.js';
-import { ContainerConfigError } from '../../../../node-agent/agent/environment.js';
-import type { PodServices } from '../../../../node-agent/agent/pod-services.js';
+import { mountsOf } from '../../../../node-agent/pod/container-mounts.js';
+import type { StartOrder } from '../../../../node-agent/pod/container-starter.js';
+import { ContainerConfigError } from '../../../../node-agent/pod/environment.js';
+import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor, someOf } from '../mechanism.js';
 

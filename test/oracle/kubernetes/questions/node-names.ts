@@ -1,5 +1,5 @@
 /** How a pod learns of others without asking DNS. */
-import { linkVariables } from '../../../../node-agent/agent/service-variables.js';
+import { linkVariables } from '../../../../node-agent/pod/service-variables.js';
 import { etcHosts } from '../../../../node-agent/network/etc-hosts.js';
 import type { ServiceItem } from '../../../../schemas/messages/service-feeds.js';
 import type { Pod, Service } from '../../../../schemas/meta/object.js';

@@ -1,6 +1,6 @@
 /** Whom a machine ends for a pod that it can't do without, and whom its kernel ends for want of memory. */
-import { oomScoreOf } from '../../../../node-agent/agent/oom-score.js';
-import { type Lack, podsToPreempt } from '../../../../node-agent/agent/preemption.js';
+import { oomScoreOf } from '../../../../node-agent/pod/oom-score.js';
+import { type Lack, podsToPreempt } from '../../../../node-agent/node/preemption.js';
 import type { Pod } from '../../../../schemas/meta/object.js';
 import { type Mechanism, oneOf, type Pick, picksFor } from '../mechanism.js';
 

@@ -196,7 +196,7 @@ test('a new process takes up simulated pods as they were', async (t) => {
   await stage.clock.advance(5_000);
   const before = stage.pod('web')!;
   await stage.fleet.stop();
-  const { SimulatedFleet } = await import('../../../../node-agent/agent/simulated-fleet.js');
+  const { SimulatedFleet } = await import('../../../../node-agent/node/simulated-fleet.js');
   const { SystemRandom } = await import('../../../../runtime/process/random.js');
   const { SystemTurn } = await import('../../../../runtime/process/turn.js');
   const { silentLogger } = await import('../../../../runtime/process/logger.js');

@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'ava';
 import { FeedRecords } from '../../../../node-agent/dns/feed-records.js';
 import { KeptFeeds } from '../../../../node-agent/dns/kept-feeds.js';
-import { HeardFeed } from '../../../../node-agent/agent/feeds/heard-feed.js';
+import { HeardFeed } from '../../../../node-agent/feeds/heard-feed.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
 import { namespaceFeed } from '../../../../schemas/messages/namespace-feed.js';
 import type { NodeFeed } from '../../../../schemas/messages/node-link-feeds.js';

@@ -6,7 +6,7 @@ import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { nodeServiceRange, tellOfOtherRange } from '../../../../server/cluster/node-service-range.js';
 import { networkSwitch } from '../../../../server/node/machine-network.js';
-import { UpLink } from '../../../../node-agent/agent/up-link.js';
+import { UpLink } from '../../../../node-agent/node/up-link.js';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';

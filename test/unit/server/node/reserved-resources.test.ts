@@ -1,7 +1,7 @@
 import test from 'ava';
 import { reservedIn, reservedOf } from '../../../../server/node/reserved-resources.js';
-import { allocatableOf } from '../../../../node-agent/agent/node-status.js';
-import { thresholdsIn } from '../../../../node-agent/care/thresholds.js';
+import { allocatableOf } from '../../../../node-agent/node/node-status.js';
+import { thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
 
 const Mi = 1024 ** 2;
 

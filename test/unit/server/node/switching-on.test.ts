@@ -1,7 +1,7 @@
 import test from 'ava';
 import { MemoryBus } from '../../../../bus/memory-bus.js';
 import { listenForSwitch } from '../../../../server/node/switching-on.js';
-import { HeardFeeds } from '../../../../node-agent/agent/feeds/heard-feeds.js';
+import { HeardFeeds } from '../../../../node-agent/feeds/heard-feeds.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 import { SeededRandom } from '../../../simulation/world/seeded-random.js';
 

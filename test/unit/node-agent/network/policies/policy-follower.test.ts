@@ -1,5 +1,5 @@
 import test from 'ava';
-import { HeardFeed } from '../../../../../node-agent/agent/feeds/heard-feed.js';
+import { HeardFeed } from '../../../../../node-agent/feeds/heard-feed.js';
 import { PolicyFollower } from '../../../../../node-agent/network/policies/policy-follower.js';
 import type {
   LoadedCheckpoint,

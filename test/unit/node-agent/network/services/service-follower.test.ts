@@ -1,5 +1,5 @@
 import test from 'ava';
-import { HeardFeed } from '../../../../../node-agent/agent/feeds/heard-feed.js';
+import { HeardFeed } from '../../../../../node-agent/feeds/heard-feed.js';
 import { HealthChecks } from '../../../../../node-agent/network/services/health-checks.js';
 import { MachinePorts } from '../../../../../node-agent/network/services/machine-ports.js';
 import { ServiceFollower } from '../../../../../node-agent/network/services/service-follower.js';

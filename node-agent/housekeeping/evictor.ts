@@ -1,0 +1,84 @@
+/** Ends pods that use more of the machine's disk than they may, or because the machine is short of something: one at a time, after all that costs nobody anything is gone. */
+import type { CaredAgent } from '../node/late-care.js';
+import type { PodActor } from '../pod/pod-actor.js';
+import { evictionMessage, evictionOrder } from './eviction-order.js';
+import type { ImageCleaner } from './image-cleaner.js';
+import type { MachineGauge } from './machine-gauge.js';
+import { PodMeter } from './pod-meter.js';
+import { hasStorageLimit, whyOverLimit } from './storage-limits.js';
+import type { Shortage } from './thresholds.js';
+
+export interface EvictorParts {
+  readonly agent: CaredAgent;
+  readonly images: Pick<ImageCleaner, 'removeUnused'>;
+  readonly gauge: Pick<MachineGauge, 'sizesOf'>;
+  readonly hasImageDisk: () => boolean;
+  /** What the machine is short of now. */
+  readonly shortages: () => Promise<readonly Shortage[]>;
+}
+
+/** As a kubelet's for thresholds that must not be crossed. */
+const GRACE_SECONDS = 1;
+
+export class Evictor {
+  #meter: Promise<PodMeter> | undefined;
+
+  constructor(private readonly parts: EvictorParts) {}
+
+  /** Answers those who wrote more than they may. */
+  async holdLimits(): Promise<PodActor[]> {
+    const evicted: PodActor[] = [];
+    for (const actor of this.parts.agent.pods()) {
+      if (!actor.holdsResources || !hasStorageLimit(actor.pod)) continue;
+      const use = await (await this.#loaded()).useOf(actor, 'disk');
+      const message = use && whyOverLimit(actor.pod, use, this.parts.hasImageDisk());
+      if (!message) continue;
+      actor.evict({ reason: 'Evicted', message }, GRACE_SECONDS);
+      evicted.push(actor);
+    }
+    return evicted;
+  }
+
+  /** Answers who had to go, if that was necessary. */
+  async relieve(shortage: Shortage): Promise<PodActor[]> {
+    const { agent, hasImageDisk } = this.parts;
+    const { resource } = shortage;
+    agent.event('Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
+    if (await this.#freeWithoutHarm(shortage)) return [];
+    const meter = await this.#loaded();
+    const measured = resource === 'inodes' ? 'inodes' : resource === 'ephemeral-storage' ? 'disk' : 'memory';
+    const using = [];
+    for (const actor of [...agent.pods()].filter((one) => one.holdsResources))
+      using.push({ actor, pod: actor.pod, use: await meter.useOf(actor, measured) });
+    const [first] = evictionOrder(using, shortage, hasImageDisk());
+    if (!first) return [];
+    const message = evictionMessage(first, shortage);
+    agent.logger.warn({ pod: first.actor.key, resource }, 'a pod is evicted');
+    first.actor.evict({ reason: 'Evicted', message, isDisruption: true }, GRACE_SECONDS);
+    return [first.actor];
+  }
+
+  /** What ended pods have left, and images that nobody uses. Answers whether that was enough. */
+  async #freeWithoutHarm({ resource, signal }: Shortage): Promise<boolean> {
+    const { agent, images, hasImageDisk, shortages } = this.parts;
+    const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';
+    if (!isDisk || (hasImageDisk() && signal.startsWith('nodefs'))) return false;
+    const ended = [...agent.pods()].filter(({ stopped }) => stopped);
+    const free = async (what: Promise<void>) =>
+      what.catch((error: Error) => agent.logger.warn({ error: error.message }, 'no room could be made so'));
+    for (const actor of ended) await free(actor.removeRemains());
+    await free(images.removeUnused());
+    return (await shortages()).length === 0;
+  }
+
+  #loaded(): Promise<PodMeter> {
+    return (this.#meter ??= this.#load());
+  }
+
+  async #load(): Promise<PodMeter> {
+    const { agent, gauge } = this.parts;
+    const { runtime, machine, host } = agent;
+    if (!host) throw new Error('nobody can tell what pods use here');
+    return new PodMeter({ runtime, machine, gauge, reader: await host.usage() });
+  }
+}

@@ -1,0 +1,109 @@
+/** Deletes images that this agent pulled and that nobody uses, when their disk fills up. What a container has, the engine keeps whatever is asked of it. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { containerNamed, namesOfContainers } from '../pod/pod-facts.js';
+import { type ContainerRuntime, type ContainerState, RuntimeError } from '../containers/container-runtime.js';
+import { fullName, type PulledImages } from './pulled-images.js';
+import type { Observed } from './thresholds.js';
+import { bytesToFree, type ImageRoom, type StoredImage, unusedImages, usedPercent } from './unused-images.js';
+
+/** A pod whose images are in use. */
+export interface ImageUser {
+  readonly pod: Pod;
+  /** Nothing of it will start again. */
+  readonly stopped: boolean;
+}
+
+export interface ImageCleanerParts {
+  readonly runtime: Pick<ContainerRuntime, 'list' | 'listImages' | 'removeImage'>;
+  readonly pulled: PulledImages;
+  readonly room: ImageRoom;
+  readonly clock: Pick<Clock, 'now'>;
+  readonly logger: Logger;
+  /** Tells how full the disk of images is; undefined where that is another machine's. */
+  readonly disk: () => Promise<Observed | undefined>;
+  readonly pods: () => Iterable<ImageUser>;
+}
+
+export class ImageCleaner {
+  constructor(private readonly parts: ImageCleanerParts) {}
+
+  /** Where the disk is too full, makes as much room as it is to have. Answers why that failed, if it did. Throws RuntimeError. */
+  async keepRoom(): Promise<string | undefined> {
+    const unused = await this.#unused(); // Also sees which ones are in use now.
+    const disk = await this.parts.disk();
+    const wanted = disk ? bytesToFree(disk, this.parts.room) : 0;
+    if (!disk || wanted <= 0) return undefined;
+    const freed = await this.#remove(unused, disk.available, wanted);
+    return freed < wanted ? notEnough(disk, freed) : undefined;
+  }
+
+  /** All that nobody uses, however much there is. Throws RuntimeError. */
+  async removeUnused(): Promise<void> {
+    await this.#remove(await this.#unused(), 0, Number.POSITIVE_INFINITY);
+  }
+
+  async #unused() {
+    const { runtime, pulled, clock, pods } = this.parts;
+    const images = await runtime.listImages();
+    // The engine is asked, since an agent that has just started doesn't know the pods of all its containers yet.
+    const { containers } = await runtime.list();
+    const inUse = idsInUse(images, containers, pods());
+    await pulled.used(inUse);
+    return unusedImages(images, await pulled.all(), inUse, clock.now());
+  }
+
+  /** Answers how much there is more than before. Images share layers, so only the disk can tell what one of them has freed. */
+  async #remove(unused: ReturnType<typeof unusedImages>, beforeBytes: number, wantedBytes: number): Promise<number> {
+    const { runtime, pulled, logger, disk } = this.parts;
+    let freed = 0;
+    for (const { names } of unused) {
+      if (freed >= wantedBytes) break;
+      try {
+        for (const name of names) await runtime.removeImage(name);
+        await pulled.forget(names);
+        logger.info({ image: names[0] }, 'an image that no pod uses was deleted');
+      } catch (error) {
+        if (!(error instanceof RuntimeError) || error.kind !== 'invalid') throw error; // Somebody else's container has it.
+      }
+      freed = ((await disk())?.available ?? 0) - beforeBytes;
+    }
+    return freed;
+  }
+}
+
+/** Also what a pod that runs here may start again with. */
+function idsInUse(
+  images: readonly StoredImage[],
+  containers: readonly ContainerState[],
+  pods: Iterable<ImageUser>,
+): ReadonlySet<string> {
+  const ids = new Set(containers.map(({ imageId }) => imageId));
+  const wanted = new Set<string>();
+  for (const { pod, stopped } of pods) {
+    if (stopped) continue;
+    for (const { image } of pod.spec.volumes ?? []) wanted.add(fullName(image?.reference ?? ''));
+    for (const name of namesOfContainers(pod)) wanted.add(fullName(containerNamed(pod, name)?.image ?? ''));
+  }
+  for (const { id, names } of images) if (names.some((name) => wanted.has(fullName(name)))) ids.add(id);
+  return ids;
+}
+
+/** The kubelet's words. */
+function notEnough(disk: Observed, freedBytes: number): string {
+  const used = `${usedPercent(disk)}% of ${sizeText(disk.capacity)} used`;
+  return [
+    `Insufficient free disk space on the node's image filesystem (${used}).`,
+    `Failed to free sufficient space by deleting unused images (freed ${Math.max(0, freedBytes)} bytes).`,
+    'Investigate disk usage, as it could be used by active images, logs, volumes, or other data.',
+  ].join(' ');
+}
+
+const UNITS = ['KiB', 'MiB', 'GiB', 'TiB'];
+
+function sizeText(bytes: number): string {
+  if (bytes < 1_024) return `${bytes} B`;
+  const power = Math.min(UNITS.length, Math.floor(Math.log2(bytes) / 10));
+  return `${(bytes / 1_024 ** power).toFixed(1)} ${UNITS[power - 1]}`;
+}

@@ -1,0 +1,55 @@
+/** Knows the images that this agent pulled, and now and then looks whether some have to go. */
+import type { CaredAgent } from '../node/late-care.js';
+import { ImageCleaner } from './image-cleaner.js';
+import type { KeptText } from './kept-text.js';
+import { PulledImages } from './pulled-images.js';
+import type { Observed } from './thresholds.js';
+import type { ImageRoom } from './unused-images.js';
+
+export interface ImageKeeperParts {
+  readonly agent: CaredAgent;
+  /** Where they are kept in mind. */
+  readonly list: KeptText;
+  readonly room: ImageRoom;
+  /** Undefined where the images are on another machine. */
+  readonly disk: () => Promise<Observed | undefined>;
+}
+
+/** As a kubelet's. */
+const CLEANED_EVERY_MS = 300_000;
+
+export class ImageKeeper {
+  readonly cleaner: ImageCleaner;
+  readonly #pulled: PulledImages;
+  #cleanedMs = Number.NEGATIVE_INFINITY;
+  /** A first failure may be one of a machine that is just starting. */
+  #hasFailed = false;
+
+  constructor(private readonly parts: ImageKeeperParts) {
+    const { agent, list } = parts;
+    this.#pulled = new PulledImages(list, agent.clock);
+    this.cleaner = new ImageCleaner({ ...agent, ...parts, pulled: this.#pulled });
+  }
+
+  pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
+    return this.#pulled.pulled(name, id, isNew, by);
+  }
+
+  neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
+    return this.#pulled.neededFor(name, id);
+  }
+
+  /** Does nothing until it is time again. */
+  async keepRoom(): Promise<void> {
+    const { clock, event, logger } = this.parts.agent;
+    const nowMs = clock.monotonic();
+    if (nowMs - this.#cleanedMs < CLEANED_EVERY_MS) return;
+    this.#cleanedMs = nowMs;
+    const why = await this.cleaner.keepRoom().catch((error: Error) => error);
+    if (typeof why === 'string') event('Warning', 'FreeDiskSpaceFailed', why);
+    const failure = typeof why === 'string' ? why : why?.message;
+    if (failure !== undefined) logger.warn({ error: failure }, 'images could not be cleaned up');
+    if (failure !== undefined && this.#hasFailed) event('Warning', 'ImageGCFailed', failure);
+    this.#hasFailed = failure !== undefined;
+  }
+}

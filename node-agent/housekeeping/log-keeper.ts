@@ -1,0 +1,50 @@
+/** Links the logs of this agent's containers, as they come and go. */
+import type { CaredAgent } from '../node/late-care.js';
+import { namesOfContainers } from '../pod/pod-facts.js';
+import { isKubelets, type LoggedContainer, LogLinks, removeDeadLinks } from './log-links.js';
+
+export interface LogKeeperParts {
+  readonly agent: CaredAgent;
+  /** Where collectors look, `/var/log`; then where the links go if that is another kubelet's. */
+  readonly roots: readonly [wanted: string, spare: string];
+  /** A line for the user. */
+  readonly say: (line: string) => void;
+}
+
+export class LogKeeper {
+  #links: Promise<LogLinks> | undefined;
+
+  constructor(private readonly parts: LogKeeperParts) {}
+
+  /** Throws where no link can be made. */
+  async follow(): Promise<void> {
+    const { pods, runtime } = this.parts.agent;
+    const containers: LoggedContainer[] = [];
+    for (const actor of pods()) {
+      for (const name of namesOfContainers(actor.pod)) {
+        const { current, previous } = actor.container(name) ?? {};
+        for (const state of [previous, current]) {
+          const file = state && runtime.logFile?.(state.id);
+          if (file) containers.push({ ...state, file });
+        }
+      }
+    }
+    this.#links ??= this.#open().catch((error: Error) => {
+      this.#links = undefined;
+      throw error;
+    });
+    await (await this.#links).follow(containers);
+  }
+
+  async #open(): Promise<LogLinks> {
+    const { agent, roots, say } = this.parts;
+    const [wanted, spare] = roots;
+    const isTaken = wanted !== spare && (await isKubelets(wanted));
+    if (isTaken)
+      say(`Another kubelet keeps its logs in ${wanted}/pods: links to those of Troupe's pods are in ${spare}.`);
+    const root = isTaken ? spare : wanted;
+    const engineFolder = agent.runtime.logFile?.('');
+    if (engineFolder) await removeDeadLinks(root, engineFolder);
+    return new LogLinks(root);
+  }
+}

@@ -1,0 +1,61 @@
+/** Measures what pods use: memory and processes as the machine counts them, disks by looking at every file, so only where somebody has to know. */
+import type { PodActor } from '../pod/pod-actor.js';
+import type { ContainerRuntime } from '../containers/container-runtime.js';
+import { type MachineFacts, runningOf } from '../kubelet-api/node-sample.js';
+import type { UsageReader } from '../kubelet-api/usage.js';
+import type { MachineGauge } from './machine-gauge.js';
+import type { ContainerUse, PodUse, VolumeUse } from './pod-use.js';
+
+export interface PodMeterParts {
+  readonly runtime: Pick<ContainerRuntime, 'written'>;
+  readonly machine: MachineFacts;
+  readonly reader: UsageReader;
+  readonly gauge: Pick<MachineGauge, 'sizesOf'>;
+}
+
+/** What it costs to know: `disk` asks the engine to look at all layers, one container after the other. */
+export type Measured = 'memory' | 'disk' | 'inodes';
+
+export class PodMeter {
+  constructor(private readonly parts: PodMeterParts) {}
+
+  /** Undefined where that can't be told. */
+  async useOf(actor: PodActor, measured: Measured): Promise<PodUse | undefined> {
+    const running = runningOf(actor, this.parts.machine);
+    try {
+      const { whole, containers } = await this.parts.reader.pod(running, true);
+      const uses: ContainerUse[] = [];
+      for (const [i, { state }] of running.containers.entries()) {
+        const written = measured === 'disk' ? await this.parts.runtime.written?.(state.id) : undefined;
+        const { layerBytes = 0, logBytes = 0 } = written ?? {};
+        uses.push({ name: state.name, memoryBytes: containers[i]!.workingSetBytes, layerBytes, logBytes });
+      }
+      return {
+        memoryBytes: whole.workingSetBytes,
+        processes: whole.details?.processes ?? 0,
+        containers: uses,
+        volumes: measured === 'memory' ? [] : await this.#volumesOf(actor, measured === 'inodes'),
+      };
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Those that are on the machine's disk for this pod alone. */
+  async #volumesOf({ pod, volumePaths }: PodActor, countsInodes: boolean): Promise<VolumeUse[]> {
+    const own = (pod.spec.volumes ?? []).filter(
+      ({ configMap, emptyDir }) => configMap || (emptyDir && emptyDir.medium !== 'Memory'),
+    );
+    const folders = own.flatMap(({ name }) => {
+      const path = volumePaths.get(name);
+      return path === undefined ? [] : [{ name, path }];
+    });
+    if (folders.length === 0) return [];
+    const paths = folders.map(({ path }) => path);
+    const sizes = await this.parts.gauge.sizesOf(paths, countsInodes);
+    return folders.map(({ name, path }) => {
+      const size = sizes.get(path) ?? 0;
+      return { name, bytes: countsInodes ? 0 : size, inodes: countsInodes ? size : 0 };
+    });
+  }
+}

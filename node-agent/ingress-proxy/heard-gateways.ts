@@ -1,0 +1,81 @@
+/** Gateways, their routes and what else decides about them, as this node has heard it. */
+import { type GatewayPlan, gatewayPlan } from '../../networking/gateway-api/gateway-plan.js';
+import { gatewayAuthorities, gatewaySecrets, policyAuthorities } from '../../networking/gateway-api/gateway-secrets.js';
+import type { GatewaySources } from '../../networking/gateway-api/gateway-sources.js';
+import {
+  backendPolicyFeed,
+  gatewayClassFeed,
+  gatewayFeed,
+  grantFeed,
+  listenerSetFeed,
+  labelsOfNamespace,
+  namespaceLabelFeed,
+  routeFeeds,
+} from '../../networking/gateway-api/gateway-feeds.js';
+import { NOTHING_YET } from '../../schemas/messages/node-link-feeds.js';
+import type { HeardFeeds } from '../feeds/heard-feeds.js';
+
+export class HeardGateways {
+  readonly #classes;
+  readonly #gateways;
+  readonly #sets;
+  readonly #policies;
+  readonly #routes;
+  readonly #grants;
+  readonly #labels;
+
+  constructor(feeds: Pick<HeardFeeds, 'hear'>, onChange: () => void) {
+    this.#classes = feeds.hear(gatewayClassFeed);
+    this.#gateways = feeds.hear(gatewayFeed);
+    this.#sets = feeds.hear(listenerSetFeed);
+    this.#policies = feeds.hear(backendPolicyFeed);
+    this.#routes = routeFeeds.map((feed) => feeds.hear(feed));
+    this.#grants = feeds.hear(grantFeed);
+    this.#labels = feeds.hear(namespaceLabelFeed);
+    for (const feed of this.#all) feed.onChange(onChange);
+  }
+
+  get #all() {
+    return [this.#classes, this.#gateways, this.#sets, this.#policies, ...this.#routes, this.#grants, this.#labels];
+  }
+
+  get isKnown(): boolean {
+    return this.#all.every(({ position }) => position !== NOTHING_YET);
+  }
+
+  /** Keys of those that served Gateways name. */
+  get secrets(): string[] {
+    const own = this.#own;
+    const sets = own.length > 0 ? [...this.#sets.items] : [];
+    return [...own, ...sets].flatMap(([key, one]) => gatewaySecrets(key, one));
+  }
+
+  /** Keys of ConfigMaps. */
+  get authorities(): string[] {
+    const own = this.#own;
+    const policies = own.length > 0 ? [...this.#policies.items] : [];
+    return [
+      ...own.flatMap(([key, one]) => gatewayAuthorities(key, one)),
+      ...policies.flatMap(([key, one]) => policyAuthorities(key, one)),
+    ];
+  }
+
+  get #own() {
+    return [...this.#gateways.items].filter(([, { className }]) => this.#classes.items.has(className));
+  }
+
+  plan(sources: Pick<GatewaySources, 'services' | 'secrets' | 'authorities' | 'addresses'>): GatewayPlan {
+    return gatewayPlan({
+      ...sources,
+      classes: this.#classes.items,
+      gateways: this.#gateways.items,
+      sets: this.#sets.items,
+      policies: this.#policies.items,
+      routes: this.#routes.flatMap(({ items }) =>
+        Array.from(items, ([key, route]) => [`${route.kind}/${key}`, route] as const),
+      ),
+      grants: [...this.#grants.items],
+      labelsOf: (namespace) => labelsOfNamespace(this.#labels.items, namespace),
+    });
+  }
+}

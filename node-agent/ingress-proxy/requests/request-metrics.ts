@@ -1,0 +1,96 @@
+/** What Prometheus is told of the edge. The names are those of ingress-nginx, so that its dashboards and alerts go on working. Pure. */
+import type { EdgeAction, EdgeHost, EdgeTable } from '../../../networking/proxy/edge-table.js';
+import { type Labels, labelText, metricsText, type Point } from '../../kubelet-api/prometheus-text.js';
+import { BOUNDS, type RequestCounts, type RuleTimes } from './request-counts.js';
+
+const PREFIX = 'nginx_ingress_controller';
+/** For requests that no rule took. */
+const NONE: Labels = { namespace: '', ingress: '', service: '', host: '_', path: '' };
+
+/** `certificateEnds`: by the names of hosts, in seconds since 1970. */
+export function requestMetrics(
+  table: EdgeTable,
+  counts: RequestCounts,
+  certificateEnds: ReadonlyMap<string, number>,
+): string {
+  const rules = labelsByRule(table);
+  counts.keepOnly((rule) => rules.has(rule));
+  const answers = new Map<string, number>();
+  for (const [key, value] of counts.answers) {
+    const [rule = '', method = '', status = ''] = key.split(' ');
+    const labels = labelText({ ...rules.get(rule), method, status });
+    answers.set(labels, (answers.get(labels) ?? 0) + value);
+  }
+  const points = Array.from(answers, ([labels, value]): Point => ({ labels, value }));
+  const ends = Array.from(certificateEnds, ([host, value]): Point => ({ labels: labelText({ host }), value }));
+  return [
+    metricsText([
+      { name: `${PREFIX}_requests`, help: 'Requests by their rule and answer.', type: 'counter', points },
+      {
+        name: `${PREFIX}_ssl_expire_time_seconds`,
+        help: 'When the certificate of a host ends, since 1970.',
+        type: 'gauge',
+        points: ends,
+      },
+    ]),
+    timesText(timesByLabels(counts, rules)),
+  ].join('');
+}
+
+/** The host is `_` for a rule that several have: it may be that of somebody else. */
+function labelsByRule({ listeners, pools }: EdgeTable): ReadonlyMap<string, Labels> {
+  const labels = new Map<string, Labels>([['-', NONE]]);
+  const hosts = listeners.flatMap(({ serves }): readonly EdgeHost[] => ('hosts' in serves ? serves.hosts : []));
+  for (const { name, rules } of hosts)
+    for (const { id, source, path, action } of rules) {
+      const [, namespace = '', ingress = ''] = source.split('/');
+      const service = serviceOf(pools, action);
+      const shown = name || '_';
+      const host = (labels.get(id)?.['host'] ?? shown) === shown ? shown : '_';
+      labels.set(id, { namespace, ingress, service, host, path: path.value });
+    }
+  return labels;
+}
+
+function serviceOf(pools: EdgeTable['pools'], action: EdgeAction): string {
+  const [target] = action.kind === 'forward' ? action.targets : [];
+  const source = target && 'pool' in target ? pools[target.pool]?.source : undefined;
+  return source?.replace(/^[^/]*\//, '').replace(/:[^:]*$/, '') ?? '';
+}
+
+/** Rules that differ in what has no label, such as a header that they ask for, are one series together: Prometheus takes none twice. */
+function timesByLabels({ times }: RequestCounts, rules: ReadonlyMap<string, Labels>): ReadonlyMap<string, RuleTimes> {
+  const sums = new Map<string, RuleTimes>();
+  for (const [rule, one] of times) {
+    const labels = labelText(rules.get(rule)!);
+    const before = sums.get(labels);
+    sums.set(labels, before ? sumOf(before, one) : one);
+  }
+  return sums;
+}
+
+const sumOf = (a: RuleTimes, b: RuleTimes): RuleTimes => ({
+  count: a.count + b.count,
+  seconds: a.seconds + b.seconds,
+  bytes: a.bytes + b.bytes,
+  within: a.within.map((count, index) => count + b.within[index]!),
+});
+
+function timesText(times: ReadonlyMap<string, RuleTimes>): string {
+  if (times.size === 0) return '';
+  const name = `${PREFIX}_request_duration_seconds`;
+  const lines = Array.from(times, ([labels, one]) => ruleText(name, labels, one));
+  const sent = Array.from(times, ([labels, { bytes }]) => `${PREFIX}_response_size_sum{${labels}} ${bytes}\n`);
+  return [
+    `# HELP ${name} From a whole request to its whole answer.\n# TYPE ${name} histogram\n`,
+    ...lines,
+    `# HELP ${PREFIX}_response_size_sum Bytes of answers.\n# TYPE ${PREFIX}_response_size_sum counter\n`,
+    ...sent,
+  ].join('');
+}
+
+function ruleText(name: string, labels: string, { count, seconds, within }: RuleTimes): string {
+  let sum = 0;
+  const buckets = BOUNDS.map((bound, index) => `${name}_bucket{${labels},le="${bound}"} ${(sum += within[index]!)}\n`);
+  return `${buckets.join('')}${name}_bucket{${labels},le="+Inf"} ${count}\n${name}_sum{${labels}} ${seconds}\n${name}_count{${labels}} ${count}\n`;
+}

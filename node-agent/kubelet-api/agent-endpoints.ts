@@ -1,0 +1,187 @@
+/** The node's own HTTP side, with the kubelet's paths and formats. Requests come over the bus, from gateways that know who asks. */
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import { constants, createGzip } from 'node:zlib';
+import type { BusStream } from '../../bus/stream.js';
+import { duplexOf } from '../../bus/stream-duplex.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import { type LogOptions, type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
+import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { HostTales } from '../node/node-streams.js';
+import { agentMetrics, probeMetrics } from './agent-metrics.js';
+import { cadvisorMetrics } from './cadvisor-metrics.js';
+import { type KnownPod, type MachineFacts, NodeSampler } from './node-sample.js';
+import { resourceMetrics } from './resource-metrics.js';
+import { responseStream } from './response-stream.js';
+import { statsSummary } from './stats-summary.js';
+import { usageSample } from './usage-sample.js';
+import type { UsageReader } from './usage.js';
+import { VolumeUsage } from './volume-usage.js';
+
+export interface EndpointParts {
+  readonly nodeName: string;
+  readonly clock: Clock;
+  readonly usage: UsageReader;
+  readonly tells?: HostTales | undefined;
+  machine(): MachineFacts;
+  pods(): Iterable<KnownPod>;
+  /** Writes a container's log to the stream and closes it, with the error where there is one. */
+  logs(open: PodStreamOpen, stream: BusStream): Promise<void>;
+}
+
+const METRICS = 'text/plain; version=0.0.4; charset=utf-8';
+/** This many lines of the edge's access log are shown, unless more are asked for. */
+const REQUESTS = 100;
+const LOGS = /^\/containerLogs\/([^/]+)\/([^/]+)\/([^/]+)$/;
+
+export class AgentEndpoints {
+  readonly #server = createServer((request, response) => void this.#answer(request, response));
+  readonly #sampler: NodeSampler;
+  readonly #volumes: VolumeUsage;
+
+  constructor(private readonly parts: EndpointParts) {
+    this.#sampler = new NodeSampler(parts.usage, parts.clock);
+    this.#volumes = new VolumeUsage(parts.usage, parts.clock);
+  }
+
+  /** One connection, which the stream stands for. */
+  serve(stream: BusStream): void {
+    const socket = duplexOf(stream, streamChannel.data);
+    socket.on('error', () => {}); // The reader has left.
+    this.#server.emit('connection', socket);
+  }
+
+  /** For the node-link, in numbers alone. */
+  async usage(): Promise<UsageSample> {
+    return usageSample(await this.#sample(false));
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    try {
+      const url = new URL(`http://node${request.url}`); // Not by a base, which would take `//x` for a host.
+      if (request.method !== 'GET' && request.method !== 'HEAD') send(response, 405, 'Method Not Allowed\n');
+      else if (!(await this.#get(url, response))) send(response, 404, '404 page not found\n');
+    } catch (error) {
+      if (response.headersSent) response.destroy();
+      else if (!response.destroyed) send(response, 500, `${(error as Error).message}\n`);
+    }
+  }
+
+  /** False for a path that isn't served. */
+  async #get({ pathname, searchParams }: URL, response: ServerResponse): Promise<boolean> {
+    switch (pathname.length > 1 ? pathname.replace(/\/$/, '') : pathname) {
+      case '/healthz':
+      case '/healthz/log':
+      case '/healthz/ping':
+      case '/healthz/syncloop':
+        return send(response, 200, 'ok');
+      case '/metrics':
+        return sendMetrics(response, [await this.#ownMetrics(), this.parts.tells?.edgeMetrics?.() ?? '']);
+      case '/metrics/resource':
+        return sendMetrics(response, [resourceMetrics(await this.#sample(false))]);
+      case '/metrics/cadvisor':
+        return sendMetrics(response, cadvisorMetrics(await this.#sample(true)));
+      case '/metrics/probes':
+        return sendMetrics(response, [probeMetrics([...this.parts.pods()])]);
+      case '/stats/summary':
+        return sendJson(response, await this.#summary(searchParams.get('only_cpu_and_memory') === 'true'));
+      case '/pods':
+        return sendJson(response, this.#podList());
+      case '/network':
+        return this.#network(searchParams, response);
+      case '/edge':
+        return sendTold(response, await this.parts.tells?.edge?.());
+      case '/edge/requests':
+        return this.#edgeRequests(searchParams, response);
+      default:
+        return this.#logs(pathname, searchParams, response);
+    }
+  }
+
+  async #network(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
+    const [namespace, service] = ['namespace', 'service'].map((name) => query.get(name) || undefined);
+    return sendTold(response, await this.parts.tells?.network?.({ namespace, service }));
+  }
+
+  async #edgeRequests(query: URLSearchParams, response: ServerResponse): Promise<boolean> {
+    const { tailLines = REQUESTS } = logOptionsOf(query);
+    const lines = await this.parts.tells?.edgeRequests?.(tailLines);
+    return lines !== undefined && send(response, 200, lines);
+  }
+
+  #sample(withDetails: boolean) {
+    return this.#sampler.take(this.parts.machine(), this.parts.pods(), withDetails);
+  }
+
+  async #summary(onlyCpuAndMemory: boolean): Promise<object> {
+    const sample = await this.#sample(!onlyCpuAndMemory);
+    const volumes = onlyCpuAndMemory ? undefined : await this.#volumes.of(this.parts.pods());
+    return statsSummary(this.parts.nodeName, sample, volumes);
+  }
+
+  #podList(): object {
+    const items = Array.from(this.parts.pods(), (known) => ({ ...known.pod, status: known.status() }));
+    return { kind: 'PodList', apiVersion: 'v1', metadata: {}, items };
+  }
+
+  async #ownMetrics(): Promise<string> {
+    const pods = [...this.parts.pods()];
+    const { user, system } = process.cpuUsage();
+    const own = {
+      cpuSeconds: (user + system) / 1e6,
+      memoryBytes: process.memoryUsage.rss(),
+      startedAtMs: performance.timeOrigin,
+    };
+    return agentMetrics(this.parts.nodeName, pods, await this.#volumes.of(pods), own);
+  }
+
+  #logs(path: string, query: URLSearchParams, response: ServerResponse): boolean {
+    const [, namespace, pod, container] = LOGS.exec(path)?.map(decodeURIComponent) ?? [];
+    if (!namespace || !pod || !container) return false;
+    response.setHeader('content-type', 'text/plain');
+    const open: PodStreamOpen = { kind: 'logs', namespace, pod, uid: '', container, options: logOptionsOf(query) };
+    void this.parts.logs(open, responseStream(response));
+    return true;
+  }
+}
+
+function logOptionsOf(query: URLSearchParams): LogOptions {
+  const isSet = (name: string) => query.has(name) && !/^(0|false)$/i.test(query.get(name) ?? '');
+  const number = (name: string) => (/^\d{1,15}$/.test(query.get(name) ?? '') ? Number(query.get(name)) : undefined);
+  const tailLines = number('tailLines');
+  const limitBytes = number('limitBytes');
+  const sinceSeconds = number('sinceSeconds');
+  const sinceTime = query.get('sinceTime');
+  return {
+    follow: isSet('follow'),
+    previous: isSet('previous'),
+    timestamps: isSet('timestamps'),
+    ...(tailLines === undefined ? {} : { tailLines }),
+    ...(limitBytes === undefined ? {} : { limitBytes }),
+    ...(sinceSeconds === undefined ? {} : { sinceSeconds }),
+    ...(sinceTime && !Number.isNaN(Date.parse(sinceTime)) ? { sinceTime } : {}),
+  };
+}
+
+function send(response: ServerResponse, status: number, text: string, type = 'text/plain; charset=utf-8'): true {
+  if (!response.headersSent) response.writeHead(status, { 'content-type': type });
+  response.end(text);
+  return true;
+}
+
+/** At the pace of the reader, and compressed for one that takes it, as Prometheus does: every pod has 26 kB. Throws where the reader leaves. */
+async function sendMetrics(response: ServerResponse, parts: Iterable<string>): Promise<true> {
+  const isCompressed = /(^|[\s,])gzip\b/.test(String(response.req.headers['accept-encoding']));
+  const source = Readable.from(parts);
+  response.writeHead(200, { 'content-type': METRICS, ...(isCompressed && { 'content-encoding': 'gzip' }) });
+  if (isCompressed) await pipeline(source, createGzip({ level: constants.Z_BEST_SPEED }), response);
+  else await pipeline(source, response);
+  return true;
+}
+
+const sendTold = (response: ServerResponse, told: object | undefined): boolean =>
+  told !== undefined && sendJson(response, told);
+
+const sendJson = (response: ServerResponse, value: object): true =>
+  send(response, 200, `${JSON.stringify(value)}\n`, 'application/json');

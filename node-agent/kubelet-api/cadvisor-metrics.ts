@@ -1,0 +1,98 @@
+/** `/metrics/cadvisor`: names, labels and units are those that cAdvisor has inside a kubelet, so that dashboards and alerts made for it work. Pure. */
+import type { Pod } from '../../schemas/meta/object.js';
+import { resourcesOf } from '../pod/container-spec.js';
+import { qosOf } from '../pod/oom-score.js';
+import { runtimeLabels } from '../pod/runtime-labels.js';
+import { podCgroupParent } from '../containers/cgroup-parent.js';
+import type { ContainerState } from '../containers/container-runtime.js';
+import { containerFolder, podFolder } from './cgroup-paths.js';
+import { computeFamilies } from './compute-families.js';
+import type { Measured, MeasuredFamily } from './measured-family.js';
+import type { MachineFacts, NodeSample, PodSample } from './node-sample.js';
+import { type Family, familyText, type Labels, labelText, metricsText, type Point } from './prometheus-text.js';
+import { trafficFamilies } from './traffic-families.js';
+
+/** What a pod's waiting container is called here: the pod's network is counted there, as cAdvisor does it. */
+const SANDBOX_IMAGE = 'troupe/pause';
+
+/** In parts: a machine full of pods has many megabytes of it. */
+export function* cadvisorMetrics(sample: NodeSample): Generator<string> {
+  const rows = [
+    rootOf(sample),
+    ...sample.pods.flatMap((pod) => rowsOf(pod, sample)),
+    ...sample.oomKilled.map(({ pod, state }) => {
+      return rowOf(pod, containerLabels(pod, sample.machine, state), { oomKills: 1, timeMs: sample.timeMs });
+    }),
+  ];
+  for (const family of [...computeFamilies, ...trafficFamilies])
+    yield familyText(familyOf(family, rows, sample.timeMs));
+  yield metricsText(machineFamilies(sample));
+}
+
+interface Row {
+  readonly labels: string;
+  readonly measured: Measured;
+}
+
+function familyOf({ hasTime = true, ...family }: MeasuredFamily, rows: readonly Row[], timeMs: number): Family {
+  const points: Point[] = [];
+  for (const { labels, measured } of rows) {
+    const found = family.values(measured);
+    if (typeof found === 'number') points.push({ labels, value: found });
+    else for (const [extra, value] of found ?? []) points.push({ labels: `${labels},${extra}`, value });
+  }
+  const { name, help, type } = family;
+  return { name, help, type, points, timeMs: hasTime ? timeMs : undefined };
+}
+
+/** All rows have the same labels. */
+const labelsOf = (labels: Labels): string =>
+  labelText({ container: '', id: '', image: '', name: '', namespace: '', pod: '', ...labels });
+
+function rootOf({ usage, startedAtMs, network, disk, timeMs }: NodeSample): Row {
+  return { labels: labelsOf({ id: '/' }), measured: { usage, startedAtMs, network, disk, timeMs } };
+}
+
+const rowOf = ({ metadata: { name, namespace = '' } }: Pod, labels: Labels, measured: Measured): Row => ({
+  labels: labelsOf({ ...labels, namespace, pod: name }),
+  measured,
+});
+
+/** Simulated machines have no cgroups, but ids that look alike. */
+const cgroupOf = (pod: Pod, { cgroupDriver }: MachineFacts): string =>
+  podCgroupParent(cgroupDriver === 'none' ? 'cgroupfs' : cgroupDriver, qosOf(pod), pod.metadata.uid) ?? '';
+
+function containerLabels(pod: Pod, machine: MachineFacts, { id, name, ...state }: ContainerState): Labels {
+  const image = state.labels[runtimeLabels.image] || state.image; // As the pod had it, rather than an id.
+  return { container: name, id: containerFolder(cgroupOf(pod, machine), id), image, name: id };
+}
+
+/** The pod's own, with an empty container name; its sandbox's; and one for each container. */
+function rowsOf({ pod, sandboxId, ...sample }: PodSample, { timeMs, machine }: NodeSample): Row[] {
+  const cgroup = cgroupOf(pod, machine);
+  const { usage, startedAtMs, network } = sample;
+  const sandbox = { id: containerFolder(cgroup, sandboxId), image: SANDBOX_IMAGE, name: sandboxId };
+  return [
+    rowOf(pod, { id: podFolder(cgroup) }, { usage, startedAtMs, timeMs }),
+    rowOf(pod, sandbox, { network, timeMs }),
+    ...sample.containers.map(({ state, spec, ...own }) => {
+      const resources = resourcesOf(pod, spec, machine.memoryBytes);
+      const measured = { usage: own.usage, startedAtMs: own.startedAtMs, resources, timeMs };
+      return rowOf(pod, containerLabels(pod, machine, state), measured);
+    }),
+  ];
+}
+
+function machineFamilies({ machine }: NodeSample): Family[] {
+  const labels = labelText(machine.ids);
+  const gauge = (name: string, help: string, value: number): Family => ({
+    name,
+    help,
+    type: 'gauge',
+    points: [{ labels, value }],
+  });
+  return [
+    gauge('machine_cpu_cores', 'CPU cores of the machine.', machine.cpuCores),
+    gauge('machine_memory_bytes', 'Memory of the machine.', machine.memoryBytes),
+  ];
+}

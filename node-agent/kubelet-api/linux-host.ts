@@ -1,0 +1,36 @@
+/** A real machine, as nodes/proxy reaches it. */
+import { connect } from 'node:net';
+import type { BusStream } from '../../bus/stream.js';
+import type { HostAccess } from '../node/node-streams.js';
+import { forward } from '../containers/docker/port-forward.js';
+import type { AskEngine } from './engine-usage.js';
+import type { UsageReader } from './usage.js';
+
+const CONNECT_MS = 5_000;
+
+export class LinuxHost implements HostAccess {
+  constructor(
+    /** The machine's own: what listens on the loopback only is nobody else's. */
+    private readonly address: string,
+    private readonly dataFolder: string,
+    private readonly engine: AskEngine,
+    readonly tells: HostAccess['tells'],
+    readonly joinApi?: HostAccess['joinApi'],
+  ) {}
+
+  async usage(): Promise<UsageReader> {
+    const { CgroupUsage } = await import('./cgroup-usage.js');
+    return new CgroupUsage(this.dataFolder, this.engine);
+  }
+
+  async forwardPort(port: number, stream: BusStream): Promise<void> {
+    const host = this.address;
+    const socket = connect({ host, port, allowHalfOpen: true, timeout: CONNECT_MS });
+    await new Promise<void>((resolve, reject) => {
+      socket.once('connect', resolve).once('error', reject);
+      socket.once('timeout', () => socket.destroy(new Error(`dial tcp ${host}:${port}: i/o timeout`)));
+    });
+    socket.removeAllListeners('timeout').setTimeout(0);
+    await forward(socket, stream);
+  }
+}

@@ -1,0 +1,111 @@
+/** Caches the ConfigMaps and Secrets that the node's pods reference until they change. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
+import { runtimeHandlers } from '../../schemas/messages/node-link-feeds.js';
+import { type ServiceItem, serviceFeed } from '../../schemas/messages/service-feeds.js';
+import type { ConfigMap, PersistentVolume, Pod, Secret } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
+import { agentLimits } from '../agent-limits.js';
+import { heardOnce } from '../feeds/heard-once.js';
+import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { ConfigSource } from '../pod/pod-services.js';
+import type { UpLink } from './up-link.js';
+
+interface Kept {
+  readonly atMs: number;
+  readonly value: Promise<unknown>;
+}
+
+export class ConfigCache implements ConfigSource {
+  readonly #kept = new SparseMap<string, Kept>();
+  #knowsServices: Promise<void> | undefined;
+
+  constructor(
+    private readonly link: Pick<UpLink, 'ask'>,
+    private readonly clock: Clock,
+    private readonly feeds: Pick<HeardFeeds, 'hear'>,
+    /** Whether to subscribe to Services for pods' environment variables. False for simulated nodes. */
+    private readonly hearsServices = false,
+  ) {
+    if (hearsServices) feeds.hear(serviceFeed);
+  }
+
+  configMap(namespace: string, name: string): Promise<ConfigMap | undefined> {
+    return this.#read(`ConfigMap/${namespace}/${name}`, () => this.link.ask('getConfigMap', { namespace, name }));
+  }
+
+  secret(namespace: string, name: string): Promise<Secret | undefined> {
+    return this.#read(`Secret/${namespace}/${name}`, () => this.link.ask('getSecret', { namespace, name }));
+  }
+
+  volume({ metadata: { namespace = '', name, uid } }: Pod, claim: string): Promise<PersistentVolume | undefined> {
+    return this.link.ask('claimedVolume', { namespace, claim, pod: { name, uid } });
+  }
+
+  driverFacts({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<CsiFacts> {
+    return this.link.ask('driverFacts', { namespace, pod: { name, uid }, volume });
+  }
+
+  volumeGrown({ metadata: { namespace = '', name, uid } }: Pod, volume: string): Promise<void> {
+    return this.link.ask('volumeGrown', { namespace, pod: { name, uid }, volume });
+  }
+
+  /**
+   * Looks up the RuntimeClass in the feed, like the kubelet's cache. Falls back to the control plane, since the class
+   * may be new.
+   */
+  async runtimeHandler({ metadata, spec }: Pod): Promise<string | undefined> {
+    const known = this.feeds.hear(runtimeHandlers).get(spec.runtimeClassName ?? '');
+    if (known !== undefined) return known;
+    const { namespace = '', name, uid } = metadata;
+    return this.link.ask('runtimeHandler', { namespace, pod: { name, uid } });
+  }
+
+  /** Waits for the first snapshot, like the kubelet, but only briefly: hosts of older releases never send one. */
+  async services(): Promise<ReadonlyMap<string, ServiceItem>> {
+    if (!this.hearsServices) return new Map();
+    const heard = this.feeds.hear(serviceFeed);
+    this.#knowsServices ??= heardOnce(heard, this.clock);
+    await this.#knowsServices;
+    return heard.items;
+  }
+
+  token(
+    pod: Pod,
+    audiences: readonly string[],
+    expirationSeconds: number,
+  ): Promise<{ token: string; expiresAtMs: number }> {
+    const { namespace = '', name, uid } = pod.metadata;
+    const serviceAccount = pod.spec.serviceAccountName || 'default';
+    return this.link.ask('serviceAccountToken', {
+      namespace,
+      serviceAccount,
+      pod: { name, uid },
+      audiences: [...audiences],
+      expirationSeconds,
+    });
+  }
+
+  forget(kind: 'ConfigMap' | 'Secret', namespace: string, name: string): void {
+    this.#kept.delete(`${kind}/${namespace}/${name}`);
+  }
+
+  /** Drops objects that no pod references any more, so that Secrets do not stay in memory. */
+  keepOnly(mentioned: ReadonlySet<string>): void {
+    for (const key of this.#kept.keys()) if (!mentioned.has(key)) this.#kept.delete(key);
+  }
+
+  /** Caches only objects that exist, because a missing one may be created at any time. */
+  #read<T>(key: string, ask: () => Promise<T | undefined>): Promise<T | undefined> {
+    const nowMs = this.clock.monotonic();
+    const kept = this.#kept.get(key);
+    if (kept && nowMs - kept.atMs < agentLimits.configRefreshMs) return kept.value as Promise<T | undefined>;
+    const value = ask();
+    this.#kept.set(key, { atMs: nowMs, value });
+    const drop = () => {
+      if (this.#kept.get(key)?.value === value) this.#kept.delete(key);
+    };
+    value.then((found) => found === undefined && drop(), drop);
+    return value;
+  }
+}

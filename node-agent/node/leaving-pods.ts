@@ -1,0 +1,44 @@
+/** Pods that nobody wants any more and that still end: what they hold until then, and who has to wait for it. Room and ports are the ledger's to count. */
+import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
+import type { Found } from './adoption.js';
+import { foldersOf, type Holding, overlaps, parsedHolding } from '../pod/pod-holding.js';
+import type { ResourceLedger } from './resource-ledger.js';
+import { runtimeLabels } from '../pod/runtime-labels.js';
+
+interface Leaving {
+  /** `namespace/name` */
+  readonly name: string;
+  /** Undefined where nobody knows. */
+  readonly holding: Holding | undefined;
+}
+
+export class LeavingPods {
+  readonly #pods = new SparseMap<string, Leaving>();
+
+  constructor(private readonly ledger: ResourceLedger) {}
+
+  get size(): number {
+    return this.#pods.size;
+  }
+
+  begin(uid: string, { sandboxes, containers }: Found): void {
+    const identity = (sandboxes[0] ?? containers[0])?.pod;
+    const holding = parsedHolding(sandboxes.map(({ labels }) => labels[runtimeLabels.holding]).find(Boolean));
+    this.#pods.set(uid, { name: `${identity?.namespace}/${identity?.name}`, holding });
+    if (holding) this.ledger.holdAs(uid, holding);
+  }
+
+  end(uid: string): void {
+    if (this.#pods.delete(uid)) this.ledger.release(uid);
+  }
+
+  /** Two pods of a StatefulSet's ordinal must never share a disk, nor two databases a folder. */
+  hasWhatIsNeededBy(pod: Pod): boolean {
+    if (this.#pods.size === 0) return false;
+    const [name, folders] = [`${pod.metadata.namespace}/${pod.metadata.name}`, foldersOf(pod)];
+    return [...this.#pods.values()].some(
+      (leaving) => !leaving.holding || leaving.name === name || overlaps(folders, leaving.holding.folders),
+    );
+  }
+}

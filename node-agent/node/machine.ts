@@ -1,0 +1,162 @@
+/** What is known of the machine: its runtime's facts, and the node status that was last sent. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Node } from '../../schemas/meta/object.js';
+import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
+import { agentLimits } from '../agent-limits.js';
+import { allocatableOf, nodeObject, type NodeOptions, nodeStatus, sameStatus } from './node-status.js';
+import type { MachineFacts } from '../pod/pod-services.js';
+import { type Pressure, pressureEvents } from './pressure.js';
+
+type NodeStatus = NonNullable<Node['status']>;
+
+/** The kubelet's words for a runtime that doesn't answer. */
+export const RUNTIME_DOWN = 'container runtime is down';
+
+/** The first status follows the first answer at once: an engine takes long to count what it has. */
+const ANSWER_FRESH_MS = 1_000;
+
+const readiness = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+
+export class Machine implements MachineFacts {
+  #info: RuntimeInfo | undefined;
+  #connected = false;
+  #down: string | undefined = RUNTIME_DOWN;
+  #askedMs = Number.NEGATIVE_INFINITY;
+  #sent: NodeStatus | undefined;
+  #sentMs = 0;
+  #unsent = false;
+  /** What it is short of, or was a while ago. */
+  pressures: readonly Pressure[] = [];
+  /** Its pods end, and it takes no others. */
+  isShuttingDown = false;
+
+  constructor(
+    private readonly runtime: ContainerRuntime,
+    private readonly options: NodeOptions,
+    private readonly clock: Clock,
+  ) {}
+
+  get runtimeName(): string {
+    return this.#info?.name ?? 'unknown';
+  }
+
+  get hostIPs(): readonly string[] {
+    const addresses = this.options.addresses ?? [];
+    return addresses.filter(({ type }) => type === 'InternalIP').map(({ address }) => address);
+  }
+
+  get memoryBytes(): number {
+    return this.#info?.memoryBytes ?? 0;
+  }
+
+  get cpuCores(): number {
+    return this.#info?.cpuCores ?? 0;
+  }
+
+  get cgroupDriver(): RuntimeInfo['cgroupDriver'] {
+    return this.#info?.cgroupDriver ?? 'none';
+  }
+
+  /** Each new container has a cgroup of its own that has to be told what happens where memory runs out. */
+  get hasUnifiedCgroups(): boolean {
+    return this.#info?.cgroupVersion === 2;
+  }
+
+  /** On the disk that images fill; undefined where that is another machine's. */
+  get imageFolder(): string | undefined {
+    return this.#info?.imageFolder;
+  }
+
+  /** What tells it from other machines, as Prometheus' labels. */
+  get ids(): Readonly<Record<string, string>> {
+    const { bootId = '', machineId = '', systemUuid = machineId } = this.options;
+    return { boot_id: bootId, machine_id: machineId, system_uuid: systemUuid };
+  }
+
+  get hasAppArmor(): boolean {
+    return this.#info?.hasAppArmor ?? false;
+  }
+
+  get hasRecursiveReadOnly(): boolean {
+    return this.#info?.hasRecursiveReadOnly ?? false;
+  }
+
+  get unsafeSysctls(): readonly string[] {
+    return this.options.unsafeSysctls ?? [];
+  }
+
+  get seccompDefault(): boolean {
+    return this.options.seccompDefault ?? true;
+  }
+
+  get allocatable(): Record<string, string> {
+    return allocatableOf(this.#info, this.options);
+  }
+
+  /** The runtime has been listed: pods may begin. */
+  get connected(): boolean {
+    return this.#connected;
+  }
+
+  /** Asks the runtime who it is. Throws RuntimeError. */
+  async ask(): Promise<void> {
+    this.#info = await this.runtime.info();
+    this.#askedMs = this.clock.monotonic();
+  }
+
+  setConnected(): void {
+    this.#connected = true;
+    this.#down = undefined;
+    this.#unsent = true;
+  }
+
+  setDown(): void {
+    this.#down = RUNTIME_DOWN;
+  }
+
+  /** As it is now; asks the runtime, and says so where that doesn't answer. */
+  async status(): Promise<NodeStatus> {
+    let images: Awaited<ReturnType<ContainerRuntime['listImages']>> = [];
+    try {
+      if (this.clock.monotonic() - this.#askedMs > ANSWER_FRESH_MS) await this.ask();
+      images = await this.runtime.listImages();
+      if (this.#connected) this.#down = undefined;
+    } catch {
+      this.#down = RUNTIME_DOWN;
+    }
+    const down = this.isShuttingDown ? 'node is shutting down' : this.#down;
+    const told = { down, images, pressures: this.pressures };
+    return nodeStatus(this.#info, this.options, told, this.#sent, this.clock.now());
+  }
+
+  object(name: string, status: NodeStatus): Node {
+    return nodeObject(name, this.#info, this.options, status);
+  }
+
+  /** Has the control plane to be told of this status? */
+  isDue(status: NodeStatus): boolean {
+    const old = this.clock.monotonic() - this.#sentMs >= agentLimits.nodeStatusMs;
+    return old || this.#unsent || !sameStatus(this.#sent, status);
+  }
+
+  /** The control plane knows the status; answers what to say of it in an Event. */
+  sent(status: NodeStatus): readonly (readonly [reason: string, what: 'start' | 'status'])[] {
+    const first = this.#sent === undefined;
+    const changed = readiness(status) !== readiness(this.#sent);
+    const pressed = pressureEvents(status.conditions, this.#sent?.conditions);
+    this.#sent = status;
+    this.#unsent = false;
+    this.#sentMs = this.clock.monotonic();
+    const ready = readiness(status) === 'True' ? 'NodeReady' : 'NodeNotReady';
+    const reasons = [...pressed, ...(changed ? [ready] : [])];
+    return [
+      ...(first ? [['Starting', 'start'] as const] : []),
+      ...reasons.map((reason) => [reason, 'status'] as const),
+    ];
+  }
+
+  /** Whatever was sent last may not have arrived. */
+  setUnsent(): void {
+    this.#unsent = true;
+  }
+}

@@ -1,0 +1,252 @@
+/**
+ * The agent of one machine: keeps its pods as the control plane wants them, and goes on alone while nobody can be heard.
+ * It dials out over its node-link; nothing dials in. This file puts its parts together and hands them what arrives.
+ */
+import type { Subscription } from '../../bus/bus.js';
+import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
+import type { Timer } from '../../runtime/process/clock.js';
+import type { DesiredPods, NodeDownProtocol, NodeUpProtocol, StreamOpen } from '../../schemas/messages/node-link.js';
+import type { ConfigMap, ObjectKey, Secret } from '../../schemas/meta/object.js';
+import type { ConfigSource } from '../ingress-proxy/read-config.js';
+import { ExecSlots } from '../probes/exec-slots.js';
+import { Adoption } from './adoption.js';
+import { AgentEvents } from './agent-events.js';
+import { agentLimits } from '../agent-limits.js';
+import type { NodeAgentOptions, NodeAgentParts } from './agent-parts.js';
+import { ConfigCache } from './config-cache.js';
+import { DesiredState } from './desired-state.js';
+import { OwnHeartbeat } from './heartbeat-schedule.js';
+import { HeardFeeds } from '../feeds/heard-feeds.js';
+import { LateCare } from './late-care.js';
+import { Machine } from './machine.js';
+import { answerOf } from './node-answers.js';
+import { NodePods } from './node-pods.js';
+import { NodeStreams } from './node-streams.js';
+import type { PodActor } from '../pod/pod-actor.js';
+import { PodOrders } from './pod-orders.js';
+import type { PodServices } from '../pod/pod-services.js';
+import { PodShares } from './pod-shares.js';
+import { Registration } from './registration.js';
+import { RuntimeConnection } from './runtime-connection.js';
+import { StateSaver } from './state-saver.js';
+import { StatusReporter } from './status-reporter.js';
+import { UpLink } from './up-link.js';
+
+export class NodeAgent {
+  readonly #parts: NodeAgentParts;
+  readonly #options: NodeAgentOptions;
+  /** What it knows of the cluster as a whole. */
+  readonly feeds: HeardFeeds;
+  readonly #events: AgentEvents;
+  readonly #reporter: StatusReporter;
+  readonly #desired = new DesiredState();
+  readonly #saver: StateSaver;
+  readonly #adoption: Adoption;
+  readonly #pods: NodePods;
+  readonly #machine: Machine;
+  readonly #streams: NodeStreams;
+  readonly #registration: Registration;
+  readonly #link: UpLink;
+  readonly #orders: PodOrders;
+  readonly #runtime: RuntimeConnection;
+  readonly #shares: PodShares;
+  /** None where the machine is a simulated one. */
+  readonly #care: LateCare | undefined;
+  readonly #subscriptions: Subscription[] = [];
+  #stopped = false;
+  #heartbeat: Timer | undefined;
+  readonly #onConfig: Partial<Record<'ConfigMap' | 'Secret', (key: ObjectKey) => void>> = {};
+
+  constructor(parts: NodeAgentParts) {
+    this.#parts = parts;
+    this.#options = parts.options ?? {};
+    const { bus, nodeName, random, clock, turn, logger } = parts;
+    const incarnation = random.uuid();
+    const link = (this.#link = new UpLink(bus, nodeName, random));
+    const feeds = (this.feeds = new HeardFeeds(parts, () => void this.#registration.beat()));
+    const config = new ConfigCache(link, clock, feeds, this.#options.serviceLinks);
+    const desired = this.#desired;
+    const machine = (this.#machine = new Machine(parts.runtime, this.#options, clock));
+    const adoption = (this.#adoption = new Adoption(parts.runtime, parts.volumes, logger));
+    const saver = (this.#saver = new StateSaver(parts, desired));
+    const isOfNode = this.#options.nodeEvents !== false;
+    const events = (this.#events = new AgentEvents({ nodeName, turn, link, machine, isOfNode }));
+    const reporter = (this.#reporter = new StatusReporter({
+      clock,
+      turn,
+      logger,
+      report: (message) => this.#orders.report(message),
+      onLost: () => registration.lost(),
+    }));
+    const services = this.#servicesOf(config);
+    const pods = (this.#pods = new NodePods({
+      clock,
+      link,
+      machine,
+      config,
+      desired,
+      adoption,
+      reporter,
+      saver,
+      services,
+    }));
+    const registration = (this.#registration = new Registration({
+      ...parts,
+      incarnation,
+      link,
+      machine,
+      desired,
+      feeds,
+      registered: (message) => this.#registered(message),
+      lost: () => reporter.pause(),
+      sent: (status) => events.nodeStatusSent(status),
+      onRefusal: this.#options.onRefusal,
+    }));
+    const shared = { clock, machine, adoption, pods };
+    this.#orders = new PodOrders({ ...shared, incarnation, link, desired, saver, reporter, registration });
+    this.#runtime = new RuntimeConnection({ ...parts, ...shared, connected: () => this.#connected() });
+    this.#shares = new PodShares({ ...parts, machine, pods: () => pods.all() });
+    this.#streams = new NodeStreams({ ...parts, machine, pods: () => pods.all() });
+    const cared = { ...parts, machine, pods: () => pods.all(), event: events.ofNode.bind(events) };
+    this.#care = parts.care && new LateCare(parts.care, cared);
+  }
+
+  /** A pod wants the API: resolves once a gateway has opened a stream for it. */
+  connectApi(id: string): Promise<void> {
+    return this.#link.ask('connectApi', { id });
+  }
+
+  /** An Event about the node. */
+  tellEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
+    this.#events.ofNode(type, reason, message);
+  }
+
+  /** The certificate in a Secret that an Ingress names. */
+  readonly edgeSecrets: ConfigSource<Secret> = {
+    read: (namespace, name) => this.#link.ask('getSecret', { namespace, name }),
+    onChange: (listener) => void (this.#onConfig.Secret = listener),
+  };
+
+  /** Whom a Gateway trusts, in a ConfigMap that it names. */
+  readonly edgeAuthorities: ConfigSource<ConfigMap> = {
+    read: (namespace, name) => this.#link.ask('getConfigMap', { namespace, name }),
+    onChange: (listener) => void (this.#onConfig.ConfigMap = listener),
+  };
+
+  /** Its status has something new that shouldn't wait for the next heartbeat. */
+  statusChanged(): void {
+    void this.#registration.beat();
+  }
+
+  /** Says in the API which storage drivers this node has. */
+  tellDrivers(drivers: Parameters<NodeUpProtocol['storageDrivers']>[0]): Promise<void> {
+    return this.#link.ask('storageDrivers', drivers);
+  }
+
+  get nodeName(): string {
+    return this.#parts.nodeName;
+  }
+
+  /** Pods on this machine, for its owner's eyes. */
+  get pods(): Iterable<PodActor> {
+    return this.#pods.all();
+  }
+
+  /** Begins; resolves once the control plane has answered the first time. Until then it runs what it was last told to run. */
+  async start(): Promise<void> {
+    const { bus, nodeName, dataStore, clock, random, volumes } = this.#parts;
+    this.#subscriptions.push(
+      bus.subscribe(nodeDownSubject(nodeName), (message) => this.#told(message)),
+      bus.serve(nodeAskSubject(nodeName), (ask) =>
+        answerOf(ask, { desired: this.#desired, volumes, streams: this.#streams }),
+      ),
+      bus.serveStreams(nodeStreamSubject(nodeName), (open, stream) => {
+        void this.#streams.serve(open as StreamOpen, stream);
+      }),
+    );
+    this.#runtime.watch();
+    const saved = await dataStore.load();
+    if (saved && this.#desired.revision === 0) this.#desired.restore(saved, clock.now());
+    await this.#runtime.connect();
+    const heartbeats = this.#parts.heartbeats ?? new OwnHeartbeat(clock, random);
+    this.#heartbeat = heartbeats.add(() => void this.#registration.beat());
+    this.#care?.start();
+    await this.#registration.start();
+  }
+
+  /** Containers run on. Repeatable. */
+  async stop(): Promise<void> {
+    if (this.#stopped) return;
+    this.#stopped = true;
+    this.#heartbeat?.cancel();
+    this.#registration.stop();
+    this.#runtime.stop();
+    for (const subscription of this.#subscriptions) subscription.end();
+    this.feeds.stop();
+    this.#pods.stop();
+    this.#shares.stop();
+    this.#care?.stop();
+    await this.#saver.stop();
+  }
+
+  #servicesOf(config: ConfigCache): PodServices {
+    const { clusterDomain = 'cluster.local', clusterDns, apiService } = this.#options;
+    return {
+      ...this.#parts,
+      slots: new ExecSlots(agentLimits.execProbesMax, this.#parts.clock),
+      config,
+      clusterDomain,
+      clusterDns,
+      apiService,
+      machine: this.#machine,
+      event: (...event) => this.#events.ofPod(...event),
+      imagePulled: async (...image) => this.#care?.pulled(...image),
+      imageNeeds: async (...image) => this.#care?.neededFor(...image),
+      shareOut: () => this.#shares.tell(),
+      changed: (actor) => {
+        this.#shares.changed();
+        this.#care?.changed();
+        this.#pods.changed(actor);
+      },
+      gone: (actor) => {
+        this.#care?.changed();
+        void this.#pods.gone(actor);
+      },
+    };
+  }
+
+  /** The container runtime has listed what is on the machine. */
+  #connected(): void {
+    if (this.#registration.isRegistered) this.#pods.removeOrphans();
+    this.#orders.resume();
+  }
+
+  #registered(desired: DesiredPods): void {
+    this.#reporter.resume();
+    this.#events.resume();
+    this.#replace(desired, true);
+  }
+
+  /** A simulated machine takes its containers up again from whichever list comes first: one that is sent unasked may overtake the answer to its register. */
+  #replace(desired: DesiredPods, isAnswer: boolean): void {
+    const isFirst = isAnswer || !this.#registration.isRegistered;
+    const unknown = () => desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid));
+    const resumed = isFirst ? this.#parts.resume?.(unknown()) : undefined;
+    if (resumed) this.#adoption.add(resumed.sandboxes, resumed.containers);
+    this.#orders.replace(desired, isAnswer);
+  }
+
+  #configChanged(message: Parameters<NodeDownProtocol['configChanged']>[0]): void {
+    this.#pods.configChanged(message);
+    this.#onConfig[message.kind]?.(`${message.namespace}/${message.name}`);
+  }
+
+  #told(message: unknown): void {
+    if (this.#stopped) return;
+    const down = message as { [M in keyof NodeDownProtocol]?: Parameters<NodeDownProtocol[M]>[0] };
+    if (down.desired) this.#replace(down.desired, false);
+    if (down.changed) this.#orders.change(down.changed);
+    if (down.configChanged) this.#configChanged(down.configChanged);
+    if (down.feed) this.feeds.told(down.feed);
+  }
+}

@@ -1,0 +1,221 @@
+/** The pods of one machine: begins those that are wanted as soon as there is room for them, and ends those that no longer are. */
+import type { Clock } from '../../runtime/process/clock.js';
+import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
+import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
+import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
+import type { NodeDownProtocol } from '../../schemas/messages/node-link.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
+import type { Adoption } from './adoption.js';
+import { agentLimits } from '../agent-limits.js';
+import type { ConfigCache } from './config-cache.js';
+import type { DesiredState } from './desired-state.js';
+import { LeavingPods } from './leaving-pods.js';
+import type { Machine } from './machine.js';
+import { PodActor } from '../pod/pod-actor.js';
+import { whyRefused } from './pod-refusals.js';
+import { podsToPreempt, without } from './preemption.js';
+import type { PodServices } from '../pod/pod-services.js';
+import { asItRan, withResourcesOf } from '../pod/resizing.js';
+import { ResourceLedger } from './resource-ledger.js';
+import type { StateSaver } from './state-saver.js';
+import type { StatusReporter } from './status-reporter.js';
+import type { UpLink } from './up-link.js';
+
+export interface NodePodsParts {
+  readonly clock: Clock;
+  readonly link: UpLink;
+  readonly machine: Machine;
+  readonly config: ConfigCache;
+  readonly desired: DesiredState;
+  readonly adoption: Adoption;
+  readonly reporter: StatusReporter;
+  readonly saver: StateSaver;
+  /** What every pod is given. It calls `changed` and `gone` here. */
+  readonly services: PodServices;
+}
+
+export class NodePods {
+  readonly #actors = new Map<string, PodActor>();
+  readonly #ledger = new ResourceLedger({});
+  readonly #leaving = new LeavingPods(this.#ledger);
+  /** Uids of pods that wait for room: to begin, or to have what they ask for since. */
+  readonly #waiting = new SparseSet<string>();
+  #stopped = false;
+
+  constructor(private readonly parts: NodePodsParts) {}
+
+  get size(): number {
+    return this.#actors.size;
+  }
+
+  all(): Iterable<PodActor> {
+    return this.#actors.values();
+  }
+
+  get(uid: string): PodActor | undefined {
+    return this.#actors.get(uid);
+  }
+
+  /** Containers run on. */
+  stop(): void {
+    this.#stopped = true;
+    for (const actor of this.#actors.values()) actor.close();
+  }
+
+  /** The container runtime has said how much there is to share. */
+  setRoom(): void {
+    this.#ledger.setAllocatable(amountsOf(this.parts.machine.allocatable));
+  }
+
+  /** `removed`: uids. */
+  obey(pods: readonly Pod[], removed: readonly string[]): void {
+    for (const uid of removed) this.#actors.get(uid)?.remove();
+    for (const pod of pods) {
+      const actor = this.#actors.get(pod.metadata.uid);
+      if (actor) {
+        this.#update(actor, pod);
+        this.parts.reporter.stored(actor, pod.status);
+      } else this.#begin(pod);
+    }
+    this.#beginWaiting(); // The last may have taken what the first took for somebody else's.
+  }
+
+  /** Removes what no pod wants; only pods that need what it holds wait until it has left. */
+  removeOrphans(): void {
+    const isWanted = (uid: string) => this.parts.desired.has(uid) || this.#actors.has(uid);
+    const end = (uid: string) => {
+      this.#leaving.end(uid);
+      this.#beginWaiting();
+    };
+    const removal = this.parts.adoption.removeOrphans(isWanted, {
+      begin: (uid, found) => this.#leaving.begin(uid, found),
+      end,
+    });
+    void removal.then(() => this.#beginWaiting()); // Nothing may have had to go.
+  }
+
+  configChanged({ kind, namespace, name }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
+    this.parts.config.forget(kind, namespace, name);
+    const key = `${kind}/${namespace}/${name}`;
+    for (const actor of this.#actors.values()) if (mentionedConfig(actor.pod).has(key)) actor.configChanged();
+  }
+
+  /** The pod's status may be another one. */
+  changed(actor: PodActor): void {
+    if (!actor.holdsResources) {
+      this.#ledger.release(actor.uid);
+      this.#beginWaiting();
+    }
+    this.parts.reporter.changed(actor);
+  }
+
+  /** Nothing of the pod is left here: forgotten once the control plane knows, or at once if it said so itself. */
+  async gone(actor: PodActor): Promise<void> {
+    const { clock, desired, link, reporter, saver } = this.parts;
+    this.#ledger.release(actor.uid);
+    reporter.forget(actor);
+    this.#actors.delete(actor.uid);
+    this.#beginWaiting();
+    const { namespace = '', name, uid } = actor.pod.metadata;
+    // Otherwise an agent that starts anew would begin it again, when others may have its name.
+    if (desired.has(uid)) await saver.saved();
+    let delayMs: number = agentLimits.reconnectMs;
+    while (!this.#stopped && desired.has(uid)) {
+      try {
+        await link.ask('podGone', { namespace, name, uid });
+        break;
+      } catch {
+        await new Promise<void>((resolve) => clock.after(delayMs, resolve));
+        delayMs = Math.min(delayMs * 2, agentLimits.reconnectMaxMs);
+      }
+    }
+    this.#forgetConfig();
+  }
+
+  #forgetConfig(): void {
+    const mentioned = new Set<string>();
+    for (const actor of this.#actors.values()) for (const key of mentionedConfig(actor.pod)) mentioned.add(key);
+    this.parts.config.keepOnly(mentioned);
+  }
+
+  /** Something has left, or is smaller: pods that wait for room are looked at again. */
+  #beginWaiting(): void {
+    if (this.#waiting.size === 0 || this.#stopped) return;
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const uid of waiting) {
+      const pod = this.parts.desired.pods.get(uid);
+      if (!pod) continue;
+      if (!this.#actors.has(uid)) this.#begin(pod);
+      const actor = this.#actors.get(uid); // None where it waits on.
+      if (actor) this.#update(actor, pod);
+    }
+  }
+
+  /** The newer state of a pod that is here. It gets the resources that it asks for where there is room. */
+  #update(actor: PodActor, pod: Pod): void {
+    const pendingResize = this.#ledger.resize(pod);
+    if (pendingResize) this.#waiting.add(actor.uid);
+    actor.update(pendingResize ? withResourcesOf(pod, actor.pod) : pod, pendingResize);
+  }
+
+  #begin(wanted: Pod): void {
+    const { adoption, machine, services } = this.parts;
+    const { uid } = wanted.metadata;
+    const pod = asItRan(wanted); // What it has asked for since is looked at when all others are here.
+    const found = adoption.take(uid);
+    const isOver = isTerminalPhase(pod.status?.phase);
+    const isNew = !found && !isOver && !pod.metadata.deletionTimestamp;
+    const refused = isNew ? whyRefused(pod, machine) : undefined;
+    const unfit = refused ?? (isNew ? this.#ledger.whyUnfit(pod) : undefined);
+    const hasRun = (pod.status?.containerStatuses?.length ?? 0) > 0;
+    const mustWait =
+      isNew &&
+      !refused &&
+      (this.#hasNamesake(pod) || this.#leaving.hasWhatIsNeededBy(pod) || this.#mustWait(hasRun, unfit !== undefined));
+    if (mustWait) return this.#waiting.add(uid);
+    if (unfit && !refused && this.#makesRoomFor(pod)) return this.#waiting.add(uid);
+    const actor = new PodActor(services, pod);
+    this.#actors.set(uid, actor);
+    if (unfit) return actor.reject(unfit);
+    if (!isOver) this.#ledger.hold(pod);
+    actor.start(found);
+    if (pod !== wanted) this.#waiting.add(uid);
+  }
+
+  /** Ends others for a critical pod. True while it waits for them to leave. */
+  #makesRoomFor(pod: Pod): boolean {
+    if (!isCritical(pod)) return false;
+    const holders = [...this.#actors.values()].filter(({ holdsResources }) => holdsResources);
+    const podsOf = (isEnding: boolean) => holders.filter(({ ending }) => ending === isEnding).map((one) => one.pod);
+    const lacks = this.#ledger.lacksFor(pod);
+    const victims = podsToPreempt(pod, podsOf(false), without(lacks, podsOf(true)));
+    for (const { metadata } of victims ?? []) this.#actors.get(metadata.uid)!.preempt();
+    return lacks.length > 0 && victims !== undefined;
+  }
+
+  /**
+   * Whether an earlier pod of the same name still runs here. The control plane may not know of it any more, after a deletion by force or a loss of the store's last writes, and two
+   * pods of a StatefulSet's ordinal must never share a disk.
+   */
+  #hasNamesake({ metadata: { namespace, name, uid } }: Pod): boolean {
+    return [...this.#actors.values()].some(
+      ({ pod: { metadata: other }, stopped }) =>
+        !stopped && other.name === name && other.namespace === namespace && other.uid !== uid,
+    );
+  }
+
+  /** For room that is about to come free: what no pod wants is being removed, or others leave whose place is needed. */
+  #mustWait(hasRun: boolean, isUnfit: boolean): boolean {
+    const { adoption, desired } = this.parts;
+    if (!hasRun && adoption.hasUnclaimed) return true;
+    if (!isUnfit) return false;
+    if (this.#leaving.size > 0) return true;
+    // Nobody else counts with a pod that was deleted by force: others are bound to its room while it takes its time to end.
+    const isLeaving = ({ uid, pod }: PodActor) =>
+      !desired.has(uid) || (hasRun && pod.metadata.deletionTimestamp !== undefined);
+    return [...this.#actors.values()].some(isLeaving);
+  }
+}

@@ -1,0 +1,109 @@
+/** Streams that are opened to a node: to its pods, to its own HTTP side, or to a port of the machine. What the machine uses is asked here, too. */
+import type { BusStream } from '../../bus/stream.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { EdgeTold } from '../../networking/proxy/edge-told.js';
+import { InternalError } from '../../schemas/errors.js';
+import type { PodStreamOpen, StreamOpen } from '../../schemas/messages/node-link.js';
+import type { UsageSample } from '../../schemas/messages/node-usage.js';
+import type { NetworkQuestion, NetworkTold } from '../../networking/services/network-told.js';
+import type { ContainerRuntime } from '../containers/container-runtime.js';
+import type { AgentEndpoints } from '../kubelet-api/agent-endpoints.js';
+import type { UsageReader } from '../kubelet-api/usage.js';
+import type { Machine } from './machine.js';
+import type { PodActor } from '../pod/pod-actor.js';
+import { serveStream } from '../pod/pod-streams.js';
+
+/** What a machine tells of itself; each undefined where there is nothing to tell. */
+export interface HostTales {
+  /** What it does with addresses of Services. */
+  readonly network?: ((question: NetworkQuestion) => Promise<NetworkTold | undefined>) | undefined;
+  /** What it serves from outside. */
+  readonly edge?: (() => Promise<EdgeTold | undefined>) | undefined;
+  /** For Prometheus, about the same. */
+  readonly edgeMetrics?: (() => string) | undefined;
+  /** The last lines of its access log. */
+  readonly edgeRequests?: ((lines: number) => Promise<string | undefined>) | undefined;
+}
+
+/** The machine itself, where it is a real one. */
+export interface HostAccess {
+  /** What reads it is loaded when it is first asked for. */
+  usage(): Promise<UsageReader>;
+  readonly tells?: HostTales;
+  /** For a pod that waits for the API. Resolves at the connection's end. */
+  joinApi?(id: string, stream: BusStream): Promise<void>;
+  /** Resolves at the connection's end. Rejects where nobody answers. */
+  forwardPort(port: number, stream: BusStream): Promise<void>;
+}
+
+export interface NodeStreamParts {
+  readonly nodeName: string;
+  readonly runtime: ContainerRuntime;
+  readonly clock: Clock;
+  readonly host?: HostAccess | undefined;
+  readonly machine: Machine;
+  pods(): Iterable<PodActor>;
+}
+
+export class NodeStreams {
+  #endpoints: Promise<AgentEndpoints> | undefined;
+
+  constructor(private readonly parts: NodeStreamParts) {}
+
+  /** Never rejects; errors are the stream's end. */
+  async serve(open: StreamOpen, stream: BusStream): Promise<void> {
+    try {
+      if (open.kind === 'nodeHttp') (await this.#loaded()).serve(stream);
+      else if (open.kind === 'api') await this.#joinApi(open.id, stream);
+      else if (open.kind === 'nodePort') await this.#forwardPort(open.port, stream);
+      else await this.#toPod(open, stream);
+    } catch (error) {
+      stream.close(new InternalError((error as Error).message));
+    }
+  }
+
+  async usage(): Promise<UsageSample> {
+    return (await this.#loaded()).usage();
+  }
+
+  #loaded(): Promise<AgentEndpoints> {
+    return (this.#endpoints ??= this.#load());
+  }
+
+  /** Seldom asked for, so not read at the start. */
+  async #load(): Promise<AgentEndpoints> {
+    const [{ AgentEndpoints }, { SimulatedUsage }] = await Promise.all([
+      import('../kubelet-api/agent-endpoints.js'),
+      import('../kubelet-api/simulated-usage.js'),
+    ]);
+    const { nodeName, clock, machine, host } = this.parts;
+    const usage = (await host?.usage()) ?? new SimulatedUsage(clock);
+    const pods = () => this.parts.pods();
+    const logs = (open: PodStreamOpen, stream: BusStream) => this.#toPod(open, stream);
+    return new AgentEndpoints({ nodeName, clock, usage, tells: host?.tells, machine: () => machine, pods, logs });
+  }
+
+  async #joinApi(id: string, stream: BusStream): Promise<void> {
+    const { host } = this.parts;
+    if (!host?.joinApi) throw new Error('no pod of this machine asks for the API so');
+    await host.joinApi(id, stream);
+  }
+
+  async #forwardPort(port: number, stream: BusStream): Promise<void> {
+    const { host } = this.parts;
+    if (!host) throw new Error(`dial tcp :${port}: connect: connection refused`);
+    await host.forwardPort(port, stream);
+    stream.close();
+  }
+
+  #toPod(open: PodStreamOpen, stream: BusStream): Promise<void> {
+    return serveStream(this.parts.runtime, (wanted) => this.#find(wanted), open, stream);
+  }
+
+  #find({ namespace, pod }: PodStreamOpen): PodActor | undefined {
+    for (const actor of this.parts.pods()) {
+      if (actor.pod.metadata.name === pod && actor.pod.metadata.namespace === namespace) return actor;
+    }
+    return undefined;
+  }
+}

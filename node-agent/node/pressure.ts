@@ -1,0 +1,63 @@
+/** What a machine is short of, as others are told: the kubelet's conditions, events and admission. Pure. */
+import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
+import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
+import type { Node, Pod } from '../../schemas/meta/object.js';
+import { isTolerated } from '../../schemas/meta/tolerations.js';
+import type { PodVerdict } from '../pod/pod-status.js';
+
+export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
+
+/** A condition of a node. */
+export type Said = readonly [type: string, status: 'True' | 'False', reason: string, message: string];
+
+interface Words {
+  /** Reason and message of the condition; the event's reason. */
+  readonly pressed: readonly [reason: string, message: string, event: string];
+  readonly free: readonly [reason: string, message: string, event: string];
+}
+
+const WORDS: Readonly<Record<Pressure, Words>> = {
+  MemoryPressure: {
+    pressed: ['KubeletHasInsufficientMemory', 'kubelet has insufficient memory available', 'NodeHasInsufficientMemory'],
+    free: ['KubeletHasSufficientMemory', 'kubelet has sufficient memory available', 'NodeHasSufficientMemory'],
+  },
+  DiskPressure: {
+    pressed: ['KubeletHasDiskPressure', 'kubelet has disk pressure', 'NodeHasDiskPressure'],
+    free: ['KubeletHasNoDiskPressure', 'kubelet has no disk pressure', 'NodeHasNoDiskPressure'],
+  },
+  PIDPressure: {
+    pressed: ['KubeletHasInsufficientPID', 'kubelet has insufficient PID available', 'NodeHasInsufficientPID'],
+    free: ['KubeletHasSufficientPID', 'kubelet has sufficient PID available', 'NodeHasSufficientPID'],
+  },
+};
+
+const PRESSURES: readonly Pressure[] = ['MemoryPressure', 'DiskPressure', 'PIDPressure'];
+
+export const pressureConditions = (pressures: readonly Pressure[]): Said[] =>
+  PRESSURES.map((type) => {
+    const isPressed = pressures.includes(type);
+    const [reason, message] = WORDS[type][isPressed ? 'pressed' : 'free'];
+    return [type, isPressed ? 'True' : 'False', reason, message];
+  });
+
+type Conditions = NonNullable<Node['status']>['conditions'];
+
+/** What began or ended since: the reasons of its events. */
+export function pressureEvents(now: Conditions, before: Conditions): string[] {
+  const isPressed = (conditions: Conditions, type: Pressure) =>
+    conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false;
+  return PRESSURES.filter((type) => isPressed(now, type) !== isPressed(before, type)).map(
+    (type) => WORDS[type][isPressed(now, type) ? 'pressed' : 'free'][2],
+  );
+}
+
+const MEMORY_TAINT = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' } as const;
+
+/** Why a machine doesn't take a pod while it is short of something. Where that is memory alone, pods that ask for some are let in. */
+export function whyNotUnder(pressures: readonly Pressure[], pod: Pod): PodVerdict | undefined {
+  if (pressures.length === 0 || isCritical(pod)) return undefined;
+  const isMemoryAlone = pressures.every((pressure) => pressure === 'MemoryPressure');
+  const isLetIn = qosClassOf(pod) !== 'BestEffort' || isTolerated(MEMORY_TAINT, pod.spec.tolerations ?? []);
+  if (isMemoryAlone && isLetIn) return undefined;
+  return { reason: 'Evicted', message: `The node had condition: [${pressures.join(' ')}]. ` };
+}

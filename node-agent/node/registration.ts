@@ -1,0 +1,135 @@
+/** Keeps the node known to the control plane: registers, again after each loss, and sends heartbeats in between. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { Random } from '../../runtime/process/random.js';
+import type { DesiredPods } from '../../schemas/messages/node-link.js';
+import type { Node } from '../../schemas/meta/object.js';
+import { release } from '../../schemas/release.js';
+import { agentLimits } from '../agent-limits.js';
+import type { DesiredState } from './desired-state.js';
+import type { HeardFeeds } from '../feeds/heard-feeds.js';
+import type { Machine } from './machine.js';
+import type { UpLink } from './up-link.js';
+
+export interface RegistrationParts {
+  readonly nodeName: string;
+  readonly incarnation: string;
+  readonly link: UpLink;
+  readonly machine: Machine;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** Its heartbeats say what the agent has of these. */
+  readonly desired: DesiredState;
+  readonly feeds: HeardFeeds;
+  registered(desired: DesiredPods): void;
+  lost(): void;
+  /** The control plane has this status now. */
+  sent(status: NonNullable<Node['status']>): void;
+  /** Called with the reason, each time, once the first register has been tried for seconds in vain. */
+  onRefusal?: ((error: Error) => void) | undefined;
+}
+
+/** A retry delay this long means about 6 s of failures: longer than a shard needs to move to another host. */
+const LONG_RETRY_MS = 8_000;
+
+export class Registration {
+  #isRegistered = false;
+  #isRegistering = false;
+  #isBeating = false;
+  #stopped = false;
+  #retryMs: number = agentLimits.reconnectMs;
+  #whenRegistered: (() => void)[] = [];
+
+  constructor(private readonly parts: RegistrationParts) {}
+
+  get isRegistered(): boolean {
+    return this.#isRegistered;
+  }
+
+  /** Resolves once the control plane has answered the first time. */
+  async start(): Promise<void> {
+    const registered = new Promise<void>((resolve) => this.#whenRegistered.push(resolve));
+    void this.register();
+    await registered;
+  }
+
+  stop(): void {
+    this.#stopped = true;
+  }
+
+  async register(): Promise<void> {
+    if (this.#isRegistering || this.#stopped) return;
+    this.#isRegistering = true;
+    const { nodeName, incarnation, link, machine, logger, onRefusal } = this.parts;
+    try {
+      const status = await machine.status();
+      const node = machine.object(nodeName, status);
+      const { desired } = await link.ask('register', { node, incarnation, format: release.format });
+      this.#isRegistering = false;
+      this.parts.sent(status);
+      this.#accept(desired);
+    } catch (error) {
+      this.#isRegistering = false;
+      logger.debug({ node: nodeName, error: (error as Error).message }, 'the control plane is out of reach');
+      if (this.#whenRegistered.length > 0 && this.#retryMs >= LONG_RETRY_MS) onRefusal?.(error as Error);
+      this.#retryLater();
+    }
+  }
+
+  #accept(desired: DesiredPods): void {
+    if (this.#stopped) return;
+    this.#isRegistered = true;
+    this.#retryMs = agentLimits.reconnectMs;
+    this.parts.registered(desired);
+    for (const resolve of this.#whenRegistered.splice(0)) resolve();
+    if (this.parts.feeds.needHeartbeat) void this.beat(); // Pods may wait for what it brings.
+  }
+
+  /** An ask has failed: the node registers again. */
+  lost(): void {
+    if (!this.#isRegistered || this.#stopped) return;
+    this.#isRegistered = false;
+    this.parts.lost();
+    this.#retryLater();
+  }
+
+  #retryLater(): void {
+    const delayMs = this.#retryMs * (0.5 + this.parts.random.next() / 2);
+    this.#retryMs = Math.min(this.#retryMs * 2, agentLimits.reconnectMaxMs);
+    this.parts.clock.after(delayMs, () => void this.register());
+  }
+
+  async beat(): Promise<void> {
+    if (this.#stopped || !this.#isRegistered || this.#isBeating) return;
+    this.#isBeating = true;
+    const { link, machine } = this.parts;
+    try {
+      const status = await machine.status();
+      const isDue = machine.isDue(status);
+      const message = { ...this.#copies(), ...(isDue ? { status } : {}) };
+      const sentMs = this.parts.clock.monotonic();
+      const { wantStatus, feeds } = await link.ask('heartbeat', message, agentLimits.heartbeatMs);
+      this.parts.feeds.setFollowed(feeds);
+      this.parts.feeds.answered(sentMs);
+      if (isDue) this.parts.sent(status);
+      if (wantStatus) machine.setUnsent();
+    } catch {
+      machine.setUnsent();
+      this.lost();
+    } finally {
+      this.#isBeating = false;
+    }
+  }
+
+  #copies(): { incarnation: string; desiredRevision: number; feeds?: Record<string, string>; refusedFeeds?: string[] } {
+    const { incarnation, desired, feeds } = this.parts;
+    const { positions, refused } = feeds;
+    return {
+      incarnation,
+      desiredRevision: desired.revision,
+      ...(positions ? { feeds: positions } : {}),
+      ...(refused.length > 0 ? { refusedFeeds: refused } : {}),
+    };
+  }
+}

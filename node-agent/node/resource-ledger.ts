@@ -1,0 +1,120 @@
+/** What the pods of one node use of it, and why one more doesn't fit: the kubelet's own check, made again after the scheduler's. */
+import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
+import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
+import { type Holding, holdingOf, portsOf } from '../pod/pod-holding.js';
+import type { PodVerdict } from '../pod/pod-status.js';
+import type { Lack } from './preemption.js';
+
+interface Shortage {
+  readonly name: string;
+  readonly requested: number;
+  readonly used: number;
+  readonly capacity: number;
+}
+
+const textOf = ({ name, requested, used, capacity }: Shortage): string =>
+  `Node didn't have enough resource: ${name}, requested: ${requested}, used: ${used}, capacity: ${capacity}`;
+
+export class ResourceLedger {
+  readonly #holdings = new Map<string, Pick<Holding, 'amounts' | 'ports'>>();
+  readonly #used: Record<string, number> = {};
+  readonly #ports = new SparseMap<string, number>();
+
+  constructor(private allocatable: Amounts) {}
+
+  setAllocatable(allocatable: Amounts): void {
+    this.allocatable = allocatable;
+  }
+
+  /** Undefined where it fits. */
+  whyUnfit(pod: Pod): PodVerdict | undefined {
+    if (this.#holdings.has(pod.metadata.uid)) return undefined;
+    const [shortage] = this.#shortages({ pods: 1, ...podNeeds(pod.spec) });
+    if (shortage) return { reason: `OutOf${shortage.name}`, message: textOf(shortage) };
+    if (!portsOf(pod).some((port) => this.#taken(port))) return undefined;
+    const message = "Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports";
+    return { reason: 'NodePorts', message };
+  }
+
+  /** What others would have to give up for it; nothing where that alone would not do. */
+  lacksFor(pod: Pod): readonly Lack[] {
+    if (portsOf(pod).some((port) => this.#taken(port))) return [];
+    return this.#shortages({ pods: 1, ...podNeeds(pod.spec) }).map(({ name, requested, used, capacity }) => ({
+      name,
+      amount: requested + used - capacity,
+    }));
+  }
+
+  /** Holds what a pod asks for now in place of what it holds. Where that doesn't fit it keeps what it holds, and the answer says why: `Deferred` until room comes free, or `Infeasible`. */
+  resize(pod: Pod): PodVerdict | undefined {
+    const held = this.#holdings.get(pod.metadata.uid);
+    if (!held) return undefined;
+    const shortages = this.#shortages(podNeeds(pod.spec), held.amounts);
+    const never = shortages.find(({ requested, capacity }) => requested > capacity);
+    if (never) {
+      const { name, requested, capacity } = never;
+      const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
+      return { reason: 'Infeasible', message };
+    }
+    if (shortages[0]) return { reason: 'Deferred', message: textOf(shortages[0]) };
+    this.release(pod.metadata.uid);
+    this.hold(pod);
+    return undefined;
+  }
+
+  /** Of what there is too little beside what others hold. Who holds as much already may keep it. */
+  #shortages(need: Amounts, held: Amounts = {}): Shortage[] {
+    const shortages: Shortage[] = [];
+    for (const name in need) {
+      if (!this.#counts(name)) continue;
+      const requested = need[name]!;
+      const own = held[name] ?? 0;
+      const used = name === 'pods' ? this.#holdings.size : (this.#used[name] ?? 0) - own;
+      const capacity = this.allocatable[name] ?? 0;
+      if (requested > own && used + requested > capacity) shortages.push({ name, requested, used, capacity });
+    }
+    return shortages;
+  }
+
+  /** Clients may advertise resources in the Node's status that the machine knows nothing of. The scheduler alone counts those. */
+  #counts(name: string): boolean {
+    return this.allocatable[name] !== undefined || !isExtendedResource(name);
+  }
+
+  hold(pod: Pod): void {
+    if (!this.#holdings.has(pod.metadata.uid)) this.holdAs(pod.metadata.uid, holdingOf(pod));
+  }
+
+  /** For a pod of which nothing else is known. */
+  holdAs(uid: string, { amounts, ports }: Pick<Holding, 'amounts' | 'ports'>): void {
+    if (this.#holdings.has(uid)) return;
+    for (const name in amounts) this.#used[name] = (this.#used[name] ?? 0) + amounts[name]!;
+    for (const port of ports) this.#ports.set(port, (this.#ports.get(port) ?? 0) + 1);
+    this.#holdings.set(uid, { amounts, ports });
+  }
+
+  release(uid: string): void {
+    const holding = this.#holdings.get(uid);
+    if (!holding) return;
+    this.#holdings.delete(uid);
+    for (const name in holding.amounts) this.#used[name]! -= holding.amounts[name]!;
+    for (const port of holding.ports) {
+      const left = (this.#ports.get(port) ?? 1) - 1;
+      if (left > 0) this.#ports.set(port, left);
+      else this.#ports.delete(port);
+    }
+  }
+
+  /** The wildcard address conflicts with every address. */
+  #taken(port: string): boolean {
+    const [protocol, number, ip] = port.split('/');
+    for (const held of this.#ports.keys()) {
+      const [otherProtocol, otherNumber, otherIP] = held.split('/');
+      if (protocol !== otherProtocol || number !== otherNumber) continue;
+      if (ip === otherIP || ip === '0.0.0.0' || otherIP === '0.0.0.0') return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,73 @@
+/** The agent's connection to the container runtime: asks until it answers, hands events to the pods, and looks again after events may have been missed. */
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Logger } from '../../runtime/process/logger.js';
+import type { ContainerRuntime } from '../containers/container-runtime.js';
+import type { Adoption } from './adoption.js';
+import { agentLimits } from '../agent-limits.js';
+import { type Machine, RUNTIME_DOWN } from './machine.js';
+import type { NodePods } from './node-pods.js';
+
+export interface RuntimeConnectionParts {
+  readonly nodeName: string;
+  readonly runtime: ContainerRuntime;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly machine: Machine;
+  readonly adoption: Adoption;
+  readonly pods: NodePods;
+  /** The machine was listed: pods may begin. */
+  connected(): void;
+}
+
+export class RuntimeConnection {
+  #watch: { close(): void } | undefined;
+  #stopped = false;
+
+  constructor(private readonly parts: RuntimeConnectionParts) {}
+
+  watch(): void {
+    const { adoption, pods, runtime } = this.parts;
+    this.#watch = runtime.watch(
+      (event) => {
+        const actor = pods.get(event.pod.uid);
+        if (actor) actor.onRuntimeEvent(event);
+        else adoption.missed(event.pod.uid);
+      },
+      () => void this.#resync(),
+    );
+  }
+
+  /** One try; others follow until one succeeds. */
+  async connect(): Promise<void> {
+    const { adoption, clock, logger, machine, nodeName, pods } = this.parts;
+    try {
+      await machine.ask();
+      pods.setRoom();
+      await adoption.list();
+      machine.setConnected();
+      this.parts.connected();
+    } catch (error) {
+      logger.warn({ node: nodeName, error: (error as Error).message }, RUNTIME_DOWN);
+      clock.after(agentLimits.reconnectMaxMs / 10, () => !this.#stopped && void this.connect());
+    }
+  }
+
+  stop(): void {
+    this.#stopped = true;
+    this.#watch?.close();
+  }
+
+  async #resync(): Promise<void> {
+    const { adoption, machine, pods } = this.parts;
+    if (!machine.connected || this.#stopped) return;
+    try {
+      const found = await adoption.list();
+      for (const actor of pods.all()) {
+        const own = found.get(actor.uid);
+        actor.resync(own?.sandboxes ?? [], own?.containers ?? []);
+      }
+    } catch {
+      machine.setDown(); // Pods keep their status; the heartbeat says why the node isn't ready.
+    }
+  }
+}

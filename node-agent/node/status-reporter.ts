@@ -1,0 +1,153 @@
+/** Reports of pods' statuses: computed once per turn, sent in batches, one batch under way at a time, so that none overtakes another. */
+import type { Logger } from '../../runtime/process/logger.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Turn } from '../../runtime/process/turn.js';
+import type { NodeUpProtocol, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
+import { conditionOf } from '../../schemas/meta/conditions.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import type { PodStatus } from '../../schemas/meta/object.js';
+import { SparseSet } from '../../schemas/meta/sparse.js';
+import { agentLimits } from '../agent-limits.js';
+import type { PodActor } from '../pod/pod-actor.js';
+
+export interface StatusReporterOptions {
+  readonly clock: Clock;
+  readonly turn: Turn;
+  readonly logger: Logger;
+  report(message: Parameters<NodeUpProtocol['report']>[0]): Promise<{ outcomes: ReportOutcome[] }>;
+  /** The ask failed: the reports are kept for when `resume` is called. */
+  onLost(error: Error): void;
+}
+
+interface Reported {
+  readonly actor: PodActor;
+  readonly report: PodReport;
+}
+
+export class StatusReporter {
+  readonly #dirty = new Set<PodActor>();
+  readonly #told = new WeakMap<PodActor, PodStatus>();
+  /** Those that are told again in a while. */
+  readonly #refused = new SparseSet<PodActor>();
+  #whenQuiet: ((allTold: boolean) => void)[] = [];
+  #scheduled = false;
+  #underWay = false;
+  #connected = false;
+  /** Something was refused that may be taken later. */
+  #isDelayed = false;
+  /** Grows when all is to be told again: what was sent before that is not told yet, whatever the answer. */
+  #telling = 0;
+
+  constructor(private readonly options: StatusReporterOptions) {}
+
+  changed(actor: PodActor): void {
+    this.#dirty.add(actor);
+    this.#schedule();
+  }
+
+  forget(actor: PodActor): void {
+    this.#dirty.delete(actor);
+  }
+
+  /** What the control plane has of the pod. Where somebody else has changed its readiness (its node was thought lost), what holds is told again. */
+  stored(actor: PodActor, status: PodStatus | undefined): void {
+    const told = this.#told.get(actor);
+    if (told === undefined || readinessOf(told) === readinessOf(status)) return;
+    this.#told.delete(actor);
+    this.changed(actor);
+  }
+
+  /** After a register: what waits is sent. */
+  resume(): void {
+    this.#connected = true;
+    this.#schedule();
+  }
+
+  pause(): void {
+    this.#connected = false;
+  }
+
+  /** Everything again, whatever was told before: after the store may have lost its tail. Resolves false if the connection was lost on the way, or the control plane couldn't take it. */
+  reportAll(actors: Iterable<PodActor>): Promise<boolean> {
+    for (const actor of actors) {
+      this.#told.delete(actor);
+      this.#dirty.add(actor);
+    }
+    this.#isDelayed = false;
+    this.#telling++;
+    if (this.#dirty.size === 0) return Promise.resolve(true);
+    const quiet = new Promise<boolean>((resolve) => this.#whenQuiet.push(resolve));
+    this.#schedule();
+    return quiet;
+  }
+
+  #settleQuiet(): void {
+    if (this.#connected && (this.#dirty.size > 0 || this.#underWay)) return;
+    for (const resolve of this.#whenQuiet.splice(0)) resolve(this.#connected && !this.#isDelayed);
+  }
+
+  #schedule(): void {
+    if (this.#scheduled || this.#underWay || !this.#connected || this.#dirty.size === 0) return;
+    this.#scheduled = true;
+    this.options.turn.afterThisTurn(() => {
+      this.#scheduled = false;
+      if (!this.#underWay && this.#connected) void this.#send();
+    });
+  }
+
+  #collect(): Reported[] {
+    const batch: Reported[] = [];
+    for (const actor of this.#dirty) {
+      if (batch.length >= agentLimits.reportsPerAskMax) break;
+      this.#dirty.delete(actor);
+      if (!actor.reportable) continue;
+      const status = actor.status();
+      if (deepEqual(this.#told.get(actor), status)) {
+        actor.reported(status);
+        continue;
+      }
+      const { namespace = '', name, uid } = actor.pod.metadata;
+      batch.push({ actor, report: { namespace, name, uid, status } });
+    }
+    return batch;
+  }
+
+  async #send(): Promise<void> {
+    const batch = this.#collect();
+    if (batch.length === 0) return this.#settleQuiet();
+    this.#underWay = true;
+    const telling = this.#telling;
+    try {
+      const { outcomes } = await this.options.report({ reports: batch.map(({ report }) => report) });
+      if (telling === this.#telling) for (const [index, sent] of batch.entries()) this.#settle(sent, outcomes[index]);
+    } catch (error) {
+      for (const { actor } of batch) this.#dirty.add(actor);
+      this.#connected = false;
+      this.options.onLost(error as Error);
+    } finally {
+      this.#underWay = false;
+      this.#schedule();
+      this.#settleQuiet();
+    }
+  }
+
+  #settle({ actor, report }: Reported, outcome: ReportOutcome | undefined): void {
+    if (outcome?.kind === 'refused') {
+      const { code, reason, message } = outcome;
+      this.#isDelayed ||= code >= 429;
+      this.options.logger.warn({ pod: actor.key, code, reason, message }, 'a status was refused');
+      if (this.#refused.has(actor)) return;
+      this.#refused.add(actor);
+      this.options.clock.after(agentLimits.reconnectMaxMs, () => {
+        this.#refused.delete(actor);
+        if (actor.reportable) this.changed(actor);
+      });
+      return;
+    }
+    this.#told.set(actor, report.status);
+    actor.reported(report.status);
+  }
+}
+
+const readinessOf = (status: PodStatus | undefined): string | undefined =>
+  conditionOf(status?.conditions, 'Ready')?.status;

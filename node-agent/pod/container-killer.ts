@@ -1,0 +1,122 @@
+/**
+ * Stops containers: runs the preStop hook, which counts against the grace period, then sends SIGTERM, then SIGKILL. The
+ * grace period may be shortened meanwhile.
+ */
+import { sleep } from '../../runtime/process/clock.js';
+import type { Pod } from '../../schemas/meta/object.js';
+import { SparseMap } from '../../schemas/meta/sparse.js';
+import type { ContainerState } from '../containers/container-runtime.js';
+import { agentLimits } from '../agent-limits.js';
+import { type HookServices, runHook } from './hooks.js';
+import { containerNamed } from './pod-facts.js';
+import type { PodServices } from './pod-services.js';
+
+export interface KillOrder {
+  readonly state: ContainerState;
+  /** The message of the Killing event. */
+  readonly message: string;
+  /** The monotonic deadline. It is a function because the deadline can move earlier. */
+  deadlineMs(): number;
+  readonly podIP: string;
+}
+
+export type KillerServices = HookServices & Pick<PodServices, 'event' | 'logger' | 'isCountedOn'>;
+
+interface Killing {
+  readonly order: KillOrder;
+  readonly hook: AbortController;
+  /** Resolves when the preStop hook has finished, successfully or not. */
+  readonly hookEnded: Promise<void>;
+  isInHook: boolean;
+  /** SIGTERM may be sent: the containers that must stop first have exited. */
+  isItsTurn: boolean;
+}
+
+export class ContainerKiller {
+  readonly #underWay = new SparseMap<string, Killing>();
+
+  constructor(private readonly services: KillerServices) {}
+
+  /**
+   * Starts the preStop hook of a container that will be killed later, so that all hooks of a pod start together.
+   * Idempotent.
+   */
+  prepare(pod: Pod, order: KillOrder): void {
+    if (!this.#underWay.has(order.state.id)) this.#begin(pod, order);
+  }
+
+  /** Resolves when the container has exited. Rejects with RuntimeError. */
+  async kill(pod: Pod, order: KillOrder): Promise<void> {
+    const { id } = order.state;
+    const killing = this.#underWay.get(id) ?? this.#begin(pod, order);
+    killing.isItsTurn = true;
+    try {
+      const askedMs = this.services.clock.monotonic();
+      await killing.hookEnded;
+      while (this.#awaitsClients(pod, order, askedMs)) await sleep(this.services.clock, agentLimits.clientsLookMs);
+      // Grant the minimum grace even past the deadline: a sidecar that is stopped last may still need to flush.
+      await this.services.runtime.stopContainer(id, this.#secondsLeft(order, agentLimits.graceSecondsMin));
+    } finally {
+      this.#underWay.delete(id);
+    }
+  }
+
+  /**
+   * Whether to delay SIGTERM. An agent may learn of a deletion before its ingress proxy and other nodes do, and they
+   * would then send clients to a stopped pod. Host-network pods are exempt because they share their IP address.
+   */
+  #awaitsClients({ metadata, spec }: Pod, order: KillOrder, askedMs: number): boolean {
+    const { clock, isCountedOn } = this.services;
+    if (!isCountedOn || metadata.deletionTimestamp === undefined || spec.hostNetwork) return false;
+    const waitMaxMs = Math.min(agentLimits.clientsWaitMaxMs, (order.deadlineMs() - askedMs) / 2);
+    return clock.monotonic() - askedMs < waitMaxMs && isCountedOn(order.podIP);
+  }
+
+  #begin(pod: Pod, order: KillOrder): Killing {
+    this.services.event(pod, 'Normal', 'Killing', order.message, order.state.name);
+    const hook = new AbortController();
+    const hookEnded = this.#preStop(pod, order, hook.signal).then(() => void (killing.isInHook = false));
+    const killing: Killing = { order, hook, hookEnded, isInHook: true, isItsTurn: false };
+    this.#underWay.set(order.state.id, killing);
+    return killing;
+  }
+
+  /** Applies a shortened grace period to the containers that are being stopped. */
+  hurry(): void {
+    for (const { order, hook, isInHook, isItsTurn } of this.#underWay.values()) {
+      const left = this.#secondsLeft(order, 0);
+      if (left <= agentLimits.graceSecondsMin) hook.abort(new Error('the grace period was shortened'));
+      // SIGTERM follows the hook, with the time left then.
+      if (!isItsTurn || (isInHook && !hook.signal.aborted)) continue;
+      // The first call reports the outcome.
+      this.services.runtime.stopContainer(order.state.id, left).catch(() => undefined);
+    }
+  }
+
+  #secondsLeft(order: KillOrder, min: number): number {
+    const left = Math.ceil((order.deadlineMs() - this.services.clock.monotonic()) / 1_000);
+    return Math.max(left, min, 0);
+  }
+
+  async #preStop(pod: Pod, order: KillOrder, signal: AbortSignal): Promise<void> {
+    const container = containerNamed(pod, order.state.name);
+    const handler = container?.lifecycle?.preStop;
+    if (!container || !handler) return;
+    const leftMs = order.deadlineMs() - this.services.clock.monotonic();
+    if (leftMs <= 0) return;
+    const late = new AbortController();
+    const timer = this.services.clock.after(leftMs, () => late.abort(new Error('the grace period expired')));
+    try {
+      const warn = (reason: string, message: string) => this.services.event(pod, 'Warning', reason, message);
+      const target = { container, id: order.state.id, podIP: order.podIP, warn };
+      await runHook(this.services, handler, target, leftMs, AbortSignal.any([signal, late.signal]));
+    } catch (error) {
+      if (!signal.aborted && !late.signal.aborted) {
+        this.services.event(pod, 'Warning', 'FailedPreStopHook', 'PreStopHook failed', container.name);
+        this.services.logger.debug({ pod: pod.metadata.name, error: (error as Error).message }, 'preStop hook failed');
+      }
+    } finally {
+      timer.cancel();
+    }
+  }
+}

@@ -1,0 +1,112 @@
+/** Takes one container from spec to running: image, environment, mounts, create, start. Each step can be retried. */
+import type { Container, Pod } from '../../schemas/meta/object.js';
+import { podCgroupParent } from '../containers/cgroup-parent.js';
+import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
+import { simulatedLabels } from '../containers/simulated-container.js';
+import { withSimulatedSecrets } from '../containers/simulated-secrets.js';
+import { VolumeError } from '../volumes/pod-volumes.js';
+import { agentLimits } from '../agent-limits.js';
+import { devicesOf } from './container-devices.js';
+import { mountsOf } from './container-mounts.js';
+import { containerSpec } from './container-spec.js';
+import { qosOf } from './oom-score.js';
+import { linkVariables } from './service-variables.js';
+import { ContainerConfigError, environmentOf } from './environment.js';
+import { grantedDevices } from './granted-devices.js';
+import { ensureImage } from './image-puller.js';
+import { placeImageVolumes } from './image-volumes.js';
+import { fieldOf, resourceFieldOf } from './pod-fields.js';
+import { type ContainerKind, isSidecar } from './pod-facts.js';
+import type { PodServices } from './pod-services.js';
+import type { RestartBackOff } from './restart-back-off.js';
+import { StartError } from './start-error.js';
+
+export interface StartOrder {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly kind: ContainerKind;
+  readonly attempt: number;
+  readonly round: number;
+  readonly sandbox: Sandbox;
+  /** Returns the ID of an ephemeral container's target. Called after the image pull. Throws ContainerConfigError. */
+  targetId(): string | undefined;
+  readonly volumePaths: ReadonlyMap<string, string>;
+  readonly backOff: RestartBackOff;
+  /** Whether the container is still wanted. Called after the image pull, which can take minutes. */
+  wanted(): boolean;
+}
+
+/**
+ * Creates the container without starting it and returns its ID, or undefined if it is no longer wanted. Throws
+ * StartError or RuntimeError `unavailable`.
+ */
+export async function createContainer(services: PodServices, order: StartOrder): Promise<string | undefined> {
+  const { pod, container, kind, attempt, sandbox } = order;
+  const image = await ensureImage(services, pod, container, order.backOff);
+  await placeImageVolumes(services, order);
+  if (!order.wanted()) return undefined;
+  try {
+    const environment = await environmentFor(services, order);
+    const mounts = await mountsOf(services, order, environment);
+    const granted = await grantedDevices(services, order);
+    const spec = containerSpec(pod, container, {
+      kind,
+      attempt,
+      round: order.round,
+      sandboxAttempt: sandbox.attempt,
+      image,
+      environment: new Map([...granted.env, ...environment]),
+      mounts: [...mounts, ...granted.mounts],
+      devices: [...devicesOf(order), ...granted.devices],
+      cdiDevices: granted.cdi,
+      nodeMemoryBytes: services.machine.memoryBytes,
+      seccompDefault: services.machine.seccompDefault,
+      cgroupParent: podCgroupParent(services.machine.cgroupDriver, qosOf(pod), pod.metadata.uid),
+      targetId: order.targetId(),
+    });
+    const labels = { ...spec.labels, ...simulatedLabels(pod, isSidecar(container)) };
+    const id = await services.runtime.createContainer(sandbox.id, { ...spec, labels });
+    services.event(pod, 'Normal', 'Created', 'Container created', container.name);
+    return id;
+  } catch (error) {
+    throw asStartError(error, 'CreateContainerError');
+  }
+}
+
+/** Throws StartError `RunContainerError`, RuntimeError `unavailable`. */
+export async function startContainer(services: PodServices, order: StartOrder, id: string): Promise<void> {
+  try {
+    await services.runtime.startContainer(id);
+  } catch (error) {
+    if (error instanceof RuntimeError && error.kind === 'unavailable') throw error;
+    throw new StartError('RunContainerError', (error as Error).message, undefined);
+  }
+  services.event(order.pod, 'Normal', 'Started', 'Container started', order.container.name);
+}
+
+function asStartError(error: unknown, otherwise: string): Error {
+  if (error instanceof RuntimeError && error.kind === 'unavailable') return error;
+  const { message } = error as Error;
+  const config = error instanceof ContainerConfigError || error instanceof VolumeError;
+  return new StartError(config ? 'CreateContainerConfigError' : otherwise, message, agentLimits.backOffMs / 2);
+}
+
+async function environmentFor(
+  services: PodServices,
+  { pod, container, sandbox }: StartOrder,
+): Promise<Map<string, string>> {
+  const namespace = pod.metadata.namespace ?? '';
+  const { hostIPs, allocatable } = services.machine;
+  const podIPs = pod.spec.hostNetwork ? hostIPs : sandbox.ips;
+  const facts = { nodeName: services.nodeName, hostIPs, podIPs, allocatable };
+  const isSimulated = services.machine.runtimeName === 'simulated';
+  return environmentOf(pod, isSimulated ? withSimulatedSecrets(pod, container) : container, {
+    configMap: (name) => services.config.configMap(namespace, name),
+    secret: (name) => services.config.secret(namespace, name),
+    file: (volume, path) => services.volumes.readVolume(pod, volume, path, agentLimits.variableFileBytesMax),
+    fieldRef: (path) => fieldOf(pod, path, facts),
+    resourceFieldRef: (ref) => resourceFieldOf(pod, container.name, ref, facts),
+    apiService: services.apiService,
+    links: linkVariables(pod, await services.config.services()),
+  });
+}

@@ -1,0 +1,181 @@
+/**
+ * Ensures that a container's image is present according to its pull policy, with the kubelet's events, reasons and
+ * backoff.
+ */
+import { createHash } from 'node:crypto';
+import { pullPolicyOf } from '../../schemas/kinds/pod/pod-image-pull-policy.js';
+import type { Container, Pod, Secret } from '../../schemas/meta/object.js';
+import { type ImageInfo, type RegistryAuth, RuntimeError } from '../containers/container-runtime.js';
+import { whyNoReference } from '../containers/image-reference.js';
+import { agentLimits } from '../agent-limits.js';
+import { goDuration } from './go-duration.js';
+import type { PodServices } from './pod-services.js';
+import { authsFor } from './registry-auth.js';
+import type { RestartBackOff } from './restart-back-off.js';
+import { StartError } from './start-error.js';
+
+/** After a failed pull, the status shows ErrImagePull for this long and then ImagePullBackOff. */
+const TOLD_AS_ERROR_MS = 2_000;
+
+/**
+ * Throws StartError (InvalidImageName, ErrImagePull, ImagePullBackOff, ErrImageNeverPull), RuntimeError `unavailable`.
+ */
+export async function ensureImage(
+  services: PodServices,
+  pod: Pod,
+  container: Container,
+  backOff: RestartBackOff,
+): Promise<ImageInfo> {
+  const reference = container.image ?? '';
+  const policy = container.imagePullPolicy ?? pullPolicyOf(reference);
+  const event = (type: 'Normal' | 'Warning', reason: string, message: string) =>
+    services.event(pod, type, reason, message, container.name);
+  const wrong = whyNoReference(reference);
+  if (wrong !== undefined) {
+    const quoted = JSON.stringify(reference);
+    const message = `Failed to apply default image tag ${quoted}: couldn't parse image name ${quoted}: ${wrong}`;
+    event('Warning', 'InspectFailed', message);
+    throw new StartError('InvalidImageName', message, agentLimits.backOffMs);
+  }
+  const present = await services.runtime.image(reference);
+  if (present && policy !== 'Always' && (await mayUse(services, pod, reference, present))) {
+    event(
+      'Normal',
+      'Pulled',
+      `Container image "${reference}" already present on machine and can be accessed by the pod`,
+    );
+    return present;
+  }
+  if (policy === 'Never') {
+    const message = `Container image "${reference}" is not present with pull policy of Never`;
+    event('Warning', 'ErrImageNeverPull', message);
+    throw new StartError('ErrImageNeverPull', message, agentLimits.backOffMs);
+  }
+  const key = `image ${reference}`;
+  waitForBackOff(services, key, reference, backOff, event);
+  const hint = present && policy === 'Always' ? PRESENT : '';
+  const { image, by } = await pull(services, pod, container, key, backOff, event, hint);
+  await services.imagePulled(reference, image.id, !present, by);
+  return image;
+}
+
+/**
+ * An image that was pulled with credentials may be reused only by pods that have the same credentials. Other pods must
+ * pull it themselves.
+ */
+async function mayUse(services: PodServices, pod: Pod, reference: string, { id }: ImageInfo): Promise<boolean> {
+  const needed = await services.imageNeeds(reference, id);
+  if (!needed) return true;
+  return authsFor(reference, await secretsOf(services, pod)).some((auth) => needed.includes(hashOf(auth)));
+}
+
+const hashOf = (auth: RegistryAuth): string => createHash('sha256').update(JSON.stringify(auth)).digest('base64url');
+
+/**
+ * A hint for users who built an image locally with the tag `latest` or no tag, for which the pull policy defaults to
+ * Always.
+ */
+const PRESENT = ' (an image with this name exists on the node: set imagePullPolicy to IfNotPresent to use it)';
+
+type Tell = (type: 'Normal' | 'Warning', reason: string, message: string) => void;
+
+/** The last pull error per pod and image, for the backoff message. */
+const lastErrors = new WeakMap<RestartBackOff, Map<string, string>>();
+
+function waitForBackOff(
+  services: PodServices,
+  key: string,
+  reference: string,
+  backOff: RestartBackOff,
+  event: Tell,
+): void {
+  const nowMs = services.clock.monotonic();
+  const wait = backOff.waitSinceUpdate(key, nowMs);
+  if (!wait) return;
+  const message = `Back-off pulling image "${reference}"`;
+  event('Normal', 'BackOff', message);
+  const why = lastErrors.get(backOff)?.get(key);
+  throw new StartError('ImagePullBackOff', why ? `${message}: ErrImagePull: ${why}` : message, wait.untilMs - nowMs);
+}
+
+async function pull(
+  services: PodServices,
+  pod: Pod,
+  container: Container,
+  key: string,
+  backOff: RestartBackOff,
+  event: Tell,
+  hint: string,
+): Promise<Pulled> {
+  const reference = container.image ?? '';
+  event('Normal', 'Pulling', `Pulling image "${reference}"`);
+  const startedMs = services.clock.monotonic();
+  try {
+    const pulled = await pullWithAnyAuth(services, pod, reference);
+    const { image } = pulled;
+    const took = goDuration(services.clock.monotonic() - startedMs);
+    event(
+      'Normal',
+      'Pulled',
+      `Successfully pulled image "${reference}" in ${took} (${took} including waiting). Image size: ${image.sizeBytes} bytes.`,
+    );
+    backOff.reset(key);
+    return pulled;
+  } catch (error) {
+    if (error instanceof RuntimeError && error.kind === 'unavailable') throw error;
+    const message = (error as Error).message + hint;
+    event('Warning', 'Failed', `Failed to pull image "${reference}": ${message}`);
+    const nowMs = services.clock.monotonic();
+    backOff.next(key, nowMs, nowMs);
+    const errors = lastErrors.get(backOff) ?? new Map<string, string>();
+    lastErrors.set(backOff, errors.set(key, message));
+    throw new StartError('ErrImagePull', message, TOLD_AS_ERROR_MS);
+  }
+}
+
+interface Pulled {
+  readonly image: ImageInfo;
+  /** The hash of the pod's credentials, if they were used. */
+  readonly by: string | undefined;
+}
+
+/**
+ * Tries each credential in turn. Throws the first error, because the first credential is the one that the pod was meant
+ * to use.
+ */
+async function pullWithAnyAuth(services: PodServices, pod: Pod, reference: string): Promise<Pulled> {
+  const { runtime } = services;
+  const secrets = await secretsOf(services, pod, (missing) => {
+    const why = 'Unable to retrieve some image pull secrets';
+    const message = `${why} (${missing.join(', ')}); attempting to pull the image may not succeed.`;
+    services.event(pod, 'Warning', 'FailedToRetrieveImagePullSecret', message);
+  });
+  const own = authsFor(reference, secrets);
+  const ofMachine = authsFor(reference, [], await runtime.logins?.(reference));
+  // If the pod has no credentials, also try anonymously: an expired login on the node must not block public images.
+  const tried = [...own, ...ofMachine, ...(own.length > 0 ? [] : [undefined])];
+  let first: unknown;
+  for (const auth of tried) {
+    try {
+      const image = await runtime.pullImage(reference, auth);
+      return { image, by: auth && own.includes(auth) ? hashOf(auth) : undefined };
+    } catch (error) {
+      first ??= error;
+      if (!(error instanceof RuntimeError) || (error.kind !== 'unauthorized' && error.kind !== 'image-not-found'))
+        break;
+    }
+  }
+  throw first;
+}
+
+async function secretsOf(
+  { config }: PodServices,
+  { metadata, spec }: Pod,
+  tellMissing?: (names: readonly string[]) => void,
+): Promise<Secret[]> {
+  const names = (spec.imagePullSecrets ?? []).map(({ name }) => name ?? '').filter(Boolean);
+  const found = await Promise.all(names.map((name) => config.secret(metadata.namespace ?? '', name)));
+  const missing = names.filter((_, i) => !found[i]);
+  if (missing.length > 0) tellMissing?.(missing);
+  return found.filter((secret): secret is Secret => secret !== undefined);
+}

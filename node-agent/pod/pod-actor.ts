@@ -1,0 +1,346 @@
+/**
+ * One pod on this node: a level-based state machine. Whatever happens, it looks at the spec and at what is observed, and does what the plan says.
+ * At most one thing at a time is done to one container, to the sandbox and to the volumes.
+ */
+import { findUnsupportedFields } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
+import { deepEqual } from '../../schemas/meta/deep-equal.js';
+import type { Pod, PodStatus } from '../../schemas/meta/object.js';
+import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
+import type { ContainerState, RuntimeEvent, Sandbox } from '../containers/container-runtime.js';
+import type { ProbeCount } from '../probes/probe-counts.js';
+import { ActiveDeadline } from './active-deadline.js';
+import { agentLimits } from '../agent-limits.js';
+import { Chores } from './chores.js';
+import { CurrentStatus } from './current-status.js';
+import { MountedVolumes, VOLUMES } from './mounted-volumes.js';
+import { PodContainers } from './pod-containers.js';
+import { PodEnd } from './pod-end.js';
+import { graceSecondsOf } from './pod-facts.js';
+import { PodInspection } from './pod-inspection.js';
+import { type PodAction, planPod } from './pod-plan.js';
+import { PodSandbox } from './pod-sandbox.js';
+import type { PodServices } from './pod-services.js';
+import type { PodVerdict } from './pod-status.js';
+import { ResizeEvents } from './resize-events.js';
+import { resizeInProgress } from './resizing.js';
+
+export class PodActor {
+  readonly uid: string;
+  readonly #services: PodServices;
+  readonly #chores: Chores;
+  readonly #containers: PodContainers;
+  readonly #volumes: MountedVolumes;
+  readonly #sandbox: PodSandbox;
+  readonly #end: PodEnd;
+  readonly #status: CurrentStatus;
+  readonly #inspection: PodInspection;
+  /** Few pods are ever resized. */
+  #resizes: ResizeEvents | undefined;
+  #pod: Pod;
+  /** Its containers have done what they had to do: sidecars may end too. */
+  hasFinished = false;
+  /** Nothing is left to do, or somebody else does it. */
+  closed = false;
+  #scheduled = false;
+  readonly #deadline: ActiveDeadline;
+
+  constructor(services: PodServices, pod: Pod) {
+    this.uid = pod.metadata.uid;
+    this.#services = services;
+    this.#pod = pod;
+    this.#chores = new Chores({
+      clock: services.clock,
+      poke: () => this.poke(),
+      onFailed: (what, error) => this.#failed(what, error),
+    });
+    this.#containers = new PodContainers(services, this, this.#chores);
+    this.#volumes = new MountedVolumes(services, this, this.#containers.record, this.#chores);
+    this.#sandbox = new PodSandbox(services, this, this.#containers.record);
+    this.#end = new PodEnd(services, this, this.#containers, this.#sandbox, this.#chores);
+    this.#inspection = new PodInspection(this.#containers, this.#sandbox, this.#chores);
+    this.#status = new CurrentStatus(services, this, this.#containers.record);
+    this.#deadline = new ActiveDeadline(services.clock, this.#status.startedAtMs, () => this.#deadlineExceeded());
+  }
+
+  get pod(): Pod {
+    return this.#pod;
+  }
+
+  get key(): string {
+    return `${this.#pod.metadata.namespace}/${this.#pod.metadata.name}`;
+  }
+
+  /** The node's resources are its to use: neither refused nor ended. */
+  get holdsResources(): boolean {
+    return !this.#status.rejection && !this.stopped && !this.#status.isTerminal;
+  }
+
+  get sandbox(): Sandbox | undefined {
+    return this.#containers.record.sandbox;
+  }
+
+  /** All containers and the sandbox have stopped, and nothing will be started. */
+  get stopped(): boolean {
+    return this.#end.stopped;
+  }
+
+  /** Monotonic: when everything must have stopped; undefined while it lives. */
+  get deadlineMs(): number | undefined {
+    return this.#end.deadlineMs;
+  }
+
+  /** Where its volumes are on this machine, by their names. */
+  get volumePaths(): ReadonlyMap<string, string> {
+    return this.#containers.record.volumePaths;
+  }
+
+  get probeCounts(): Iterable<ProbeCount> {
+    return this.#containers.probeCounts;
+  }
+
+  /** The newest container of a name, and the one before it. */
+  container(name: string): { current: ContainerState; previous?: ContainerState } | undefined {
+    return this.#containers.record.containers.get(name);
+  }
+
+  get runningIds(): readonly string[] {
+    return this.#containers.record.runningIds;
+  }
+
+  /** The API knows the pod, so that its status is of use. */
+  get reportable(): boolean {
+    return !this.#end.isRemoved && !this.closed;
+  }
+
+  waitingReason(name: string): string | undefined {
+    return this.#containers.record.waiting.get(name)?.reason;
+  }
+
+  /** Begins. `found` is what runs of it since before this agent. */
+  start(found?: { sandboxes: readonly Sandbox[]; containers: readonly ContainerState[]; isOld?: boolean }): void {
+    if (found) {
+      this.#sandbox.adopt(found.sandboxes);
+      this.#containers.adopt(found.containers);
+    }
+    if (found?.isOld) this.#inspection.all(found.containers);
+    const { status } = this.#pod;
+    if (status && isTerminalPhase(status.phase)) {
+      this.#status.beganEnded(status);
+      this.hasFinished = true;
+    }
+    if (!this.hasFinished) this.#deadline.set(this.#pod.spec.activeDeadlineSeconds);
+    if (!this.ending) this.#reportUnsupportedFields(this.#pod);
+    this.poke();
+  }
+
+  /** Skips those that `previous` had. */
+  #reportUnsupportedFields(pod: Pod, previous?: Pod): void {
+    const found = findUnsupportedFields(pod);
+    if (found.length === 0) return;
+    const reported = findUnsupportedFields(previous).map(({ path }) => path);
+    for (const { path, message, reason = 'UnsupportedField' } of found)
+      if (!reported.includes(path)) this.#services.event(pod, 'Warning', reason, `${message} (${path})`);
+  }
+
+  /** The node can't run it: it fails without having begun. */
+  reject(verdict: PodVerdict): void {
+    this.#status.rejection = verdict;
+    this.#end.stopped = true;
+    this.#services.event(this.#pod, 'Warning', verdict.reason, verdict.message);
+    this.poke();
+  }
+
+  /** The API's newer state of the same pod; with its former resources, and the reason, where there is no room for those that it asks for. */
+  update(pod: Pod, pendingResize?: PodVerdict): void {
+    if (pod.metadata.generation !== this.#pod.metadata.generation) {
+      this.#chores.releaseAll(); // What failed may do now.
+      this.#containers.forgiveCorrected(this.#pod, pod);
+    }
+    const { labels, annotations } = this.#pod.metadata;
+    this.#reportUnsupportedFields(pod, this.#pod);
+    this.#pod = pod;
+    this.#status.pendingResize = pendingResize;
+    this.#volumes.updated();
+    this.learn(pod.status);
+    if (!deepEqual([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#volumes.refresh(); // Files tell them.
+    if (isTerminalPhase(pod.status?.phase)) this.#hasEnded(pod.status!);
+    if (pod.metadata.deletionTimestamp) this.#end.shorten(graceSecondsOf(pod));
+    if (!this.ending && !this.stopped) this.#deadline.set(pod.spec.activeDeadlineSeconds);
+    this.poke();
+  }
+
+  /** What the API knows of it, also where it isn't said yet whether it is still wanted. */
+  learn(status: PodStatus | undefined): void {
+    if (!this.ending) this.#containers.learn(status);
+  }
+
+  /** A pod that has ended never runs again, whatever an earlier agent left of it here. */
+  #hasEnded(status: PodStatus): void {
+    if (this.ending || this.#status.rejection) return;
+    this.#status.hasEnded(status);
+    this.#end.shorten(graceSecondsOf(this.#pod));
+  }
+
+  /** The control plane no longer wants it, and no longer knows it. */
+  remove(): void {
+    if (this.#end.isRemoved) return;
+    this.#end.isRemoved = true;
+    this.#end.shorten(Math.min(graceSecondsOf(this.#pod), agentLimits.forcedGraceSecondsMax));
+    this.poke();
+  }
+
+  /** A ConfigMap or Secret that it mentions has changed. */
+  configChanged(): void {
+    this.#chores.releaseAll();
+    this.#volumes.refresh();
+    this.poke();
+  }
+
+  onRuntimeEvent(event: RuntimeEvent): void {
+    if (!this.closed) this.#inspection.onEvent(event);
+  }
+
+  /** What the runtime had of this pod a moment ago, after events may have been missed. */
+  resync(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
+    if (!this.closed) this.#inspection.resync(sandboxes, containers);
+  }
+
+  /** The API has the last reported status. */
+  reported(status: PodStatus): void {
+    if (this.#end.reported(status)) this.poke();
+  }
+
+  /** The status as it is now; the same object while nothing has changed. */
+  status(): PodStatus {
+    return this.#status.get();
+  }
+
+  /** Stops watching and probing; containers run on. */
+  close(): void {
+    this.closed = true;
+    this.#containers.close();
+    this.#volumes.stop();
+    this.#chores.stop();
+    this.#deadline.cancel();
+  }
+
+  /** Something may be different: looks again at the end of this microtask turn. */
+  poke(): void {
+    if (this.#scheduled || this.closed) return;
+    this.#scheduled = true;
+    queueMicrotask(() => {
+      this.#scheduled = false;
+      if (!this.closed) this.#step();
+    });
+  }
+
+  /** Nothing is to be started any more. */
+  get ending(): boolean {
+    return (
+      this.hasFinished ||
+      this.#end.isRemoved ||
+      this.#status.verdict !== undefined ||
+      this.#pod.metadata.deletionTimestamp !== undefined
+    );
+  }
+
+  #step(): void {
+    if (this.#status.rejection) this.#end.cleanUpIfUnwanted();
+    else if (this.ending) this.#stepToEnd();
+    else this.#advance();
+    this.#services.changed(this);
+  }
+
+  #advance(): void {
+    if ((this.#pod.metadata.generation ?? 1) > 1) this.#tellResize();
+    const nowMs = this.#services.clock.monotonic();
+    const plan = planPod(this.#pod, this.#containers.record, (name, exitedMs) =>
+      this.#containers.backOff.waitAfter(name, exitedMs, nowMs),
+    );
+    if (plan.finished && this.#chores.count === 0) {
+      this.hasFinished = true;
+      this.#end.shorten(graceSecondsOf(this.#pod));
+      return this.#stepToEnd();
+    }
+    for (const [name, wait] of plan.backingOff) {
+      if (!this.#chores.isBusy(`container ${name}`)) this.#containers.tellBackOff(name, wait);
+    }
+    for (const action of plan.actions) this.#chores.tryRun(keyOfAction(action), () => this.#act(action));
+  }
+
+  #tellResize(): void {
+    this.#resizes ??= new ResizeEvents((...event) => this.#services.event(this.#pod, ...event));
+    this.#resizes.look(this.#pod, this.#status.pendingResize, resizeInProgress(this.#pod, this.#containers.record));
+  }
+
+  #act(action: PodAction): Promise<void> {
+    if (action.kind === 'prepareVolumes') return this.#volumes.prepare();
+    if (action.kind === 'createSandbox') return this.#sandbox.create(action.attempt);
+    if (action.kind === 'resize') return this.#containers.resize(action.container, action.id);
+    if (action.kind === 'kill') return this.#containers.end(action.name, action.doom);
+    return this.#containers.start(action.container, action.containerKind, action.attempt);
+  }
+
+  #failed(what: string, error: Error): void {
+    this.#services.logger.debug({ pod: this.key, what, error: error.message }, 'will be tried again');
+  }
+
+  #deadlineExceeded(): void {
+    const message = 'Pod was active on the node longer than the specified deadline';
+    this.#fail('Normal', { reason: 'DeadlineExceeded', message }, graceSecondsOf(this.#pod));
+  }
+
+  /** Its machine can't keep it: it fails, whatever its containers do. */
+  evict(verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) this.#end.shorten(graceSeconds);
+    else this.#fail('Warning', verdict, graceSeconds);
+  }
+
+  /** Likewise, where that is no news of its own. */
+  terminate(verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) this.#end.shorten(graceSeconds);
+    else this.#fail(undefined, verdict, graceSeconds);
+  }
+
+  /** Its place is needed for a critical pod. */
+  preempt(): void {
+    const message = 'Preempted in order to admit critical pod';
+    this.evict({ reason: 'Preempting', message, isDisruption: true }, graceSecondsOf(this.#pod));
+  }
+
+  /** All that it had on the machine's disk, but its logs and what its containers wrote beside their volumes, is gone, or never was there. */
+  get hasLeftDisk(): boolean {
+    return this.#end.hasLeftDisk;
+  }
+
+  /** Removes what is left of it once it has ended and the API knows it: its logs, and what its containers wrote. */
+  removeRemains(): Promise<void> {
+    return this.#end.removeRemains();
+  }
+
+  #fail(type: 'Normal' | 'Warning' | undefined, verdict: PodVerdict, graceSeconds: number): void {
+    if (this.ending) return;
+    this.#status.verdict = verdict;
+    if (type) this.#services.event(this.#pod, type, verdict.reason, verdict.message);
+    this.#end.shorten(graceSeconds);
+    this.poke();
+  }
+
+  #stepToEnd(): void {
+    this.#end.step();
+    if (this.stopped) this.#deadline.cancel();
+  }
+
+  /** Nothing of it is left on the machine. */
+  gone(): void {
+    this.close();
+    this.#services.gone(this);
+  }
+}
+
+function keyOfAction(action: PodAction): string {
+  if (action.kind === 'prepareVolumes') return VOLUMES;
+  if (action.kind === 'createSandbox') return 'sandbox';
+  if (action.kind === 'resize') return `resize ${action.container.name}`; // One that fails must not hold back a restart.
+  return `container ${action.kind === 'start' ? action.container.name : action.name}`;
+}

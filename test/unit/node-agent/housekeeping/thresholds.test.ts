@@ -1,0 +1,35 @@
+import test from 'ava';
+import { shortagesOf, thresholdsIn } from '../../../../node-agent/housekeeping/thresholds.js';
+
+test('the list has the form of a kubelet flag, and 0% watches nothing', (t) => {
+  t.deepEqual(thresholdsIn(' memory.available<1Gi, nodefs.available<10%,nodefs.inodesFree<0%'), [
+    { signal: 'memory.available', least: '1Gi' },
+    { signal: 'nodefs.available', least: '10%' },
+  ]);
+  t.deepEqual(thresholdsIn(''), []);
+});
+
+for (const [text, why] of [
+  ['disk.available<1Gi', /unsupported eviction signal "disk.available"/],
+  ['memory.available', /quantities must match/],
+  ['memory.available<lots', /quantities must match/],
+  ['memory.available<0', /more than 0/],
+  ['memory.available<-1Gi', /more than 0/],
+  ['nodefs.available<101%', /100% at most/],
+  ['nodefs.available<-5%', /./],
+] as const)
+  test(`--eviction-hard ${text} is refused`, (t) => {
+    t.regex(t.throws(() => thresholdsIn(text))!.message, why);
+  });
+
+test('memory is relieved before everything else, and what the machine can not tell is no shortage', (t) => {
+  const thresholds = thresholdsIn('nodefs.available<10%,imagefs.available<10%,memory.available<100');
+  const seen = {
+    'nodefs.available': { capacity: 1_000, available: 99 },
+    'memory.available': { capacity: 1_000, available: 99 },
+  };
+  t.deepEqual(
+    shortagesOf(thresholds, seen).map(({ signal }) => signal),
+    ['memory.available', 'nodefs.available'],
+  );
+});

@@ -1,0 +1,85 @@
+import test from 'ava';
+import { ReadConfig } from '../../../../node-agent/ingress-proxy/read-config.js';
+import { edgeSecret } from '../../../../networking/ingress/ingress-sources.js';
+import type { Secret } from '../../../../schemas/meta/object.js';
+import { tlsData } from '../../../harness/edge-parts.js';
+
+function started() {
+  const [there, asked] = [new Map<string, Record<string, string>>(), [] as string[]];
+  const state = { isAway: false };
+  const source = {
+    async read(namespace: string, name: string) {
+      if (state.isAway) throw new Error('nobody answers');
+      asked.push(`${namespace}/${name}`);
+      const data = there.get(`${namespace}/${name}`);
+      const resourceVersion = data?.['tls.crt'];
+      return data && ({ metadata: { namespace, name, resourceVersion }, data } as unknown as Secret);
+    },
+  };
+  const secrets = new ReadConfig(source, ({ data }) => edgeSecret(data));
+  return { secrets, there, asked, state };
+}
+
+test('a Secret is read once, and again when it has changed or a minute has passed', async (t) => {
+  const { secrets, there, asked } = started();
+  const keys = new Set(['shop/own']);
+  await secrets.follow(keys, 0);
+  t.is(secrets.known.size, 0);
+  there.set('shop/own', tlsData('a.example'));
+  await secrets.follow(keys, 1_000);
+  t.is(asked.length, 1);
+  t.true(secrets.changed('shop/own'));
+  t.false(secrets.changed('shop/other'));
+  await secrets.follow(keys, 2_000);
+  t.true('id' in secrets.known.get('shop/own')!.certificate);
+  t.false(secrets.isStale(60_000));
+  t.true(secrets.isStale(63_000));
+  await secrets.follow(keys, 63_000);
+  t.is(asked.length, 3);
+});
+
+test('what is known stays while the control plane is away, and goes when no Ingress names it', async (t) => {
+  const { secrets, there, state } = started();
+  there.set('shop/own', tlsData('a.example'));
+  await secrets.follow(new Set(['shop/own']), 0);
+  state.isAway = true;
+  await t.throwsAsync(secrets.follow(new Set(['shop/own']), 100_000), { message: 'nobody answers' });
+  t.is(secrets.known.size, 1);
+  await secrets.follow(new Set(), 100_000);
+  t.is(secrets.known.size, 0);
+});
+
+test('what is read again and is the same is no change, and many are read less often', async (t) => {
+  const { secrets, there, asked } = started();
+  const keys = new Set(Array.from({ length: 1_000 }, (_, i) => `shop/s${i}`));
+  there.set('shop/s1', tlsData('a.example'));
+  t.true(await secrets.follow(keys, 0));
+  t.false(secrets.isStale(99_000));
+  t.true(secrets.isStale(101_000));
+  t.false(await secrets.again(101_000));
+  t.is(asked.length, 2_000);
+  there.set('shop/s1', tlsData('b.example'));
+  t.true(await secrets.again(300_000));
+});
+
+test('what could not be read again stays due, and its changes are still heard', async (t) => {
+  const { secrets, there, state } = started();
+  there.set('shop/own', tlsData('a.example'));
+  await secrets.follow(new Set(['shop/own']), 0);
+  state.isAway = true;
+  await t.throwsAsync(secrets.again(100_000));
+  t.true(secrets.isStale(100_001));
+  state.isAway = false;
+  there.set('shop/own', tlsData('b.example'));
+  t.true(await secrets.again(100_002));
+  state.isAway = true;
+  await t.throwsAsync(secrets.again(200_000));
+  t.true(secrets.changed('shop/own'));
+});
+
+test('a reference that is no name finds nothing, and nobody is asked for it', async (t) => {
+  const { secrets, there, asked } = started();
+  there.set('shop/default', tlsData('a.example'));
+  await secrets.follow(new Set(['shop/default/ca', 'shop/two words', 'shop/']), 0);
+  t.deepEqual([asked, secrets.known.size], [[], 0]);
+});

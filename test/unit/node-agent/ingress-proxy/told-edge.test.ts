@@ -1,0 +1,32 @@
+import test from 'ava';
+import { certificateEnds } from '../../../../node-agent/ingress-proxy/told-edge.js';
+import type { EdgeServerName, EdgeTable } from '../../../../networking/proxy/edge-table.js';
+import { tlsData } from '../../../harness/edge-parts.js';
+
+test('a certificate is read once, however many hosts have it and however often somebody asks when it ends', (t) => {
+  const atMs = Date.UTC(2026, 0, 1);
+  const chain = Buffer.from(tlsData('a.example', atMs)['tls.crt']!, 'base64').toString();
+  let reads = 0;
+  const certificate = {
+    key: '',
+    get chain() {
+      reads++;
+      return chain;
+    },
+  };
+  const names = ['a.example', 'b.example'].map(
+    (name): EdgeServerName => ({ name, mode: 'http', certificates: ['one'] }),
+  );
+  const table: EdgeTable = {
+    listeners: [{ id: 'tls-443', port: 443, serves: { protocol: 'TLS', names, hosts: [], otherNames: 'serve' } }],
+    pools: {},
+    certificates: { one: certificate },
+  };
+  const end = atMs / 1_000 + 3_600;
+  for (let i = 0; i < 2; i++)
+    t.deepEqual(
+      [...certificateEnds(table)],
+      names.map(({ name }) => [name, end]),
+    );
+  t.is(reads, 1);
+});

@@ -1,0 +1,42 @@
+import test from 'ava';
+import { nodeStatus, sameStatus } from '../../../../node-agent/node/node-status.js';
+import { SimulatedRuntime } from '../../../../node-agent/containers/simulated-runtime.js';
+import { SystemClock } from '../../../../runtime/process/clock.js';
+import { SystemRandom } from '../../../../runtime/process/random.js';
+
+const info = await new SimulatedRuntime({ clock: new SystemClock(), random: new SystemRandom() }).info();
+const images = [{ names: ['web:1'], sizeBytes: 10 }];
+const at = (ms: number, changes: { down?: string; podsMax?: number; images?: typeof images } = {}, before?: any) =>
+  nodeStatus(info, { podsMax: changes.podsMax ?? 110 }, { down: undefined, images, ...changes }, before, ms);
+const first = at(0);
+
+test('a later heartbeat of an unchanged node has nothing to tell', (t) => {
+  const later = at(5_000, {}, first);
+  t.notDeepEqual(later, first);
+  t.true(sameStatus(first, later));
+});
+
+test('a condition, a size or an image that changed is told', (t) => {
+  t.false(sameStatus(first, at(5_000, { down: 'container runtime is down' }, first)));
+  t.false(sameStatus(first, at(5_000, { podsMax: 111 }, first)));
+  t.false(sameStatus(first, at(5_000, { images: [{ names: ['web:2'], sizeBytes: 10 }] }, first)));
+});
+
+test('a node that was down in between is told, though it is as before', (t) => {
+  const down = at(5_000, { down: 'container runtime is down' }, first);
+  t.false(sameStatus(first, at(10_000, {}, down)));
+});
+
+test('a node of real containers says which of their features it has', (t) => {
+  const docker = { ...info, hasRecursiveReadOnly: true };
+  const told = { down: undefined, images };
+  t.like(nodeStatus(docker, {}, told, undefined, 0), {
+    features: { supplementalGroupsPolicy: false },
+    runtimeHandlers: [{ name: '', features: { recursiveReadOnlyMounts: true, userNamespaces: false } }],
+  });
+  t.false('features' in first);
+});
+
+test('the first status is told', (t) => {
+  t.false(sameStatus(undefined, first));
+});

@@ -1,0 +1,28 @@
+import test from 'ava';
+import { DesiredState } from '../../../../node-agent/node/desired-state.js';
+import { StateSaver } from '../../../../node-agent/node/state-saver.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+test('who waits for the saved state waits for its write, which begins at once; a failure holds nobody up', async (t) => {
+  const writes: PromiseWithResolvers<void>[] = [];
+  const dataStore = {
+    load: async () => undefined,
+    save() {
+      const write = Promise.withResolvers<void>();
+      writes.push(write);
+      return write.promise;
+    },
+  };
+  const parts = { nodeName: 'n', dataStore, clock: new ManualClock(), logger: silentLogger };
+  const saver = new StateSaver(parts, new DesiredState());
+  await saver.saved();
+  t.is(writes.length, 0, 'nothing has changed');
+  saver.saveLater();
+  let isSaved = false;
+  const saved = saver.saved().then(() => (isSaved = true));
+  await new Promise(setImmediate);
+  t.deepEqual([writes.length, isSaved], [1, false]);
+  writes[0]!.reject(new Error('no room'));
+  t.true(await saved);
+});

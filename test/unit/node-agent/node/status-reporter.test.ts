@@ -1,0 +1,67 @@
+import test from 'ava';
+import type { PodActor } from '../../../../node-agent/pod/pod-actor.js';
+import { StatusReporter } from '../../../../node-agent/node/status-reporter.js';
+import { silentLogger } from '../../../../runtime/process/logger.js';
+import type { PodReport, ReportOutcome } from '../../../../schemas/messages/node-link.js';
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
+
+const aPod = (name: string): PodActor =>
+  ({
+    key: `default/${name}`,
+    reportable: true,
+    pod: { metadata: { namespace: 'default', name, uid: name } },
+    status: () => ({ phase: 'Running' }),
+    reported: () => undefined,
+  }) as unknown as PodActor;
+
+/** Batches as they were sent; each waits for its answer. */
+function reporterOf() {
+  const batches: { readonly names: readonly string[]; answer(): Promise<void> }[] = [];
+  const reporter = new StatusReporter({
+    clock: new ManualClock(),
+    turn: { afterThisTurn: (fn: () => void) => queueMicrotask(fn) } as never,
+    logger: silentLogger,
+    onLost: () => undefined,
+    report: ({ reports }: { reports: PodReport[] }) =>
+      new Promise((resolve) => {
+        const answer = () => {
+          resolve({ outcomes: reports.map((): ReportOutcome => ({ kind: 'ok' })) });
+          return settle();
+        };
+        batches.push({ names: reports.map(({ name }) => name), answer });
+      }),
+  });
+  reporter.resume();
+  return { reporter, batches };
+}
+
+test('what has not changed is not told twice', async (t) => {
+  const { reporter, batches } = reporterOf();
+  const pod = aPod('web');
+  reporter.changed(pod);
+  await settle();
+  await batches[0]!.answer();
+  reporter.changed(pod);
+  await settle();
+  t.deepEqual(
+    batches.map(({ names }) => names),
+    [['web']],
+  );
+});
+
+test('when all is to be told again, a report that was under way does not count: the store may have lost it', async (t) => {
+  const { reporter, batches } = reporterOf();
+  const pod = aPod('web');
+  reporter.changed(pod);
+  await settle();
+  let isTold: boolean | undefined;
+  void reporter.reportAll([pod]).then((told) => (isTold = told));
+  await batches[0]!.answer();
+  t.is(isTold, undefined);
+  t.deepEqual(
+    batches.map(({ names }) => names),
+    [['web'], ['web']],
+  );
+  await batches[1]!.answer();
+  t.true(isTold);
+});

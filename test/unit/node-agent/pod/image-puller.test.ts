@@ -1,0 +1,109 @@
+import test from 'ava';
+import { ensureImage } from '../../../../node-agent/pod/image-puller.js';
+import { RestartBackOff } from '../../../../node-agent/pod/restart-back-off.js';
+import { RuntimeError } from '../../../../node-agent/containers/container-runtime.js';
+import { ManualClock } from '../../../harness/manual-clock.js';
+
+test('where a pull fails although the image is on the machine, the message says how to use that one', async (t) => {
+  const events: string[] = [];
+  const messageFor = async (isPresent: boolean) => {
+    const services = {
+      clock: new ManualClock(),
+      event: (_pod: object, _type: string, reason: string, message: string) => events.push(`${reason}: ${message}`),
+      imageNeeds: async () => undefined,
+      runtime: {
+        image: async () => (isPresent ? {} : undefined),
+        pullImage: async () => {
+          throw new RuntimeError('image-not-found', 'pull access denied for shop');
+        },
+      },
+    };
+    const pulled = ensureImage(
+      services as never,
+      { spec: {} } as never,
+      { name: 'c', image: 'shop' },
+      new RestartBackOff(),
+    );
+    return (await t.throwsAsync(pulled))!.message;
+  };
+  t.is(await messageFor(false), 'pull access denied for shop');
+  const hint =
+    'pull access denied for shop (an image of this name is on the machine: imagePullPolicy IfNotPresent uses it)';
+  t.is(await messageFor(true), hint);
+  t.is(events.at(-1), `Failed: Failed to pull image "shop": ${hint}`);
+});
+
+const config = (registry: string, user: string) =>
+  JSON.stringify({ auths: { [registry]: { auth: Buffer.from(`${user}:x`).toString('base64') } } });
+
+/** By whom a pull is tried that nobody may make. */
+async function triedBy(secrets: Readonly<Record<string, string>>, logins: readonly string[]) {
+  const users: (string | undefined)[] = [];
+  const events: string[] = [];
+  const secret = async (_namespace: string, name: string) =>
+    secrets[name] && { data: { '.dockerconfigjson': Buffer.from(secrets[name]).toString('base64') } };
+  const services = {
+    clock: new ManualClock(),
+    event: (_pod: object, _type: string, reason: string) => events.push(reason),
+    config: { secret },
+    runtime: {
+      image: async () => undefined,
+      logins: async () => logins,
+      pullImage: async (_image: string, auth?: { username: string }) => {
+        users.push(auth?.username);
+        throw new RuntimeError('unauthorized', `no right for ${auth?.username}`);
+      },
+    },
+  };
+  const pod = { metadata: { namespace: 'n' }, spec: { imagePullSecrets: [{ name: 'mine' }] } };
+  const container = { name: 'c', image: 'shop.example/app' };
+  const pulled = ensureImage(services as never, pod as never, container, new RestartBackOff());
+  const message = await pulled.then(
+    () => undefined,
+    (error: Error) => error.message,
+  );
+  return { users, message, events };
+}
+
+test('a pull is tried by the pod’s secrets, then by who has logged in on the machine', async (t) => {
+  const own = [config('other.example', 'nobody'), '', 'no JSON', config('shop.example', 'machine')];
+  const { users, message } = await triedBy({ mine: config('shop.example', 'pod') }, own);
+  t.deepEqual(users, ['pod', 'machine']);
+  t.is(message, 'no right for pod');
+});
+
+test('an old login on the machine keeps no public image away, and a missing secret is told', async (t) => {
+  const { users, events } = await triedBy({}, [config('shop.example', 'machine')]);
+  t.deepEqual(users, ['machine', undefined]);
+  t.true(events.includes('FailedToRetrieveImagePullSecret'));
+});
+
+test('an image that the registry gave for one pod’s credentials is pulled anew for a pod that has others', async (t) => {
+  const owners = new Map<string, string[]>();
+  const pulls: (string | undefined)[] = [];
+  const services = (user: string) => ({
+    clock: new ManualClock(),
+    event: () => undefined,
+    config: { secret: async () => ({ data: { '.dockerconfigjson': btoa(config('shop.example', user)) } }) },
+    imageNeeds: async (name: string) => owners.get(name),
+    imagePulled: async (name: string, _id: string, _isNew: boolean, by: string) =>
+      owners.set(name, [...(owners.get(name) ?? []), by]),
+    runtime: {
+      image: async () => (pulls.length > 0 ? { id: 'i' } : undefined),
+      pullImage: async (_image: string, auth?: { username: string }) => {
+        pulls.push(auth?.username);
+        if (auth?.username === 'stranger') throw new RuntimeError('unauthorized', 'not yours');
+        return { id: 'i' };
+      },
+    },
+  });
+  const pod = { metadata: { namespace: 'n' }, spec: { imagePullSecrets: [{ name: 'mine' }] } };
+  const container = { name: 'c', image: 'shop.example/app:1' };
+  const start = (user: string) => ensureImage(services(user) as never, pod as never, container, new RestartBackOff());
+  await start('ann');
+  await start('ann');
+  await t.throwsAsync(start('stranger'), { message: 'not yours' });
+  await start('bob');
+  await start('bob');
+  t.deepEqual(pulls, ['ann', 'stranger', 'bob']);
+});

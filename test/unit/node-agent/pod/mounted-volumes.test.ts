@@ -1,0 +1,57 @@
+import test from 'ava';
+import { Chores } from '../../../../node-agent/pod/chores.js';
+import { MountedVolumes } from '../../../../node-agent/pod/mounted-volumes.js';
+import { PodRecord } from '../../../../node-agent/pod/pod-record.js';
+import type { PodServices } from '../../../../node-agent/pod/pod-services.js';
+import { ManualClock, settle } from '../../../harness/manual-clock.js';
+
+/** Volumes whose next writing ends when the test says so. */
+function start() {
+  const clock = new ManualClock();
+  const writings: { end(nextMs?: number): void; fail(): void }[] = [];
+  const write = () =>
+    new Promise<number | undefined>((resolve, reject) => {
+      writings.push({ end: resolve, fail: () => reject(new Error('no answer')) });
+    });
+  const services = { clock, event: () => {}, volumes: { prepare: async () => new Map(), refresh: write } };
+  const probes = { started: () => true, ready: () => true };
+  const host = { pod: { metadata: { namespace: 'default', name: 'web' }, spec: { containers: [] } }, stopped: false };
+  const chores = new Chores({ clock, poke: () => {}, onFailed: () => {} });
+  const volumes = new MountedVolumes(
+    services as unknown as PodServices,
+    host as never,
+    new PodRecord(clock, probes),
+    chores,
+  );
+  return { clock, writings, volumes };
+}
+
+test('a change that comes while the volumes are written has them written once more', async (t) => {
+  const { writings, volumes } = start();
+  await volumes.prepare();
+  volumes.refresh();
+  volumes.refresh();
+  volumes.refresh();
+  t.is(writings.length, 1);
+  writings[0]!.end();
+  await settle();
+  t.is(writings.length, 2);
+  writings[1]!.end();
+  await settle();
+  t.is(writings.length, 2);
+});
+
+test('volumes are written again when a token needs it, and a minute after a failure', async (t) => {
+  const { clock, writings, volumes } = start();
+  await volumes.prepare();
+  volumes.refresh();
+  writings[0]!.end(10_000);
+  await clock.advance(10_000);
+  t.is(writings.length, 2);
+  writings[1]!.fail();
+  await clock.advance(59_000);
+  t.is(writings.length, 2);
+  await clock.advance(1_000);
+  t.is(writings.length, 3);
+  volumes.stop();
+});
