@@ -2,6 +2,7 @@
  * Retries subscriptions that the server denied, with exponential backoff, because permissions can be corrected while
  * processes run.
  */
+import { BackOff } from '../../schemas/back-off.js';
 import type { BusClock, BusTimer } from '../ports.js';
 import { natsLimits } from './limits.js';
 
@@ -22,13 +23,13 @@ interface DeniedSubscriptionsDependencies {
 export class DeniedSubscriptions {
   readonly #denied = new Set<DeniedSubscription>();
   #timer: BusTimer | undefined;
-  #backoffMs: number = natsLimits.refusedFirstMs;
+  readonly #backOff = new BackOff(natsLimits.refusedFirstMs, natsLimits.refusedMaxMs);
 
   constructor(private readonly dependencies: DeniedSubscriptionsDependencies) {}
 
   add(subscription: DeniedSubscription): void {
     this.#denied.add(subscription);
-    this.#timer ??= this.dependencies.clock.after(this.#backoffMs, () => this.retry());
+    this.#timer ??= this.dependencies.clock.after(this.#backOff.delayMs, () => this.retry());
   }
 
   delete(subscription: DeniedSubscription): void {
@@ -41,7 +42,7 @@ export class DeniedSubscriptions {
     if (this.#denied.size === 0) return;
     const tried = [...this.#denied];
     this.#denied.clear();
-    this.#backoffMs = Math.min(natsLimits.refusedMaxMs, this.#backoffMs * 2);
+    this.#backOff.next();
     for (const subscription of tried) subscription.resubscribe();
     // If the connection is lost meanwhile, the client resubscribes to everything and the server decides again.
     this.dependencies.roundTrip().then(
@@ -59,7 +60,7 @@ export class DeniedSubscriptions {
   #reportAllowed(tried: readonly DeniedSubscription[]): void {
     const allowed = tried.filter((subscription) => !this.#denied.has(subscription));
     if (allowed.length === 0) return;
-    this.#backoffMs = natsLimits.refusedFirstMs;
+    this.#backOff.reset();
     this.dependencies.onAllowed(allowed.map(({ wire }) => wire));
   }
 }

@@ -1,5 +1,6 @@
 /** Keeps the programs of this machine running: starts them in order, again when they end, and stops them in reverse. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
+import { BackOff } from '../../schemas/back-off.js';
 
 export interface Program {
   readonly name: string;
@@ -72,7 +73,7 @@ export class Supervisor {
 
 class KeptProgram {
   #running: RunningProgram | undefined;
-  #pauseMs = firstPauseMs;
+  readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
   #again: Timer | undefined;
 
   constructor(
@@ -118,10 +119,10 @@ class KeptProgram {
     void running.ended.then((how) => {
       if (this.#running !== running) return; // It was to end.
       this.#running = undefined;
-      if (clock.monotonic() - startedMs >= wellMs) this.#pauseMs = firstPauseMs;
-      say(`${this.program.name} ended (${how}), and is started again in ${this.#pauseMs / 1000} s`);
-      this.#again = clock.after(this.#pauseMs, () => this.#start());
-      this.#pauseMs = Math.min(this.#pauseMs * 2, pauseMaxMs);
+      if (clock.monotonic() - startedMs >= wellMs) this.#backOff.reset();
+      const delayMs = this.#backOff.next();
+      say(`${this.program.name} ended (${how}), and is started again in ${delayMs / 1000} s`);
+      this.#again = clock.after(delayMs, () => this.#start());
     });
   }
 }

@@ -1,6 +1,7 @@
 /** Schedules the heartbeats of the nodes in one process. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
+import { withJitter } from '../../schemas/back-off.js';
 import { agentLimits } from '../agent-limits.js';
 
 export interface HeartbeatSchedule {
@@ -16,7 +17,7 @@ export class OwnHeartbeat implements HeartbeatSchedule {
   ) {}
 
   add(beat: () => void): Timer {
-    let timer = this.clock.after(agentLimits.heartbeatMs * (0.5 + this.random.next() / 2), again.bind(this));
+    let timer = this.clock.after(withJitter(agentLimits.heartbeatMs, this.random), again.bind(this));
     function again(this: OwnHeartbeat): void {
       timer = this.clock.after(agentLimits.heartbeatMs, again.bind(this));
       beat();

@@ -1,5 +1,6 @@
 /** The pods of one machine: begins those that are wanted as soon as there is room for them, and ends those that no longer are. */
 import type { Clock } from '../../runtime/process/clock.js';
+import { BackOff } from '../../schemas/back-off.js';
 import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
@@ -121,14 +122,13 @@ export class NodePods {
     const { namespace = '', name, uid } = actor.pod.metadata;
     // Otherwise an agent that starts anew would begin it again, when others may have its name.
     if (desired.has(uid)) await saver.saved();
-    let delayMs: number = agentLimits.reconnectMs;
+    const backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
     while (!this.#stopped && desired.has(uid)) {
       try {
         await link.ask('podGone', { namespace, name, uid });
         break;
       } catch {
-        await new Promise<void>((resolve) => clock.after(delayMs, resolve));
-        delayMs = Math.min(delayMs * 2, agentLimits.reconnectMaxMs);
+        await new Promise<void>((resolve) => clock.after(backOff.next(), resolve));
       }
     }
     this.#forgetConfig();

@@ -2,6 +2,7 @@
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
+import { BackOff, withJitter } from '../../schemas/back-off.js';
 import type { DesiredPods } from '../../schemas/messages/node-link.js';
 import type { Node } from '../../schemas/meta/object.js';
 import { release } from '../../schemas/release.js';
@@ -38,7 +39,7 @@ export class Registration {
   #isRegistering = false;
   #isBeating = false;
   #stopped = false;
-  #retryMs: number = agentLimits.reconnectMs;
+  readonly #backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
   #whenRegistered: (() => void)[] = [];
 
   constructor(private readonly parts: RegistrationParts) {}
@@ -72,7 +73,7 @@ export class Registration {
     } catch (error) {
       this.#isRegistering = false;
       logger.debug({ node: nodeName, error: (error as Error).message }, 'the control plane is out of reach');
-      if (this.#whenRegistered.length > 0 && this.#retryMs >= LONG_RETRY_MS) onRefusal?.(error as Error);
+      if (this.#whenRegistered.length > 0 && this.#backOff.delayMs >= LONG_RETRY_MS) onRefusal?.(error as Error);
       this.#retryLater();
     }
   }
@@ -80,7 +81,7 @@ export class Registration {
   #accept(desired: DesiredPods): void {
     if (this.#stopped) return;
     this.#isRegistered = true;
-    this.#retryMs = agentLimits.reconnectMs;
+    this.#backOff.reset();
     this.parts.registered(desired);
     for (const resolve of this.#whenRegistered.splice(0)) resolve();
     if (this.parts.feeds.needHeartbeat) void this.beat(); // Pods may wait for what it brings.
@@ -95,8 +96,7 @@ export class Registration {
   }
 
   #retryLater(): void {
-    const delayMs = this.#retryMs * (0.5 + this.parts.random.next() / 2);
-    this.#retryMs = Math.min(this.#retryMs * 2, agentLimits.reconnectMaxMs);
+    const delayMs = withJitter(this.#backOff.next(), this.parts.random);
     this.parts.clock.after(delayMs, () => void this.register());
   }
 

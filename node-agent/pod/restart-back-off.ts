@@ -1,10 +1,12 @@
 /** How long something that keeps failing waits: 10 s doubling to 5 min, forgotten after 10 min of quiet. As the kubelet's flowcontrol.Backoff. */
+import { backOffMs } from '../../schemas/back-off.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Container } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import { agentLimits } from '../agent-limits.js';
 
 interface Entry {
+  readonly retries: number;
   readonly delayMs: number;
   readonly updatedMs: number;
 }
@@ -36,8 +38,8 @@ export class RestartBackOff {
   next(key: string, failedMs: number, nowMs: number): void {
     const entry = this.#entries.get(key);
     const fresh = !entry || this.#expired(entry, failedMs);
-    const delayMs = fresh ? this.firstMs : Math.min(entry.delayMs * 2, this.maxMs);
-    this.#entries.set(key, { delayMs, updatedMs: nowMs });
+    const retries = fresh ? 0 : entry.retries + 1;
+    this.#entries.set(key, { retries, delayMs: backOffMs(retries, this.firstMs, this.maxMs), updatedMs: nowMs });
   }
 
   delayMs(key: string): number | undefined {

@@ -12,6 +12,7 @@ import {
   NotServedHereError,
 } from '../../bus/bus.js';
 import { askSubject } from '../../bus/subjects.js';
+import { BackOff } from '../../schemas/back-off.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { ask as limits } from '../../schemas/limits.js';
 import { type Clock, sleep } from '../process/clock.js';
@@ -123,8 +124,8 @@ const neverSettle = (): Promise<never> => new Promise(() => {});
 class Attempts {
   readonly #deadlineMs: number;
   readonly #startedMs: number;
-  #pauseMs = firstPauseMs;
-  #waitMs: number | undefined;
+  readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
+  readonly #replyTimeout: BackOff | undefined;
   /** An attempt was sent, and its reply timed out or was lost. */
   #isUncertain = false;
   /** A host that does not own the shard rejected an attempt. The real owner may also have received and executed it. */
@@ -139,7 +140,7 @@ class Attempts {
     this.#startedMs = directory.monotonic();
     this.#deadlineMs = this.#startedMs + ask.budgetMs;
     // A request may be resent before its reply arrives only if it has an id for deduplication.
-    this.#waitMs = ask.id === '' ? undefined : limits.tryFirstMs;
+    this.#replyTimeout = ask.id === '' ? undefined : new BackOff(limits.tryFirstMs, limits.tryMaxMs);
   }
 
   async begin(): Promise<unknown> {
@@ -164,7 +165,7 @@ class Attempts {
 
   #attempt(): Promise<unknown> {
     const budgetMs = this.#deadlineMs - this.directory.monotonic();
-    return this.directory.send(this.subject, { ...this.ask, budgetMs }, this.#waitMs);
+    return this.directory.send(this.subject, { ...this.ask, budgetMs }, this.#replyTimeout?.delayMs);
   }
 
   /** Waits until the request may be retried, or throws the final error. */
@@ -181,14 +182,13 @@ class Attempts {
     const nowMs = directory.monotonic();
     // There has been no owner for longer than a takeover lasts. Fail now, while the caller is still waiting.
     const hasNoOwner = !this.#isUncertain && nowMs - this.#startedMs >= limits.nobodyMs;
-    if (hasNoOwner || nowMs + this.#pauseMs >= this.#deadlineMs)
+    if (hasNoOwner || nowMs + this.#backOff.delayMs >= this.#deadlineMs)
       throw this.#isUncertain || this.#mayHaveExecuted
         ? unknownOutcome(ask)
         : new ServiceUnavailableError(`nobody serves ${ask.address} now`);
-    await directory.pause(this.#pauseMs);
-    this.#pauseMs = Math.min(pauseMaxMs, this.#pauseMs * 2);
+    await directory.pause(this.#backOff.next());
     // Any takeover has finished by now, so the owner is probably overloaded. Wait longer for each reply.
     const isBusy = isLost && nowMs - this.#startedMs >= limits.nobodyMs;
-    if (isBusy && this.#waitMs !== undefined) this.#waitMs = Math.min(limits.tryMaxMs, this.#waitMs * 2);
+    if (isBusy) this.#replyTimeout?.next();
   }
 }

@@ -4,6 +4,7 @@
  */
 import { type Ask, AnswerLostError, type Bus, type Subscription } from '../../bus/bus.js';
 import { askSubject } from '../../bus/subjects.js';
+import { backOffMs } from '../../schemas/back-off.js';
 import {
   InternalError,
   ServiceUnavailableError,
@@ -282,7 +283,8 @@ export class ActorHost implements ShardServer {
     this.dependencies.logger.error({ address, error: error.stack }, 'an actor failed and will be started anew');
     stopActivation(activation);
     activation.crashes++;
-    this.#scheduleRestart(shard, address, activation, error, limits.restartFirstMs * 2 ** (activation.crashes - 1));
+    const delayMs = backOffMs(activation.crashes - 1, limits.restartFirstMs, limits.restartMaxMs);
+    this.#scheduleRestart(shard, address, activation, error, delayMs);
   }
 
   /**
@@ -296,9 +298,8 @@ export class ActorHost implements ShardServer {
     this.#scheduleRestart(shard, address, activation, error, limits.startAgainMs);
   }
 
-  #scheduleRestart(shard: ActorShard, address: string, activation: Activation, error: Error, wantedMs: number): void {
+  #scheduleRestart(shard: ActorShard, address: string, activation: Activation, error: Error, pauseMs: number): void {
     activation.lastError = error.message;
-    const pauseMs = Math.min(limits.restartMaxMs, wantedMs);
     activation.notBeforeMs = this.dependencies.clock.monotonic() + pauseMs;
     const name = address.slice(shard.definition.type.length + 1);
     if (!shard.definition.resident?.includes(name)) return;

@@ -2,6 +2,7 @@
  * Runs one controller with a work queue and back-off. A key is reconciled again only after the views contain everything
  * that its previous run committed.
  */
+import { backOffMs } from '../../schemas/back-off.js';
 import { ServiceUnavailableError, StatusError } from '../../schemas/errors.js';
 import { reconcile as limits } from '../../schemas/limits.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -189,7 +190,7 @@ export class ControllerRunner {
         { controller: this.controller.name, key, failures, error: error.message },
         'reconcile failed, will be tried again',
       );
-    this.#queue.addAfter(key, Math.min(limits.backOffMaxMs, limits.backOffFirstMs * 2 ** Math.min(failures - 1, 20)));
+    this.#queue.addAfter(key, backOffMs(failures - 1, limits.backOffFirstMs, limits.backOffMaxMs));
   }
 }
 

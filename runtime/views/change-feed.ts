@@ -6,6 +6,7 @@
  * generation is read from the store before any of its events are applied. If the cache holds commits that the store has
  * lost, it is reloaded.
  */
+import { backOffMs, withJitter } from '../../schemas/back-off.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { feed as limits, freshness as freshnessLimits } from '../../schemas/limits.js';
 import type { Clock, Timer } from '../process/clock.js';
@@ -255,8 +256,8 @@ export class ChangeFeed {
     const { clock, random, logger } = this.dependencies;
     if (this.#failures++ === 0)
       logger.warn({ type: this.cache.type, error: error.message }, 'the change log can not be read');
-    const backOffMs = Math.min(limits.retryMaxMs, limits.retryFirstMs * 2 ** Math.min(this.#failures - 1, 10));
-    this.#timer = clock.after(backOffMs * (0.5 + random.next() / 2), () => {
+    const delayMs = backOffMs(this.#failures - 1, limits.retryFirstMs, limits.retryMaxMs);
+    this.#timer = clock.after(withJitter(delayMs, random), () => {
       this.#timer = undefined;
       this.#catchUpInBackground();
     });

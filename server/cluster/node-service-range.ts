@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { UpLink } from '../../node-agent/node/up-link.js';
 import { sleep } from '../../runtime/process/clock.js';
+import { BackOff } from '../../schemas/back-off.js';
 import { StatusError } from '../../schemas/errors.js';
 import { USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import { commandLine, dataFlag } from '../process/command-line.js';
@@ -48,7 +49,9 @@ export async function tellOfOtherRange(link: Link, own: string, { progress, data
 
 async function untilAnswered(link: Link, { clock, progress }: Parts): Promise<string> {
   let isSaid = false;
-  for (let pauseMs = PAUSE_MS.first; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS.max)) {
+  const backOff = new BackOff(PAUSE_MS.first, PAUSE_MS.max);
+  for (;;) {
+    const pauseMs = backOff.next();
     try {
       return await askedOnce(link);
     } catch (error) {

@@ -2,6 +2,7 @@
  * Back-off for replacing failed pods. A pod that its node rejects fails at once, and would otherwise be created and
  * deleted as fast as the control plane allows.
  */
+import { backOffMs } from '../../../schemas/back-off.js';
 
 const FIRST_MS = 1_000;
 const PLACES_MAX = 50_000;
@@ -29,7 +30,7 @@ export class FailureBackOff {
     if (last?.pods.some((pod) => pods.includes(pod))) return last.overAtMs;
     const isFirst = !last || nowMs > last.overAtMs + 2 * this.maxMs;
     const count = isFirst ? 0 : last.count + 1;
-    const waitMs = Math.min(this.maxMs, FIRST_MS * 2 ** (count - 1));
+    const waitMs = backOffMs(count - 1, FIRST_MS, this.maxMs);
     const overAtMs = isFirst ? nowMs : Math.max(nowMs, last.overAtMs + waitMs);
     this.#remember(place, { pods, count, overAtMs });
     return overAtMs;

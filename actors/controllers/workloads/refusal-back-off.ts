@@ -2,6 +2,7 @@
  * Back-off for creating pods after nodes have rejected some. Each would fail at once, and thousands per second would
  * saturate the control plane.
  */
+import { backOffMs } from '../../../schemas/back-off.js';
 import type { PodItem } from './pod-view.js';
 
 const WINDOW_MS = 600_000;
@@ -22,5 +23,5 @@ export function refusalWaitMs(owned: Iterable<PodItem>, replicas: number, nowMs:
     newestMs = Math.max(newestMs, createdMs);
   }
   const beyond = refusals - Math.max(REFUSALS_FREE, 2 * replicas);
-  return beyond < 0 ? 0 : Math.max(0, newestMs + Math.min(WAIT_MAX_MS, 1_000 * 2 ** beyond) - nowMs);
+  return beyond < 0 ? 0 : Math.max(0, newestMs + backOffMs(beyond, 1_000, WAIT_MAX_MS) - nowMs);
 }

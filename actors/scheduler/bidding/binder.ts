@@ -2,6 +2,7 @@
  * Binds one pod and determines the outcome despite failures. The pod's reservation may be released only once the
  * outcome is known.
  */
+import { BackOff } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
 import type { ObjectKey, Pod } from '../../../schemas/meta/object.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
@@ -53,7 +54,8 @@ export async function bindUntilKnown(
   const { key, uid, node, guards, binding: given } = binding;
   const message: Bind = { uid, node, guards, ...(given && { ...given, isAdmitted: true }) };
   let askId = newId();
-  for (let delayMs = RETRY_DELAY_MIN_MS; ; delayMs = Math.min(delayMs * 2, RETRY_DELAY_MAX_MS)) {
+  const backOff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
+  for (;;) {
     try {
       return bound(await client.bind(key, message, { askId, budgetMs: BUDGET_MS }));
     } catch (error) {
@@ -62,7 +64,7 @@ export async function bindUntilKnown(
       if (!isOutcomeUnknown(error)) return await readOutcome(client, binding, why);
       if (isRetryableRejection(error)) askId = newId();
     }
-    await sleep(clock, delayMs, signal);
+    await sleep(clock, backOff.next(), signal);
   }
 }
 

@@ -2,6 +2,7 @@
  * Evicts preemption victims, retrying until each is known to be terminating or gone. The preemptor's nomination has
  * already been written by then.
  */
+import { BackOff } from '../../../schemas/back-off.js';
 import { StatusError } from '../../../schemas/errors.js';
 import type { Victim } from '../../../schemas/messages/auction.js';
 import { decodeResourceVersion } from '../../../schemas/meta/resource-version.js';
@@ -69,7 +70,8 @@ export class Evictions {
     const message = `${request.profile}: preempting to accommodate a higher priority pod`;
     const newId = () => `preempt/${uid}/${by}/${random.next()}`;
     let askId = newId();
-    for (let delayMs = RETRY_DELAY_MIN_MS; ; delayMs = Math.min(delayMs * 2, RETRY_DELAY_MAX_MS)) {
+    const backOff = new BackOff(RETRY_DELAY_MIN_MS, RETRY_DELAY_MAX_MS);
+    for (;;) {
       try {
         const { stored } = await client.evict(
           key,
@@ -82,7 +84,7 @@ export class Evictions {
         if (isGone(error)) return undefined;
         if (isRetryableRejection(error)) askId = newId();
       }
-      await sleep(clock, delayMs, this.signal);
+      await sleep(clock, backOff.next(), this.signal);
     }
   }
 

@@ -2,6 +2,7 @@
 import type { Readable } from 'node:stream';
 import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
+import { BackOff } from '../../../schemas/back-off.js';
 import type { RuntimeEvent } from '../container-runtime.js';
 import { type Engine, messageOf } from './engine.js';
 import { labels, type Owner, ownerFilter, podOf } from './identity.js';
@@ -70,13 +71,13 @@ export class DockerEvents {
    */
   private async follow(): Promise<void> {
     const { signal } = this.stopped;
-    let delayMs = RETRY_MIN_MS;
+    const backOff = new BackOff(RETRY_MIN_MS, RETRY_MAX_MS);
     let wasAway = false;
     while (!signal.aborted) {
       try {
         const stream = await this.open();
         if (wasAway) this.resync();
-        delayMs = RETRY_MIN_MS;
+        backOff.reset();
         await this.read(stream);
       } catch (error) {
         if (signal.aborted) return;
@@ -84,8 +85,7 @@ export class DockerEvents {
       }
       wasAway = true;
       this.engine.renegotiate();
-      await sleep(this.clock, delayMs, signal).catch(() => {});
-      delayMs = Math.min(RETRY_MAX_MS, delayMs * 2);
+      await sleep(this.clock, backOff.next(), signal).catch(() => {});
     }
   }
 

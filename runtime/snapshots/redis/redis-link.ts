@@ -3,6 +3,7 @@
  * after it has read the server's run id and confirmed that the server is a primary.
  */
 import { Redis, type RedisOptions } from 'ioredis';
+import { backOffMs, withJitter } from '../../../schemas/back-off.js';
 import { type Clock, sleep } from '../../process/clock.js';
 import type { Logger } from '../../process/logger.js';
 import type { Random } from '../../process/random.js';
@@ -362,8 +363,7 @@ export class RedisLink {
 
   #retryInMs(): number {
     this.#redis.options.connectTimeout = this.#connectTimeoutMs();
-    const most = Math.min(RETRY_MAX_MS, RETRY_FIRST_MS * 2 ** Math.min(this.#failures++, 10));
-    const inMs = most * (0.5 + this.#options.random.next() / 2);
+    const inMs = withJitter(backOffMs(this.#failures++, RETRY_FIRST_MS, RETRY_MAX_MS), this.#options.random);
     this.#triedMs = this.#options.clock.monotonic() + inMs;
     return inMs;
   }

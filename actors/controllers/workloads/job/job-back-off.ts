@@ -1,6 +1,7 @@
 /** A Job's back-off: 10 s after the first failure since its last success, doubling up to 10 minutes. */
 import type { ControllerContext } from '../../../../runtime/reconcile/controller.js';
 import type { View } from '../../../../runtime/views/view.js';
+import { backOffMs } from '../../../../schemas/back-off.js';
 import { type Job, keyOfObject } from '../../../../schemas/meta/object.js';
 import type { Gather, Seen } from '../workload.js';
 import { hasFailed } from './job-count.js';
@@ -12,8 +13,7 @@ const MAX_MS = 600_000;
 /** Further failures do not lengthen the back-off. */
 const COUNTED_MAX = 7;
 
-export const waitMs = (failures: number): number =>
-  failures === 0 ? 0 : Math.min(MAX_MS, FIRST_MS * 2 ** (Math.min(failures, COUNTED_MAX) - 1));
+export const waitMs = (failures: number): number => (failures === 0 ? 0 : backOffMs(failures - 1, FIRST_MS, MAX_MS));
 
 /** The successes and failures of a Job's pods that determine its back-off. */
 export interface PastEnds {
