@@ -1,4 +1,5 @@
 /** What a simulated container does, told by its labels; and what it prints. Pure. */
+import { parseDurationMs } from '../../schemas/go/duration.js';
 import { controllerOf, type Pod } from '../../schemas/meta/object.js';
 import type { ContainerSpec } from './container-runtime.js';
 
@@ -67,13 +68,8 @@ function portsOf({ spec }: Pod): readonly number[] {
   });
 }
 
-/** `1500ms`, `5s`, `2m`; undefined for what is no duration. */
-function durationOf(text: string | undefined): number | undefined {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text ?? '');
-  if (!match) return undefined;
-  const units: Record<string, number> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-  return Number(match[1]) * units[match[2]!]!;
-}
+const durationOf = (text: string | undefined): number | undefined =>
+  text === undefined ? undefined : parseDurationMs(text);
 
 /** A few commands that people and probes try; everything else succeeds and says what it was. */
 export function simulatedExec(

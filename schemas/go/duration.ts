@@ -27,6 +27,12 @@ function fractionNanos(digits: string, unit: bigint): bigint {
   return BigInt(Math.trunc(Number(value) * (Number(unit) / scale)));
 }
 
+/** Parses a Go duration into milliseconds. Undefined if the text is invalid or the duration is negative. */
+export function parseDurationMs(text: string): number | undefined {
+  const nanos = parseDurationNanos(text);
+  return typeof nanos === 'bigint' && nanos >= 0n ? Number(nanos) / 1e6 : undefined;
+}
+
 /** `time.ParseDuration`: nanoseconds, or Go's error message. */
 export function parseDurationNanos(text: string): bigint | string {
   const error = (what: string) => `time: ${what} duration ${quoteTimeText(text)}`;

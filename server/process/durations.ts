@@ -1,13 +1,12 @@
 /** Parses and formats durations such as 500ms, 10s and 2m. */
 import { ChaosError } from '../../cli/commands/chaos/chaos-error.js';
-
-const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000 };
+import { parseDurationMs } from '../../schemas/go/duration.js';
 
 /** Throws ChaosError if `text` is not a duration. */
 export function durationMs(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m)$/.exec(text.trim());
-  if (!match) throw new ChaosError(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
-  return Number(match[1]) * units[match[2]!]!;
+  const ms = parseDurationMs(text.trim());
+  if (ms === undefined) throw new ChaosError(`${JSON.stringify(text)} is no duration: write 500ms, 10s or 2m`);
+  return ms;
 }
 
 export function durationText(ms: number): string {
