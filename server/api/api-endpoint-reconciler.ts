@@ -29,7 +29,7 @@ const acceptsConnections: Probe = (host, port) =>
 
 /** Does nothing for a gateway that pods cannot reach. Returns the function that stops it. */
 export function reconcileApiEndpoints(
-  parts: KeeperParts,
+  parts: Omit<KeeperParts, 'turn'>,
   facts: BootstrapFacts,
   probe = acceptsConnections,
 ): () => void {

@@ -1,17 +1,23 @@
-/** Objects that every cluster has, made again or mended soon after somebody has touched them. */
+/** Restores the objects that every cluster has, shortly after one of them is deleted or changed. */
 import type { Draft } from '../../runtime/writes/resource-client.js';
-import type { Clock, Timer } from '../../runtime/process/clock.js';
+import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
+import type { Turn } from '../runtime/process/turn.js';
+import { WorkQueue } from '../runtime/reconcile/work-queue.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
+import { backOffMs } from '../schemas/back-off.js';
 
-/** One round makes all that was touched together. Doubles after each that fails, as while no host answers. */
-const PAUSE_MS = 1_000;
-const PAUSE_MAX_MS = 60_000;
+/** The first delay lets one run restore all objects that were changed together. */
+const DELAY_MS = 1_000;
+const RETRY_MAX_MS = 60_000;
+/** All objects are reconciled together, so the queue has a single key. */
+const KEY = 'all';
 
 export interface KeeperParts {
   readonly caches: ResourceCaches;
   readonly clock: Clock;
+  readonly turn: Turn;
   readonly logger: Logger;
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
 }
@@ -26,27 +32,27 @@ interface Kept {
 
 /** Resolves with what ends it. */
 export async function keepObjects(
-  { caches, clock, logger, ensure }: KeeperParts,
+  { caches, clock, turn, logger, ensure }: KeeperParts,
   { types, isTouched, objects, failure }: Kept,
 ): Promise<() => void> {
-  let round: Timer | undefined;
-  const later = (pauseMs: number) => {
-    round ??= clock.after(pauseMs, () => {
-      round = undefined;
-      ensure(objects()).catch((error: Error) => {
-        logger.warn({ error: error.message }, failure);
-        later(Math.min(pauseMs * 2, PAUSE_MAX_MS));
-      });
-    });
-  };
+  let failures = 0;
+  const queue = new WorkQueue(clock, turn, 1, async () => {
+    try {
+      await ensure(objects());
+      failures = 0;
+    } catch (error) {
+      logger.warn({ error: (error as Error).message }, failure);
+      queue.addAfter(KEY, backOffMs(++failures, DELAY_MS, RETRY_MAX_MS));
+    }
+  });
   const kept = await Promise.all(types.map((type) => caches.of(type)));
   const ends = kept.map((cache) =>
     cache.subscribe((changes) => {
-      if (changes.some(isTouched)) later(PAUSE_MS);
+      if (changes.some(isTouched)) queue.addAfter(KEY, DELAY_MS);
     }),
   );
   return () => {
     for (const end of ends) end();
-    round?.cancel();
+    queue.stop();
   };
 }

@@ -2,6 +2,7 @@ import test from 'ava';
 import { keepApiService } from '../../../../server/api/api-service-keeper.js';
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
+import { SystemTurn } from '../../../runtime/process/turn.js';
 import { bootstrapObjects } from '../../../../schemas/kinds/core/bootstrap-objects.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
@@ -25,7 +26,7 @@ test('the Service of the API is there again, at its address, after all Services 
   const { caches } = controlPlane;
   await controlPlane.ensure(bootstrapObjects(facts));
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
-  const keeper = await keepApiService({ caches, clock, logger: silentLogger, ensure }, facts);
+  const keeper = await keepApiService({ caches, clock, turn: new SystemTurn(), logger: silentLogger, ensure }, facts);
   const client = controlPlane.clientFor('test');
   const types = ['services', 'endpointslices.discovery.k8s.io', 'endpoints'];
   const find = () => types.map((type) => caches.loaded(type)!.get('default/kubernetes'));
@@ -51,7 +52,7 @@ test('what can’t be made yet is tried again, after longer and longer pauses', 
     if (triesMs.length < 4) throw new Error('nobody answers');
     await controlPlane.ensure(objects);
   };
-  await keepApiService({ caches, clock, logger: silentLogger, ensure }, facts);
+  await keepApiService({ caches, clock, turn: new SystemTurn(), logger: silentLogger, ensure }, facts);
   await controlPlane.clientFor('test').delete('services', 'default/kubernetes');
   await clock.advance(60_000);
   t.deepEqual(triesMs, [1_000, 3_000, 7_000, 15_000]);

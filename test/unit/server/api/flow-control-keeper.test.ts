@@ -2,6 +2,7 @@ import test from 'ava';
 import { keepFlowControl } from '../../../../server/api/flow-control-keeper.js';
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
+import { SystemTurn } from '../../../runtime/process/turn.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
@@ -12,7 +13,7 @@ test('a default FlowSchema that was deleted is there again, and one that was cha
   const { caches } = controlPlane;
   const ensure = (objects: readonly Draft[]) => controlPlane.ensure(objects);
   await ensure(flowControlObjects);
-  t.teardown(await keepFlowControl({ caches, clock, logger: silentLogger, ensure }));
+  t.teardown(await keepFlowControl({ caches, clock, turn: new SystemTurn(), logger: silentLogger, ensure }));
   const [type, client] = ['flowschemas.flowcontrol.apiserver.k8s.io', controlPlane.clientFor('test')];
   const cache = await caches.of(type);
   const precedenceOf = (name: string) => cache.get(name)?.object['spec'].matchingPrecedence;
