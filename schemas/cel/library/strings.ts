@@ -10,7 +10,7 @@ import { joinedSize, replacedSize } from './text-sizes.js';
 
 const SURROGATE = /[\ud800-\udfff]/;
 
-/** Text by code points: as it is where one unit is one code point, which is nearly always. */
+/** Makes a string indexable by code point. Returns the string itself in the common case that it has no surrogates. */
 function pointsOf(text: string): string | string[] {
   return SURROGATE.test(text) ? Array.from(text) : text;
 }
@@ -39,7 +39,7 @@ function substring(text: string, start: bigint, end?: bigint): string {
   return joined(points.slice(Number(start), Number(to)));
 }
 
-/** Where `part` begins, in code points; -1 if nowhere. */
+/** The code point index of `part`, or -1. */
 function indexOf(text: string, part: string, from: bigint): bigint {
   if (part === '') return from;
   if (from < 0n) outOfRange(from);
@@ -63,7 +63,7 @@ function inPoints(text: string, points: string | string[], offset: number): bigi
   return BigInt(offset < 0 || typeof points === 'string' ? offset : Array.from(text.slice(0, offset)).length);
 }
 
-/** As Go's strings.SplitN: the last part is all that is left. */
+/** Like Go's strings.SplitN: the last part holds the unsplit remainder. */
 function split(text: string, separator: string, limit = -1n): ListValue {
   if (limit === 0n) return new ItemList([]);
   const parts = separator === '' ? Array.from(text) : text.split(separator);
@@ -77,7 +77,7 @@ function replace(args: readonly [string, string, string, bigint?], meter: Meter)
   if (limit === 0n || old === by) return text;
   const parts = old === '' ? ['', ...Array.from(text), ''] : text.split(old);
   const count = limit < 0n ? parts.length - 1 : Math.min(Number(limit), parts.length - 1);
-  meter.chargeText(text.length + count * by.length); // Many short parts can each become a long one.
+  meter.chargeText(text.length + count * by.length); // The result can be far longer than the input.
   const head = parts.slice(0, count + 1).join(by);
   return count + 1 === parts.length ? head : head + old + parts.slice(count + 1).join(old);
 }
@@ -112,7 +112,7 @@ const escapes: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-/** In double quotes, with CEL's escapes. */
+/** Wraps the text in double quotes, with CEL's escapes. */
 // oxlint-disable-next-line no-control-regex
 const quote = (text: string) => `"${text.replace(/[\x07\b\f\n\r\t\v\\"]/g, (character) => escapes[character]!)}"`;
 
@@ -122,7 +122,7 @@ const splitting: Cost = {
   resultSize: (call) => ({ min: 0, max: call.literal(2, call.size(0).max) }),
 };
 const replacing: Cost = { ...twice, resultSize: replacedSize };
-/** At run time `join` charges as it goes. */
+/** At run time, `join` charges per item. */
 const joining: Cost = { ...joinedSize, actual: () => 0 };
 const quoting: Cost = {
   ...reading(0),

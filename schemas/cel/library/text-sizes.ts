@@ -2,7 +2,10 @@ import { addSizes, exactly, multiplySizes, type Size, SIZE_MAX, scaled } from '.
 import { PER_CHARACTER } from './costs.js';
 import type { CallSizes, Cost } from './overload.js';
 
-/** How long a text can be after its `replace`: short parts may become long ones, and an empty part is everywhere. */
+/**
+ * Estimates the size of a string after `replace`. The replacement may be longer than the match, and an empty match
+ * occurs at every position.
+ */
 export function replacedSize(call: CallSizes): Size {
   const [text, old, by] = [call.size(0), call.size(1), call.size(2)];
   const most = extreme(text.max, old.min, by.max <= old.min, by.max);

@@ -6,22 +6,25 @@ import type { Meter } from '../values/meter.js';
 import type { Duration, Timestamp } from '../values/value.js';
 import type { Definition } from './overload.js';
 
-/** Seconds east of UTC. `zone` is a name, or hours and minutes (`-08:00`). Throws a Failure for anything else. */
+/**
+ * Returns the offset in seconds east of UTC. `zone` is a name or an offset such as `-08:00`; anything else throws a
+ * Failure.
+ */
 function offsetOf(zone: string, seconds: number, meter: Meter): number {
-  // The local zone is UTC in the images of Kubernetes' API server. It must not depend on which machine evaluates a rule.
+  // The local zone is UTC in Kubernetes' API server images, and a rule's result must not depend on the machine.
   if (zone === '' || zone === 'UTC' || zone === 'Local') return 0;
   const colon = zone.indexOf(':');
   if (colon < 0) return namedOffset(zone, seconds, meter);
   const [hours, minutes] = [wholeNumber(zone.slice(0, colon)), wholeNumber(zone.slice(colon + 1))];
   const offsetMinutes = hours * 60n + (zone.startsWith('-') ? -minutes : minutes);
-  // Go computes it in nanoseconds, which overflow.
+  // Go computes the offset in nanoseconds, which can overflow.
   return Number(BigInt.asIntN(64, offsetMinutes * unitNanos.getMinutes) / unitNanos.getSeconds);
 }
 
 function namedOffset(zone: string, seconds: number, meter: Meter): number {
   if (zone.includes('..') || /^[/\\]/.test(zone)) throw new Failure('time: invalid location name');
   if (!timeZoneNames().has(zone)) throw new Failure(`unknown time zone ${zone}`);
-  meter.charge(isZoneLoaded(zone) ? 20 : 320); // Node's calendar is slow.
+  meter.charge(isZoneLoaded(zone) ? 20 : 320); // Node's time zone lookups are slow.
   return offsetAt(seconds * 1000, zone) / 1000;
 }
 

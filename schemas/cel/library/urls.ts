@@ -26,7 +26,7 @@ class Url extends Extension {
   }
 }
 
-/** Kubernetes validates by the rules for requests, which know no fragment, and then parses by the general rules. */
+/** Kubernetes validates the text as a request URI, which has no fragment, and then parses it as a general URL. */
 function parse(text: string): Url {
   const url = requestUriError(text) ?? parseUrl(text);
   if (typeof url === 'string') throw new Failure(`URL parse error during conversion from string: ${url}`);
@@ -39,7 +39,7 @@ function queryOf(query: string): EntryMap {
   return new EntryMap(entries);
 }
 
-/** Kubernetes charges a constant for a getter, but unescaping takes time that grows with the result. */
+/** Kubernetes charges a constant for a getter, but unescaping takes time proportional to the result. */
 function getter(name: string, part: 'host' | 'hostname' | 'port' | 'escapedPath'): Definition {
   return [
     `${URL_TYPE} ${name}(): string`,
@@ -51,7 +51,7 @@ function getter(name: string, part: 'host' | 'hostname' | 'port' | 'escapedPath'
   ];
 }
 
-/** No DNS name with its port is longer. */
+/** The maximum length of a DNS name with a port. */
 const HOST_LENGTH_FREE = 260;
 const URL_TYPE = 'kubernetes.URL';
 

@@ -20,7 +20,7 @@ export const perlClasses: Readonly<Record<string, Ranges>> = {
   w: word,
 };
 
-/** `[[:alpha:]]` and so on. */
+/** POSIX classes such as `[[:alpha:]]`. */
 export const posixClasses: Readonly<Record<string, Ranges>> = {
   alnum: [...digits, ...upper, ...lower],
   alpha: [...upper, ...lower],

@@ -1,6 +1,6 @@
 import type { CharacterSet } from './character-set.js';
 
-/** Code points of letters to which no change of case leads from all that they are equal to, such as the Kelvin sign for k. */
+/** Code points that case conversion does not reach from every letter they fold to, such as the Kelvin sign for k. */
 const SELDOM =
   '4b b5 c5 17f 1c5 1c8 1cb 1f2 345 390 398 3a9 3b0 3c2 3d0-3d1 3d5-3d6 3f0-3f1 3f4-3f5 1c80-1c88 1e9b 1e9e 1f88-1f8f 1f98-1f9f 1fa8-1faf 1fbc 1fbe 1fcc 1fd3 1fe3 1ffc 2126 212a-212b fb05-fb06';
 
@@ -10,7 +10,7 @@ const seldom = SELDOM.split(' ').flatMap((range) => {
 });
 const anySeldom = new RegExp(`[${seldom.join('')}]`, 'iu');
 
-/** By letter; there are some hundred. */
+/** Cache by letter. There are only a few hundred such letters. */
 const equals = new Map<string, readonly string[]>();
 
 function seldomEqualsOf(text: string): readonly string[] {
@@ -20,7 +20,7 @@ function seldomEqualsOf(text: string): readonly string[] {
   return known;
 }
 
-/** `(?i)`: a letter stands for its other cases too, and for what Unicode folds to the same. */
+/** Implements `(?i)`: a letter also matches its other cases and everything that Unicode folds to the same letter. */
 export function foldingCase(set: CharacterSet): CharacterSet {
   return {
     has(code) {

@@ -1,14 +1,14 @@
-/** Which code points a place in a pattern takes. */
+/** The code points that one position in a pattern matches. */
 export interface CharacterSet {
   has(code: number): boolean;
 }
 
-/** Pairs of first and last. */
+/** Inclusive ranges of code points. */
 export type Ranges = readonly (readonly [first: number, last: number])[];
 
 const LAST = 0x10ffff;
 
-/** In order, and none touching another, so that a class of thousands of characters is looked up in a dozen steps. */
+/** Sorted, merged ranges, so that a class of thousands of characters is searched in about a dozen steps. */
 class RangeSet implements CharacterSet {
   readonly ranges: Ranges;
 

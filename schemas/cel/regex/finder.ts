@@ -4,7 +4,7 @@ import { holds, OUTSIDE, type Program } from './program.js';
 const CHARACTER_COST = 0.3;
 const THREAD_COST = 0.05;
 
-/** Places in the program in the order of preference, and where in the text each of them began. */
+/** The active threads in priority order: each one's instruction (`at`) and start offset in the text (`from`). */
 class Threads {
   readonly at: number[] = [];
   readonly from: number[] = [];
@@ -15,11 +15,11 @@ class Threads {
   }
 }
 
-/** Finds where a match begins and ends, in time that grows with the text's length times the pattern's. */
+/** Finds the bounds of a match with a Pike VM, in time proportional to the text length times the pattern length. */
 export class Finder {
   private here = new Threads();
   private there = new Threads();
-  /** Which places have been reached at this character. */
+  /** Marks the instructions that have been visited at the current character. */
   private readonly seen: Uint32Array;
   private generation = 0;
 
@@ -27,7 +27,7 @@ export class Finder {
     this.seen = new Uint32Array(program.instructions.length);
   }
 
-  /** The leftmost match at or after `start`, and of those the one that Perl would prefer, as [start, end]. */
+  /** Returns the leftmost match at or after `start` as [start, end], with Perl's preference among alternatives. */
   find(text: string, start: number, meter: Meter): [number, number] | undefined {
     let match: [number, number] | undefined;
     let code = start < text.length ? text.codePointAt(start)! : OUTSIDE;
@@ -42,7 +42,8 @@ export class Finder {
       if (end !== undefined) match = [end, i];
       if (code === OUTSIDE) return match;
       if (!match)
-        this.reach(this.there, this.program.start, after, code, next); // A match may begin anywhere, but the leftmost counts.
+        // Keep starting threads until the leftmost match is found.
+        this.reach(this.there, this.program.start, after, code, next);
       else if (this.there.at.length === 0) return match;
       [this.here, this.there] = [this.there, this.here];
       i = after;
@@ -50,14 +51,14 @@ export class Finder {
     }
   }
 
-  /** Takes one character. Gives where a match that ends before it began. */
+  /** Consumes one character. If a match ends before that character, returns the match's start offset. */
   private step(code: number, next: number): number | undefined {
     const { here, there } = this;
     there.clear();
     this.generation++;
     for (let rank = 0; rank < here.at.length; rank++) {
       const instruction = this.program.instructions[here.at[rank]!]!;
-      if ('done' in instruction) return here.from[rank]; // Whatever comes later is less preferred.
+      if ('done' in instruction) return here.from[rank]; // The remaining threads have lower priority.
       if ('set' in instruction && code !== OUTSIDE && instruction.set.has(code)) {
         this.reach(there, instruction.next, here.from[rank]!, code, next);
       }
@@ -65,7 +66,7 @@ export class Finder {
     return undefined;
   }
 
-  /** Adds a place, and all that lead on from it without taking a character. */
+  /** Adds a thread for every instruction that is reachable from `start` without consuming a character. */
   private reach(into: Threads, start: number, from: number, before: number, after: number): void {
     const pending = [start];
     while (pending.length > 0) {

@@ -8,7 +8,10 @@ import { unicodeClass } from './unicode-classes.js';
 const LAST = 0x10ffff;
 const simple: Readonly<Record<string, number>> = { a: 7, f: 12, t: 9, n: 10, r: 13, v: 11 };
 
-/** An escaped character (`\n`, `\x41`, `\.`, `\_`). Throws for what is none. */
+/**
+ * Parses an escaped character (`
+ * `, `\x41`, `\.`, `\_`). Throws PatternError for an invalid escape.
+ */
 export function escapedCharacter(reader: Reader): number {
   const { rest } = reader;
   const hex = /^\\x(?:\{([\da-f]+)\}|([\da-f]{2}))/i.exec(rest);
@@ -25,7 +28,7 @@ export function escapedCharacter(reader: Reader): number {
   throw new PatternError('invalid escape sequence', wrongEscape(rest));
 }
 
-/** As far as Go reads before it gives up. */
+/** The part of an invalid escape that Go quotes in its error. */
 function wrongEscape(rest: string): string {
   const digits = /^\\x\{([\da-f]*)/i.exec(rest)?.[1];
   if (digits === undefined) return /^\\(?:x.{0,2}|.)/su.exec(rest)![0];
@@ -38,7 +41,7 @@ function wrongEscape(rest: string): string {
 
 const fold = (set: CharacterSet, ignoresCase: boolean) => (ignoresCase ? foldingCase(set) : set);
 
-/** `\d`, `\W`, `\pL`, `\P{Greek}`, `\p{^Lu}`; undefined if something else comes here. */
+/** Parses `\d`, `\W`, `\pL`, `\P{Greek}` or `\p{^Lu}`. Returns undefined if no such class starts here. */
 export function namedClass(reader: Reader, ignoresCase: boolean): CharacterSet | undefined {
   const perl = reader.take(/\\([dswDSW])/y)?.[1];
   if (perl) {
@@ -55,13 +58,13 @@ export function namedClass(reader: Reader, ignoresCase: boolean): CharacterSet |
   return (sign === 'P') === name!.startsWith('^') ? fold(set, ignoresCase) : negated(fold(set, ignoresCase));
 }
 
-/** `[a-z[:digit:]\d]`, from its bracket on. */
+/** Parses a class such as `[a-z[:digit:]\d]`, starting at its opening bracket. */
 export function parseClass(reader: Reader, ignoresCase: boolean): CharacterSet {
   const whole = reader.rest;
   const isNegated = reader.take(/\[(\^?)/y)![1] === '^';
   const named: CharacterSet[] = [];
   const ranges: CharacterSet[] = [];
-  // A `]` that comes first is a character.
+  // A leading `]` is a literal.
   for (let first = true; first || !reader.take(/\]/y); first = false) {
     const set = posixClass(reader, ignoresCase) ?? namedClass(reader, ignoresCase);
     if (set) named.push(set);

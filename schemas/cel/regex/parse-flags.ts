@@ -4,9 +4,9 @@ import { PatternError } from './syntax.js';
 export interface Flags {
   /** Ignores case. */
   readonly i: boolean;
-  /** `^` and `$` are at lines. */
+  /** `^` and `$` match at line boundaries. */
   readonly m: boolean;
-  /** `.` takes the end of a line. */
+  /** `.` matches a newline. */
   readonly s: boolean;
   /** `*` is lazy and `*?` greedy. */
   readonly U: boolean;
@@ -17,7 +17,10 @@ interface FlagChange {
   readonly off: string;
 }
 
-/** What begins with `(?`: `(?i)` for what follows, or the opening of a group such as `(?:`, `(?i-s:` and `(?P<name>`. */
+/**
+ * Parses a construct that starts with `(?`: a flag change such as `(?i)`, or a group opener such as `(?:`, `(?i-s:` or
+ * `(?P<name>`.
+ */
 export function flagsGroup(reader: Reader): FlagChange & { readonly isGroup: boolean } {
   const { rest } = reader;
   if (reader.take(/\(\?P?<(?=.)/sy)) {

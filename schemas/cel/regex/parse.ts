@@ -16,7 +16,7 @@ const escapedAssertions: Readonly<Record<string, Assertion>> = {
 const everything = rangeSet([[0, 0x10ffff]]);
 const newline = rangeSet([[10, 10]]);
 
-/** RE2's syntax, as Go's regexp takes it. Throws PatternError. */
+/** Parses RE2 syntax as accepted by Go's regexp package. Throws PatternError. */
 export function parseRegex(text: string): Regex {
   const parser = new Parser(new Reader(text));
   const regex = parser.choice({ i: false, m: false, s: false, U: false }, 0);
@@ -43,7 +43,7 @@ class Parser {
       else if (reader.text.startsWith('(?', reader.at)) {
         const { isGroup, ...change } = flagsGroup(reader);
         if (isGroup) sequence.push(this.group(changed(flags, change), depth));
-        else flags = changed(flags, change); // For what follows in this group.
+        else flags = changed(flags, change); // Applies to the rest of this group.
       } else this.piece(sequence, flags, depth);
     }
     return repetitions.joined(sequences);
@@ -67,7 +67,7 @@ class Parser {
     return literal(character.codePointAt(0)!, flags);
   }
 
-  /** From behind its opening on. */
+  /** Parses a group whose opener has been consumed. */
   private group(flags: Flags, depth: number): Regex {
     const inner = this.choice(flags, depth + 1);
     if (!this.reader.take(/\)/y)) throw new PatternError('missing closing )', this.reader.text);

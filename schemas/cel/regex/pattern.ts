@@ -5,7 +5,7 @@ import { compileRegex } from './program.js';
 import { PatternError } from './syntax.js';
 import { Tester } from './tester.js';
 
-/** The size of all remembered patterns together, in instructions and characters: about ten megabytes. */
+/** The total size of all cached patterns, in instructions plus characters: about 10 MB. */
 const REMEMBERED_MAX = 200_000;
 const known = new Map<string, Pattern>();
 let remembered = 0;
@@ -21,8 +21,9 @@ function remember(text: string, pattern: Pattern): void {
 }
 
 /**
- * A regular expression in RE2's syntax, which matches in linear time: JavaScript's own can be made to run for ever by a text of thirty characters. Use it wherever a
- * pattern comes from a client. The same text gives the same Pattern for as long as it is remembered.
+ * A regular expression in RE2 syntax that matches in linear time. Use it for every pattern that comes from a client:
+ * JavaScript's RegExp can backtrack almost forever on 30 characters of input. Compiled patterns are cached by their
+ * source text.
  */
 export class Pattern {
   private readonly tester: Tester;
@@ -46,12 +47,12 @@ export class Pattern {
     return pattern;
   }
 
-  /** Does the text contain a match? */
+  /** Whether the text contains a match. */
   test(text: string, meter?: Meter): boolean {
     return this.tester.test(text, meter);
   }
 
-  /** The matches from left to right, none overlapping another, at most `limit`. */
+  /** Returns up to `limit` non-overlapping matches, from left to right. */
   find(text: string, limit: number, meter: Meter): string[] {
     const found: string[] = [];
     let at = 0;
@@ -60,7 +61,8 @@ export class Pattern {
       const match = this.finder.find(text, at, meter);
       if (!match) break;
       const [start, end] = match;
-      if (end > start || start !== lastEnd) found.push(text.slice(start, end)); // Go takes no empty match right after another.
+      // Go skips an empty match right after another match.
+      if (end > start || start !== lastEnd) found.push(text.slice(start, end));
       lastEnd = end;
       at = end > start ? end : end + (text.codePointAt(end)! > 0xffff ? 2 : 1);
     }
@@ -68,7 +70,7 @@ export class Pattern {
   }
 }
 
-/** Go's message for a pattern that RE2 refuses; undefined for a good one. */
+/** Returns Go's error message for an invalid pattern, or undefined for a valid one. */
 export function whyNoPattern(text: string): string | undefined {
   try {
     Pattern.of(text);

@@ -1,23 +1,23 @@
 import type { CharacterSet } from './character-set.js';
 import { type Assertion, PatternError, type Regex } from './syntax.js';
 
-/** One step of a matcher: take a character, look around, or go on in two places, the first preferred. */
+/** One matcher instruction: consume a character, check an assertion, fork (preferring `first`), or accept. */
 export type Instruction =
   | { readonly set: CharacterSet; next: number }
   | { readonly assertion: Assertion; next: number }
   | { first: number; second: number }
   | { readonly done: true };
 
-/** `x{1000}` makes a thousand of `x`. Every character of a text may cost as many steps as there are instructions. */
+/** `x{1000}` expands to 1,000 copies of `x`, and each input character may cost one step per instruction. */
 const INSTRUCTIONS_MAX = 10_000;
 
-/** Instruction 0 is the end, `start` the beginning. */
+/** Execution begins at `start`. Instruction 0 accepts. */
 export interface Program {
   readonly instructions: readonly Instruction[];
   readonly start: number;
 }
 
-/** Throws PatternError for a pattern that is too large once its repetitions are written out. */
+/** Throws PatternError if the pattern is too large after its repetitions are expanded. */
 export function compileRegex(regex: Regex, text: string): Program {
   const instructions: Instruction[] = [{ done: true }];
 
@@ -29,7 +29,7 @@ export function compileRegex(regex: Regex, text: string): Program {
   const fork = (on: number, past: number, lazy: boolean) =>
     add(lazy ? { first: past, second: on } : { first: on, second: past });
 
-  /** Built from the end: where the part begins, given where it goes on. */
+  /** Compiles back to front: given the instruction that follows `part`, returns the first instruction of `part`. */
   function build(part: Regex, next: number): number {
     if (part.kind === 'set') return add({ set: part.set, next });
     if (part.kind === 'assertion') return add({ assertion: part.assertion, next });
@@ -59,7 +59,7 @@ export function compileRegex(regex: Regex, text: string): Program {
 const isWord = (code: number) =>
   (code >= 0x30 && code <= 0x39) || (code >= 0x41 && code <= 0x5a) || code === 0x5f || (code >= 0x61 && code <= 0x7a);
 
-/** Beyond either end of a text. */
+/** Stands for the position before the start or after the end of the text. */
 export const OUTSIDE = -1;
 
 export function holds(assertion: Assertion, before: number, after: number): boolean {
@@ -70,7 +70,7 @@ export function holds(assertion: Assertion, before: number, after: number): bool
   return (isWord(before) !== isWord(after)) === (assertion === 'word edge');
 }
 
-/** The kind of a character, as far as it matters to assertions about the character before. */
+/** Reduces a character to the class that assertions distinguish: text boundary, newline, word or non-word. */
 export function kindOf(code: number): number {
   return code === OUTSIDE || code === 10 ? code : isWord(code) ? 0x61 : 0x20;
 }

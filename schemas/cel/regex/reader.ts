@@ -1,7 +1,10 @@
 /** Reads a pattern by code points. */
 export class Reader {
   at = 0;
-  /** What doesn't come any more. Without this, a long pattern could be searched to its end at each character. */
+  /**
+   * Closing delimiters known to be absent from the rest. Otherwise a long pattern could be rescanned at every
+   * character.
+   */
   private readonly gone = new Set<string>();
 
   constructor(readonly text: string) {}
@@ -10,7 +13,7 @@ export class Reader {
     return this.text.slice(this.at);
   }
 
-  /** The text that the sticky pattern matches here, and passes it. */
+  /** Matches a sticky pattern at the current position and consumes the match. */
   take(pattern: RegExp): RegExpExecArray | null {
     pattern.lastIndex = this.at;
     const match = pattern.exec(this.text);
@@ -18,7 +21,7 @@ export class Reader {
     return match;
   }
 
-  /** The text between the opening, if it is here, and the next closing, and passes all three. */
+  /** If `opening` is at the current position, consumes through the next `closing` and returns the text in between. */
   takeBetween(opening: string, closing: string): string | undefined {
     if (this.gone.has(closing) || !this.text.startsWith(opening, this.at)) return undefined;
     const from = this.at + opening.length;

@@ -1,19 +1,19 @@
 import type { Reader } from './reader.js';
 import { PatternError, REPEAT_MAX, type Regex } from './syntax.js';
 
-/** A brace with anything else in it, such as `{,2}` and `{01}`, is a character. */
+/** Any other use of a brace, such as `{,2}` or `{01}`, is a literal. */
 const REPETITION = /([*+?])|\{(0|[1-9]\d*)(?:(,)(0|[1-9]\d*)?)?\}/y;
 
-/** Repeats what was read before, and keeps counts within counts small. */
+/** Parses repetition operators, and limits the product of nested repeat counts. */
 export class Repetitions {
-  /** Where the last one begins and ends. */
+  /** The source range of the last repetition operator. */
   private last = { from: -1, end: -1 };
-  /** How often the counts within a part write out what they repeat; once where nothing is said. */
+  /** The product of the nested repeat counts inside each node; 1 if absent. */
   private readonly copies = new WeakMap<Regex, number>();
 
   constructor(private readonly reader: Reader) {}
 
-  /** Takes a repetition, if one comes here. */
+  /** If a repetition operator follows, consumes it and applies it to the last node of `sequence`. */
   apply(sequence: Regex[], isLazy: boolean): boolean {
     const { reader } = this;
     const from = reader.at;
@@ -39,7 +39,7 @@ export class Repetitions {
     return true;
   }
 
-  /** The alternatives as one part. */
+  /** Combines alternatives into one node. */
   joined(sequences: readonly Regex[][]): Regex {
     const parts = sequences.map((inner): Regex => ({ kind: 'sequence', parts: inner }));
     const regex: Regex = parts.length === 1 ? parts[0]! : { kind: 'choice', parts };

@@ -2,7 +2,7 @@ import type { CharacterSet } from './character-set.js';
 
 export type Assertion = 'text start' | 'text end' | 'line start' | 'line end' | 'word edge' | 'no word edge';
 
-/** A parsed pattern. Groups capture nothing: CEL never asks. */
+/** A parsed pattern. Groups do not capture, because CEL never reads captures. */
 export type Regex =
   | { readonly kind: 'set'; readonly set: CharacterSet }
   | { readonly kind: 'assertion'; readonly assertion: Assertion }
@@ -16,14 +16,14 @@ export type Regex =
       readonly lazy: boolean;
     };
 
-/** A pattern that RE2 refuses. The message is Go's. */
+/** An invalid RE2 pattern. The message matches Go's. */
 export class PatternError extends Error {
   constructor(why: string, where: string) {
     super(`error parsing regexp: ${why}: \`${where}\``);
   }
 }
 
-/** Counts within counts are multiplied. */
+/** Also limits the product of nested repeat counts. */
 export const REPEAT_MAX = 1000;
 /** Go's own limit. */
 export const DEPTH_MAX = 1000;

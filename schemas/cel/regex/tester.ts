@@ -1,7 +1,7 @@
 import type { Meter } from '../values/meter.js';
 import { holds, kindOf, OUTSIDE, type Program } from './program.js';
 
-/** Where the pattern may be at one place of a text, and what follows for each next character, as far as it was ever asked. */
+/** A DFA state: the active instructions at one text position, and the transitions computed so far. */
 interface State {
   readonly at: readonly number[];
   readonly before: number;
@@ -9,12 +9,15 @@ interface State {
   readonly others: Map<number, State>;
 }
 
-/** For a pattern's states, in numbers kept: some hundred kilobytes. Few need more than a tenth; one that does is slower, not larger. */
+/**
+ * The size of a pattern's state cache, in stored numbers: a few hundred kB. Few patterns need more than a tenth of it.
+ * A pattern that exceeds it gets slower, but uses no more memory.
+ */
 const ROOM = 20_000;
 const STEP_COST = 0.1;
 const STATE_COST = 1;
 
-/** Says whether a text contains a match, in time that grows with the text's length alone: states are worked out once and remembered. */
+/** Tests whether a text contains a match, using a lazily built DFA. The time is proportional to the text length. */
 export class Tester {
   private readonly found: State = this.stateOf([], OUTSIDE);
   private states = new Map<string, State>();
@@ -50,7 +53,7 @@ export class Tester {
     return next;
   }
 
-  /** A match may begin anywhere, so the start is always among the places. */
+  /** A match may begin anywhere, so the start instruction is always active. */
   private next(state: State, code: number, meter: Meter | undefined): State {
     const { instructions, start } = this.program;
     this.generation++;
@@ -81,7 +84,7 @@ export class Tester {
     if (this.room <= 0) {
       this.room = ROOM;
       this.states = new Map();
-      this.initial = this.stateOf([], OUTSIDE); // The old one leads to all that is to be forgotten.
+      this.initial = this.stateOf([], OUTSIDE); // The old initial state would keep the dropped states alive.
     }
     const state = this.stateOf(at, before);
     this.states.set(key, state);

@@ -1,6 +1,6 @@
 import { type CharacterSet, negated, rangeSet } from './character-set.js';
 
-/** General categories, each with all the names that Go knows. */
+/** Unicode general categories, each with all the aliases that Go accepts. */
 const categories = `
 C Other, Cc Control cntrl, Cf Format, Cn Unassigned, Co Private_Use, Cs Surrogate,
 L Letter, LC Cased_Letter, Ll Lowercase_Letter, Lm Modifier_Letter, Lo Other_Letter, Lt Titlecase_Letter, Lu Uppercase_Letter,
@@ -11,7 +11,7 @@ Pi Initial_Punctuation, Po Other_Punctuation, Ps Open_Punctuation,
 S Symbol, Sc Currency_Symbol, Sk Modifier_Symbol, Sm Math_Symbol, So Other_Symbol,
 Z Separator, Zl Line_Separator, Zp Paragraph_Separator, Zs Space_Separator`;
 
-/** Neither case nor spaces, hyphens and underscores in a name count. */
+/** Names are compared without regard to case, spaces, hyphens and underscores. */
 const plain = (name: string) => name.replaceAll(/[-_ ]/g, '').toLowerCase();
 
 const categoryNames = new Map(
@@ -23,10 +23,10 @@ const categoryNames = new Map(
 
 const known = new Map<string, CharacterSet | undefined>();
 
-/** `\p{Greek}`, `\pL`: scripts and general categories; undefined for a name that is neither. */
+/** Resolves the script or general category in `\p{Greek}` or `\pL`. Returns undefined for an unknown name. */
 export function unicodeClass(name: string): CharacterSet | undefined {
   if (!/^[A-Za-z_ -]{1,40}$/.test(name)) return undefined;
-  if (known.size >= NAMES_REMEMBERED) known.clear(); // Clients choose the names.
+  if (known.size >= NAMES_REMEMBERED) known.clear(); // The names come from clients.
   if (!known.has(name)) known.set(name, classNamed(name));
   return known.get(name);
 }
@@ -45,7 +45,7 @@ function classNamed(name: string): CharacterSet | undefined {
 
 function withProperty(property: string): CharacterSet | undefined {
   try {
-    const pattern = new RegExp(`^\\p{${property}}$`, 'u'); // One character at a time: nothing to backtrack.
+    const pattern = new RegExp(`^\\p{${property}}$`, 'u'); // Matches a single character, so it cannot backtrack.
     return { has: (code) => pattern.test(String.fromCodePoint(code)) };
   } catch {
     return undefined;

@@ -7,7 +7,7 @@ import { type JsonSchema, type ValidationRule, valuesSchema } from '../types/jso
 import { type CompiledRule, compileRule } from './compiled-rule.js';
 import { fieldPathOf } from './field-path.js';
 
-/** Kubernetes' limits for what a definition may cost: each expression, and all of a schema. */
+/** Kubernetes' limits on the estimated cost of one expression and of a whole CRD schema. */
 const EXPRESSION_COST_MAX = 10_000_000;
 const SCHEMA_COST_MAX = 100_000_000;
 const REQUEST_BYTES = 3 * 1024 * 1024;
@@ -17,21 +17,23 @@ const RULES = 'x-kubernetes-validations';
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired'];
 
 /**
- * What is wrong with the x-kubernetes-validations of a definition's schema: their form, whether they compile, what they may cost. `path` is the schema's own
- * (`spec.versions[0].schema.openAPIV3Schema`). For a schema that is structural and otherwise good.
+ * Validates the x-kubernetes-validations rules of a CRD schema: their form, compilation and estimated cost. `path` is
+ * the schema's field path (`spec.versions[0].schema.openAPIV3Schema`). The schema must be structural and otherwise
+ * valid.
  */
 export function checkRules(schema: JsonSchema, path: string): FieldError[] {
   const check = new Check();
   try {
     check.node({ schema, path, declared: declare(schema, true, 'selfType'), count: 1, isResource: true });
   } catch (error) {
-    if (error instanceof RangeError) return [invalid(path, '', 'exceeded max depth')]; // A schema ten thousand levels deep.
+    // The stack overflowed on a very deep schema.
+    if (error instanceof RangeError) return [invalid(path, '', 'exceeded max depth')];
     throw error;
   }
   return [...check.formErrors, ...check.errors, ...check.totalErrors(path)];
 }
 
-/** Kubernetes shows the whole rule, under Go's names of its fields. */
+/** Kubernetes prints the whole rule, with Go's field names. */
 function badRule(path: string, rule: ValidationRule, detail: string): FieldError {
   const { message = '', messageExpression = '', reason = null, fieldPath = '', optionalOldSelf = null } = rule;
   const shown = JSON.stringify({
@@ -49,10 +51,10 @@ interface SchemaNode {
   readonly schema: JsonSchema;
   readonly path: string;
   readonly declared: Declared | undefined;
-  /** How many values of it an object may have, as far as maxItems and maxProperties limit it. */
+  /** How often the node can occur in one object, if maxItems and maxProperties bound that. */
   readonly count: number | undefined;
   readonly isResource: boolean;
-  /** The enclosing list whose items can't be matched between the old and the new object. */
+  /** The path of the enclosing list whose items cannot be correlated between the old and the new object. */
   readonly withoutOld?: string;
 }
 
@@ -68,7 +70,8 @@ class Check {
     const rules = node.schema[RULES] ?? [];
     for (const [i, rule] of rules.entries())
       this.formErrors.push(...formErrors(rule, node.schema, `${node.path}.${RULES}[${i}]`));
-    if (rules.length === 0 || this.formErrors.length > before) return; // What is malformed would only give errors that follow from it.
+    // Malformed rules would only cause follow-up errors.
+    if (rules.length === 0 || this.formErrors.length > before) return;
     const declared = node.declared ?? declare(node.schema, node.isResource, 'selfType');
     if (!declared) {
       const why =
@@ -128,7 +131,7 @@ function overBudget(what: string, cost: number, limit: number): string {
   return `${what} exceeds budget by factor of ${factor} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)`;
 }
 
-/** `allOf` and the like may have rules too, but Kubernetes compiles those only for objects. */
+/** `allOf` and similar keywords may have rules too, but Kubernetes compiles those only when it validates objects. */
 function* childrenOf({ schema, path, declared, count, withoutOld }: SchemaNode): Generator<SchemaNode> {
   const counted = (limit: number | undefined) =>
     count === undefined || limit === undefined ? undefined : Math.min(times(count, Math.max(0, limit)), SIZE_MAX);

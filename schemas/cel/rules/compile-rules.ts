@@ -3,23 +3,26 @@ import type { JsonSchema } from '../types/json-schema.js';
 import { type RulesNode, rulesNodeOf } from './rules-node.js';
 import { type Place, runRules, type Walk } from './run-rules.js';
 
-/** Kubernetes' budget for all rules of one object: about a second. */
+/** Kubernetes' cost budget for all rules of one object: about one second. */
 const OBJECT_COST_MAX = 10_000_000;
 
 export interface Violations {
   readonly errors: readonly FieldError[];
-  /** Violations by values that an update leaves as they were: they are reported as warnings and refuse nothing. */
+  /** Violations in values that the update did not change (ratcheting). They are reported as warnings only. */
   readonly warnings: readonly FieldError[];
 }
 
 export interface RulesValidator {
-  /** `old` is the stored object, undefined for a create. For objects that are good by the schema itself. Ends soon after `budget` units. */
+  /**
+   * `old` is the stored object, or undefined for a create. The object must already be valid against the schema.
+   * Evaluation stops shortly after `budget` cost units.
+   */
   validate(object: unknown, old?: unknown, budget?: number): Violations;
 }
 
 /**
- * What runs all x-kubernetes-validations of a schema against an object; undefined if it has none. Compile once for each version of a definition, after `checkRules` found
- * it good. A rule that fails to compile all the same is an error of every object.
+ * Compiles all x-kubernetes-validations rules of a schema into a validator; undefined if there are none. Call it once
+ * per CRD version, after `checkRules` has passed. A rule that still fails to compile rejects every object.
  */
 export function compileRules(schema: JsonSchema): RulesValidator | undefined {
   const root = rulesNodeOf(schema);
@@ -34,7 +37,7 @@ export function compileRules(schema: JsonSchema): RulesValidator | undefined {
   );
 }
 
-/** As deep as the schema, not as the object. */
+/** Recursion is bounded by the depth of the schema, not of the object. */
 function validateNode(node: RulesNode, walk: Walk, place: Place): void {
   const { value, old, path } = place;
   if (value === null || value === undefined) return;

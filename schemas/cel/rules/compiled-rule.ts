@@ -6,18 +6,18 @@ import { fieldPathOf } from './field-path.js';
 
 export interface CompiledRule {
   readonly rule: ValidationRule;
-  /** Why the rule can't be used; it is then all there is. */
+  /** Why the rule failed to compile. If set, there is no `expression`. */
   readonly error?: string;
   readonly expression?: CompiledExpression;
-  /** A transition rule: it runs where there is an old value to compare with. */
+  /** Marks a transition rule, which runs only when there is an old value. */
   readonly usesOldSelf: boolean;
   readonly messageError?: string;
   readonly messageExpression?: CompiledExpression;
-  /** Where its violations are shown, below the value itself. */
+  /** The path at which violations are reported, relative to the validated value. */
   readonly fieldPath?: string;
 }
 
-/** `self` and `oldSelf` are the rule's variables, in this order. */
+/** The rule's variables are `self` and `oldSelf`, in this order. */
 export function compileRule(rule: ValidationRule, declared: Declared, schema: JsonSchema): CompiledRule {
   const optional = rule.optionalOldSelf === true;
   const oldSelf = optional ? { ...declared, type: optionalOf(declared.type) } : declared;

@@ -8,7 +8,10 @@ function unescaped(text: string): string | undefined {
   return bad ? undefined : text.replace(/\\(.)/gs, (_, character: string) => escapes[character] ?? character);
 }
 
-/** A rule's fieldPath (`.spec.tiers['a-b']`) as errors show it; undefined if the schema has no such field. Lists can't be entered. */
+/**
+ * Converts a rule's fieldPath (`.spec.tiers['a-b']`) to the form used in errors. Returns undefined if the schema has no
+ * such field. A path cannot index into lists.
+ */
 export function fieldPathOf(text: string, schema: JsonSchema): string | undefined {
   let path = '';
   let at: JsonSchema | undefined = schema;

@@ -5,7 +5,7 @@ import { type JsonSchema, valuesSchema } from '../types/json-schema.js';
 import { type CompiledRule, compileRule } from './compiled-rule.js';
 import { itemFinder } from './map-list.js';
 
-/** A part of a schema that has rules, or parts with rules. */
+/** A schema node that has validation rules, or descendants with rules. */
 export interface RulesNode {
   readonly type: string;
   readonly rules: readonly CompiledRule[];
@@ -14,11 +14,11 @@ export interface RulesNode {
   readonly values?: RulesNode;
   readonly items?: RulesNode;
   readonly allOf: readonly RulesNode[];
-  /** Finds the item of an old list that an item of the new one was. */
+  /** Finds the item in the old list that corresponds to an item in the new one. */
   readonly findItem: ReturnType<typeof itemFinder>;
 }
 
-/** Undefined for a schema without rules. Rules in `allOf` alone don't count, in Kubernetes neither. */
+/** Returns undefined for a schema without rules. As in Kubernetes, rules that appear only in `allOf` do not count. */
 export function rulesNodeOf(schema: JsonSchema): RulesNode | undefined {
   return hasRules(schema) ? nodeOf(schema, schema, declare(schema, true, 'selfType'), true) : undefined;
 }
@@ -29,7 +29,10 @@ function hasRules(schema: JsonSchema): boolean {
   return own.length > 0 || parts.some((part) => part !== undefined && hasRules(part));
 }
 
-/** `rules` is the schema itself, or one of its `allOf`, which has rules but no types. Fields of unknown types have none that could run. */
+/**
+ * `rules` is either `schema` itself or one of its `allOf` branches, which has rules but no types. Rules on fields of
+ * unknown type cannot run and are skipped.
+ */
 function nodeOf(
   rules: JsonSchema,
   schema: JsonSchema,

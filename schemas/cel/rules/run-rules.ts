@@ -7,34 +7,34 @@ import { NONE, Optional, type Value } from '../values/value.js';
 import type { CompiledRule } from './compiled-rule.js';
 import type { RulesNode } from './rules-node.js';
 
-/** Kubernetes' budget for one expression: about a tenth of a second. */
+/** Kubernetes' cost budget for one expression: about 0.1 seconds. */
 const CALL_COST_MAX = 1_000_000;
 const MESSAGE_BYTES_MAX = 5 * 1024;
 
 export interface Walk {
   readonly errors: FieldError[];
   readonly warnings: FieldError[];
-  /** Below 0 when it is used up: nothing more is evaluated then. */
+  /** The remaining cost budget. Once it is negative, no more rules are evaluated. */
   budget: number;
 }
 
-/** A value of the object, and what it was before. */
+/** A value in the object, with its old value and field path. */
 export interface Place {
   readonly value: unknown;
   readonly old: unknown;
   readonly path: string;
-  /** The nearest place above that had an old value, if this one has none. */
+  /** The nearest ancestor that has an old value, if this value has none. */
   readonly above?: Place;
 }
 
 type Values = readonly (Value | undefined)[];
 
-/** Kubernetes shows errors of the whole object so. */
+/** Kubernetes prints the root path as `<nil>`. */
 const shown = (path: string) => path || '<nil>';
 
 const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
-/** Evaluates a node's own rules for one value. Transition rules need an old one. */
+/** Evaluates a node's own rules for one value. Transition rules are skipped if there is no old value. */
 export function runRules(node: RulesNode, walk: Walk, place: Place): void {
   const self = adapted(node, place.value);
   const hasOld = place.old !== undefined && place.old !== null;
@@ -54,7 +54,10 @@ function exhaust(node: RulesNode, walk: Walk, { path }: Place): void {
   walk.errors.push(invalid(shown(path), node.type, OUT_OF_BUDGET));
 }
 
-/** Undefined for a text that the schema took for a time or a duration, and CEL doesn't: the rule then fails for want of it. */
+/**
+ * Returns undefined for a time or duration that the schema accepted but CEL cannot parse. The rule then fails because
+ * the variable is missing.
+ */
 function adapted({ adapt }: RulesNode, value: unknown): Value | undefined {
   try {
     return adapt(value);
@@ -109,13 +112,16 @@ function violate(compiled: CompiledRule, node: RulesNode, walk: Walk, place: Pla
     );
 }
 
-/** A value that was as bad before doesn't refuse an update of something else. */
+/** Ratcheting: an invalid value that did not change must not block an update to other fields. */
 function isUnchanged({ value, old, above }: Place): boolean {
   if (old !== undefined && old !== null) return deepEqual(value, old);
   return above !== undefined && deepEqual(above.value, above.old);
 }
 
-/** Undefined if there is none, or none that can be shown. If the budget is used up, it is why. */
+/**
+ * Returns undefined if the rule has no messageExpression or its result is unusable. If the budget runs out, returns
+ * that error's message.
+ */
 function evaluateMessage({ messageExpression, rule }: CompiledRule, walk: Walk, values: Values): string | undefined {
   if (!messageExpression) return undefined;
   const result = messageExpression.evaluate(values, CALL_COST_MAX);
@@ -132,7 +138,7 @@ function evaluateMessage({ messageExpression, rule }: CompiledRule, walk: Walk, 
   return text === '' || text.includes('\n') || Buffer.byteLength(text) > MESSAGE_BYTES_MAX ? undefined : text;
 }
 
-/** Objects and lists aren't repeated in their errors. */
+/** Errors do not print object and list values. */
 function errorFor(reason: string | undefined, path: string, value: unknown, detail: string): FieldError {
   if (reason === 'FieldValueForbidden') return forbidden(path, detail);
   if (reason === 'FieldValueRequired') return required(path, detail);

@@ -4,7 +4,7 @@ import { MapValue, ObjectValue, type Shape } from '../values/map-value.js';
 import { shortText } from '../values/short-text.js';
 import { Extension, NONE, Optional, Uint, type Value } from '../values/value.js';
 
-/** The item or field; undefined if it isn't there. Throws a Failure for a key that such a value can't have. */
+/** Returns the item or field, or undefined if it is absent. Throws a Failure for a key of the wrong type. */
 function lookUp(value: Value, key: Value): Value | undefined {
   if (value instanceof MapValue) {
     return value instanceof ObjectValue && typeof key !== 'string' ? noSuchOverload() : value.find(key);
@@ -23,7 +23,7 @@ function indexOf(key: Value): number {
   return key;
 }
 
-/** `value[key]` and `value.key`. What is asked of an optional gives an optional. */
+/** Implements `value[key]` and `value.key`. Accessing an optional yields an optional. */
 export function access(value: Value, key: Value): Value {
   if (value instanceof Optional) return accessOptional(value, key);
   const found = lookUp(value, key);
@@ -44,7 +44,7 @@ export function isPresent(value: Value, field: string): boolean {
   return accessOptional(value, field).value !== undefined;
 }
 
-/** Reads one field of whatever comes, and remembers how the last type called it. */
+/** Returns a reader for one field. It caches the field's unescaped name for the last object shape that it saw. */
 export function fieldReader(field: string): (value: Value) => Value {
   let shape: Shape | undefined;
   let rawName: string | undefined;

@@ -8,7 +8,7 @@ import { typeNameOf } from '../values/type-name.js';
 import type { Value } from '../values/value.js';
 import type { Run } from './frame.js';
 
-/** These look at what they are given themselves, as operators do in cel-go, so their errors are shorter. */
+/** These functions check their argument types themselves, as cel-go's operators do, so their errors are shorter. */
 const untyped = /^(?:[-!_].*|@in|type|dyn)$/;
 const briefly: Readonly<Record<string, string>> = {
   matches: ': matches',
@@ -19,7 +19,7 @@ const briefly: Readonly<Record<string, string>> = {
 
 const holdsDyn = (type: CelType): boolean => type.kind === 'dyn' || type.of.some(holdsDyn);
 
-/** Is the value what the function takes? Of a list only the first item is looked at, as in cel-go. */
+/** Whether the value matches a parameter type. As in cel-go, only the first item of a list is checked. */
 function accepts(type: CelType, value: Value): boolean {
   if (type.kind === 'dyn' || type.kind === 'parameter') return true;
   if (type.kind === 'type') return typeNameOf(value) === 'type';
@@ -35,7 +35,7 @@ function choose(name: string, overloads: readonly Overload[], args: readonly Val
   throw new Failure(`no such overload${shown}`);
 }
 
-/** A function of the library. Where types were dynamic, what the arguments turn out to be decides which one it is. */
+/** Compiles a library call. If argument types are dynamic, the overload is chosen at run time. */
 export function compileCall(node: Call, compile: (node: Expression) => Run): Run {
   const args = [...(node.target ? [node.target] : []), ...node.args];
   const overloads = node.overloads!;

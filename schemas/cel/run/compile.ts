@@ -23,7 +23,7 @@ const NEW_LIST = 10;
 const NEW_MAP = 30;
 const NEW_OBJECT = 40;
 
-/** Functions of constants are worked out once. For a conversion that fails, that is an error of the definition. */
+/** Calls with constant arguments are folded at compile time. A constant conversion that fails is a compile error. */
 const conversions = new Set('bool bytes double duration dyn int string timestamp uint'.split(' '));
 const constructors = new Set('quantity semver ip cidr url'.split(' '));
 
@@ -32,7 +32,7 @@ export interface Program {
   readonly slotsCount: number;
 }
 
-/** `root` has been checked; `variables` are in the first slots. Throws a Failure if something in it that is constant can't be worked out. */
+/** `root` must be type-checked. `variables` occupy the first slots. Throws a Failure if constant folding fails. */
 export function compileProgram(root: Expression, variables: readonly string[]): Program {
   const compiler = new Compiler();
   const { scope } = compiler.scope(new Map()).with(variables);
@@ -84,7 +84,7 @@ function constant(value: Value): Run {
   return run;
 }
 
-/** The values, if all of them are known before anything is evaluated. */
+/** Returns the values if all of them are compile-time constants. */
 function constantsOf(runs: readonly Run[]): Value[] | undefined {
   return runs.every((run) => constants.has(run)) ? runs.map((run) => constants.get(run)!) : undefined;
 }
@@ -158,7 +158,7 @@ function compileIndex({ name, args }: Call, scope: Scope): Run {
   };
 }
 
-/** The second is evaluated only if the first is none. */
+/** The second operand is evaluated only if the first is empty. */
 function compileOr({ name, target, args }: Call, scope: Scope): Run {
   const [first, second] = [scope.compile(target!), scope.compile(args[0]!)];
   return (frame) => {
@@ -184,7 +184,7 @@ function compileBound({ target, variable, body, flat }: NonNullable<Call['bound'
   };
 }
 
-/** `x in ['a', 'b']`, which most rules over enumerations are, is one look into a set. */
+/** Compiles `x in ['a', 'b']`, the usual rule for an enum, to a single set lookup. */
 function compileMembership(node: Call, scope: Scope): Run {
   const { items } = node.args[1] as ListLiteral;
   if (items.length === 0) return constant(false);
@@ -197,7 +197,7 @@ function compileMembership(node: Call, scope: Scope): Run {
   return (frame) => known.has(item(frame));
 }
 
-/** The value of an optional entry (`[?a]`, `{?k: a}`), undefined if there is none. */
+/** Unwraps the value of an optional entry (`[?a]`, `{?k: a}`). Returns undefined if it is empty. */
 function given(value: Value, what: string): Value | undefined {
   if (value instanceof Optional) return value.value;
   throw new Failure(`cannot initialize optional ${what} from non-optional value`);
