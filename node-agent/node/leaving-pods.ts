@@ -1,4 +1,7 @@
-/** Pods that nobody wants any more and that still end: what they hold until then, and who has to wait for it. Room and ports are the ledger's to count. */
+/**
+ * Tracks orphaned pods that are still terminating, so that new pods that need their name or directories wait. The
+ * resource ledger accounts for their resources and host ports.
+ */
 import type { Pod } from '../../schemas/meta/object.js';
 import { SparseMap } from '../../schemas/meta/sparse.js';
 import type { Found } from './adoption.js';
@@ -9,7 +12,7 @@ import { runtimeLabels } from '../pod/runtime-labels.js';
 interface Leaving {
   /** `namespace/name` */
   readonly name: string;
-  /** Undefined where nobody knows. */
+  /** Undefined if the sandbox has no label that records it. */
   readonly holding: Holding | undefined;
 }
 
@@ -33,7 +36,10 @@ export class LeavingPods {
     if (this.#pods.delete(uid)) this.ledger.release(uid);
   }
 
-  /** Two pods of a StatefulSet's ordinal must never share a disk, nor two databases a folder. */
+  /**
+   * Whether `pod` must wait for a terminating orphan. Two pods with the same StatefulSet ordinal must never share a
+   * disk, nor two databases a directory.
+   */
   hasWhatIsNeededBy(pod: Pod): boolean {
     if (this.#pods.size === 0) return false;
     const [name, folders] = [`${pod.metadata.namespace}/${pod.metadata.name}`, foldersOf(pod)];

@@ -1,4 +1,4 @@
-/** What is known of the machine: its runtime's facts, and the node status that was last sent. */
+/** Holds what the container runtime reports about the machine, and the node status that was last sent. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Node } from '../../schemas/meta/object.js';
 import type { ContainerRuntime, RuntimeInfo } from '../containers/container-runtime.js';
@@ -9,10 +9,13 @@ import { type Pressure, pressureEvents } from './pressure.js';
 
 type NodeStatus = NonNullable<Node['status']>;
 
-/** The kubelet's words for a runtime that doesn't answer. */
+/** The kubelet's message for an unresponsive runtime. */
 export const RUNTIME_DOWN = 'container runtime is down';
 
-/** The first status follows the first answer at once: an engine takes long to count what it has. */
+/**
+ * How long runtime info is reused. The first status immediately follows the first query, and the engine is slow to
+ * count its objects.
+ */
 const ANSWER_FRESH_MS = 1_000;
 
 const readiness = (status: NodeStatus | undefined) => status?.conditions?.find(({ type }) => type === 'Ready')?.status;
@@ -25,9 +28,9 @@ export class Machine implements MachineFacts {
   #sent: NodeStatus | undefined;
   #sentMs = 0;
   #unsent = false;
-  /** What it is short of, or was a while ago. */
+  /** The resource pressures that are active or were active recently. */
   pressures: readonly Pressure[] = [];
-  /** Its pods end, and it takes no others. */
+  /** The node is terminating its pods and admits no new ones. */
   isShuttingDown = false;
 
   constructor(
@@ -57,17 +60,17 @@ export class Machine implements MachineFacts {
     return this.#info?.cgroupDriver ?? 'none';
   }
 
-  /** Each new container has a cgroup of its own that has to be told what happens where memory runs out. */
+  /** With cgroup v2, the OOM behavior must be configured on each new container's cgroup. */
   get hasUnifiedCgroups(): boolean {
     return this.#info?.cgroupVersion === 2;
   }
 
-  /** On the disk that images fill; undefined where that is another machine's. */
+  /** A directory on the filesystem that holds images. Undefined if the runtime is on another machine. */
   get imageFolder(): string | undefined {
     return this.#info?.imageFolder;
   }
 
-  /** What tells it from other machines, as Prometheus' labels. */
+  /** The machine's identifiers, as Prometheus labels. */
   get ids(): Readonly<Record<string, string>> {
     const { bootId = '', machineId = '', systemUuid = machineId } = this.options;
     return { boot_id: bootId, machine_id: machineId, system_uuid: systemUuid };
@@ -93,12 +96,12 @@ export class Machine implements MachineFacts {
     return allocatableOf(this.#info, this.options);
   }
 
-  /** The runtime has been listed: pods may begin. */
+  /** The runtime's containers have been listed, so pods may start. */
   get connected(): boolean {
     return this.#connected;
   }
 
-  /** Asks the runtime who it is. Throws RuntimeError. */
+  /** Refreshes the runtime info. Throws RuntimeError. */
   async ask(): Promise<void> {
     this.#info = await this.runtime.info();
     this.#askedMs = this.clock.monotonic();
@@ -114,7 +117,7 @@ export class Machine implements MachineFacts {
     this.#down = RUNTIME_DOWN;
   }
 
-  /** As it is now; asks the runtime, and says so where that doesn't answer. */
+  /** Returns the current node status. Queries the runtime and reports NotReady if it does not respond. */
   async status(): Promise<NodeStatus> {
     let images: Awaited<ReturnType<ContainerRuntime['listImages']>> = [];
     try {
@@ -133,13 +136,13 @@ export class Machine implements MachineFacts {
     return nodeObject(name, this.#info, this.options, status);
   }
 
-  /** Has the control plane to be told of this status? */
+  /** Whether this status must be sent to the control plane. */
   isDue(status: NodeStatus): boolean {
     const old = this.clock.monotonic() - this.#sentMs >= agentLimits.nodeStatusMs;
     return old || this.#unsent || !sameStatus(this.#sent, status);
   }
 
-  /** The control plane knows the status; answers what to say of it in an Event. */
+  /** Records that the control plane has accepted the status, and returns the Events to report for it. */
   sent(status: NodeStatus): readonly (readonly [reason: string, what: 'start' | 'status'])[] {
     const first = this.#sent === undefined;
     const changed = readiness(status) !== readiness(this.#sent);
@@ -155,7 +158,7 @@ export class Machine implements MachineFacts {
     ];
   }
 
-  /** Whatever was sent last may not have arrived. */
+  /** Forces the next status to be sent, because the last one may not have arrived. */
   setUnsent(): void {
     this.#unsent = true;
   }

@@ -1,6 +1,7 @@
 /**
- * The agent of one machine: keeps its pods as the control plane wants them, and goes on alone while nobody can be heard.
- * It dials out over its node-link; nothing dials in. This file puts its parts together and hands them what arrives.
+ * The agent of one node. It runs the pods that the control plane assigns and keeps them running while the control plane
+ * is unreachable. It only makes outbound connections, through its node-link. This file wires the components together
+ * and dispatches incoming messages.
  */
 import type { Subscription } from '../../bus/bus.js';
 import { nodeAskSubject, nodeDownSubject, nodeStreamSubject } from '../../bus/subjects.js';
@@ -35,7 +36,7 @@ import { UpLink } from './up-link.js';
 export class NodeAgent {
   readonly #parts: NodeAgentParts;
   readonly #options: NodeAgentOptions;
-  /** What it knows of the cluster as a whole. */
+  /** Cluster-wide state that the agent subscribes to. */
   readonly feeds: HeardFeeds;
   readonly #events: AgentEvents;
   readonly #reporter: StatusReporter;
@@ -50,7 +51,7 @@ export class NodeAgent {
   readonly #orders: PodOrders;
   readonly #runtime: RuntimeConnection;
   readonly #shares: PodShares;
-  /** None where the machine is a simulated one. */
+  /** Undefined on simulated nodes. */
   readonly #care: LateCare | undefined;
   readonly #subscriptions: Subscription[] = [];
   #stopped = false;
@@ -111,34 +112,34 @@ export class NodeAgent {
     this.#care = parts.care && new LateCare(parts.care, cared);
   }
 
-  /** A pod wants the API: resolves once a gateway has opened a stream for it. */
+  /** Requests a tunnel to the API for a pod. Resolves once a gateway has opened a stream for it. */
   connectApi(id: string): Promise<void> {
     return this.#link.ask('connectApi', { id });
   }
 
-  /** An Event about the node. */
+  /** Records an Event about the node. */
   tellEvent(type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#events.ofNode(type, reason, message);
   }
 
-  /** The certificate in a Secret that an Ingress names. */
+  /** Reads the TLS Secrets that Ingresses reference. */
   readonly edgeSecrets: ConfigSource<Secret> = {
     read: (namespace, name) => this.#link.ask('getSecret', { namespace, name }),
     onChange: (listener) => void (this.#onConfig.Secret = listener),
   };
 
-  /** Whom a Gateway trusts, in a ConfigMap that it names. */
+  /** Reads the ConfigMaps with CA certificates that Gateways reference. */
   readonly edgeAuthorities: ConfigSource<ConfigMap> = {
     read: (namespace, name) => this.#link.ask('getConfigMap', { namespace, name }),
     onChange: (listener) => void (this.#onConfig.ConfigMap = listener),
   };
 
-  /** Its status has something new that shouldn't wait for the next heartbeat. */
+  /** Sends a changed node status without waiting for the next heartbeat. */
   statusChanged(): void {
     void this.#registration.beat();
   }
 
-  /** Says in the API which storage drivers this node has. */
+  /** Reports the node's CSI drivers to the API. */
   tellDrivers(drivers: Parameters<NodeUpProtocol['storageDrivers']>[0]): Promise<void> {
     return this.#link.ask('storageDrivers', drivers);
   }
@@ -147,12 +148,15 @@ export class NodeAgent {
     return this.#parts.nodeName;
   }
 
-  /** Pods on this machine, for its owner's eyes. */
+  /** The workers of this node's pods, for inspection. */
   get pods(): Iterable<PodActor> {
     return this.#pods.all();
   }
 
-  /** Begins; resolves once the control plane has answered the first time. Until then it runs what it was last told to run. */
+  /**
+   * Starts the agent and resolves after the first registration. Until then, the agent runs the pods from its saved
+   * state.
+   */
   async start(): Promise<void> {
     const { bus, nodeName, dataStore, clock, random, volumes } = this.#parts;
     this.#subscriptions.push(
@@ -174,7 +178,7 @@ export class NodeAgent {
     await this.#registration.start();
   }
 
-  /** Containers run on. Repeatable. */
+  /** Stops the agent and leaves containers running. Idempotent. */
   async stop(): Promise<void> {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -215,7 +219,7 @@ export class NodeAgent {
     };
   }
 
-  /** The container runtime has listed what is on the machine. */
+  /** Called when the container runtime has listed the node's containers. */
   #connected(): void {
     if (this.#registration.isRegistered) this.#pods.removeOrphans();
     this.#orders.resume();
@@ -227,7 +231,10 @@ export class NodeAgent {
     this.#replace(desired, true);
   }
 
-  /** A simulated machine takes its containers up again from whichever list comes first: one that is sent unasked may overtake the answer to its register. */
+  /**
+   * A simulated node resumes its containers from whichever pod list arrives first, because a pushed list can overtake
+   * the response to the registration.
+   */
   #replace(desired: DesiredPods, isAnswer: boolean): void {
     const isFirst = isAnswer || !this.#registration.isRegistered;
     const unknown = () => desired.pods.filter((pod) => !this.#pods.get(pod.metadata.uid));

@@ -1,4 +1,4 @@
-/** What the agent answers to hosts that ask it. */
+/** Handles the requests that hosts send to the agent. */
 import type { Ask } from '../../bus/bus.js';
 import { BadRequestError, ServiceUnavailableError } from '../../schemas/errors.js';
 import type { VolumeFolder } from '../../schemas/messages/node-link.js';
@@ -12,7 +12,10 @@ interface Answerers {
   readonly streams: Pick<NodeStreams, 'usage'>;
 }
 
-/** Throws BadRequestError where it doesn't know the method, and ServiceUnavailableError with the machine's words. */
+/**
+ * Throws BadRequestError for an unknown method, and ServiceUnavailableError with the cause if the operation fails on
+ * the node.
+ */
 export async function answerOf({ method, message }: Ask, answerers: Answerers): Promise<unknown> {
   const { desired, volumes, streams } = answerers;
   switch (method) {

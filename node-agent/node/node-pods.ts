@@ -1,4 +1,7 @@
-/** The pods of one machine: begins those that are wanted as soon as there is room for them, and ends those that no longer are. */
+/**
+ * Manages the pod workers of one node. Starts desired pods as soon as they fit and terminates pods that are no longer
+ * desired.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 import { mentionedConfig } from '../../schemas/kinds/pod/pod-mentions.js';
@@ -33,7 +36,7 @@ export interface NodePodsParts {
   readonly adoption: Adoption;
   readonly reporter: StatusReporter;
   readonly saver: StateSaver;
-  /** What every pod is given. It calls `changed` and `gone` here. */
+  /** The services passed to every pod worker. Their `changed` and `gone` callbacks call the methods of this class. */
   readonly services: PodServices;
 }
 
@@ -41,7 +44,7 @@ export class NodePods {
   readonly #actors = new Map<string, PodActor>();
   readonly #ledger = new ResourceLedger({});
   readonly #leaving = new LeavingPods(this.#ledger);
-  /** Uids of pods that wait for room: to begin, or to have what they ask for since. */
+  /** UIDs of pods that are waiting for resources, either to start or to be resized. */
   readonly #waiting = new SparseSet<string>();
   #stopped = false;
 
@@ -59,18 +62,18 @@ export class NodePods {
     return this.#actors.get(uid);
   }
 
-  /** Containers run on. */
+  /** Stops the workers and leaves containers running. */
   stop(): void {
     this.#stopped = true;
     for (const actor of this.#actors.values()) actor.close();
   }
 
-  /** The container runtime has said how much there is to share. */
+  /** Updates the allocatable resources after the container runtime has reported the machine's capacity. */
   setRoom(): void {
     this.#ledger.setAllocatable(amountsOf(this.parts.machine.allocatable));
   }
 
-  /** `removed`: uids. */
+  /** Applies new and changed pods, and removes the pods whose UIDs are in `removed`. */
   obey(pods: readonly Pod[], removed: readonly string[]): void {
     for (const uid of removed) this.#actors.get(uid)?.remove();
     for (const pod of pods) {
@@ -80,10 +83,10 @@ export class NodePods {
         this.parts.reporter.stored(actor, pod.status);
       } else this.#begin(pod);
     }
-    this.#beginWaiting(); // The last may have taken what the first took for somebody else's.
+    this.#beginWaiting(); // A later pod may have adopted containers that an earlier one was waiting on as unclaimed.
   }
 
-  /** Removes what no pod wants; only pods that need what it holds wait until it has left. */
+  /** Removes orphaned pods. Only pods that need an orphan's resources wait for its removal. */
   removeOrphans(): void {
     const isWanted = (uid: string) => this.parts.desired.has(uid) || this.#actors.has(uid);
     const end = (uid: string) => {
@@ -94,7 +97,7 @@ export class NodePods {
       begin: (uid, found) => this.#leaving.begin(uid, found),
       end,
     });
-    void removal.then(() => this.#beginWaiting()); // Nothing may have had to go.
+    void removal.then(() => this.#beginWaiting()); // There may have been no orphans.
   }
 
   configChanged({ kind, namespace, name }: Parameters<NodeDownProtocol['configChanged']>[0]): void {
@@ -103,7 +106,7 @@ export class NodePods {
     for (const actor of this.#actors.values()) if (mentionedConfig(actor.pod).has(key)) actor.configChanged();
   }
 
-  /** The pod's status may be another one. */
+  /** Called when the pod's status may have changed. */
   changed(actor: PodActor): void {
     if (!actor.holdsResources) {
       this.#ledger.release(actor.uid);
@@ -112,7 +115,10 @@ export class NodePods {
     this.parts.reporter.changed(actor);
   }
 
-  /** Nothing of the pod is left here: forgotten once the control plane knows, or at once if it said so itself. */
+  /**
+   * Called when nothing of the pod is left on the node. Notifies the control plane, unless the control plane removed
+   * the pod itself.
+   */
   async gone(actor: PodActor): Promise<void> {
     const { clock, desired, link, reporter, saver } = this.parts;
     this.#ledger.release(actor.uid);
@@ -120,7 +126,7 @@ export class NodePods {
     this.#actors.delete(actor.uid);
     this.#beginWaiting();
     const { namespace = '', name, uid } = actor.pod.metadata;
-    // Otherwise an agent that starts anew would begin it again, when others may have its name.
+    // Save first. Otherwise a restarted agent would start the pod again, possibly after another pod has taken its name.
     if (desired.has(uid)) await saver.saved();
     const backOff = new BackOff(agentLimits.reconnectMs, agentLimits.reconnectMaxMs);
     while (!this.#stopped && desired.has(uid)) {
@@ -140,7 +146,7 @@ export class NodePods {
     this.parts.config.keepOnly(mentioned);
   }
 
-  /** Something has left, or is smaller: pods that wait for room are looked at again. */
+  /** Retries the pods that are waiting, after resources have been released. */
   #beginWaiting(): void {
     if (this.#waiting.size === 0 || this.#stopped) return;
     const waiting = [...this.#waiting];
@@ -149,12 +155,12 @@ export class NodePods {
       const pod = this.parts.desired.pods.get(uid);
       if (!pod) continue;
       if (!this.#actors.has(uid)) this.#begin(pod);
-      const actor = this.#actors.get(uid); // None where it waits on.
+      const actor = this.#actors.get(uid); // Undefined if the pod is still waiting.
       if (actor) this.#update(actor, pod);
     }
   }
 
-  /** The newer state of a pod that is here. It gets the resources that it asks for where there is room. */
+  /** Applies a newer version of a running pod. A resize takes effect only if the new resources fit. */
   #update(actor: PodActor, pod: Pod): void {
     const pendingResize = this.#ledger.resize(pod);
     if (pendingResize) this.#waiting.add(actor.uid);
@@ -164,7 +170,7 @@ export class NodePods {
   #begin(wanted: Pod): void {
     const { adoption, machine, services } = this.parts;
     const { uid } = wanted.metadata;
-    const pod = asItRan(wanted); // What it has asked for since is looked at when all others are here.
+    const pod = asItRan(wanted); // A pending resize is considered after all other pods have been admitted.
     const found = adoption.take(uid);
     const isOver = isTerminalPhase(pod.status?.phase);
     const isNew = !found && !isOver && !pod.metadata.deletionTimestamp;
@@ -185,7 +191,7 @@ export class NodePods {
     if (pod !== wanted) this.#waiting.add(uid);
   }
 
-  /** Ends others for a critical pod. True while it waits for them to leave. */
+  /** Preempts other pods for a critical pod. Returns true while the pod must wait for them to terminate. */
   #makesRoomFor(pod: Pod): boolean {
     if (!isCritical(pod)) return false;
     const holders = [...this.#actors.values()].filter(({ holdsResources }) => holdsResources);
@@ -197,8 +203,9 @@ export class NodePods {
   }
 
   /**
-   * Whether an earlier pod of the same name still runs here. The control plane may not know of it any more, after a deletion by force or a loss of the store's last writes, and two
-   * pods of a StatefulSet's ordinal must never share a disk.
+   * Whether an earlier pod with the same name is still running on this node. The control plane may no longer know it,
+   * after a forced deletion or a loss of the store's last writes, and two pods with the same StatefulSet ordinal must
+   * never share a disk.
    */
   #hasNamesake({ metadata: { namespace, name, uid } }: Pod): boolean {
     return [...this.#actors.values()].some(
@@ -207,13 +214,14 @@ export class NodePods {
     );
   }
 
-  /** For room that is about to come free: what no pod wants is being removed, or others leave whose place is needed. */
+  /** Whether to wait for resources that are about to be released by orphans or terminating pods. */
   #mustWait(hasRun: boolean, isUnfit: boolean): boolean {
     const { adoption, desired } = this.parts;
     if (!hasRun && adoption.hasUnclaimed) return true;
     if (!isUnfit) return false;
     if (this.#leaving.size > 0) return true;
-    // Nobody else counts with a pod that was deleted by force: others are bound to its room while it takes its time to end.
+    // The scheduler no longer counts a force-deleted pod, so it binds others to its resources while it is still
+    // terminating.
     const isLeaving = ({ uid, pod }: PodActor) =>
       !desired.has(uid) || (hasRun && pod.metadata.deletionTimestamp !== undefined);
     return [...this.#actors.values()].some(isLeaving);

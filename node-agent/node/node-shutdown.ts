@@ -1,6 +1,7 @@
 /**
- * Ends the pods of a machine whose agent has stopped, as the kubelet's graceful node shutdown does: critical pods after all others, each with its preStop hooks and its sidecars
- * last, in a bounded time. Their status stays as it was, since they are to run again.
+ * Terminates the pods of a node whose agent has stopped, like the kubelet's graceful node shutdown. Critical pods stop
+ * after all others. Each pod runs its preStop hooks and stops its sidecars last, within a time limit. Pod statuses are
+ * not changed, because the pods will run again.
  */
 import { sleep } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -16,7 +17,7 @@ interface RunningPod {
   readonly containers: ReadonlyMap<string, { readonly current: ContainerState }>;
 }
 
-/** What a pod may take at most, whatever grace it asks for; by its priority, as the kubelet's shutdownGracePeriodByPodPriority. */
+/** The maximum grace period by pod priority, like the kubelet's shutdownGracePeriodByPodPriority. */
 const GROUPS = [
   { fromPriority: Number.NEGATIVE_INFINITY, graceSecondsMax: 20 },
   { fromPriority: 2_000_000_000, graceSecondsMax: 10 },
@@ -42,7 +43,10 @@ export class NodeShutdown {
     }).filter(({ pods }) => pods.length > 0);
   }
 
-  /** `known`: as the agent was last told of them. Of others that run here, nothing but their containers is known. Throws RuntimeError. */
+  /**
+   * `known` holds the pods that the agent last received. For other running pods, only their containers are known.
+   * Throws RuntimeError.
+   */
   static async of(services: KillerServices, known: readonly Pod[]): Promise<NodeShutdown> {
     const { sandboxes, containers } = await services.runtime.list();
     const byUid = Map.groupBy(
@@ -57,17 +61,17 @@ export class NodeShutdown {
     return new NodeShutdown(services, running);
   }
 
-  /** `namespace/name` of the pods that still run. */
+  /** The `namespace/name` of each pod that is still running. */
   get left(): readonly string[] {
     return [...this.#left].map(({ pod: { metadata } }) => `${metadata.namespace}/${metadata.name}`);
   }
 
-  /** What `run` takes at most. */
+  /** The maximum duration of `run`. */
   get secondsMax(): number {
     return this.#groups.reduce((sum, { graceSeconds }) => sum + graceSeconds + agentLimits.graceSecondsMin, 0);
   }
 
-  /** Never rejects; what doesn't end in time runs on. */
+  /** Never rejects. Containers that do not stop in time keep running. */
   async run(): Promise<void> {
     const { clock } = this.services;
     for (const { pods, graceSeconds } of this.#groups) {
@@ -110,7 +114,7 @@ export class NodeShutdown {
   }
 }
 
-/** One that nobody wants any more. It gets what `docker stop` gives. */
+/** A placeholder for an orphaned pod. It gets the same grace period as with `docker stop`. */
 function unknownPod({ pod: { namespace, name, uid } }: ContainerState): Pod {
   const metadata = { namespace, name, uid, resourceVersion: '', creationTimestamp: '' };
   return { apiVersion: 'v1', kind: 'Pod', metadata, spec: { containers: [], terminationGracePeriodSeconds: 10 } };

@@ -1,4 +1,4 @@
-/** A machine → its Node object and status, in the kubelet's words. Pure. */
+/** Builds a machine's Node object and status, with the kubelet's reasons and messages. Pure. */
 import { EDGE_CONDITION, type NodeEdgeSaid } from '../../networking/proxy/node-edge-condition.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Condition, Node } from '../../schemas/meta/object.js';
@@ -17,33 +17,36 @@ export interface NodeOptions {
   readonly annotations?: Readonly<Record<string, string>>;
   readonly taints?: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
   readonly addresses?: readonly { readonly type: string; readonly address: string }[];
-  /** Replaces what the machine says: resource name → quantity. */
+  /** Overrides the detected capacity. Maps resource names to quantities. */
   readonly capacity?: Readonly<Record<string, string>>;
-  /** What of its capacity pods don't get: resource name → quantity. */
+  /** Resources that are reserved and not allocatable to pods. Maps resource names to quantities. */
   readonly reserved?: Readonly<Record<string, string>>;
   readonly podsMax?: number;
   readonly machineId?: string;
-  /** The firmware's name for it; `machineId` where it tells none. */
+  /** The firmware's UUID. Defaults to `machineId`. */
   readonly systemUuid?: string;
   readonly bootId?: string;
   readonly version?: string;
-  /** Where its own HTTP side is open to others. Absent where nothing listens: it is reached through nodes/proxy. */
+  /** The port of the node's kubelet API. If absent, the API is reachable only through nodes/proxy. */
   readonly agentPort?: number | undefined;
-  /** What it tells of its network, in the form of its other conditions. */
+  /** Returns the node's network condition. */
   readonly network?: () => NodeNetworkSaid;
-  /** What it tells of HTTP from outside, likewise; absent while nobody wants any. */
+  /** Returns the ingress proxy's condition, or undefined while no proxy is needed. */
   readonly edge?: () => NodeEdgeSaid | undefined;
-  /** How many devices the node's plug-ins have; absent where there are no plug-ins. They see themselves that nobody gets too many. */
+  /**
+   * Returns the device counts of the node's device plugins, if there are any. The plugins themselves prevent
+   * overcommitment.
+   */
   readonly devices?: () => DeviceCounts | undefined;
-  /** Volumes that nobody may detach yet; absent where storage drivers have none here. */
+  /** Returns the volumes that must not be detached yet, or undefined if no CSI volumes are on the node. */
   readonly volumesInUse?: () => readonly string[] | undefined;
-  /** Sysctls that pods may set here besides the safe ones: names, and beginnings with `*`. */
+  /** Sysctls that pods may set in addition to the safe ones: names, or prefixes that end in `*`. */
   readonly unsafeSysctls?: readonly string[] | undefined;
-  /** Containers that name no seccomp profile have the runtime's; on unless false. */
+  /** Whether containers without a seccomp profile get the runtime's default. Defaults to true. */
   readonly seccompDefault?: boolean | undefined;
 }
 
-/** `Map` of labels that the agent owns; what users add beside them is kept by the node's link. */
+/** The labels that the agent owns. The node-link preserves labels that users add. */
 function nodeLabels(name: string, info: RuntimeInfo | undefined, options: NodeOptions): Record<string, string> {
   const os = 'linux';
   const arch = architecture(info?.architecture ?? 'amd64');
@@ -71,7 +74,7 @@ function capacityOf(info: RuntimeInfo | undefined, options: NodeOptions): Record
   };
 }
 
-/** Its capacity without what is kept from pods. */
+/** Returns the capacity minus the reserved resources. */
 export function allocatableOf(info: RuntimeInfo | undefined, options: NodeOptions): Record<string, string> {
   const allocatable = capacityOf(info, options);
   const reserved = amountsOf(options.reserved);
@@ -84,13 +87,13 @@ export function allocatableOf(info: RuntimeInfo | undefined, options: NodeOption
 }
 
 export interface NodeTold {
-  /** Why it can't run pods; undefined while it can. */
+  /** Why the node cannot run pods. Undefined while it can. */
   readonly down: string | undefined;
   readonly images: readonly { readonly names: readonly string[]; readonly sizeBytes: number }[];
   readonly pressures?: readonly Pressure[];
 }
 
-/** Pods that need one of these go only to nodes that have it (KEP-5328). */
+/** Pods that need one of these features are scheduled only to nodes that declare it (KEP-5328). */
 const DECLARED_FEATURES = [
   'InPlacePodLevelResourcesVerticalScaling',
   'InPlacePodVerticalScalingInitContainers',
@@ -138,7 +141,7 @@ export function nodeStatus(
   } as NonNullable<Node['status']>;
 }
 
-/** What pods can't have with a real runtime; simulated ones say nothing of it. */
+/** Declares which optional features a real runtime supports. Simulated runtimes declare nothing. */
 function featuresOf(info: RuntimeInfo | undefined): object {
   if (info?.hasRecursiveReadOnly === undefined) return {};
   const features = { recursiveReadOnlyMounts: info.hasRecursiveReadOnly, userNamespaces: false };
@@ -171,7 +174,7 @@ function conditionsOf(
   });
 }
 
-/** Everything but the times of heartbeats. Asked at every heartbeat of every node of the process. */
+/** Compares two statuses, ignoring heartbeat times. Called for every heartbeat of every node in the process. */
 export function sameStatus(a: Node['status'] | undefined, b: Node['status'] | undefined): boolean {
   if (!a || !b) return false;
   const [{ conditions: before, ...others }, { conditions: after, ...othersAfter }] = [a, b];

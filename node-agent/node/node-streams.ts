@@ -1,4 +1,7 @@
-/** Streams that are opened to a node: to its pods, to its own HTTP side, or to a port of the machine. What the machine uses is asked here, too. */
+/**
+ * Serves the streams that are opened to a node: to its pods, its kubelet API or one of its ports. Also answers resource
+ * usage queries.
+ */
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { EdgeTold } from '../../networking/proxy/edge-told.js';
@@ -13,26 +16,26 @@ import type { Machine } from './machine.js';
 import type { PodActor } from '../pod/pod-actor.js';
 import { serveStream } from '../pod/pod-streams.js';
 
-/** What a machine tells of itself; each undefined where there is nothing to tell. */
+/** Diagnostic reports of a node. Each is undefined if the feature is not in use. */
 export interface HostTales {
-  /** What it does with addresses of Services. */
+  /** How the node handles Service addresses. */
   readonly network?: ((question: NetworkQuestion) => Promise<NetworkTold | undefined>) | undefined;
-  /** What it serves from outside. */
+  /** The status of the ingress proxy. */
   readonly edge?: (() => Promise<EdgeTold | undefined>) | undefined;
-  /** For Prometheus, about the same. */
+  /** The ingress proxy's metrics, in Prometheus format. */
   readonly edgeMetrics?: (() => string) | undefined;
-  /** The last lines of its access log. */
+  /** The last lines of the ingress proxy's access log. */
   readonly edgeRequests?: ((lines: number) => Promise<string | undefined>) | undefined;
 }
 
-/** The machine itself, where it is a real one. */
+/** Access to a real machine. Simulated nodes have none. */
 export interface HostAccess {
-  /** What reads it is loaded when it is first asked for. */
+  /** Loads the usage reader on first use. */
   usage(): Promise<UsageReader>;
   readonly tells?: HostTales;
-  /** For a pod that waits for the API. Resolves at the connection's end. */
+  /** Attaches a stream to a pod's pending API connection. Resolves when the connection closes. */
   joinApi?(id: string, stream: BusStream): Promise<void>;
-  /** Resolves at the connection's end. Rejects where nobody answers. */
+  /** Resolves when the connection closes. Rejects if nothing listens on the port. */
   forwardPort(port: number, stream: BusStream): Promise<void>;
 }
 
@@ -50,7 +53,7 @@ export class NodeStreams {
 
   constructor(private readonly parts: NodeStreamParts) {}
 
-  /** Never rejects; errors are the stream's end. */
+  /** Never rejects. An error closes the stream. */
   async serve(open: StreamOpen, stream: BusStream): Promise<void> {
     try {
       if (open.kind === 'nodeHttp') (await this.#loaded()).serve(stream);
@@ -70,7 +73,7 @@ export class NodeStreams {
     return (this.#endpoints ??= this.#load());
   }
 
-  /** Seldom asked for, so not read at the start. */
+  /** Loaded lazily, because it is rarely used. */
   async #load(): Promise<AgentEndpoints> {
     const [{ AgentEndpoints }, { SimulatedUsage }] = await Promise.all([
       import('../kubelet-api/agent-endpoints.js'),

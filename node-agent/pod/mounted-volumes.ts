@@ -1,4 +1,7 @@
-/** One pod's volumes: made before its containers start, written anew when a config changes, and each minute, for tokens, labels and changes that nobody told of. */
+/**
+ * Manages one pod's volumes. They are prepared before containers start and rewritten when a ConfigMap or Secret
+ * changes. They are also refreshed every minute, for tokens, labels and missed changes.
+ */
 import type { Timer } from '../../runtime/process/clock.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { mayHaveDriver, usedVolumes } from '../volumes/used-volumes.js';
@@ -9,7 +12,7 @@ import type { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 import { volumeSources } from './volume-sources.js';
 
-/** Of the chore: one thing at a time is done to the volumes. */
+/** The task key that serializes all work on a pod's volumes. */
 export const VOLUMES = 'volumes';
 
 export class MountedVolumes {
@@ -17,7 +20,10 @@ export class MountedVolumes {
 
   constructor(
     private readonly services: PodServices,
-    private readonly host: { readonly pod: Pod /** Nobody reads them any more. */; readonly stopped: boolean },
+    private readonly host: {
+      readonly pod: Pod /** No container reads the volumes any more. */;
+      readonly stopped: boolean;
+    },
     private readonly record: PodRecord,
     private readonly chores: Chores,
   ) {}
@@ -31,17 +37,18 @@ export class MountedVolumes {
       this.services.event(pod, 'Warning', 'FailedMount', (error as Error).message);
       throw error;
     }
-    if (usedVolumes(pod).some((volume) => hasContent(volume) || mayHaveDriver(volume))) this.refresh(); // Which tells when to do it again.
+    // The refresh schedules the next one.
+    if (usedVolumes(pod).some((volume) => hasContent(volume) || mayHaveDriver(volume))) this.refresh();
   }
 
-  /** The pod's spec is another: a debugger may mount what nobody has mounted before. */
+  /** Handles a spec update: a new ephemeral container may mount a volume that was unused so far. */
   updated(): void {
     const { record } = this;
     if (!record.volumesReady || this.host.pod.spec.ephemeralContainers === undefined) return;
     if (usedVolumes(this.host.pod).some(({ name }) => !record.volumePaths.has(name))) record.volumesReady = false;
   }
 
-  /** Soon. What is being written may have been read before the change. */
+  /** Schedules a rewrite. A rewrite that is already running may have read its data before the change. */
   refresh(): void {
     this.chores.run(VOLUMES, () => this.#write());
   }
@@ -54,7 +61,8 @@ export class MountedVolumes {
     const { pod, stopped } = this.host;
     if (!this.record.volumesReady || stopped) return;
     this.#next?.cancel();
-    let againMs: number | undefined = agentLimits.configRefreshMs; // Where it fails, the containers run on with what they have.
+    // If the refresh fails, containers keep their current files.
+    let againMs: number | undefined = agentLimits.configRefreshMs;
     try {
       againMs = await this.services.volumes.refresh(pod, volumeSources(this.services, pod));
     } finally {

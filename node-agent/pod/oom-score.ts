@@ -1,4 +1,7 @@
-/** Whom the kernel kills first when the machine runs out of memory, by the kubelet's policy. Pure. */
+/**
+ * Computes OOM score adjustments by the kubelet's policy. They decide what the kernel kills first when memory runs out.
+ * Pure.
+ */
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import { podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { type QosClass, qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
@@ -13,7 +16,7 @@ export const qosOf = (pod: Pod): QosClass => pod.status?.qosClass ?? qosClassOf(
 
 const requestOf = ({ resources }: Container): number => valueOf(resources?.requests?.memory ?? 0);
 
-/** What the pod asks for as a whole beside its containers, shared out among them. */
+/** The part of the pod-level memory request that no container requests, divided evenly among the containers. */
 function shareOf({ spec }: Pod): number {
   const memory = spec.resources?.requests?.memory;
   const total = memory === undefined ? 0 : valueOf(memory);
@@ -23,7 +26,7 @@ function shareOf({ spec }: Pod): number {
   return Math.trunc((total - (podNeeds(containersAlone)['memory'] ?? 0)) / count);
 }
 
-/** The oom_score_adj of one of its containers. A sidecar goes no sooner than any that it serves. */
+/** Returns a container's oom_score_adj. A sidecar is never killed before the containers that it serves. */
 export function oomScoreOf(pod: Pod, container: Container, nodeMemoryBytes: number): number {
   const { priorityClassName, containers, initContainers = [] } = pod.spec;
   if (priorityClassName === NODE_CRITICAL && isCritical(pod)) return -997;

@@ -1,6 +1,7 @@
 /**
- * One pod on this node: a level-based state machine. Whatever happens, it looks at the spec and at what is observed, and does what the plan says.
- * At most one thing at a time is done to one container, to the sandbox and to the volumes.
+ * Runs one pod on this node as a level-based state machine. On every change it compares the spec with the observed
+ * state and executes the resulting plan. At most one task runs at a time per container, for the sandbox and for the
+ * volumes.
  */
 import { findUnsupportedFields } from '../../schemas/kinds/pod/pod-unsupported-fields.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
@@ -34,12 +35,12 @@ export class PodActor {
   readonly #end: PodEnd;
   readonly #status: CurrentStatus;
   readonly #inspection: PodInspection;
-  /** Few pods are ever resized. */
+  /** Created lazily, because few pods are resized. */
   #resizes: ResizeEvents | undefined;
   #pod: Pod;
-  /** Its containers have done what they had to do: sidecars may end too. */
+  /** The main containers have finished, so sidecars may stop too. */
   hasFinished = false;
-  /** Nothing is left to do, or somebody else does it. */
+  /** The worker has stopped, because the pod is gone or the agent is shutting down. */
   closed = false;
   #scheduled = false;
   readonly #deadline: ActiveDeadline;
@@ -70,7 +71,7 @@ export class PodActor {
     return `${this.#pod.metadata.namespace}/${this.#pod.metadata.name}`;
   }
 
-  /** The node's resources are its to use: neither refused nor ended. */
+  /** Whether the pod counts against the node's resources: it is neither rejected nor terminated. */
   get holdsResources(): boolean {
     return !this.#status.rejection && !this.stopped && !this.#status.isTerminal;
   }
@@ -84,12 +85,12 @@ export class PodActor {
     return this.#end.stopped;
   }
 
-  /** Monotonic: when everything must have stopped; undefined while it lives. */
+  /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
   get deadlineMs(): number | undefined {
     return this.#end.deadlineMs;
   }
 
-  /** Where its volumes are on this machine, by their names. */
+  /** The host path of each volume, by name. */
   get volumePaths(): ReadonlyMap<string, string> {
     return this.#containers.record.volumePaths;
   }
@@ -98,7 +99,7 @@ export class PodActor {
     return this.#containers.probeCounts;
   }
 
-  /** The newest container of a name, and the one before it. */
+  /** Returns the current and the previous container with this name. */
   container(name: string): { current: ContainerState; previous?: ContainerState } | undefined {
     return this.#containers.record.containers.get(name);
   }
@@ -107,7 +108,7 @@ export class PodActor {
     return this.#containers.record.runningIds;
   }
 
-  /** The API knows the pod, so that its status is of use. */
+  /** Whether the pod still exists in the API, so that its status is worth reporting. */
   get reportable(): boolean {
     return !this.#end.isRemoved && !this.closed;
   }
@@ -116,7 +117,7 @@ export class PodActor {
     return this.#containers.record.waiting.get(name)?.reason;
   }
 
-  /** Begins. `found` is what runs of it since before this agent. */
+  /** Starts the worker. `found` holds the sandboxes and containers to adopt from an earlier agent. */
   start(found?: { sandboxes: readonly Sandbox[]; containers: readonly ContainerState[]; isOld?: boolean }): void {
     if (found) {
       this.#sandbox.adopt(found.sandboxes);
@@ -133,7 +134,7 @@ export class PodActor {
     this.poke();
   }
 
-  /** Skips those that `previous` had. */
+  /** Records an Event for each unsupported field that `previous` did not have. */
   #reportUnsupportedFields(pod: Pod, previous?: Pod): void {
     const found = findUnsupportedFields(pod);
     if (found.length === 0) return;
@@ -142,7 +143,7 @@ export class PodActor {
       if (!reported.includes(path)) this.#services.event(pod, 'Warning', reason, `${message} (${path})`);
   }
 
-  /** The node can't run it: it fails without having begun. */
+  /** Fails the pod without starting it, because the node cannot run it. */
   reject(verdict: PodVerdict): void {
     this.#status.rejection = verdict;
     this.#end.stopped = true;
@@ -150,10 +151,13 @@ export class PodActor {
     this.poke();
   }
 
-  /** The API's newer state of the same pod; with its former resources, and the reason, where there is no room for those that it asks for. */
+  /**
+   * Applies a newer version of the pod. If a resize does not fit, `pod` carries the previous resources and
+   * `pendingResize` the reason.
+   */
   update(pod: Pod, pendingResize?: PodVerdict): void {
     if (pod.metadata.generation !== this.#pod.metadata.generation) {
-      this.#chores.releaseAll(); // What failed may do now.
+      this.#chores.releaseAll(); // What failed may succeed with the new spec.
       this.#containers.forgiveCorrected(this.#pod, pod);
     }
     const { labels, annotations } = this.#pod.metadata;
@@ -162,26 +166,27 @@ export class PodActor {
     this.#status.pendingResize = pendingResize;
     this.#volumes.updated();
     this.learn(pod.status);
-    if (!deepEqual([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#volumes.refresh(); // Files tell them.
+    // Downward API volumes contain them.
+    if (!deepEqual([labels, annotations], [pod.metadata.labels, pod.metadata.annotations])) this.#volumes.refresh();
     if (isTerminalPhase(pod.status?.phase)) this.#hasEnded(pod.status!);
     if (pod.metadata.deletionTimestamp) this.#end.shorten(graceSecondsOf(pod));
     if (!this.ending && !this.stopped) this.#deadline.set(pod.spec.activeDeadlineSeconds);
     this.poke();
   }
 
-  /** What the API knows of it, also where it isn't said yet whether it is still wanted. */
+  /** Passes on the status stored in the API, even before it is known whether the pod is still desired. */
   learn(status: PodStatus | undefined): void {
     if (!this.ending) this.#containers.learn(status);
   }
 
-  /** A pod that has ended never runs again, whatever an earlier agent left of it here. */
+  /** A terminal pod never runs again, regardless of what an earlier agent left on the node. */
   #hasEnded(status: PodStatus): void {
     if (this.ending || this.#status.rejection) return;
     this.#status.hasEnded(status);
     this.#end.shorten(graceSecondsOf(this.#pod));
   }
 
-  /** The control plane no longer wants it, and no longer knows it. */
+  /** Terminates a pod that no longer exists in the control plane. */
   remove(): void {
     if (this.#end.isRemoved) return;
     this.#end.isRemoved = true;
@@ -189,7 +194,7 @@ export class PodActor {
     this.poke();
   }
 
-  /** A ConfigMap or Secret that it mentions has changed. */
+  /** Called when a ConfigMap or Secret that the pod references has changed. */
   configChanged(): void {
     this.#chores.releaseAll();
     this.#volumes.refresh();
@@ -200,22 +205,22 @@ export class PodActor {
     if (!this.closed) this.#inspection.onEvent(event);
   }
 
-  /** What the runtime had of this pod a moment ago, after events may have been missed. */
+  /** Reconciles with a recent listing from the runtime, after events may have been missed. */
   resync(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
     if (!this.closed) this.#inspection.resync(sandboxes, containers);
   }
 
-  /** The API has the last reported status. */
+  /** Called when the API has accepted a status. */
   reported(status: PodStatus): void {
     if (this.#end.reported(status)) this.poke();
   }
 
-  /** The status as it is now; the same object while nothing has changed. */
+  /** Returns the current status. The object is the same as long as nothing has changed. */
   status(): PodStatus {
     return this.#status.get();
   }
 
-  /** Stops watching and probing; containers run on. */
+  /** Stops watching and probing, and leaves containers running. */
   close(): void {
     this.closed = true;
     this.#containers.close();
@@ -224,7 +229,7 @@ export class PodActor {
     this.#deadline.cancel();
   }
 
-  /** Something may be different: looks again at the end of this microtask turn. */
+  /** Schedules a reconciliation in a microtask. */
   poke(): void {
     if (this.#scheduled || this.closed) return;
     this.#scheduled = true;
@@ -234,7 +239,7 @@ export class PodActor {
     });
   }
 
-  /** Nothing is to be started any more. */
+  /** The pod is terminating, so nothing more is started. */
   get ending(): boolean {
     return (
       this.hasFinished ||
@@ -290,30 +295,32 @@ export class PodActor {
     this.#fail('Normal', { reason: 'DeadlineExceeded', message }, graceSecondsOf(this.#pod));
   }
 
-  /** Its machine can't keep it: it fails, whatever its containers do. */
+  /** Evicts the pod. It fails regardless of how its containers exit. */
   evict(verdict: PodVerdict, graceSeconds: number): void {
     if (this.ending) this.#end.shorten(graceSeconds);
     else this.#fail('Warning', verdict, graceSeconds);
   }
 
-  /** Likewise, where that is no news of its own. */
+  /** Like `evict`, but records no Event. */
   terminate(verdict: PodVerdict, graceSeconds: number): void {
     if (this.ending) this.#end.shorten(graceSeconds);
     else this.#fail(undefined, verdict, graceSeconds);
   }
 
-  /** Its place is needed for a critical pod. */
+  /** Evicts the pod to make room for a critical pod. */
   preempt(): void {
     const message = 'Preempted in order to admit critical pod';
     this.evict({ reason: 'Preempting', message, isDisruption: true }, graceSecondsOf(this.#pod));
   }
 
-  /** All that it had on the machine's disk, but its logs and what its containers wrote beside their volumes, is gone, or never was there. */
+  /**
+   * Whether the pod's scratch volumes are gone. Only its logs and its containers' writable layers may remain on disk.
+   */
   get hasLeftDisk(): boolean {
     return this.#end.hasLeftDisk;
   }
 
-  /** Removes what is left of it once it has ended and the API knows it: its logs, and what its containers wrote. */
+  /** Removes the containers, with their logs and writable layers, once the API has the pod's terminal status. */
   removeRemains(): Promise<void> {
     return this.#end.removeRemains();
   }
@@ -331,7 +338,7 @@ export class PodActor {
     if (this.stopped) this.#deadline.cancel();
   }
 
-  /** Nothing of it is left on the machine. */
+  /** Called when nothing of the pod is left on the node. */
   gone(): void {
     this.close();
     this.#services.gone(this);
@@ -341,6 +348,7 @@ export class PodActor {
 function keyOfAction(action: PodAction): string {
   if (action.kind === 'prepareVolumes') return VOLUMES;
   if (action.kind === 'createSandbox') return 'sandbox';
-  if (action.kind === 'resize') return `resize ${action.container.name}`; // One that fails must not hold back a restart.
+  // A separate key, so that a failing resize does not delay a restart.
+  if (action.kind === 'resize') return `resize ${action.container.name}`;
   return `container ${action.kind === 'start' ? action.container.name : action.name}`;
 }

@@ -1,4 +1,4 @@
-/** The conditions that a node's agent owns, in the kubelet's order and words. Pure. */
+/** Computes the pod conditions that the node agent owns, with the kubelet's order and messages. Pure. */
 import type { Condition, Container, ContainerStatus, Pod } from '../../schemas/meta/object.js';
 import { isSidecar } from './pod-facts.js';
 import type { Phase } from './pod-phase.js';
@@ -6,16 +6,19 @@ import type { Phase } from './pod-phase.js';
 type Draft = { type: string; status: 'True' | 'False'; reason?: string; message?: string };
 type Statuses = ReadonlyMap<string, ContainerStatus>;
 
-/** What isn't said by statuses of containers. */
+/** The inputs to conditions other than container statuses. */
 export interface ToldOfPod {
   readonly sandboxReady: boolean;
-  /** By type of condition, those that hold, and why. */
+  /** Transient conditions that currently hold, by type, with their reasons. */
   readonly passing: Readonly<Record<string, Pick<Draft, 'reason' | 'message'> | undefined | false>>;
-  /** Undefined where none of its containers could make all begin anew. */
+  /** Undefined if no container has a RestartAllContainers rule. */
   readonly restartingAll?: boolean | undefined;
 }
 
-/** `foreign`: the pod's conditions that others own, for readiness gates. Times are kept where the status is unchanged. */
+/**
+ * Readiness gates are evaluated against the pod's existing conditions. Transition times are preserved where the status
+ * is unchanged.
+ */
 export function conditionsOf(
   pod: Pod,
   phase: Phase,
@@ -80,7 +83,7 @@ function containersReadyOf(pod: Pod, phase: Phase, statuses: Statuses): Draft {
   return message ? { type, status: 'False', reason: 'ContainersNotReady', message } : { type, status: 'True' };
 }
 
-/** Once it was, it stays so, though init containers run again in a new sandbox. */
+/** A pod stays Initialized even if its init containers run again in a new sandbox. */
 function initializedOf(pod: Pod, phase: Phase, statuses: Statuses, before: readonly Condition[]): Draft {
   const type = 'Initialized';
   if (phase === 'Succeeded') return { type, status: 'True', reason: 'PodCompleted' };

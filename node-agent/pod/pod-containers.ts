@@ -1,4 +1,4 @@
-/** The containers of one pod: how one is started, watched, told dead and stopped. What is to be done when is the pod actor's to say. */
+/** Starts, observes, probes and stops the containers of one pod. The pod worker decides what is done when. */
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState } from '../containers/container-runtime.js';
@@ -21,13 +21,13 @@ import { isCorrected, RestartBackOff } from './restart-back-off.js';
 import { StartError } from './start-error.js';
 import { terminationMessage } from './termination-message.js';
 
-/** The pod that they belong to. */
+/** The pod worker that owns the containers. */
 export interface ContainersHost {
   readonly pod: Pod;
-  /** Nothing is to be started any more. */
+  /** The pod is terminating, so nothing more is started. */
   readonly ending: boolean;
   readonly closed: boolean;
-  /** Monotonic: when everything must have stopped; undefined while the pod lives. */
+  /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
   readonly deadlineMs: number | undefined;
   poke(): void;
 }
@@ -40,7 +40,7 @@ export class PodContainers {
   readonly #host: ContainersHost;
   readonly #chores: Chores;
   readonly #toldBackOff = new SparseMap<string, number>();
-  /** Starts that still wait for their image: the pod's end doesn't wait for them. */
+  /** Containers that are still waiting for their image. Termination does not wait for them. */
   readonly #pulling = new SparseSet<string>();
   readonly #hooks = new AbortController();
 
@@ -73,18 +73,18 @@ export class PodContainers {
     return this.#probes.counts;
   }
 
-  /** How many starts wait for an image. */
+  /** The number of containers that are waiting for an image. */
   get pulling(): number {
     return this.#pulling.size;
   }
 
-  /** The pod begins to end: only readiness goes on, and hooks of starts are broken off. */
+  /** Called when the pod starts terminating. Only readiness probes continue, and postStart hooks are aborted. */
   terminate(): void {
     this.#probes.terminate();
     this.#hooks.abort(new Error('the pod is ending'));
   }
 
-  /** The deadline has come nearer. */
+  /** Applies a shortened grace period. */
   hurry(): void {
     this.#killer.hurry();
   }
@@ -134,7 +134,9 @@ export class PodContainers {
     }
   }
 
-  /** Throws ContainerConfigError while it doesn't run: alone, a debugger would show nothing of it. */
+  /**
+   * Throws ContainerConfigError while the target is not running, because a debug container could not see its processes.
+   */
   #targetOf({ targetContainerName }: Container & { targetContainerName?: string }): string | undefined {
     if (!targetContainerName) return undefined;
     const target = this.record.containers.get(targetContainerName)?.current;
@@ -148,7 +150,7 @@ export class PodContainers {
     try {
       const failure = await startContainer(this.services, order, id).catch((error: Error) => error);
       await this.inspect(id, name, failure?.message);
-      // The answer may have been lost, and the container run.
+      // The container may be running although the response was lost.
       if (failure && this.record.byId(id)?.current.state !== 'running') throw failure;
       this.record.waiting.delete(name);
       this.#toldBackOff.delete(name);
@@ -199,7 +201,7 @@ export class PodContainers {
     );
   }
 
-  /** The pod's spec has changed. */
+  /** Resets the backoff of containers whose spec has been corrected. */
   forgiveCorrected(before: Pod, pod: Pod): void {
     for (const container of [...(pod.spec.initContainers ?? []), ...pod.spec.containers]) {
       const earlier = containerNamed(before, container.name);
@@ -216,10 +218,10 @@ export class PodContainers {
     await this.inspect(id, name);
   }
 
-  /** Gives a running container what its pod says now. Repeatable. */
+  /** Applies the pod's current resources to a running container. Idempotent. */
   async resize(container: Container, id: string): Promise<void> {
     const { runtime, machine } = this.services;
-    await this.services.shareOut(); // A container can't have more than its pod.
+    await this.services.shareOut(); // Update the pod's cgroup first: a container cannot have more than its pod.
     try {
       await runtime.updateResources(id, resourcesOf(this.#host.pod, container, machine.memoryBytes));
       this.record.setResized(id, { resources: resourcesText(this.#host.pod, container) });
@@ -229,7 +231,7 @@ export class PodContainers {
     }
   }
 
-  /** Kills what is doomed. */
+  /** Marks a container for killing and kills it. */
   end(name: string, doom: Doom): Promise<void> {
     this.record.doomed.set(name, doom);
     return this.#kill(doom.id, name, doom.message, doom.graceSeconds);
@@ -252,12 +254,16 @@ export class PodContainers {
     const message =
       ended && container ? await terminationMessage(this.services, this.#host.pod, container, state) : undefined;
     const stale = this.record.observe(state, message);
-    if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined); // Left for the clean-up of the pod.
+    // On failure, the pod's cleanup removes it.
+    if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined);
     if (ended) this.#probes.remove(state.name);
     if (!this.#host.ending) this.#probe(state.name);
   }
 
-  /** From now on, unless it is probed already. Not before its postStart hook has returned, as the kubelet has it. */
+  /**
+   * Starts probing a container unless it is already probed. As in the kubelet, probes start only after the postStart
+   * hook has returned.
+   */
   #probe(name: string, status = this.#host.pod.status): void {
     const observed = this.record.containers.get(name);
     const container = containerNamed(this.#host.pod, name);
@@ -266,11 +272,12 @@ export class PodContainers {
       this.#probes.add(this.#host.pod, container, current, this.podIP, earlierFindings(current, status));
   }
 
-  /** Takes over what runs since before this agent. */
+  /** Adopts containers that an earlier agent started. */
   adopt(containers: readonly ContainerState[]): void {
     for (const state of [...containers].sort((a, b) => a.attempt - b.attempt)) {
       const stale = this.record.observe(state, this.#toldMessage(state));
-      if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined); // Likewise.
+      // On failure, the pod's cleanup removes it.
+      if (stale) void this.services.runtime.removeContainer(stale).catch(() => undefined);
     }
     for (const [name, { current }] of this.record.containers) {
       if (current.state === 'exited') this.#chores.run(`inspect ${current.id}`, () => this.inspect(current.id, name));
@@ -278,12 +285,12 @@ export class PodContainers {
     }
   }
 
-  /** The API has said more of its pod, perhaps also what probes had found before this agent began. */
+  /** Applies the status stored in the API, which may hold probe results from before this agent started. */
   learn(status: PodStatus | undefined): void {
     if (this.#probes.isWaiting) for (const name of this.record.containers.keys()) this.#probe(name, status);
   }
 
-  /** The last words that the API has of a container. */
+  /** Returns the container's termination message from the status stored in the API. */
   #toldMessage({ id }: ContainerState): string | undefined {
     const ends = this.#told().flatMap(({ state, lastState }) => [state?.terminated, lastState?.terminated]);
     return ends.find((end) => end?.containerID?.endsWith(id))?.message;
@@ -293,7 +300,7 @@ export class PodContainers {
     return toldContainers(this.#host.pod.status);
   }
 
-  /** Begins the end of one that has to run until others have ended. Repeatable. */
+  /** Starts the preStop hook of a container that must keep running until others have exited. Idempotent. */
   prepareStop(state: ContainerState, seconds: number): void {
     this.#killer.prepare(this.#host.pod, this.#stopOrder(state, seconds));
   }
@@ -310,11 +317,11 @@ export class PodContainers {
   }
 }
 
-/** What the API knows of a container that began before this agent did. */
+/** Returns the probe results stored in the API for a container that an earlier agent started. */
 function earlierFindings({ id }: ContainerState, status: PodStatus | undefined): EarlierFindings | undefined {
   const told = toldContainers(status).find(({ containerID }) => containerID?.endsWith(id));
   return told && { started: told.started ?? false, ready: told.ready };
 }
 
-/** The Failed event shows the reason of a pull's failure, and the words of any other. */
+/** The Failed event shows the reason for image errors and the message for all others. */
 const eventTextOf = (error: StartError): string => (/Image/.test(error.reason) ? error.reason : error.message);

@@ -1,6 +1,6 @@
 /**
- * How one pod ends: everything stops within its grace, in the kubelet's order. What is left then stays, for its logs, until the pod is deleted and its last status is
- * known to the API.
+ * Terminates one pod: stops everything within the grace period, in the kubelet's order. Exited containers stay, for
+ * their logs, until the pod is deleted and the API has its final status.
  */
 import type { Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -16,20 +16,20 @@ import type { PodServices } from './pod-services.js';
 export interface EndingPod {
   readonly uid: string;
   readonly pod: Pod;
-  /** Its containers have done what they had to do: sidecars may end too. */
+  /** The main containers have finished, so sidecars may stop too. */
   readonly hasFinished: boolean;
-  /** Nothing of it is left. */
+  /** Called when nothing of the pod is left on the node. */
   gone(): void;
 }
 
 export class PodEnd {
   /** All containers and the sandbox have stopped, and nothing will be started. */
   stopped = false;
-  /** The control plane no longer knows the pod. */
+  /** The pod no longer exists in the control plane. */
   isRemoved = false;
-  /** Monotonic: when everything must have stopped; undefined while the pod lives. */
+  /** The monotonic time by which everything must have stopped. Undefined unless the pod is terminating. */
   deadlineMs: number | undefined;
-  /** Its folders have gone, as far as nobody can read them any more. */
+  /** The pod's scratch volumes, which nothing can read any more, have been removed. */
   hasLeftDisk = false;
   #isTerminalReported = false;
   #isReleased = false;
@@ -42,7 +42,7 @@ export class PodEnd {
     private readonly chores: Chores,
   ) {}
 
-  /** Everything must have stopped by then; a deadline only comes nearer. */
+  /** Sets the deadline to `graceSeconds` from now. The deadline can only move earlier. */
   shorten(graceSeconds: number): void {
     const deadlineMs = this.services.clock.monotonic() + graceSeconds * 1_000;
     if (this.deadlineMs !== undefined && this.deadlineMs <= deadlineMs) return;
@@ -50,14 +50,14 @@ export class PodEnd {
     this.containers.hurry();
   }
 
-  /** The API has this status. True where that lets the pod's last traces go. */
+  /** Records that the API has accepted this status. Returns true if the pod may now be cleaned up. */
   reported(status: PodStatus): boolean {
     if (!this.stopped || this.#isTerminalReported || !isTerminalPhase(status.phase)) return false;
     this.#isTerminalReported = true;
     return true;
   }
 
-  /** Does what is next; called again whenever something has changed. */
+  /** Performs the next step of termination. Called again after every change. */
   step(): void {
     const { containers, host } = this;
     containers.terminate();
@@ -74,7 +74,7 @@ export class PodEnd {
     this.#leave();
   }
 
-  /** A pod that stays for its logs alone keeps no disks from others. */
+  /** Releases the volumes of a pod that stays only for its logs, so that other pods can use them. */
   #leave(): void {
     if (!this.#isReleased && !this.#isDeleted)
       this.#hold('volumes', async () => {
@@ -95,7 +95,7 @@ export class PodEnd {
     });
   }
 
-  /** Its status stays as it was told. Repeatable. Throws RuntimeError. */
+  /** Removes the exited containers without changing the reported status. Idempotent. Throws RuntimeError. */
   async removeRemains(): Promise<void> {
     if (this.#isTerminalReported) await this.#removeContainers();
   }
@@ -108,7 +108,10 @@ export class PodEnd {
     await Promise.all(ids.filter(Boolean).map((id) => this.services.runtime.removeContainer(id)));
   }
 
-  /** Nobody deletes a pod that has ended, as long as there are few: what it has in folders of its own would fill the disk. */
+  /**
+   * Removes scratch volumes. Terminated pods are not garbage-collected while there are few of them, so their data would
+   * fill the disk.
+   */
   #leaveDisk(): void {
     if (this.hasLeftDisk) return;
     this.#hold('folders', async () => {
@@ -130,7 +133,10 @@ export class PodEnd {
     this.#hold(`stop ${state.name}`, () => this.containers.stop(state, this.#secondsLeft));
   }
 
-  /** A runtime that is away is tried again without an Event: the node's status says that it is away. */
+  /**
+   * Runs a termination task. An unavailable runtime is retried without an Event, because the node status already
+   * reports it.
+   */
   #hold(key: string, work: () => Promise<void>): void {
     this.chores.tryRun(`end ${key}`, async () => {
       try {

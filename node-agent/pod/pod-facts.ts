@@ -1,4 +1,4 @@
-/** Small questions about a pod that several parts of the agent ask. Pure. */
+/** Small queries about a pod that several components of the agent share. Pure. */
 import type { Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 
 export type ContainerKind = 'init' | 'main' | 'ephemeral';
@@ -23,7 +23,7 @@ export function containerNamed(pod: Pod, name: string): Container | undefined {
   );
 }
 
-/** All containers with a name of their own, init containers first, as Kubernetes lists them in messages. */
+/** Returns the names of all containers, init containers first, as Kubernetes lists them in messages. */
 export function namesOfContainers(pod: Pod): string[] {
   return [...(pod.spec.initContainers ?? []), ...pod.spec.containers, ...(pod.spec.ephemeralContainers ?? [])].map(
     (container) => container.name,
@@ -43,7 +43,7 @@ export function fieldPathOf(pod: Pod, name: string): string {
   return `${list}{${name}}`;
 }
 
-/** Seconds between the first signal and the last: the deletion's, else the spec's. At least 1, as in the kubelet. */
+/** The grace period in seconds: the deletion's if set, otherwise the spec's. At least 1, as in the kubelet. */
 export function graceSecondsOf(pod: Pod): number {
   const seconds = pod.metadata.deletionTimestamp
     ? (pod.metadata.deletionGracePeriodSeconds ?? pod.spec.terminationGracePeriodSeconds)
@@ -51,7 +51,7 @@ export function graceSecondsOf(pod: Pod): number {
   return Math.max(1, seconds ?? 30);
 }
 
-/** May this container be started once more after it ended with `exitCode`? */
+/** Whether the restart policy restarts this container after it exited with `exitCode`. */
 export function restartsAfter(pod: Pod, container: Container, kind: ContainerKind, exitCode: number): boolean {
   if (kind === 'ephemeral') return false;
   if (restartRule(container, exitCode) !== undefined) return true;
@@ -63,7 +63,10 @@ export function restartsAfter(pod: Pod, container: Container, kind: ContainerKin
   return true;
 }
 
-/** What the first of `restartPolicyRules` (KEP-5307) says that matches: `Restart`, `RestartAllContainers`. They count only beside a policy of the container's own. */
+/**
+ * Returns the action of the first matching entry of `restartPolicyRules` (KEP-5307): `Restart` or
+ * `RestartAllContainers`. Rules apply only if the container has its own restartPolicy.
+ */
 export function restartRule({ restartPolicy, restartPolicyRules }: Container, exitCode: number): string | undefined {
   if (restartPolicy === undefined) return undefined;
   return restartPolicyRules?.find(({ exitCodes }) => {
@@ -72,13 +75,16 @@ export function restartRule({ restartPolicy, restartPolicyRules }: Container, ex
   })?.action;
 }
 
-/** What a status says of the pod's containers of every kind. */
+/** Returns the statuses of a pod's regular, init and ephemeral containers. */
 export function toldContainers(told: PodStatus | undefined): readonly ContainerStatus[] {
   const { containerStatuses = [], initContainerStatuses = [], ephemeralContainerStatuses = [] } = told ?? {};
   return [...containerStatuses, ...initContainerStatuses, ...ephemeralContainerStatuses] as ContainerStatus[];
 }
 
-/** The end that was told of a container. Where it can't run again, that is good although the container itself was removed. */
+/**
+ * Returns a container's reported status if it is terminated. For a container that cannot restart, this stays valid
+ * after the container has been removed.
+ */
 export function toldEnd(told: PodStatus | undefined, name: string): ContainerStatus | undefined {
   return toldContainers(told).find((status) => status.name === name && status.state?.terminated);
 }

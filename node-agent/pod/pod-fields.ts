@@ -1,4 +1,7 @@
-/** Fields of a pod that its own containers may read (fieldRef, resourceFieldRef), with the addresses that only the agent knows yet. Pure. */
+/**
+ * Resolves the pod fields that containers may read (fieldRef, resourceFieldRef), including addresses that only the
+ * agent knows so far. Pure.
+ */
 import type { Pod } from '../../schemas/meta/object.js';
 import { milliOf, valueOf } from '../../schemas/meta/quantity.js';
 import { fieldValue, type ResourceFieldSelector, resourceValue } from '../volumes/downward-api.js';
@@ -10,7 +13,7 @@ export interface FieldFacts {
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
-/** The pod as its containers see it: with its node and addresses. */
+/** Returns the pod with its node name and IP addresses filled in. */
 function withAddresses(pod: Pod, { nodeName, hostIPs, podIPs }: FieldFacts): Pod {
   const status = {
     ...pod.status,
@@ -20,14 +23,17 @@ function withAddresses(pod: Pod, { nodeName, hostIPs, podIPs }: FieldFacts): Pod
   return { ...pod, spec: { ...pod.spec, nodeName }, status };
 }
 
-/** Throws Error for a path that names nothing. */
+/** Throws Error for an unsupported path. */
 export function fieldOf(pod: Pod, path: string, facts: FieldFacts): string {
   const value = fieldValue(withAddresses(pod, facts), path);
   if (value === undefined) throw new Error(`unsupported fieldPath: ${path}`);
   return value;
 }
 
-/** A request or limit divided and rounded up; a limit that isn't set is the pod's, or the node's allocatable. Throws Error. */
+/**
+ * Returns a request or limit, divided and rounded up. An unset limit falls back to the pod's limit or the node's
+ * allocatable. Throws Error.
+ */
 export function resourceFieldOf(
   pod: Pod,
   own: string,

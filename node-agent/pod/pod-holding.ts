@@ -1,4 +1,7 @@
-/** What one pod has of its machine that another may need: room, host ports and folders. It is also a label of the pod's sandbox, for agents that know the pod no more. Pure. */
+/**
+ * The node resources that one pod occupies: requests, host ports and directories. They are also stored in a sandbox
+ * label, for agents that no longer know the pod. Pure.
+ */
 import path from 'node:path';
 import { type Amounts, hostPortsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -7,7 +10,7 @@ export interface Holding {
   readonly amounts: Amounts;
   /** `protocol/port/ip`, so that the ports of two pods can be compared. */
   readonly ports: readonly string[];
-  /** What it writes to and others can reach: folders of the machine, and claims as `namespace/name`. */
+  /** Shared storage that the pod writes to: host directories, and claims as `namespace/name`. */
   readonly folders: readonly string[];
 }
 
@@ -18,7 +21,10 @@ export function holdingOf(pod: Pod): Holding {
 export const portsOf = (pod: Pod): string[] =>
   hostPortsOf(pod.spec).map(({ protocol, port, ip }) => `${protocol}/${port}/${ip}`);
 
-/** What a pod only reads it neither holds nor waits for. */
+/**
+ * Returns the host directories and claims that the pod mounts writable. Read-only mounts neither block nor wait for
+ * other pods.
+ */
 export function foldersOf({ metadata, spec }: Pod): string[] {
   if (!spec.volumes?.length) return [];
   const mounts = [...spec.containers, ...(spec.initContainers ?? [])].flatMap(({ volumeMounts }) => volumeMounts ?? []);
@@ -31,7 +37,7 @@ export function foldersOf({ metadata, spec }: Pod): string[] {
   });
 }
 
-/** Whether one of these is, or is inside, one of those. */
+/** Whether a path in one list equals or contains a path in the other. */
 export function overlaps(folders: readonly string[], others: readonly string[]): boolean {
   const isWithin = (one: string, outer: string) => one === outer || one.startsWith(outer === '/' ? '/' : `${outer}/`);
   return folders.some((one) => others.some((other) => isWithin(one, other) || isWithin(other, one)));
@@ -39,7 +45,7 @@ export function overlaps(folders: readonly string[], others: readonly string[]):
 
 export const holdingText = (pod: Pod): string => JSON.stringify(holdingOf(pod));
 
-/** Undefined where nobody has said it: sandboxes of earlier versions have no such label. */
+/** Returns undefined if the label is missing or invalid. Sandboxes of earlier versions do not have it. */
 export function parsedHolding(text: string | undefined): Holding | undefined {
   if (!text) return undefined;
   try {

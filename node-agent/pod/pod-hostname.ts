@@ -1,12 +1,12 @@
-/** How a pod's machine is called from inside. Pure. */
+/** Computes a pod's hostname and domain. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
 
-/** The kernel's field for it has no more room. */
+/** The size of the kernel's nodename field. */
 const NODENAME_CHARACTERS_MAX = 64;
 
 const HOSTNAME_CHARACTERS_MAX = 63;
 
-/** Its first part doesn't end in a separator where it had to be cut. A name that is said in full is in no domain. */
+/** A truncated hostname never ends in a separator. A pod with `hostnameOverride` has no domain. */
 export function nameAndDomainOf({ metadata, spec }: Pod, clusterDomain: string): { hostname: string; domain: string } {
   const name = spec.hostnameOverride || spec.hostname || metadata.name;
   const isLong = name.length > HOSTNAME_CHARACTERS_MAX;
@@ -15,7 +15,10 @@ export function nameAndDomainOf({ metadata, spec }: Pod, clusterDomain: string):
   return { hostname, domain: hasDomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : '' };
 }
 
-/** What `hostname` answers: with the domain, where the pod wants that. Throws Error for what the kernel has no room for. */
+/**
+ * Returns what `hostname` prints: the FQDN if the pod sets `setHostnameAsFQDN`. Throws Error if it is too long for the
+ * kernel.
+ */
 export function kernelNameOf(pod: Pod, clusterDomain: string): string {
   const { hostname, domain } = nameAndDomainOf(pod, clusterDomain);
   if (!pod.spec.setHostnameAsFQDN || !domain) return hostname;

@@ -1,4 +1,4 @@
-/** Where the runtime says that something has happened to one pod, it is asked how that is now: an event alone is not believed. */
+/** Inspects a pod's sandbox and containers when the runtime reports an event. An event alone is never trusted. */
 import type { ContainerState, RuntimeEvent, Sandbox } from '../containers/container-runtime.js';
 import type { Chores } from './chores.js';
 import type { PodContainers } from './pod-containers.js';
@@ -20,8 +20,8 @@ export class PodInspection {
   }
 
   /**
-   * What the runtime had of this pod a moment ago, after events may have been missed. It only says where to look: what was made since isn't in it, and a pod that
-   * counted as lost would run twice.
+   * Inspects whatever differs from a recent listing, after events may have been missed. The listing is only a hint: it
+   * lacks containers created since, and a pod wrongly considered lost would run twice.
    */
   resync(sandboxes: readonly Sandbox[], containers: readonly ContainerState[]): void {
     if (this.chores.count > 0) return;
@@ -34,7 +34,7 @@ export class PodInspection {
     }
   }
 
-  /** These were listed a while ago. */
+  /** Inspects the sandbox and all containers from a stale listing. */
   all(containers: readonly ContainerState[]): void {
     this.#inspectSandbox();
     for (const container of containers) this.#inspect(container);
