@@ -28,7 +28,7 @@ export async function answerOf({ method, message }: Ask, answerers: Answerers): 
     case 'usage':
       return streams.usage().catch(refuse);
     default:
-      throw new BadRequestError(`an agent does not answer ${method}`);
+      throw new BadRequestError(`the node agent does not support the request ${method}`);
   }
 }
 

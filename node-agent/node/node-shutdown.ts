@@ -108,7 +108,7 @@ export class NodeShutdown {
     } catch (error) {
       this.services.logger.warn(
         { pod: pod.metadata.name, error: (error as Error).message },
-        'a pod could not be ended',
+        'failed to stop pod for node shutdown',
       );
     }
   }

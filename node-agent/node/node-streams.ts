@@ -88,7 +88,7 @@ export class NodeStreams {
 
   async #joinApi(id: string, stream: BusStream): Promise<void> {
     const { host } = this.parts;
-    if (!host?.joinApi) throw new Error('no pod of this machine asks for the API so');
+    if (!host?.joinApi) throw new Error('cannot open API tunnel: this node does not tunnel API connections for pods');
     await host.joinApi(id, stream);
   }
 

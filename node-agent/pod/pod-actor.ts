@@ -287,7 +287,7 @@ export class PodActor {
   }
 
   #failed(what: string, error: Error): void {
-    this.#services.logger.debug({ pod: this.key, what, error: error.message }, 'will be tried again');
+    this.#services.logger.debug({ pod: this.key, what, error: error.message }, 'pod task failed; will retry');
   }
 
   #deadlineExceeded(): void {

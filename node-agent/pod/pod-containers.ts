@@ -81,7 +81,7 @@ export class PodContainers {
   /** Called when the pod starts terminating. Only readiness probes continue, and postStart hooks are aborted. */
   terminate(): void {
     this.#probes.terminate();
-    this.#hooks.abort(new Error('the pod is ending'));
+    this.#hooks.abort(new Error('the pod is terminating'));
   }
 
   /** Applies a shortened grace period. */

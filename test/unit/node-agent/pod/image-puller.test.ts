@@ -28,7 +28,7 @@ test('where a pull fails although the image is on the machine, the message says 
   };
   t.is(await messageFor(false), 'pull access denied for shop');
   const hint =
-    'pull access denied for shop (an image of this name is on the machine: imagePullPolicy IfNotPresent uses it)';
+    'pull access denied for shop (an image with this name exists on the node: set imagePullPolicy to IfNotPresent to use it)';
   t.is(await messageFor(true), hint);
   t.is(events.at(-1), `Failed: Failed to pull image "shop": ${hint}`);
 });
