@@ -1,4 +1,4 @@
-/** `troupe init`: the first machine of a cluster, from nothing to the lines that others paste. */
+/** `troupe init`: creates a cluster on this machine and prints the command with which other machines join. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -44,7 +44,7 @@ export interface InitOptions extends BeginOptions, SettingOptions {
   readonly certificateYears?: number;
 }
 
-/** None is a default of Debian's services, which may run beside it. */
+/** These differ from the default ports of Debian's services, which may run on the same machine. */
 export const fleetPorts: FleetPorts = {
   api: 6443,
   join: 16443,
@@ -54,17 +54,17 @@ export const fleetPorts: FleetPorts = {
   keeper: 12379,
 };
 
-/** Agents may join by one token for an hour. */
+/** The token printed by `init` lets workers join for one hour. */
 const agentToken = { isControl: false, uses: 100, hours: 1 };
 const passwordBytes = 32;
 
-/** What a cluster has before its first start. */
+/** Existing data that a new cluster starts with. */
 export interface Contents {
-  /** Each one line, with its remedy. */
+  /** One line each, including the fix. */
   readonly problems: readonly string[];
-  /** It is said with the plan. */
+  /** Printed after the plan. */
   readonly notice: string;
-  /** Fills the data folder, once packages and users are there. Leaves none where it rejects. */
+  /** Fills the data directory after packages and users have been created. Leaves no data behind if it rejects. */
   write(progress: Progress): Promise<void>;
 }
 
@@ -102,7 +102,7 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
   const { flags: own } = pickSettings(settings, isPerMachine);
-  // Without its settings the machine would run with the defaults, so they are written first.
+  // Settings are written first, because the machine would otherwise start with the defaults.
   folder.writeSettings({ ...pickSettings(settings, (flag) => !isPerMachine(flag)), revision: 1 });
   folder.write(fleet);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
@@ -113,7 +113,8 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
   const token = await firstToken(folder, fleet, ports);
-  if (options.kubeconfigMerge) await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
+  if (options.kubeconfigMerge)
+    await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
   process.stdout.write(`
 The cluster ${fleet.cluster} runs.
 
@@ -128,16 +129,16 @@ On each further machine that runs pods, within an hour:
 `);
 }
 
-/** The part of a machine's record that has its own settings. */
+/** The part of a machine record that holds its per-machine settings. */
 export const recordSettings = (settings: SettingFlags): { settings?: SettingFlags } =>
   Object.keys(settings).length > 0 ? { settings } : {};
 
-/** A cluster that moves in keeps its mode, unless a flag chooses another. */
+/** A migrated cluster keeps its authorization mode unless a flag overrides it. */
 function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }: Fleet): SettingFlags {
   return mode === undefined || '--authorization-config' in flags ? flags : { '--authorization-mode': [mode], ...flags };
 }
 
-/** Throws where this machine has a network in the range, as the first host would. */
+/** Throws if the Service range overlaps a network of this machine, as the first host would at startup. */
 async function checkServiceRange({ flags }: SettingValues): Promise<void> {
   const asked = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
   if (asked !== undefined) await chooseServiceRange({ asked, progress: { say: () => {} } });
@@ -156,7 +157,7 @@ function apiPortOf({ api }: InitOptions): number {
   return api.port;
 }
 
-/** Of a cluster that begins on this machine. Throws one line where an address can't be. */
+/** Builds the configuration of a new cluster on this machine. Throws one line for an invalid address. */
 export function fleetOf(options: InitOptions): Fleet {
   const { cluster, name, address, data, storeAddress, apiAddress } = options;
   const machine = name ?? hostname().split('.')[0]!.toLowerCase();
@@ -181,7 +182,7 @@ export function fleetOf(options: InitOptions): Fleet {
   };
 }
 
-/** Everything at once, so that nobody mends one thing after the other. */
+/** Reports all problems at once, so that the user need not fix them one run at a time. */
 export function refuse(problems: readonly string[]): void {
   if (problems.length > 0)
     throw new Error(`nothing was touched, because\n${problems.map((one) => `  - ${one}`).join('\n')}`);

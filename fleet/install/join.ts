@@ -1,4 +1,4 @@
-/** `troupe join TOKEN`: makes this machine one of a cluster's, by the line that `init` printed. */
+/** `troupe join TOKEN`: adds this machine to a cluster. */
 import { hostname } from 'node:os';
 import { type JoinToken, joinTokenIn } from '../../schemas/fleet/join-token.js';
 import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
@@ -95,7 +95,7 @@ export async function join(text: string, options: BeginOptions & SettingOptions)
   progress.say(`${machine} belongs to the cluster ${cluster}${isControl ? ', as a control machine' : ''}.`);
 }
 
-/** A control-plane node must be able to take the shared addresses, and no machine may have one as its own. */
+/** A control-plane node must be able to hold the virtual IPs, and no machine may use one as its own address. */
 async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinToken): Promise<readonly string[]> {
   if ([cluster.storeAddress?.address, cluster.apiAddress?.address].includes(own))
     return [`this machine has ${own}, which is a shared address of the cluster: give the machine another address`];
@@ -103,12 +103,15 @@ async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinT
   return problems.map((problem) => `the cluster's ${problem}`);
 }
 
-/** A machine that runs pods alone, and whose cluster was restored at other addresses. */
+/** Whether this is a worker of the token's cluster, which may have been restored at other addresses. */
 function belongsTo({ authority }: JoinToken, folder: FleetFolder): boolean {
   return folder.exists && !ownControl(folder.read()) && authorityHash(folder.secret('ca')) === authority;
 }
 
-/** Why a machine that runs pods alone can't take a line of its own cluster, which can do no more than tell it where that is. Pure. */
+/**
+ * Returns why a worker cannot use a token of its own cluster. Such a token can only update the control plane's
+ * addresses. Pure.
+ */
 export function inTheWayOfFinding(
   token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
   own: Fleet,

@@ -6,7 +6,7 @@ import { mountPoints } from '../../node-agent/volumes/mounts.js';
 /** A new ext4 file system has this directory, and fsck needs it. */
 export const LOST_AND_FOUND = 'lost+found';
 
-/** The entries of a directory, without `lost+found`; none where it does not exist. */
+/** Lists a directory without `lost+found`. Returns nothing if it does not exist. */
 export const entriesIn = (directory: string): readonly string[] =>
   existsSync(directory) ? readdirSync(directory).filter((name) => name !== LOST_AND_FOUND) : [];
 
@@ -29,7 +29,7 @@ export function mountOf(directory: string, table = mountTable()): { point: strin
   return { point, options: options.split(',') };
 }
 
-/** Why a directory cannot become the data directory; undefined where it can. */
+/** Returns why a directory cannot be used as the data directory, or undefined if it can. */
 export function dataDirectoryProblem(data: string, isControl: boolean, table = mountTable()): string | undefined {
   const other = 'or choose another directory with --data';
   if (/[\s"'\\$%#]/.test(data))
@@ -63,8 +63,8 @@ function isLink(file: string): boolean {
 export const isMountPoint = (directory: string): boolean => mountPoints(mountTable()).includes(directory);
 
 /**
- * Deletes the entries of a directory, except `lost+found` and those in `keep`. It never deletes through a mount inside,
- * which may be a pod's NFS volume. It continues after a failure, and returns one line for each entry that is left.
+ * Deletes the entries of a directory, except `lost+found` and those in `keep`. Never descends into a mount, which may
+ * be a pod's NFS volume. Continues after a failure, and returns one line for each entry that remains.
  */
 export function emptyDirectory(directory: string, keep: readonly string[] = [], table = mountTable()): string[] {
   if (!existsSync(directory)) return [];

@@ -1,4 +1,7 @@
-/** What `init` and `join` are going to do here: looked at before anything is touched, and shown in one summary. */
+/**
+ * Plans what `init`, `join` and `restore` will do on this machine, and runs the preflight checks before anything
+ * changes.
+ */
 import { existsSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { freemem } from 'node:os';
@@ -17,21 +20,21 @@ export const unitFile = '/etc/systemd/system/troupe-machine.service';
 export const hasSystemd = (): boolean => existsSync('/run/systemd/system');
 
 export interface PlanOptions {
-  /** The cluster, if it begins on this machine. */
+  /** Set if the cluster is being created on this machine. */
   readonly newFleet?: Fleet;
-  /** The fleet's file, and its folder. */
+  /** Path of the fleet file. `folder` is its directory. */
   readonly fleet: string;
   readonly folder: string;
   readonly data: string;
   readonly ports: FleetPorts;
   readonly isControl: boolean;
-  /** There may be keepers one day. */
+  /** Whether the machine needs etcd, because the cluster is or may become highly available. */
   readonly hasVoter: boolean;
   readonly runtime: string;
   readonly name: string;
 }
 
-/** By Debian's package: a program in it that shows that it is there. */
+/** For each Debian package, an executable whose presence shows that it is installed. */
 const packagesOf = {
   control: { 'redis-server': 'redis-server', 'nats-server': 'nats-server' },
   voter: { 'etcd-server': 'etcd' },
@@ -41,13 +44,13 @@ const memoryMinBytes = 500_000_000;
 
 export interface MachinePlan {
   readonly made: Made;
-  /** Each one line, with its remedy. */
+  /** One line each, including the fix. */
   readonly problems: readonly string[];
-  /** Port numbers by what they are for. */
+  /** Port numbers by purpose. */
   readonly ports: Readonly<Record<string, number>>;
 }
 
-/** Debian's packages that the machine lacks. `has` says whether a program is there. */
+/** The Debian packages that must be installed. `has` checks whether an executable exists. */
 export function missingPackages(
   { isControl, hasVoter, runtime }: Pick<PlanOptions, 'isControl' | 'hasVoter' | 'runtime'>,
   has: (program: string) => boolean,
@@ -57,7 +60,7 @@ export function missingPackages(
     ...(isControl && hasVoter ? packagesOf.voter : {}),
     ...(runtime === 'docker' ? packagesOf.docker : {}),
   };
-  // Pods run without these, so a machine that is no Debian isn't refused for the lack of them.
+  // Pods can run without these, so their absence does not block a machine that has no apt-get.
   const isSpared = (program: string) => ['busybox', 'ipvsadm'].includes(program) && !has('apt-get');
   return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isSpared(program) ? [] : [name]));
 }
@@ -94,7 +97,7 @@ function problemsOf(
     process.platform === 'linux' && process.getuid?.() === 0
       ? undefined
       : 'only root on Linux can do this: run the command with sudo',
-    // Without the file an earlier try was not let in, or never heard that it was: the next one has the same keys.
+    // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
     existsSync(fleet)
       ? `this machine belongs to a cluster already: \`${reset}\` takes it out`
       : !readMade(folder) && entriesIn(folder).length > 0

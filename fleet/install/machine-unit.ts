@@ -1,6 +1,9 @@
-/** The unit of systemd for `troupe run`. Each program drops what it need not do by itself, since they differ in that. */
+/**
+ * The systemd unit for `troupe run`. It sets no privilege restrictions, because each child process drops different
+ * ones.
+ */
 
-/** `command` has no quotes or spaces in its words. */
+/** The arguments in `command` must not contain quotes or spaces. */
 export const machineUnit = (command: readonly string[], data: string): string => `[Unit]
 Description=Troupe on this machine: all that belongs to its cluster
 Wants=network-online.target

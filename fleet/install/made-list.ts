@@ -1,4 +1,6 @@
-/** What `init` and `join` have made on this machine, written down before it is made: `reset` removes this and nothing else. */
+/**
+ * Records what `init` and `join` create on this machine, before they create it. `reset` removes exactly these things.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
@@ -6,14 +8,14 @@ import { makeFolder } from '../../runtime/process/make-folder.js';
 import { entriesIn, isMountPoint } from './machine-directories.js';
 
 export interface Made {
-  /** Debian's, which stay. */
+  /** Debian packages. `reset` leaves them installed. */
   readonly packages: readonly string[];
   readonly users: readonly string[];
-  /** With all that is in them. */
+  /** Directories, which are removed with their contents. */
   readonly folders: readonly string[];
-  /** Files of systemd's units. */
+  /** Systemd unit files. */
   readonly units: readonly string[];
-  /** Those of `folders` that were there before: they are emptied and stay. */
+  /** The entries of `folders` that already existed. `reset` only empties them. */
   readonly existing?: readonly string[];
   /** The mount point that each data directory was on. */
   readonly mounts?: Readonly<Record<string, string>>;
@@ -29,7 +31,9 @@ export function readMade(folder: string): Made | undefined {
   return existsSync(fileIn(folder)) ? JSON.parse(readFileSync(fileIn(folder), 'utf8')) : undefined;
 }
 
-/** The mount point that has the data directory's content, if the directory is empty because that is not mounted. */
+/**
+ * Returns the data directory's recorded mount point if the directory is empty because that file system is not mounted.
+ */
 export function missingMount(made: Made | undefined, data: string): string | undefined {
   const point = made?.mounts?.[data];
   return point !== undefined && point !== '/' && entriesIn(data).length === 0 && !isMountPoint(point)
@@ -37,7 +41,7 @@ export function missingMount(made: Made | undefined, data: string): string | und
     : undefined;
 }
 
-/** Repeatable: what a start that failed has made stays in the list. */
+/** Merges with the existing manifest, so that whatever a failed attempt created stays listed. */
 export function noteMade(folder: string, made: Made): void {
   const before = readMade(folder) ?? nothing;
   const both = (name: Exclude<keyof Made, 'mounts'>) => [...new Set([...(before[name] ?? []), ...(made[name] ?? [])])];

@@ -1,4 +1,7 @@
-/** Where machines join: a control machine's own door, since what they need is not the Kubernetes API's business. */
+/**
+ * The HTTPS server through which machines join. It is separate from the Kubernetes API, because its requests are not
+ * API operations.
+ */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { once } from 'node:events';
@@ -28,9 +31,9 @@ const connectionsMax = 200;
 export interface DeskParts {
   readonly folder: FleetFolder;
   readonly fleet: () => Fleet;
-  /** Rejects while the API is away. */
+  /** Rejects while the API is unavailable. */
   readonly records: <T>(work: (records: FleetRecords) => Promise<T>) => Promise<T>;
-  /** Resolves when this machine's servers know who has joined. */
+  /** Resolves when this node's servers accept the newly joined machine. */
   readonly joined: () => Promise<void>;
   readonly settings: SettingsFollower;
   readonly clock: Clock;
@@ -43,9 +46,9 @@ interface Admitted {
   readonly machine: MachineRecord;
 }
 
-/** Its message is for the machine that asked. */
+/** The message is returned to the joining machine. */
 class RefusedError extends Error {}
-/** Another token would not help. */
+/** A rejection that a new token would not fix. */
 class SettingsMismatchError extends Error {}
 
 export class JoinDesk {
@@ -58,16 +61,16 @@ export class JoinDesk {
     this.#server.headersTimeout = patienceMs;
     this.#server.requestTimeout = patienceMs;
     this.#server.maxConnections = connectionsMax + FACTS_WAITERS_MAX;
-    this.#server.on('tlsClientError', () => {}); // Whoever tries the port.
+    this.#server.on('tlsClientError', () => {}); // Ignore port scans.
   }
 
-  /** Rejects where the port is in use. */
+  /** Rejects if the port is in use. */
   async start(): Promise<void> {
     this.#server.listen(this.parts.fleet().ports.join);
     await once(this.#server, 'listening');
   }
 
-  /** After the machine's certificate was renewed. */
+  /** Call this after the machine's certificate has been renewed. */
   renew(): void {
     this.#server.setSecureContext(this.#tls());
   }
@@ -142,7 +145,7 @@ export class JoinDesk {
     const there = await records.read<MachineRecord>(machineSecretName(machine.name));
     if (there) {
       if (JSON.stringify(there.value.keys) === JSON.stringify(machine.keys)) {
-        // The machine repeats an interrupted join, perhaps with other settings.
+        // The machine is retrying an interrupted join, possibly with different settings.
         const again = { ...there.value, settings: machine.settings };
         const isStored = await records.replace(machineSecretName(machine.name), 'machine', again, there.version);
         return isStored ? { isControl, replaces, machine } : this.#admit(records, request);
@@ -162,21 +165,21 @@ export class JoinDesk {
         `${machine.name} is called like another machine's simulated nodes: --name gives it another name`,
       );
     const used = afterUse(token.value, request.machine);
-    // Somebody else may have used it at the same moment.
+    // Another machine may have used the token concurrently.
     if (used && !(await records.replace(name, 'token', used, token.version))) return this.#admit(records, request);
     if (replaces !== undefined) await records.forgetMachine(replaces);
-    if (!(await records.addMachine(machine))) return this.#admit(records, request); // Another one of that name was faster.
+    if (!(await records.addMachine(machine))) return this.#admit(records, request); // Lost a race for the name.
     return { isControl, replaces, machine };
   }
 }
 
-/** Whether a machine's simulated nodes have that name, for which its key may speak. */
+/** Whether `name` is one of the machine's simulated nodes, which its key is allowed to act for. */
 function isNodeOf(machine: MachineRecord, name: string): boolean {
   const [, stem, number] = /^(.*)-(\d+)$/.exec(name) ?? [];
   return stem === machine.name && Number(number) <= (machine.simulated ?? 0);
 }
 
-/** What the token's role allows, and no more. */
+/** Builds the record with only the keys that the token's role allows. */
 function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): MachineRecord {
   const { name, address, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
@@ -195,7 +198,7 @@ async function bodyOf(request: IncomingMessage): Promise<JoinRequest> {
     const body: JoinRequest = JSON.parse(text);
     if (/^[0-9a-f]{12}$/.test(body.id) && typeof body.secret === 'string' && body.machine) return body;
   } catch {
-    // It is refused below.
+    // Rejected below.
   }
   throw new RefusedError('the request is none of `troupe join`');
 }

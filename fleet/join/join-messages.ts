@@ -1,16 +1,16 @@
-/** What a machine that joins and a control machine tell each other, over HTTPS. */
+/** The messages that a joining machine and a control-plane node exchange over HTTPS. */
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import type { AuditFiles } from '../settings/audit-files.js';
 
-/** What every machine of the cluster knows, whoever asks. */
+/** Public information about the cluster, served without authentication. */
 export interface FleetFacts {
-  /** The certificate of the fleet's authority. */
+  /** The fleet's CA certificate. */
   readonly authorityPem: string;
-  /** As the control machine has it that answers. */
+  /** The fleet configuration of the responding control-plane node. */
   readonly fleet: Fleet;
-  /** Absent in a release without settings. */
+  /** Absent in releases without fleet settings. */
   readonly hasSettings?: boolean;
 }
 
@@ -18,13 +18,13 @@ export interface JoinRequest {
   readonly id: string;
   readonly secret: string;
   readonly machine: Omit<MachineRecord, 'since'>;
-  /** The settings that its version can apply. Absent in a release without settings. */
+  /** The settings that the machine's version supports. Absent in releases without fleet settings. */
   readonly knownFlags?: readonly string[];
-  /** Hashes of the control plane settings that were given to `join`, which must be the cluster's. */
+  /** Hashes of the control-plane settings passed to `join`, which must match the cluster's. */
   readonly expectedSettings?: Readonly<Record<string, string>>;
 }
 
-/** Only control machines get them. */
+/** Sent only to control-plane nodes. */
 export interface ControlSecrets {
   readonly caKey: string;
   readonly redisAdmin: string;
@@ -34,25 +34,25 @@ export interface ControlSecrets {
 }
 
 export interface JoinAnswer extends FleetFacts {
-  /** The voters of the others have let in that of this control machine. */
+  /** True if the existing etcd cluster has added this node as a member. */
   readonly joinsVoters?: boolean;
   readonly secrets?: ControlSecrets;
-  /** A worker gets only those of its node agent. */
+  /** A worker receives only the node agent's settings. */
   readonly settings?: FleetSettings;
 }
 
-/** What the cluster keeps of a token. */
+/** The stored form of a join token. */
 export interface TokenRecord {
-  /** SHA-256, in hex, of the secret. */
+  /** SHA-256 of the secret, in hex. */
   readonly hash: string;
   readonly isControl: boolean;
   readonly untilMs: number;
   /** The number of machines that can still use it. */
   readonly usesLeft: number;
-  /** Names of machines. */
+  /** The names of the machines that have used the token. */
   readonly usedBy: readonly string[];
-  /** A hash of the name and the public keys of each of them: another machine may take the same name. */
+  /** A hash of the name and public keys of each of those machines, because another machine may use the same name. */
   readonly usedWith?: readonly string[];
-  /** The machine whose place is taken: it is forgotten then. */
+  /** The machine that is replaced. Its record is deleted when the token is used. */
   readonly replaces?: string | undefined;
 }

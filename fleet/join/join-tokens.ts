@@ -1,4 +1,7 @@
-/** Makes tokens: the cluster keeps a hash of the secret, and whoever gets the text may join until it ends. */
+/**
+ * Creates join tokens. The cluster stores only a hash of the secret. Anyone who has the token can join until it
+ * expires.
+ */
 import { joinTokenText } from '../../schemas/fleet/join-token.js';
 import { tokenSecretName } from '../../schemas/fleet/machine-record.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
@@ -17,7 +20,7 @@ export interface WantedToken {
 
 interface Place {
   readonly fleet: Pick<Fleet, 'controlMachines' | 'ports'>;
-  /** The hash of the authority's public key. */
+  /** The hash of the CA's public key. */
   readonly authority: string;
   readonly records: FleetRecords;
   readonly random: Random;

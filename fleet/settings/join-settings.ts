@@ -1,4 +1,4 @@
-/** The settings' part in a join: what a machine is given, and when it is refused. Pure. */
+/** Decides which settings a joining machine receives, and when settings prevent it from joining. Pure. */
 import { hash } from 'node:crypto';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import type { FleetSettings, SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
@@ -7,20 +7,20 @@ import { isAuditFlag } from './audit-files.js';
 import type { JoinRequest } from '../join/join-messages.js';
 import { pickSettings } from './process-settings.js';
 
-/** What a worker gets: node settings only, and no file. */
+/** The settings for a worker: node settings only, without files. */
 export function workerSettings(settings: FleetSettings, { era = 0 }: Fleet, own: SettingFlags = {}): FleetSettings {
   const { revision, changedOn = '' } = settings;
   const { flags } = pickSettings(settings, isNodeSetting);
   return { revision, changedOn, era, flags, files: {}, machineFlags: own };
 }
 
-/** A hash for each flag, of its values and files. */
+/** Hashes the values and files of each flag. */
 export function settingHashes(values: SettingValues): Readonly<Record<string, string>> {
   const hashOf = (flag: string) => hash('sha256', JSON.stringify(pickSettings(values, (one) => one === flag)));
   return Object.fromEntries(Object.keys(values.flags).map((flag) => [flag, hashOf(flag)]));
 }
 
-/** The flags that a version would ignore. `knownFlags` is absent for a release without settings. */
+/** The flags that a version would ignore. `knownFlags` is absent for releases without fleet settings. */
 export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?: readonly string[]): readonly string[] {
   const isKnown = (flag: string) =>
     knownFlags?.includes(flag) ??
@@ -28,7 +28,7 @@ export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?:
   return Object.keys(flags).filter((flag) => !isKnown(flag));
 }
 
-/** Why a machine may not join with these settings; undefined where it may. */
+/** Returns why the machine cannot join with these settings, or undefined if it can. */
 export function settingsRefusal(
   { knownFlags, expectedSettings = {} }: JoinRequest,
   isControl: boolean,

@@ -1,4 +1,4 @@
-/** `troupe settings set --machine NAME`: the node settings of one machine, which its record has. */
+/** `troupe settings set --machine NAME`: changes one machine's node settings, which are stored in its record. */
 import { machineSecretName, nodesOf } from '../../schemas/fleet/machine-record.js';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { addLabels, addTaints, isSameTaint, type NodeTaint } from '../../cli/flags/node-registration-flags.js';
@@ -42,7 +42,7 @@ export function changeMachineSettings(
     const inEffect = (own: SettingValues) => withoutFiles({ ...folder.readSettings().flags, ...own.flags });
     refuse(changeProblems(inEffect(before), inEffect(after), 1));
     if (options.dryRun) return progress.say(`${changed.join(', ')} would change. Nothing was touched (--dry-run).`);
-    // The Node comes first: until the record has changed, a repeated command still knows what to remove.
+    // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);
     const secret = machineSecretName(name);
     const stored = await records.read<typeof machine>(secret);
@@ -77,14 +77,14 @@ async function updateNode(client: ClusterClient, name: string, before: SettingFl
   }
 }
 
-/** A merge patch that applies the difference, and leaves the labels and taints of others alone. Pure. */
+/** Builds a merge patch for the difference that preserves labels and taints set by others. Pure. */
 export function nodePatch({ metadata, spec }: NodeFields, before: SettingFlags, after: SettingFlags): object {
   const listOf = (flags: SettingFlags, flag: string) => flags[flag]?.join(',');
   const labelsOf = (flags: SettingFlags, list = listOf(flags, '--node-labels')) => (list ? addLabels(list) : {});
   const taintsOf = (flags: SettingFlags, list = listOf(flags, '--node-taints')) => (list ? addTaints(list) : []);
   const removed = Object.fromEntries(Object.keys(labelsOf(before)).map((key) => [key, null]));
   const patch = { metadata: { resourceVersion: metadata.resourceVersion, labels: { ...removed, ...labelsOf(after) } } };
-  // A startup taint that a controller has removed must not come back with a change of another setting.
+  // Changing another setting must not restore a startup taint that a controller has removed.
   if (listOf(before, '--node-taints') === listOf(after, '--node-taints')) return patch;
   const own = [...taintsOf(before), ...taintsOf(after)];
   const others = (spec?.taints ?? []).filter((taint) => !own.some((one) => isSameTaint(one, taint)));

@@ -1,4 +1,4 @@
-/** Machines and join tokens as the cluster keeps them, read and written through its API. */
+/** Reads and writes machine records and join tokens, which the cluster stores as Secrets. */
 import type { ClusterClient } from '../../client/cluster-client.js';
 import { ServerError } from '../../client/cluster-client.js';
 import {
@@ -22,7 +22,7 @@ interface SecretList {
 
 const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
-/** What is kept, and which version of it: a write of another one is refused then. */
+/** A stored value with its resourceVersion, for optimistic concurrency. */
 export interface Kept<T> {
   readonly value: T;
   readonly version: string;
@@ -31,7 +31,7 @@ export interface Kept<T> {
 export class FleetRecords {
   constructor(private readonly client: ClusterClient) {}
 
-  /** The first control machine first. What somebody has written there by hand and is no machine is left out. */
+  /** Control-plane nodes come first, in join order. Invalid records, such as manually edited ones, are skipped. */
   async machines(): Promise<Kept<readonly MachineRecord[]>> {
     const { items, metadata } = await this.client.get<SecretList>(RECORDS_PLACE, ofMachines);
     const machines = items.map((secret) => valueIn<MachineRecord>(secret)).filter(isRecord);
@@ -42,12 +42,15 @@ export class FleetRecords {
     };
   }
 
-  /** False where a machine of that name is there already. */
+  /** Returns false if a machine with that name already exists. */
   async addMachine(machine: MachineRecord): Promise<boolean> {
     return this.add(machineSecretName(machine.name), 'machine', machine);
   }
 
-  /** Its processes can't connect any more, and its pods are replaced. False where there was none. */
+  /**
+   * Revokes the machine's credentials and deletes its Nodes, so its pods are replaced. Returns false if it did not
+   * exist.
+   */
   async forgetMachine(name: string): Promise<boolean> {
     const machine = await this.read<MachineRecord>(machineSecretName(name));
     if (!machine || !(await this.remove(machineSecretName(name)))) return false;
@@ -58,7 +61,7 @@ export class FleetRecords {
     return true;
   }
 
-  /** From now on these are the control machines, and no others. Repeatable. */
+  /** Replaces the set of control-plane nodes. Idempotent. */
   async setControlMachines(wanted: readonly MachineRecord[]): Promise<void> {
     const { value: there } = await this.machines();
     for (const { name, address } of there)
@@ -80,7 +83,7 @@ export class FleetRecords {
     }
   }
 
-  /** Undefined where there is none. */
+  /** Returns undefined if the record does not exist. */
   async read<T>(name: string): Promise<Kept<T> | undefined> {
     try {
       const secret = await this.client.get<Secret>(`${RECORDS_PLACE}/${name}`);
@@ -91,7 +94,7 @@ export class FleetRecords {
     }
   }
 
-  /** False where somebody else has written meanwhile. */
+  /** Returns false on a resourceVersion conflict. */
   async replace(name: string, kind: 'machine' | 'token', value: unknown, version: string): Promise<boolean> {
     try {
       await this.client.json('PUT', `${RECORDS_PLACE}/${name}`, { body: secretOf(name, kind, value, version) });
@@ -102,7 +105,7 @@ export class FleetRecords {
     }
   }
 
-  /** False where there was none. */
+  /** Returns false if the record did not exist. */
   async remove(name: string): Promise<boolean> {
     try {
       await this.client.json('DELETE', `${RECORDS_PLACE}/${name}`);
@@ -113,7 +116,7 @@ export class FleetRecords {
     }
   }
 
-  /** Resolves when a machine has come, gone or changed since that version, at the latest after the time. */
+  /** Resolves when any machine record has changed since `resourceVersion`, or after `seconds`. */
   async changed(resourceVersion: string, seconds: number): Promise<void> {
     const query = { ...ofMachines, watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
     const events = await this.client.open('GET', RECORDS_PLACE, { query });
@@ -124,7 +127,7 @@ export class FleetRecords {
 
 /**
  * The `since` of a joining control-plane node: later than that of all others, even if the clock was ahead when they
- * joined. It decides which node has the Redis primary, and an empty node that came first would erase the store.
+ * joined. The oldest node runs the Redis primary, so an empty node that sorted first would erase the store.
  */
 export function nextJoinTime(machines: readonly MachineRecord[], nowMs: number): string {
   const others = machines.flatMap(({ address, since }) => (address === undefined ? [] : Date.parse(since) + 1));

@@ -1,4 +1,4 @@
-/** Where this machine is on the network that the fleet's machines share. */
+/** Determines this machine's address and interface on the fleet's network. */
 import { networkInterfaces } from 'node:os';
 import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -6,7 +6,7 @@ import { machineAddress } from '../../server/process/machine-address.js';
 
 const localAddresses = () => Object.values(networkInterfaces()).flatMap((list) => list ?? []);
 
-/** The address by which the others reach this machine. Throws one line. */
+/** The address at which other machines reach this one. Throws one line if there is none. */
 export function ownAddress(given: string | undefined): string {
   const own = given ?? machineAddress();
   if (own === undefined)
@@ -28,7 +28,7 @@ export function describeLostAddress(fleet: Fleet): string | undefined {
 /** An address of this machine with its prefix length. */
 export const cidrOf = (own: string): string => localAddresses().find(({ address }) => address === own)?.cidr ?? own;
 
-/** Shared addresses go where this machine's own one is. */
+/** The interface that has `address`. Virtual IPs are added to the same interface. */
 export function interfaceOf(address: string): string {
   const all = Object.entries(networkInterfaces());
   return all.find(([, list]) => list?.some((one) => one.address === address))?.[0] ?? 'eth0';

@@ -1,4 +1,7 @@
-/** Secrets of this machine's processes: made here, and never sent anywhere. Others get the public halves. */
+/**
+ * Generates the secrets of this machine's processes. They never leave the machine; only public keys and hashes are
+ * shared.
+ */
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { MachineRecord, MachineRole, ProcessKeys } from '../../schemas/fleet/machine-record.js';
@@ -16,7 +19,7 @@ export function keyFilesOf(folder: string, role: MachineRole): KeyFiles {
   return { bus: path.join(own, 'bus.nkey'), store: path.join(own, 'store.password') };
 }
 
-/** What others know of this machine's processes. Makes keys that are missing. */
+/** The public keys and hashes for this machine's record. Generates any keys that are missing. */
 export function ownProcesses(
   folder: string,
   isControl: boolean,

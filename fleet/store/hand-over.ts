@@ -1,4 +1,7 @@
-/** A control machine with keepers gives what it leads to the two others, and takes part again. All of it is done on a control machine. */
+/**
+ * Hands a control-plane node's Redis primary and virtual IPs over to the other two nodes, and waits for it to catch up
+ * when it returns. Runs only on control-plane nodes of a highly available cluster.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
@@ -17,7 +20,10 @@ const lookEveryMs = 500;
 const handOverMs = 60_000;
 const catchUpMs = 120_000;
 
-/** Throws one line where one of the two others is away or drained: three control machines can do without one. */
+/**
+ * Throws if either of the other two nodes is unavailable or drained: three control-plane nodes tolerate the loss of
+ * only one.
+ */
 export async function assertSpared(name: string, options: MachinesOptions): Promise<void> {
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
@@ -27,13 +33,13 @@ export async function assertSpared(name: string, options: MachinesOptions): Prom
     throw new Error(
       `${other.name} is drained, and one control machine at a time can be: \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
     );
-  // Where another machine is to leave, the programs of this one have to answer, too.
+  // Queries as if from the leaving node, so that this node's own processes must respond too.
   const living = await askOthers({ ...fleet, machine: name }, folder.secret('ca'));
   const why = whyNotSpared(name, controlOf(fleet), [...living.keys()]);
   if (why !== undefined) throw new Error(why);
 }
 
-/** Resolves when the cluster goes on without that machine. Repeatable. */
+/** Resolves when the cluster no longer depends on the node. Idempotent. */
 export async function handOver(name: string, options: MachinesOptions): Promise<void> {
   await assertSpared(name, options);
   await leaveOrStay(name, {
@@ -47,7 +53,10 @@ interface Leaving {
   readonly takenOver: () => Promise<void>;
 }
 
-/** A machine that leaves has no gateway, so it stays where nobody takes over. Rejects then, with the reason and with what is left to do. */
+/**
+ * A leaving node runs no gateway, so the mark is reverted if no other node takes over. Rejects in that case, with the
+ * cause and the next step.
+ */
 export async function leaveOrStay(name: string, steps: Leaving): Promise<void> {
   await steps.setLeaving(true);
   await steps.takenOver().catch(async (error: Error) => {
@@ -59,7 +68,10 @@ export async function leaveOrStay(name: string, steps: Leaving): Promise<void> {
   });
 }
 
-/** Keepers let go of what a control machine leads, and it gets nothing new. Pods stay. */
+/**
+ * Marks a control-plane node as leaving, so the failover managers move its roles and assign it no new ones. Pods are
+ * not affected.
+ */
 export async function setLeaving(name: string, isLeaving: boolean, records: FleetRecords): Promise<void> {
   const secret = machineSecretName(name);
   for (;;) {
@@ -71,7 +83,7 @@ export async function setLeaving(name: string, isLeaving: boolean, records: Flee
   }
 }
 
-/** Until another machine has the store's master and the API's address. */
+/** Waits until another node has the Redis primary and the API's virtual IP. */
 async function takenOver(name: string, folder: FleetFolder): Promise<void> {
   const { apiAddress } = folder.read();
   const register = registerOf(knownFleet(folder), new SystemClock());
@@ -87,7 +99,10 @@ async function takenOver(name: string, folder: FleetFolder): Promise<void> {
   }
 }
 
-/** Until a control machine has the master or a whole copy: if another one died before, what only that one has would be lost. */
+/**
+ * Waits until the node is the primary or an up-to-date replica. Until then, the failure of another node could lose
+ * writes.
+ */
 export async function hasWholeStore(name: string, folder: FleetFolder): Promise<void> {
   const address = folder.read().controlMachines.find((one) => one.name === name)?.address;
   if (address === undefined) throw new Error(`${name} is no control machine`);

@@ -1,4 +1,7 @@
-/** This machine's part in its fleet: its programs, its certificate, and on control machines the records of all machines, which the servers' files follow. */
+/**
+ * Manages this machine's membership in its fleet: its processes and its certificate. On a control-plane node it also
+ * watches the machine records and regenerates the servers' configuration from them.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { MARK_KEY } from '../failover/redis-sight.js';
@@ -41,7 +44,7 @@ export class FleetMachine {
   #fleet: Fleet;
   #machines: readonly MachineRecord[];
   #desk: JoinDesk | undefined;
-  /** Programs are changed by one at a time. */
+  /** Serializes changes to the set of processes. */
   #turn: Promise<void> = Promise.resolve();
   #isEnding = false;
   #isLeftBehind = false;
@@ -56,7 +59,7 @@ export class FleetMachine {
     this.#machines = ownControl(this.#fleet) ? folder.readMachines() : [];
   }
 
-  /** Resolves when its programs have begun. */
+  /** Resolves when the machine's processes have been started. */
   async start(): Promise<void> {
     const { life, folder } = this;
     life.ends.push(async () => {
@@ -65,14 +68,14 @@ export class FleetMachine {
       await this.supervisor.stop();
     });
     if (ownControl(this.#fleet)) {
-      // Whoever answers does so at once.
+      // A running peer responds immediately, so do not wait long for the others.
       await Promise.race([this.#askOthers(), sleep(life.clock, othersAnswerMs)]);
       void this.#watchOthers();
     }
     const settings = new SettingsFollower(folder, life, () => this.#arrange());
     await settings.start();
     await this.#arrange();
-    life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // It was said.
+    life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     if (!ownControl(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
@@ -85,7 +88,7 @@ export class FleetMachine {
     void this.#followKubeconfig();
   }
 
-  /** Brings files and programs in line with what is known. */
+  /** Reconciles certificates, files and processes with the current fleet state. */
   #arrange(): Promise<void> {
     return this.#inTurn(async () => {
       const isControl = ownControl(this.#fleet) !== undefined;
@@ -94,7 +97,7 @@ export class FleetMachine {
       this.#desk?.feed.notify();
       if (wasInvalid) {
         this.life.progress.say("This machine's certificate had expired or was not yet valid, and has been renewed.");
-        // Redis is told to reload over TLS, which fails while it serves the invalid certificate.
+        // The reload command reaches Redis over TLS, which fails while it serves the invalid certificate.
         await this.supervisor.stop();
       }
       if (this.#isLeftBehind) return this.supervisor.stop();
@@ -108,7 +111,10 @@ export class FleetMachine {
     return next;
   }
 
-  /** Somebody may have gone on without this machine while it was away: were it to begin where it was, there would be two truths. */
+  /**
+   * Checks whether the cluster was restored, recovered or changed while this node was down. Resuming from its old state
+   * would then cause a split brain.
+   */
   async #askOthers(): Promise<void> {
     await askOthers(this.#fleet, this.folder.secret('ca'), (answers) => {
       const by = leftBehindBy(this.#fleet, answers);
@@ -116,7 +122,7 @@ export class FleetMachine {
       this.#isLeftBehind = true;
       const remedy = 'nothing runs here until `troupe reset` and `troupe join`';
       this.life.progress.say(`${by} has gone on without this machine: ${remedy}`);
-      this.#arrange().catch(() => {}); // It was said.
+      this.#arrange().catch(() => {}); // Already logged.
     });
   }
 
@@ -127,7 +133,7 @@ export class FleetMachine {
     }
   }
 
-  /** The agent is restarted with each new list of servers. Its pods keep running. */
+  /** The node agent is restarted whenever the list of servers changes. Its pods keep running. */
   async #watchControlPlane(): Promise<void> {
     const stop = new AbortController();
     this.life.ends.push(() => stop.abort());
@@ -144,7 +150,7 @@ export class FleetMachine {
     }
   }
 
-  /** Reacts to changes that no event announces: of the machine's clock and of its IP address. */
+  /** Polls for changes that raise no event: jumps of the machine's clock and a new IP address. */
   async #watchClockAndAddress(): Promise<void> {
     const { clock, progress, logger } = this.life;
     let agentAddress = machineAddress();
@@ -178,7 +184,10 @@ export class FleetMachine {
     }
   }
 
-  /** The gateway writes another one at each step of `troupe certs rotate-ca`, after which the last one may be refused. */
+  /**
+   * The gateway writes a new kubeconfig at each step of `troupe certs rotate-ca`, which may invalidate the previous
+   * one.
+   */
   async #followKubeconfig(): Promise<void> {
     const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
     while (!this.#isEnding) {
@@ -193,14 +202,15 @@ export class FleetMachine {
 
   async #learn(records: FleetRecords): Promise<Kept<readonly MachineRecord[]>> {
     if (this.folder.isDecided) {
-      // The keepers that have elected this data are gone; others would take it for a fleet's that is in use.
+      // The failover managers that marked this data no longer exist. New ones would mistake it for the data of another
+      // active fleet.
       await askStore(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
       await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
       this.folder.isDecided = false;
     }
     const found = await records.machines();
     if (found.value.length === 0) {
-      // A new cluster, or one whose store has lost them.
+      // The cluster is new, or its store has lost the records.
       let isNew = false;
       for (const machine of this.#machines) isNew = (await records.addMachine(machine)) || isNew;
       if (!isNew) throw new Error("the machines' records are there, but can't be read");
@@ -218,7 +228,7 @@ export class FleetMachine {
     const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
       address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
     );
-    // Without keepers this machine could take old data for the truth.
+    // Dropping out of failover mode could make this node serve stale data as the primary.
     if (hasKeepers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
       return this.life.logger.error(
         { controlMachines },
@@ -232,7 +242,7 @@ export class FleetMachine {
       this.folder.write(this.#fleet);
     }
     await this.#arrange();
-    // Without keepers, a replica reads the address of its primary only at a start.
+    // Without failover managers, a replica reads the address of its primary only at startup.
     if (!hasKeepers(this.#fleet) && storeHost(this.#fleet) !== primary)
       await this.#inTurn(() => this.supervisor.restart('redis'));
   }
@@ -250,7 +260,9 @@ export class FleetMachine {
     }
   }
 
-  /** The gateway's own kubeconfig leads to this machine alone: another one leads here from everywhere. */
+  /**
+   * Publishes the gateway's kubeconfig as the admin kubeconfig, with a server address that works from other machines.
+   */
   #handOut(own: string): void {
     const { apiAddress, ports } = this.#fleet;
     const shared = hasKeepers(this.#fleet) ? apiAddress : undefined;

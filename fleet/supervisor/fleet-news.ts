@@ -1,4 +1,4 @@
-/** What a machine concludes from the reports of control-plane nodes about the cluster. */
+/** Evaluates what control-plane nodes report about the cluster, and updates this machine's configuration from it. */
 import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
 import { type ControlMachine, type Fleet, isSameMachine, ownControl } from '../../schemas/fleet/machines.js';
 import { askForFacts } from '../join/ask-to-join.js';
@@ -38,7 +38,10 @@ export function isOutdated(theirs: Fleet, ours: Fleet): boolean {
 
 export const eraOf = ({ era = 0 }: Pick<Fleet, 'era'>): number => era;
 
-/** The other control machines that answer, with what they say. `heard` is told of each answer at once, since those that are off take long to say nothing. */
+/**
+ * Returns the fleet configuration of each other control-plane node that responds. `onResponse` is called after each
+ * response, because requests to nodes that are off take long to time out.
+ */
 export async function askOthers(
   fleet: Fleet,
   ca: string,
@@ -54,7 +57,10 @@ export async function askOthers(
   return answers;
 }
 
-/** A machine that has gone on without this one; undefined where none has. A single one of the same era may only not have heard of this one yet, unless it knows a successor of its name. */
+/**
+ * Returns the name of a peer whose report shows that this node is no longer a member, if any. One peer of the same era
+ * is not enough, because it may not have seen this node join yet, unless it knows a newer node with the same name.
+ */
 export function leftBehindBy(fleet: Fleet, others: ReadonlyMap<string, Fleet>): string | undefined {
   const own = ownControl(fleet);
   if (!own) return undefined;
@@ -66,7 +72,7 @@ export function leftBehindBy(fleet: Fleet, others: ReadonlyMap<string, Fleet>): 
   return (later ?? withSuccessor ?? without[1])?.[0];
 }
 
-/** A node keeps the time at which it joined when its address changes. */
+/** A node's join time stays the same when its address changes. */
 const isSameNode = (own: ControlMachine, other: ControlMachine): boolean =>
   isSameMachine(own, other) || (own.name === other.name && own.since !== undefined && own.since === other.since);
 

@@ -1,6 +1,7 @@
 /**
- * The versions of Troupe that this machine runs and ran before, each whole in a folder of its own: a newer package takes nothing from under what runs, nor does the machine's next start
- * bring another version, and there is a way back.
+ * Stores the current and earlier versions of Troupe on this machine, each complete in its own directory. Installing a
+ * newer package therefore neither affects running processes nor changes the version at the next start, and a rollback
+ * is possible.
  */
 import { hash } from 'node:crypto';
 import { chmodSync, copyFileSync, cpSync, existsSync, linkSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -11,13 +12,13 @@ import { type Release, release, UNSAID_FORMAT } from '../../schemas/release.js';
 import { settingCatalog } from '../settings/setting-flags.js';
 
 const bundle = path.join('build', 'bundle');
-/** What starts, and what it starts as a process of its own. */
+/** The bundle's entry points: the main process and its child process. */
 const entries = ['main.js', 'root-worker.js'];
 const others = [path.join('build', 'schemas', 'openapi', 'generated')];
 
 interface Chosen {
   readonly current: string;
-  /** Where `troupe upgrade back` leads. */
+  /** The version that `troupe upgrade back` returns to. */
   readonly before?: string | undefined;
 }
 
@@ -28,24 +29,24 @@ export class KeptPrograms {
     this.#folder = path.join(data, 'programs');
   }
 
-  /** Undefined until something is chosen. */
+  /** Undefined until a version has been selected. */
   get chosen(): Chosen | undefined {
     return existsSync(this.#file) ? JSON.parse(readFileSync(this.#file, 'utf8')) : undefined;
   }
 
-  /** The next start of the machine's programs runs it. */
+  /** Selects the version for the next start of the machine's processes. */
   choose(name: string): void {
     const before = this.chosen?.current;
     if (before === name) return;
     writeFileAtomicSync(this.#file, JSON.stringify({ current: name, before }), 0o644);
   }
 
-  /** As if nothing had been chosen since: a version that did not begin is no way back. */
+  /** Restores an earlier selection, so that a version that failed to start does not become the rollback target. */
   chooseAgain(chosen: Chosen): void {
     writeFileAtomicSync(this.#file, JSON.stringify(chosen), 0o644);
   }
 
-  /** Keeps the version that runs this code, and answers its name. */
+  /** Stores a copy of the running version and returns its name. */
   keepOwn(main = process.argv[1]!): string {
     const name = `${release.version}-${hash('sha256', readFileSync(main)).slice(0, 12)}`;
     const own = path.join(this.#folder, name);
@@ -64,20 +65,20 @@ export class KeptPrograms {
     return name;
   }
 
-  /** Which formats a kept version knows. */
+  /** The storage formats that a stored version supports. */
   releaseOf(name: string): Release {
     const file = path.join(this.#folder, name, 'release.json');
     if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'));
     return { version: name, format: UNSAID_FORMAT, formatOldest: UNSAID_FORMAT };
   }
 
-  /** The settings that a kept version can apply; undefined for a release without settings. */
+  /** The settings that a stored version supports, or undefined for a release without fleet settings. */
   knownFlagsOf(name: string): readonly string[] | undefined {
     const file = path.join(this.#folder, name, 'settings.json');
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   }
 
-  /** Node, its flags, and the program. Undefined where it isn't there. */
+  /** The command line of a stored version: Node, its flags and the main script. Undefined if the version is missing. */
   lineOf(name: string): readonly [string, ...string[]] | undefined {
     const own = path.join(this.#folder, name);
     if (!existsSync(own)) return undefined;
@@ -90,7 +91,10 @@ export class KeptPrograms {
   }
 }
 
-/** Hosts and gateways run it as users of their own, whatever the umask was of whoever typed the command. Node stays as it is, since it may be the installed file itself. */
+/**
+ * Makes the files world-readable regardless of the umask, because hosts and gateways run as separate users. The Node
+ * binary is skipped, since it may be a hard link to the installed file.
+ */
 function openToAll(folder: string): void {
   chmodSync(folder, 0o755);
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
@@ -100,20 +104,20 @@ function openToAll(folder: string): void {
   }
 }
 
-/** `from` is the folder of the bundle, which may have files of earlier ones, too. */
+/** `from` is the bundle's directory, which may also contain chunks of earlier builds. */
 function copyProgram(from: string, to: string): void {
   for (const name of chunksOf(from)) copyFileSync(path.join(from, name), path.join(to, bundle, name));
   const root = path.resolve(from, '..', '..');
   for (const name of others) cpSync(path.join(root, name), path.join(to, name), { recursive: true });
   const node = path.join(to, 'node');
   try {
-    linkSync(process.execPath, node); // A package's upgrade replaces the name, and not the file.
+    linkSync(process.execPath, node); // A package upgrade replaces the directory entry, not the file.
   } catch {
     copyFileSync(process.execPath, node);
   }
 }
 
-/** Files name others that they load. */
+/** Finds the bundle's chunks by following imports from the entry points. */
 function chunksOf(folder: string): ReadonlySet<string> {
   const found = new Set(entries);
   for (const name of found) {
@@ -124,7 +128,10 @@ function chunksOf(folder: string): ReadonlySet<string> {
   return found;
 }
 
-/** This process becomes the chosen version, if it is another one. In a new cluster that is the one that runs. */
+/**
+ * Replaces this process with the selected version if that is a different one. A new machine selects the running
+ * version.
+ */
 export function becomeChosen(programs: KeptPrograms): void {
   if (!programs.chosen) programs.choose(programs.keepOwn());
   const line = programs.lineOf(programs.chosen!.current);

@@ -1,4 +1,4 @@
-/** Starts programs as users of their own, who can do nothing but run them; they end with this process, whatever becomes of it. */
+/** Starts processes as dedicated unprivileged users. The processes exit with this one, however it terminates. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -23,7 +23,7 @@ const reloadDeadlineMs = 10_000;
 
 export class ProcessLauncher implements Launcher {
   constructor(
-    /** Each program has a folder of its name here. */
+    /** Each process has a subdirectory of this directory, named after it. */
     private readonly folder: string,
     private readonly say: (line: string) => void,
   ) {}
@@ -37,7 +37,8 @@ export class ProcessLauncher implements Launcher {
       if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
     for (const [file, text] of Object.entries(files)) {
       const whole = path.join(own, file);
-      rmSync(whole, { force: true }); // The folder is its user's, who may have put a link there: root would follow it.
+      // The directory's owner could have placed a symlink here, which root would follow.
+      rmSync(whole, { force: true });
       const fd = openSync(whole, 'wx', 0o600);
       writeFileSync(fd, text);
       if (owner) fchownSync(fd, owner.uid, owner.gid);
@@ -51,13 +52,13 @@ export class ProcessLauncher implements Launcher {
     try {
       this.writeFiles(program);
     } catch (error) {
-      // A full disk ends nobody else: this program is tried again.
+      // A full disk must not stop the other processes. The supervisor retries this one.
       return { ended: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
     }
     const [command, ...args] = withUser(program);
     const child = spawn(command!, args, {
       cwd: path.join(this.folder, program.name),
-      detached: true, // The terminal's Ctrl-C is for this process, which ends the others in order.
+      detached: true, // Ctrl-C must reach only this process, which stops the others in order.
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [child.stdout, child.stderr])
@@ -70,7 +71,7 @@ export class ProcessLauncher implements Launcher {
   }
 }
 
-/** setpriv becomes the program, which is therefore the one that signals reach. */
+/** setpriv execs the command, so signals reach the process directly. */
 function withUser({ user, command, args }: Program): readonly string[] {
   if (process.getuid?.() !== 0) return [command, ...args];
   const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
@@ -93,7 +94,7 @@ async function reload(child: ChildProcess, { reload: how }: Program): Promise<vo
   if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
 }
 
-/** Throws one line where there is none. */
+/** Throws one line if the user does not exist. */
 function userCalled(name: string): { uid: number; gid: number } {
   const [, , uid, gid] = userLine(name)?.split(':') ?? [];
   if (uid === undefined) throw new Error(`there is no user ${name}, whom \`troupe init\` and \`troupe join\` make`);

@@ -1,4 +1,4 @@
-/** `troupe machines`: who belongs to the cluster, tokens for others, and who belongs to it no more. */
+/** `troupe machines`: lists, replaces and removes machines, and creates join tokens. */
 import { existsSync, readFileSync } from 'node:fs';
 import { SystemRandom } from '../../../runtime/process/random.js';
 import { type MachineRecord, machineSecretName } from '../../../schemas/fleet/machine-record.js';
@@ -64,7 +64,7 @@ function joinLine(records: FleetRecords, options: MachinesOptions, wanted: Wante
   return newToken(wanted, place, Date.now()).then((token) => commandLine('join', [token]));
 }
 
-/** Nothing changes until the new one joins, by the line that this prints. */
+/** Prints a join command. Nothing changes until the new machine runs it. */
 export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
   const line = await withCluster(options, async (records) => {
     const { address } = await machineCalled(name, records);
@@ -80,14 +80,14 @@ The cluster forgets ${name} then. Its name may be given again.
 `);
 }
 
-/** Throws one line where there is none. */
+/** Throws one line if the machine does not exist. */
 export async function machineCalled(name: string, records: FleetRecords): Promise<MachineRecord> {
   const machine = await records.read<MachineRecord>(machineSecretName(name));
   if (machine) return machine.value;
   throw new Error(`the cluster has no machine ${name}: \`${commandLine('machines')}\` lists them`);
 }
 
-/** Its processes can't connect any more, and its pods are replaced. */
+/** Revokes the machine's credentials. Its pods are replaced on other nodes. */
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
     const { address } = await machineCalled(name, records);
@@ -100,7 +100,10 @@ export async function removeMachine(name: string, options: MachinesOptions): Pro
   );
 }
 
-/** As the cluster's records have them now. Throws one line where there are three and this machine is none of them: it can neither know of keepers nor ask them. */
+/**
+ * Reads the control plane's members from the cluster's records. Throws if there are three and this machine is not one
+ * of them, because it then cannot query the failover managers.
+ */
 export async function controlIn(records: FleetRecords, options: MachinesOptions): Promise<Control> {
   const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
   const names = machines.map(({ name }) => name);
