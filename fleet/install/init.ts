@@ -89,14 +89,14 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   refuse([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
   progress.say(
-    `${fleet.machine} (${address}) becomes the first machine of the cluster ${fleet.cluster}:\n${summaryOf(plan)}`,
+    `Creating cluster ${fleet.cluster} with ${fleet.machine} (${address}) as its first control-plane node:\n${summaryOf(plan)}`,
   );
   if (contents) progress.say(contents.notice);
   const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
   if (isHalfShared) progress.say('Warning: high availability needs both --store-address and --api-address.');
   if ((options.certificateYears ?? 1) > 1)
-    progress.say(`Whoever steals a key of this cluster can use it for up to ${options.certificateYears} years.`);
-  if (options.dryRun) return progress.say('Nothing was touched (--dry-run).');
+    progress.say(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
+  if (options.dryRun) return progress.say('No changes were made (--dry-run).');
   await prepareMachine(plan, folder.folder, progress);
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
@@ -115,18 +115,9 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   const token = await firstToken(folder, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
-  process.stdout.write(`
-The cluster ${fleet.cluster} runs.
-
-  export KUBECONFIG=${folder.kubeconfig}
-  kubectl get nodes
-
-On each further machine that runs pods, within an hour:
-
-  ${commandLine('join', [token])}
-
-\`${commandLine('machines')}\` lists them, \`${commandLine('machines', ['token'])}\` makes another token.
-`);
+  process.stdout.write(
+    `\nCluster ${fleet.cluster} is running.\n\n  export KUBECONFIG=${folder.kubeconfig}\n  kubectl get nodes\n\nTo add worker nodes, run this on each of them within an hour:\n\n  ${commandLine('join', [token])}\n\n\`${commandLine('machines')}\` lists the machines, and \`${commandLine('machines', ['token'])}\` creates another token.\n`,
+  );
 }
 
 /** The part of a machine record that holds its per-machine settings. */
@@ -149,11 +140,13 @@ function apiPortOf({ api }: InitOptions): number {
   if (!api) return fleetPorts.api;
   if (!['', '0.0.0.0'].includes(api.host))
     throw new Error(
-      `--api ${api.host}: the API of a fleet listens on all addresses; write --api 0.0.0.0:${api.port}, and use --api-address for a shared address`,
+      `--api ${api.host}: the API of a fleet listens on all addresses; use --api 0.0.0.0:${api.port}, and --api-address for a virtual IP`,
     );
   const { api: _, ...others } = fleetPorts;
   if (api.port < 1024 || [...Object.values(others), others.keeper + 1].includes(api.port))
-    throw new Error(`--api: choose a port from 1024 up that the fleet does not use itself, not ${api.port}`);
+    throw new Error(
+      `--api: port ${api.port} is not available: choose a port from 1024 up that the fleet does not use itself`,
+    );
   return api.port;
 }
 
@@ -185,7 +178,9 @@ export function fleetOf(options: InitOptions): Fleet {
 /** Reports all problems at once, so that the user need not fix them one run at a time. */
 export function refuse(problems: readonly string[]): void {
   if (problems.length > 0)
-    throw new Error(`nothing was touched, because\n${problems.map((one) => `  - ${one}`).join('\n')}`);
+    throw new Error(
+      `preflight checks failed, and no changes were made:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
+    );
 }
 
 export async function firstToken(

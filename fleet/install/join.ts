@@ -21,7 +21,7 @@ import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
 
-const untouched = 'Nothing was touched (--dry-run).';
+const untouched = 'No changes were made (--dry-run).';
 
 export async function join(text: string, options: BeginOptions & SettingOptions): Promise<void> {
   const progress = new Progress();
@@ -33,14 +33,16 @@ export async function join(text: string, options: BeginOptions & SettingOptions)
   await checkSettings(ownSettings);
   const door = await findDoor(token, Date.now());
   if (options.settings && !door.facts.hasSettings)
-    refuse([`${door.place} runs a version without settings: run \`${commandLine('upgrade')}\` there first`]);
+    refuse([
+      `${door.place} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
+    ]);
   if (belongsTo(token, folder)) {
     const change = commandLine('settings', ['set', '--machine', folder.read().machine]);
-    if (options.settings) refuse([`this machine has joined already: change its settings with \`${change}\``]);
+    if (options.settings) refuse([`this machine has already joined: change its settings with \`${change}\``]);
     refuse(inTheWayOfFinding(token, folder.read(), door.facts.fleet));
     if (!options.dryRun) return findAgain(door, folder, progress);
     return progress.say(
-      `${folder.read().machine} would look for its cluster at ${door.place} from now on, and start its programs again.\n${untouched}`,
+      `${folder.read().machine} would reconnect to its cluster at ${door.place} and restart its processes.\n${untouched}`,
     );
   }
   const { ports, cluster, storeAddress } = door.facts.fleet;
@@ -55,7 +57,7 @@ export async function join(text: string, options: BeginOptions & SettingOptions)
     hasVoter: storeAddress !== undefined,
   });
   refuse([...plan.problems, ...(await addressProblems(door.facts.fleet, own, token))]);
-  progress.say(`${machine} joins the cluster ${cluster}:\n${summaryOf(plan)}`);
+  progress.say(`Adding ${machine} to cluster ${cluster}:\n${summaryOf(plan)}`);
   const controlPlaneNodes = door.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
   const warning = isControl ? availabilityWarning(door.facts.fleet, controlPlaneNodes) : undefined;
   if (warning !== undefined) progress.say(`Warning: ${warning}.`);
@@ -92,13 +94,13 @@ export async function join(text: string, options: BeginOptions & SettingOptions)
     for (const name of ['caKey', 'redisAdmin', 'redisReplica'] as const) folder.writeSecret(name, secrets[name]);
   }
   await startMachine({ ...options, progress }, isControl);
-  progress.say(`${machine} belongs to the cluster ${cluster}${isControl ? ', as a control machine' : ''}.`);
+  progress.say(`${machine} joined cluster ${cluster}${isControl ? ' as a control-plane node' : ''}.`);
 }
 
 /** A control-plane node must be able to hold the virtual IPs, and no machine may use one as its own address. */
 async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinToken): Promise<readonly string[]> {
   if ([cluster.storeAddress?.address, cluster.apiAddress?.address].includes(own))
-    return [`this machine has ${own}, which is a shared address of the cluster: give the machine another address`];
+    return [`this machine's address ${own} is a virtual IP of the cluster: give the machine another address`];
   const problems = isControl ? await sharedAddressProblems(cluster, own, hasKeepers(cluster)) : [];
   return problems.map((problem) => `the cluster's ${problem}`);
 }
@@ -117,11 +119,12 @@ export function inTheWayOfFinding(
   own: Fleet,
   theirs: Fleet,
 ): readonly string[] {
-  if (eraOf(theirs) < eraOf(own)) return [`the token is of ${theirs.machine}, without which the cluster has gone on`];
+  if (eraOf(theirs) < eraOf(own))
+    return [`the token was issued by ${theirs.machine}, which is no longer part of the cluster`];
   if (!token.isControl && !token.isReplacing) return [];
-  const purpose = token.isReplacing ? "takes another one's place" : 'becomes a control machine';
+  const purpose = token.isReplacing ? 'a replacement machine' : 'a control-plane node';
   return [
-    `the token is for a machine that ${purpose}, and ${own.machine} belongs to the cluster already: \`${commandLine('reset')}\` here and \`${commandLine('machines', ['remove', own.machine])}\` on a control machine take it out`,
+    `the token is for ${purpose}, but ${own.machine} is already in the cluster: first run \`${commandLine('reset')}\` here and \`${commandLine('machines', ['remove', own.machine])}\` on a control-plane node`,
   ];
 }
 
@@ -129,5 +132,5 @@ async function findAgain({ facts }: Door, folder: FleetFolder, progress: Progres
   takeNews(folder, facts);
   const { machine, cluster } = folder.read();
   await restartMachine(folder, progress);
-  progress.say(`${machine} has found its cluster ${cluster} again.`);
+  progress.say(`${machine} reconnected to cluster ${cluster}.`);
 }

@@ -34,7 +34,7 @@ export function dataDirectoryProblem(data: string, isControl: boolean, table = m
   const other = 'or choose another directory with --data';
   if (/[\s"'\\$%#]/.test(data))
     return `the data directory ${JSON.stringify(data)} has a space or one of "'\\$%# in its path: rename it, ${other}`;
-  if (!existsSync(data) && isLink(data)) return `${data} is a symbolic link to nothing: create its target, ${other}`;
+  if (!existsSync(data) && isLink(data)) return `${data} is a dangling symbolic link: create its target, ${other}`;
   const real = nearestReal(data);
   if (!statSync(real).isDirectory()) return `${real} is not a directory: remove it, ${other}`;
   const [entry] = entriesIn(data);
@@ -42,9 +42,9 @@ export function dataDirectoryProblem(data: string, isControl: boolean, table = m
   const { point, options } = mountOf(data, table);
   const option = ['ro', 'noexec'].find((one) => options.includes(one));
   if (option !== undefined)
-    return `${point} is mounted with ${option}, but Troupe writes to ${data} and runs its programs from there: remount it, ${other}`;
+    return `${point} is mounted with ${option}, but Troupe writes to ${data} and runs executables from it: remount it, ${other}`;
   const closed = isControl ? closedAncestor(existsSync(data) ? path.dirname(real) : real) : undefined;
-  return closed && `the users of the control plane cannot enter ${closed}: run \`chmod o+x ${closed}\`, ${other}`;
+  return closed && `the control plane's service users cannot access ${closed}: run \`chmod o+x ${closed}\`, ${other}`;
 }
 
 function closedAncestor(directory: string): string | undefined {

@@ -96,23 +96,23 @@ function problemsOf(
   return [
     process.platform === 'linux' && process.getuid?.() === 0
       ? undefined
-      : 'only root on Linux can do this: run the command with sudo',
+      : 'this command requires root on Linux: run it with sudo',
     // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
     existsSync(fleet)
-      ? `this machine belongs to a cluster already: \`${reset}\` takes it out`
+      ? `this machine already belongs to a cluster: run \`${reset}\` to leave it`
       : !readMade(folder) && entriesIn(folder).length > 0
-        ? `${folder} has files of something else: --fleet /etc/NAME/fleet.json takes another folder`
+        ? `${folder} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
         : undefined,
     dataDirectoryProblem(data, isControl),
     isMachineName(name)
       ? undefined
-      : `${JSON.stringify(name)} is no name for a machine: --name m1 gives it one of lower-case letters, digits and dashes`,
+      : `${JSON.stringify(name)} is not a valid machine name: use --name with lowercase letters, digits and dashes, such as m1`,
     onPath('setpriv') ? undefined : 'setpriv is missing: apt-get install util-linux',
     packages.length > 0 && !onPath('apt-get')
-      ? `${packages.join(', ')} are missing, and this is no Debian that could install them: install them by your own means`
+      ? `required packages are missing, and apt-get is not available: install ${packages.join(', ')} manually`
       : undefined,
     freemem() < memoryMinBytes
-      ? 'less than 500 MB of memory are free: stop something, or take another machine'
+      ? 'less than 500 MB of memory is free: stop other processes, or use a larger machine'
       : undefined,
   ].flatMap((problem) => problem ?? []);
 }
@@ -126,7 +126,7 @@ async function takenPorts(ports: Readonly<Record<string, number>>): Promise<read
       () => false,
     );
     server.close();
-    if (!isFree) taken.push(`port ${port} (${what}) is in use: \`ss -ltnp sport = :${port}\` shows by what`);
+    if (!isFree) taken.push(`port ${port} (${what}) is in use: find the process with \`ss -ltnp sport = :${port}\``);
   }
   return taken;
 }

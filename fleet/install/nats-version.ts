@@ -18,5 +18,5 @@ export function natsVersion(): string {
 export function riskOfSeveral(said: string): string | undefined {
   const version = /\d+\.\d+\.\d+/.exec(said)?.[0];
   if (version === undefined || version.localeCompare(FIRST_FIT, 'en', { numeric: true }) >= 0) return undefined;
-  return `Warning: nats-server ${version} may forget what the other control machines listen for, and requests fail then: install ${FIRST_FIT} or newer, as Debian 13 has it, and restart this machine's programs.`;
+  return `Warning: nats-server ${version} can lose subscriptions of other control-plane nodes, which makes requests fail: install ${FIRST_FIT} or newer (included in Debian 13) and restart Troupe on this machine.`;
 }

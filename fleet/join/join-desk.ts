@@ -97,14 +97,14 @@ export class JoinDesk {
       const { folder, settings } = this.parts;
       if (url?.startsWith('/settings')) return void say(...(await answerSettings(request, folder, settings)));
       if (method !== 'POST' || url !== '/join')
-        return void say(404, { message: 'machines join here, by `troupe join`' });
+        return void say(404, { message: 'not found: this port serves `troupe join`' });
       say(200, await this.#join(await bodyOf(request)));
     } catch (error) {
       const { message } = error as Error;
       if (error instanceof RefusedError) return void say(403, { message });
       if (error instanceof SettingsMismatchError) return void say(409, { message });
-      this.parts.logger.warn({ error: message }, 'a machine could not join');
-      say(503, { message: `the control plane can't let machines in just now (${message}): try again in a moment` });
+      this.parts.logger.warn({ error: message }, 'failed to handle a join request');
+      say(503, { message: `the control plane is temporarily unable to add machines (${message}): try again shortly` });
     }
   }
 
@@ -118,7 +118,7 @@ export class JoinDesk {
     await joined();
     const joinsVoters = isControl && replaces !== undefined && hasKeepers(this.parts.fleet());
     if (joinsVoters) await letVoterIn(machine.name, this.parts);
-    logger.info({ machine: machine.name, token: request.id, isControl }, 'a machine has joined');
+    logger.info({ machine: machine.name, token: request.id, isControl }, 'machine joined');
     const settings = folder.readSettings();
     if (!isControl)
       return { ...this.#facts(), settings: workerSettings(settings, this.parts.fleet(), machine.settings) };
@@ -152,17 +152,17 @@ export class JoinDesk {
       }
       if (replaces !== machine.name)
         throw new RefusedError(
-          `the cluster has a machine ${machine.name} already: \`troupe machines replace ${machine.name}\` on a control machine lets this one take its place, --name gives it another name`,
+          `machine ${machine.name} already exists in the cluster: run \`troupe machines replace ${machine.name}\` on a control-plane node to replace it, or choose another name with --name`,
         );
     }
     const others = all.filter(({ name }) => name !== replaces);
     if (isControl && others.filter(({ address }) => address !== undefined).length >= CONTROL_MACHINES_MAX)
       throw new RefusedError(
-        `the cluster has ${CONTROL_MACHINES_MAX} control machines, and more would not help it: \`troupe machines replace NAME\` lets this one take the place of a dead one`,
+        `the cluster already has the maximum of ${CONTROL_MACHINES_MAX} control-plane nodes: run \`troupe machines replace NAME\` to replace a failed one`,
       );
     if (others.some((other) => isNodeOf(other, machine.name) || isNodeOf(machine, other.name)))
       throw new RefusedError(
-        `${machine.name} is called like another machine's simulated nodes: --name gives it another name`,
+        `the name ${machine.name} conflicts with another machine's simulated nodes: choose another name with --name`,
       );
     const used = afterUse(token.value, request.machine);
     // Another machine may have used the token concurrently.
@@ -184,7 +184,8 @@ function recordOf({ machine }: JoinRequest, isControl: boolean, since: string): 
   const { name, address, simulated, settings, keys } = machine;
   const agents = { name, since, ...(simulated !== undefined && { simulated }), ...(settings && { settings }) };
   const record = isControl ? { ...agents, address, keys } : { ...agents, keys: { agent: keys?.agent } };
-  if (!isRecord(record as MachineRecord)) throw new RefusedError('its request names no machine, or no keys');
+  if (!isRecord(record as MachineRecord))
+    throw new RefusedError('invalid join request: the machine name or its keys are missing or invalid');
   return record as MachineRecord;
 }
 
@@ -192,7 +193,7 @@ async function bodyOf(request: IncomingMessage): Promise<JoinRequest> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {
     text += chunk;
-    if (text.length > bodyBytesMax) throw new RefusedError('the request is too long');
+    if (text.length > bodyBytesMax) throw new RefusedError('invalid join request: the body is too large');
   }
   try {
     const body: JoinRequest = JSON.parse(text);
@@ -200,5 +201,5 @@ async function bodyOf(request: IncomingMessage): Promise<JoinRequest> {
   } catch {
     // Rejected below.
   }
-  throw new RefusedError('the request is none of `troupe join`');
+  throw new RefusedError('invalid join request: it was not sent by `troupe join`');
 }

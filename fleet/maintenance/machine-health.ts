@@ -7,7 +7,7 @@ import { readTold } from '../supervisor/told.js';
 
 export function describeStopped({ machine, cluster }: Fleet): string {
   const start = hasSystemd() ? 'systemctl start troupe-machine' : commandLine('run');
-  return `${machine} belongs to the cluster ${cluster}, but its processes are stopped: \`${start}\` starts them`;
+  return `${machine} belongs to the cluster ${cluster}, but its processes are stopped: run \`${start}\` to start them`;
 }
 
 /** Returns one line for each process that is not ready. Needs root. */

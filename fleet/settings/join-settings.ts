@@ -42,5 +42,5 @@ export function settingsRefusal(
   const actual = settingHashes(settings);
   const different = Object.keys(expectedSettings ?? {}).filter((flag) => expectedSettings[flag] !== actual[flag]);
   if (different.length === 0) return undefined;
-  return `the cluster has another value for ${different.join(', ')}, which applies to all machines: join without it, or run \`troupe settings set\` on a control-plane node first`;
+  return `the cluster has a different value for ${different.join(', ')}, which applies to all machines: join without it, or run \`troupe settings set\` on a control-plane node first`;
 }

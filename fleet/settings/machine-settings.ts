@@ -28,7 +28,7 @@ export function changeMachineSettings(
   const isCheckable = (flag: string) => isHere || settingCatalog().get(flag)?.isPath === false;
   refuse(
     flags.flatMap((flag) => {
-      if (!isNodeSetting(flag)) return `${flag} is the same on all control-plane nodes: leave out --machine`;
+      if (!isNodeSetting(flag)) return `${flag} applies to all control-plane nodes: omit --machine`;
       return isCheckable(flag) ? [] : `${flag} names a path on ${name}: run this command there, with --kubeconfig`;
     }),
   );
@@ -37,11 +37,11 @@ export function changeMachineSettings(
     const before = withoutFiles(machine.settings);
     const after = apply(before);
     const changed = changedFlags(before, after);
-    if (changed.length === 0) return progress.say(`${name} has these settings already.`);
+    if (changed.length === 0) return progress.say(`${name} already has these settings.`);
     await checkSettings(pickSettings(after, isCheckable));
     const inEffect = (own: SettingValues) => withoutFiles({ ...folder.readSettings().flags, ...own.flags });
     refuse(changeProblems(inEffect(before), inEffect(after), 1));
-    if (options.dryRun) return progress.say(`${changed.join(', ')} would change. Nothing was touched (--dry-run).`);
+    if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);
     const secret = machineSecretName(name);
@@ -50,7 +50,7 @@ export function changeMachineSettings(
       stored !== undefined &&
       changedFlags(before, withoutFiles(stored.value.settings)).length === 0 &&
       (await records.replace(secret, 'machine', { ...stored.value, settings: after.flags }, stored.version));
-    if (!isStored) throw new Error(`the record of ${name} was changed at the same time: run the command again`);
+    if (!isStored) throw new Error(`the record of ${name} was modified concurrently: run the command again`);
     progress.say(
       `Changed ${changed.join(', ')} of ${name}. Its node agent restarts within ${SETTINGS_POLL_MS / 1000} s. Pods keep running.`,
     );

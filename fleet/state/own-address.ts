@@ -10,10 +10,14 @@ const localAddresses = () => Object.values(networkInterfaces()).flatMap((list) =
 export function ownAddress(given: string | undefined): string {
   const own = given ?? machineAddress();
   if (own === undefined)
-    throw new Error('this machine has no address that others could reach: --address 10.0.0.1 names one');
+    throw new Error(
+      'failed to detect an address that other machines can reach: specify one, such as --address 10.0.0.1',
+    );
   const all = localAddresses();
   if (!all.some(({ address }) => address === own))
-    throw new Error(`${own} is no address of this machine: it has ${all.map(({ address }) => address).join(', ')}`);
+    throw new Error(
+      `${own} is not an address of this machine, which has ${all.map(({ address }) => address).join(', ')}`,
+    );
   return own;
 }
 

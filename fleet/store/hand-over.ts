@@ -31,7 +31,7 @@ export async function assertSpared(name: string, options: MachinesOptions): Prom
   const other = machines.find((one) => one.isLeaving && one.name !== name);
   if (other)
     throw new Error(
-      `${other.name} is drained, and one control machine at a time can be: \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
+      `${other.name} is already drained, and only one control-plane node can be drained at a time: run \`${commandLine('machines', ['uncordon', other.name])}\` when it is back`,
     );
   // Queries as if from the leaving node, so that this node's own processes must respond too.
   const living = await askOthers({ ...fleet, machine: name }, folder.secret('ca'));
@@ -61,8 +61,8 @@ export async function leaveOrStay(name: string, steps: Leaving): Promise<void> {
   await steps.setLeaving(true);
   await steps.takenOver().catch(async (error: Error) => {
     const end = await steps.setLeaving(false).then(
-      () => `${name} goes on as before`,
-      () => `\`${commandLine('machines', ['uncordon', name])}\` lets ${name} take part again`,
+      () => `${name} remains in service`,
+      () => `Run \`${commandLine('machines', ['uncordon', name])}\` to return ${name} to service`,
     );
     throw new Error(`${error.message}. ${end}`);
   });
@@ -94,7 +94,7 @@ async function takenOver(name: string, folder: FleetFolder): Promise<void> {
     if (isLed && isServed) return;
     if (Date.now() > endMs)
       throw new Error(
-        `after ${handOverMs / 1000} s no other machine has taken over: keeper.log on the other two has more`,
+        `no other node took over within ${handOverMs / 1000} s: see keeper.log on the other two control-plane nodes`,
       );
   }
 }
@@ -105,7 +105,7 @@ async function takenOver(name: string, folder: FleetFolder): Promise<void> {
  */
 export async function hasWholeStore(name: string, folder: FleetFolder): Promise<void> {
   const address = folder.read().controlMachines.find((one) => one.name === name)?.address;
-  if (address === undefined) throw new Error(`${name} is no control machine`);
+  if (address === undefined) throw new Error(`${name} is not a control-plane node`);
   const isCopy = new RegExp(`ip=${address.replaceAll('.', '\\.')},.*state=online,.*lag=[01]\\b`);
   const reportOf = (host: string) => askStore(folder, host, ['INFO']).catch(() => '');
   for (const endMs = Date.now() + catchUpMs; ; await pause(lookEveryMs)) {
@@ -114,6 +114,8 @@ export async function hasWholeStore(name: string, folder: FleetFolder): Promise<
     const master = /^run_id:\w+/m.exec(report)?.[0];
     if (master !== undefined && (await reportOf(address)).includes(master)) return;
     if (Date.now() > endMs)
-      throw new Error(`after ${catchUpMs / 1000} s ${name} has no whole copy of the store: is it on?`);
+      throw new Error(
+        `${name} did not finish replicating the store within ${catchUpMs / 1000} s: check that it is running`,
+      );
   }
 }

@@ -120,8 +120,8 @@ export class FleetMachine {
       const by = leftBehindBy(this.#fleet, answers);
       if (by === undefined || this.#isLeftBehind) return;
       this.#isLeftBehind = true;
-      const remedy = 'nothing runs here until `troupe reset` and `troupe join`';
-      this.life.progress.say(`${by} has gone on without this machine: ${remedy}`);
+      const remedy = 'no processes will run here until you run `troupe reset` and `troupe join`';
+      this.life.progress.say(`${by} reports that this node is no longer part of the cluster: ${remedy}`);
       this.#arrange().catch(() => {}); // Already logged.
     });
   }
@@ -178,7 +178,7 @@ export class FleetMachine {
           await records.changed(version, watchSeconds);
         });
       } catch (error) {
-        this.life.logger.debug({ error: (error as Error).message }, 'the records of the machines are not read');
+        this.life.logger.debug({ error: (error as Error).message }, 'failed to watch the machine records');
         await sleep(this.life.clock, retryMs);
       }
     }
@@ -195,7 +195,7 @@ export class FleetMachine {
       try {
         if (servesApi(this.#fleet) && existsSync(own)) this.#handOut(own);
       } catch (error) {
-        this.life.logger.debug({ error: String(error) }, 'the kubeconfig is not handed out');
+        this.life.logger.debug({ error: String(error) }, 'failed to publish the admin kubeconfig');
       }
     }
   }
@@ -213,12 +213,12 @@ export class FleetMachine {
       // The cluster is new, or its store has lost the records.
       let isNew = false;
       for (const machine of this.#machines) isNew = (await records.addMachine(machine)) || isNew;
-      if (!isNew) throw new Error("the machines' records are there, but can't be read");
+      if (!isNew) throw new Error('the machine records exist but cannot be parsed');
       return this.#learn(records);
     }
     const own = ownControl(this.#fleet);
     if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found);
-    else this.life.logger.warn({}, 'this machine was removed from its cluster: `troupe reset` removes the rest');
+    else this.life.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
   }
 
@@ -232,7 +232,7 @@ export class FleetMachine {
     if (hasKeepers(this.#fleet) && controlMachines.length < this.#fleet.controlMachines.length)
       return this.life.logger.error(
         { controlMachines },
-        'control machines are gone from the records: nothing is changed',
+        'ignoring the machine records because control-plane nodes are missing from them',
       );
     const primary = storeHost(this.#fleet);
     this.#machines = machines;

@@ -97,7 +97,8 @@ async function reload(child: ChildProcess, { reload: how }: Program): Promise<vo
 /** Throws one line if the user does not exist. */
 function userCalled(name: string): { uid: number; gid: number } {
   const [, , uid, gid] = userLine(name)?.split(':') ?? [];
-  if (uid === undefined) throw new Error(`there is no user ${name}, whom \`troupe init\` and \`troupe join\` make`);
+  if (uid === undefined)
+    throw new Error(`user ${name} does not exist: it is created by \`troupe init\` and \`troupe join\``);
   return { uid: Number(uid), gid: Number(gid) };
 }
 

@@ -72,19 +72,16 @@ export async function replaceMachine(name: string, options: MachinesOptions): Pr
     if (why !== undefined) throw new Error(why);
     return joinLine(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
   });
-  process.stdout.write(`Switch ${name} off, if it still runs. On the machine that takes its place, within an hour:
-
-  ${line}
-
-The cluster forgets ${name} then. Its name may be given again.
-`);
+  process.stdout.write(
+    `Shut down ${name} if it is still running. Then run this on the replacement machine within an hour:\n\n  ${line}\n\nThe join removes ${name} from the cluster. The new machine may use the same name.\n`,
+  );
 }
 
 /** Throws one line if the machine does not exist. */
 export async function machineCalled(name: string, records: FleetRecords): Promise<MachineRecord> {
   const machine = await records.read<MachineRecord>(machineSecretName(name));
   if (machine) return machine.value;
-  throw new Error(`the cluster has no machine ${name}: \`${commandLine('machines')}\` lists them`);
+  throw new Error(`machine ${name} not found: \`${commandLine('machines')}\` lists the cluster's machines`);
 }
 
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
@@ -96,7 +93,7 @@ export async function removeMachine(name: string, options: MachinesOptions): Pro
     await records.forgetMachine(name);
   });
   process.stdout.write(
-    `The cluster has forgotten ${name}. \`${commandLine('reset')}\` there removes the rest, also a control machine's keys.\n`,
+    `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up; a control-plane node holds the cluster's keys until then.\n`,
   );
 }
 
@@ -112,7 +109,7 @@ export async function controlIn(records: FleetRecords, options: MachinesOptions)
   const fleet = folder.exists ? folder.read() : undefined;
   const own = fleet && ownControl(fleet);
   if (!own || !machines.some((one) => isSameMachine(own, one)))
-    throw new Error(`only a control machine sees what the others lead: type this on one of ${names.join(', ')}`);
+    throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
   return { names, hasKeepers: hasKeepers(fleet) };
 }
 
