@@ -13,7 +13,20 @@ const buildFolder = path.join(root, 'build');
 const installStamp = path.join(root, 'node_modules', '.troupe-installed');
 const installState = () => hashOf([path.join(root, 'package-lock.json')]);
 const bundled = [
-'actors', 'admission', 'bus', 'cli', 'client', 'fleet', 'gateway', 'networking', 'node-agent', 'runtime', 'schemas', 'server', 'tools'];
+  'actors',
+  'admission',
+  'bus',
+  'cli',
+  'client',
+  'fleet',
+  'gateway',
+  'networking',
+  'node-agent',
+  'runtime',
+  'schemas',
+  'server',
+  'tools',
+];
 const others = ['bench', 'test'];
 
 /**

@@ -5,14 +5,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { PodSecuritySettings } from '../configuration/pod-security-settings.js';
 import { ForbiddenError, InvalidError } from '../../schemas/errors.js';
-import {
-  hasPolicy,
-  isAnyStrict,
-  isPrivileged,
-  isStricter,
-  policyOf,
-  textOf,
-} from '../pod-security/policy-labels.js';
+import { hasPolicy, isAnyStrict, isPrivileged, isStricter, policyOf, textOf } from '../pod-security/policy-labels.js';
 import type { LevelVersion, Policy } from '../pod-security/policy-labels.js';
 import { hasTemplate, isOtherPod, templateIn } from '../pod-security/pods-in.js';
 import type { Clock } from '../../runtime/process/clock.js';

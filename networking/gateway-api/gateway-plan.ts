@@ -1,7 +1,14 @@
 /** What Gateways and their routes ask of the edge, and all that their statuses say. Pure. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgePlan, PlannedPool } from '../proxy/edge-plan.js';
-import type { EdgeCertificate, EdgeHost, EdgeListener, EdgeRule, EdgeServerName, EdgeTarget } from '../proxy/edge-table.js';
+import type {
+  EdgeCertificate,
+  EdgeHost,
+  EdgeListener,
+  EdgeRule,
+  EdgeServerName,
+  EdgeTarget,
+} from '../proxy/edge-table.js';
 import { type BackendCertificate, backendCertificate, withCertificate } from './backend-certificate.js';
 import { BackendPolicies, type PolicyStatus } from './backend-policies.js';
 import { isInsecure } from './client-validation.js';

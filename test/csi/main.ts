@@ -29,7 +29,11 @@ mkdirSync(programs, { recursive: true });
 for (const [program, module] of Object.entries(SIDECARS)) buildSidecar(program, module);
 buildDriver();
 const asked = process.argv.slice(2);
-const line = [path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'), '--timeout=15m', ...(asked.length > 0 ? asked : TESTS)];
+const line = [
+  path.join(buildFolder, 'tools', 'test-runner', 'run-tests.js'),
+  '--timeout=15m',
+  ...(asked.length > 0 ? asked : TESTS),
+];
 execFileSync(process.execPath, line, { stdio: 'inherit', env: { ...process.env, TROUPE_CSI_PROGRAMS: programs } });
 
 /** Throws with what it said. The linker warns of users' names, which these programs never ask for. */

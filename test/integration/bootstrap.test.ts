@@ -41,8 +41,7 @@ function aCheckout(t: ExecutionContext): Checkout {
   const called = (name: string) => `require('node:fs').appendFileSync(${JSON.stringify(log)}, '${name}\\n');`;
   for (const name of ['bootstrap.cjs', 'node-flags'])
     cpSync(path.join(root, 'cli', name), path.join(folder, 'cli', name));
-  for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'tools/openapi/generate.ts'])
-    put(file, '');
+  for (const file of ['package-lock.json', 'tsconfig.json', 'cli/main.ts', 'tools/openapi/generate.ts']) put(file, '');
   // With HANG set, the install lasts until the process that started it is killed.
   const hang = 'while [ -n "$HANG" ] && kill -0 $PPID 2> /dev/null; do sleep 0.1; done';
   put('path/npm', `#!/bin/sh\necho install >> ${log}\n${hang}\nsleep 0.5\nmkdir -p node_modules\n`);

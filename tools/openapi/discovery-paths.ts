@@ -1,5 +1,13 @@
 /** The paths that tell what is served. */
-import { meta, type Operation, operationId, type PathItem, rootOf, type ServedKind, tagOf } from '../../schemas/openapi/paths/operation.js';
+import {
+  meta,
+  type Operation,
+  operationId,
+  type PathItem,
+  rootOf,
+  type ServedKind,
+  tagOf,
+} from '../../schemas/openapi/paths/operation.js';
 
 const json = ['application/json'];
 

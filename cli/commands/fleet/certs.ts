@@ -6,7 +6,13 @@ import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
-import { cellsOf, isNotYetValid, lineFor, needsSomebody, type SeenCertificate } from '../../../fleet/certificates/end-of-certificate.js';
+import {
+  cellsOf,
+  isNotYetValid,
+  lineFor,
+  needsSomebody,
+  type SeenCertificate,
+} from '../../../fleet/certificates/end-of-certificate.js';
 import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
 import { shownBy } from '../../../fleet/certificates/shown-certificate.js';
 

@@ -46,7 +46,9 @@ export function addFleet(program: Command): void {
     .argument('[address]', "the new address (default: this machine's first address)", ipAddress)
     .option('--node <name>', 'the control-plane node that has moved (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
-    .action(async (address, options) => (await import('../../../fleet/address/change-address.js')).changeAddress(address, options));
+    .action(async (address, options) =>
+      (await import('../../../fleet/address/change-address.js')).changeAddress(address, options),
+    );
   addMachines(program);
   addSettings(program);
   addBackup(program);
@@ -92,7 +94,9 @@ function addSettings(program: Command): void {
     .description('Returns settings to their defaults.')
     .argument('<names...>', 'flags without their dashes, such as load-balancer-pool')
     .allowUnknownOption()
-    .action(async (names, options) => (await import('../../../fleet/settings/change-settings.js')).unsetSettings(names, options));
+    .action(async (names, options) =>
+      (await import('../../../fleet/settings/change-settings.js')).unsetSettings(names, options),
+    );
 }
 
 function addUpgrade(program: Command): void {
@@ -175,11 +179,15 @@ function addMachines(program: Command): void {
     .argument('<name>', 'which')
     .option('--force', 'also pods that no controller replaces', false)
     .addHelpText('after', examples('machines', ['drain m2']))
-    .action(async (name, options) => (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options));
+    .action(async (name, options) =>
+      (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options),
+    );
   asAdministrator(machines.command('uncordon'))
     .description('Lets pods run again on a machine that was drained.')
     .argument('<name>', 'which')
-    .action(async (name, options) => (await import('../../../fleet/maintenance/drain-machine.js')).uncordonMachine(name, options));
+    .action(async (name, options) =>
+      (await import('../../../fleet/maintenance/drain-machine.js')).uncordonMachine(name, options),
+    );
 }
 
 const onMachine = (command: Command): Command =>

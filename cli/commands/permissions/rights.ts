@@ -11,7 +11,14 @@ import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
 import { assertClusterName } from '../../../server/cluster/settings.js';
-import { type Member, type Members, memberId, membersOf, merged, RightsError } from '../../../fleet/permissions/members.js';
+import {
+  type Member,
+  type Members,
+  memberId,
+  membersOf,
+  merged,
+  RightsError,
+} from '../../../fleet/permissions/members.js';
 import { natsAccount } from '../../../fleet/permissions/nats-account.js';
 import { serverUserLines, storeUserLine } from '../../../fleet/permissions/redis-users.js';
 import { keptPassword, keptUserKey, privateFolder, removeOthers } from '../../../fleet/permissions/secret-files.js';

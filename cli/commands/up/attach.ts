@@ -26,7 +26,8 @@ export async function attach(run: RunFile, dataFolder: string, options: UpOption
     );
   const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
   sayNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);
-  if (options.kubeconfigMerge) await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  if (options.kubeconfigMerge)
+    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
   if (options.demo) {
     const docker = run.runtime === 'docker' ? chosenDocker(keptMachine(dataFolder)?.docker) : undefined;
     await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });

@@ -100,7 +100,8 @@ async function startHere(
   // Nobody is to be reached from elsewhere by a flag of another day, so the address isn't kept as the port is.
   if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
     progress.say(`The API listens on ${defaultHost} only. The last start had --api ${kept.apiHost}:${kept.apiPort}`);
-  if (options.kubeconfigMerge) await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
+  if (options.kubeconfigMerge)
+    await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();

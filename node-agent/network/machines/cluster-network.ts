@@ -7,7 +7,11 @@ import type { Timer } from '../../../runtime/process/clock.js';
 import { type PodRangeItem, podRangesFeed } from '../../../schemas/messages/pod-ranges-feed.js';
 import { serviceRangeFeed } from '../../../schemas/messages/service-range-feed.js';
 import type { NodePlace } from '../../../networking/services/fronts.js';
-import { MACHINE6_ANNOTATION, NETWORKS_ANNOTATION, WIREGUARD_ANNOTATION } from '../../../schemas/addresses/pod-ranges.js';
+import {
+  MACHINE6_ANNOTATION,
+  NETWORKS_ANNOTATION,
+  WIREGUARD_ANNOTATION,
+} from '../../../schemas/addresses/pod-ranges.js';
 import { DEFAULT_SERVICE_CIDR } from '../../../schemas/addresses/service-ranges.js';
 import type { HeardFeed } from '../../feeds/heard-feed.js';
 import type { HeardFeeds } from '../../feeds/heard-feeds.js';

@@ -2,7 +2,12 @@ import test from 'ava';
 import { Command } from 'commander';
 import { addFleet } from '../../../../cli/commands/fleet/fleet-commands.js';
 import { addLabels, addTaints } from '../../../../cli/flags/node-registration-flags.js';
-import { excludedFlags, flagAliases, processCommands, settingCatalog } from '../../../../fleet/settings/setting-flags.js';
+import {
+  excludedFlags,
+  flagAliases,
+  processCommands,
+  settingCatalog,
+} from '../../../../fleet/settings/setting-flags.js';
 
 function optionsOf(name: string, ...words: string[]) {
   const program = new Command().exitOverride().configureOutput({ writeErr: () => {} });

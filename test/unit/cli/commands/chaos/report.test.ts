@@ -1,5 +1,11 @@
 import test from 'ava';
-import { type FaultRecord, hasFailed, reportLines, type RunReport, slowestOf } from '../../../../../cli/commands/chaos/report.js';
+import {
+  type FaultRecord,
+  hasFailed,
+  reportLines,
+  type RunReport,
+  slowestOf,
+} from '../../../../../cli/commands/chaos/report.js';
 
 const kill: FaultRecord = { atMs: 5_000, action: 'kill host *', struck: 'host h2', recoveryMs: 2_345 };
 const quick: FaultRecord = { atMs: 9_000, action: 'kill shard pods#*', struck: 'shard pods#4', recoveryMs: 200 };

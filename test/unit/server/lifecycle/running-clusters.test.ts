@@ -2,8 +2,8 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { writeRunFile } from '../../../server/process/run-file.js';
-import { dataOf, runningClusters } from '../../../server/lifecycle/running-clusters.js';
+import { writeRunFile } from '../../../../server/process/run-file.js';
+import { dataOf, runningClusters } from '../../../../server/lifecycle/running-clusters.js';
 
 test('the data folder is read from a command line as `troupe up` reads it', (t) => {
   const line = (text: string) => ['/usr/bin/node', '--max-semi-space-size=16', ...text.split(' ')];
