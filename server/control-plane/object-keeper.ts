@@ -2,11 +2,11 @@
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import type { Turn } from '../runtime/process/turn.js';
-import { WorkQueue } from '../runtime/reconcile/work-queue.js';
+import type { Turn } from '../../runtime/process/turn.js';
+import { WorkQueue } from '../../runtime/reconcile/work-queue.js';
 import type { ChangeEvent } from '../../runtime/views/change.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
-import { backOffMs } from '../schemas/back-off.js';
+import { backOffMs } from '../../schemas/back-off.js';
 
 /** The first delay lets one run restore all objects that were changed together. */
 const DELAY_MS = 1_000;

@@ -2,7 +2,7 @@ import test from 'ava';
 import { keepFlowControl } from '../../../../server/api/flow-control-keeper.js';
 import type { Draft } from '../../../../runtime/writes/resource-client.js';
 import { silentLogger } from '../../../../runtime/process/logger.js';
-import { SystemTurn } from '../../../runtime/process/turn.js';
+import { SystemTurn } from '../../../../runtime/process/turn.js';
 import { flowControlObjects } from '../../../../schemas/kinds/flow-control/flow-control-objects.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { startStage } from '../../../harness/stage.js';
