@@ -26,7 +26,7 @@ test('time, chance and the environment come through ports', (t) => {
 
 test('a broken arrow, a kept package and a use beside the ports are found', (t) => {
   const file = (name: string, text: string) => ({ name, text });
-  t.is(brokenArrows(file('schemas/a.ts', "import { x } from '../../bus/bus.js';")).length, 1);
+  t.is(brokenArrows(file('schemas/a.ts', "import { x } from '../bus/bus.js';")).length, 1);
   t.is(brokenArrows(file('actors/controllers/a.ts', "import type {\n  X,\n} from '../scheduler/x.js';")).length, 1);
   t.is(brokenArrows(file('gateway/verbs/a.ts', "const { x } = await import('../../actors/x.js');")).length, 1);
   t.is(brokenArrows(file('cli/a.ts', "import Docker from 'dockerode';")).length, 1);
