@@ -8,10 +8,9 @@ const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '..');
 /** What tsc wrote: `node tools/bundle.mjs [FOLDER]`. */
 const compiled = path.resolve(process.argv[2] ?? path.join(root, 'build'));
 
-/** tsc does not copy HAProxy's Lua scripts, so they become a module (lua/sources.d.mts declares it). */
-function embedLuaScripts() {
-  const directory = 'node-agent/ingress-proxy/haproxy/lua';
-  const files = readdirSync(path.join(root, directory)).filter((name) => name.endsWith('.lua'));
+/** tsc does not copy scripts, so those of a directory become a module, which its sources.d.mts declares. */
+function embedScripts(directory, extension) {
+  const files = readdirSync(path.join(root, directory)).filter((name) => name.endsWith(extension));
   const sources = Object.fromEntries(
     files.map((name) => [name, readFileSync(path.join(root, directory, name), 'utf8')]),
   );
@@ -19,7 +18,8 @@ function embedLuaScripts() {
   writeFileSync(path.join(compiled, directory, 'sources.mjs'), `export const sources = ${JSON.stringify(sources)};\n`);
 }
 
-embedLuaScripts();
+embedScripts('node-agent/edge/haproxy/lua', '.lua');
+embedScripts('node-agent/network/perl', '.pl');
 
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
 const unusedByDockerode = /^(@grpc\/grpc-js|@grpc\/proto-loader|protobufjs|tar-fs|@balena\/dockerignore|ssh2)$/;
