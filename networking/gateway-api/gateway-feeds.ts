@@ -1,4 +1,4 @@
-/** What every node may know of Gateways and their routes, once somebody has defined these types. */
+/** Node feeds of Gateways and their routes. They are active once the Gateway API CRDs are installed. */
 import {
   GATEWAY_GROUP,
   type GatewayItem,
@@ -19,7 +19,7 @@ const ageOf = ({ metadata }: KubeObject) => ({
   generation: metadata.generation ?? 1,
 });
 
-/** Only ours have an item. */
+/** Includes only the classes that name Troupe's controller. */
 export const gatewayClassFeed: NodeFeed<true> = {
   name: 'gateway-classes',
   type: typeOf('gatewayclasses'),
@@ -92,7 +92,7 @@ const requestFeeds = [
   routeFeed('grpc-routes', 'GRPCRoute', 'grpcroutes'),
 ];
 
-/** The standard channel has them since 1.6. */
+/** These types are in the Gateway API's standard channel since 1.6. */
 const connectionFeeds = [
   routeFeed('tls-routes', 'TLSRoute', 'tlsroutes'),
   routeFeed('tcp-routes', 'TCPRoute', 'tcproutes'),
@@ -109,14 +109,17 @@ export const grantFeed: NodeFeed<GrantItem> = {
 
 const typesOf = (feeds: readonly { readonly type: string }[]): readonly string[] => feeds.map(({ type }) => type);
 
-/** All of them come with one manifest. */
+/** The required types, which are all installed by one manifest. */
 export const gatewayTypes = typesOf([gatewayClassFeed, gatewayFeed, ...requestFeeds, grantFeed]);
-/** Served where they are defined. */
+/** Optional types, served if their CRDs are installed. */
 export const newerGatewayTypes = typesOf([...connectionFeeds, listenerSetFeed, backendPolicyFeed]);
 
 const OWN_NAME = 'kubernetes.io/metadata.name';
 
-/** Gateways choose by these whose routes they take. The label that every namespace has is left out: it is its key. */
+/**
+ * Namespace labels, by which Gateways select the routes that they accept. The name label is omitted because it equals
+ * the item's key.
+ */
 export const namespaceLabelFeed: NodeFeed<Labels> = {
   name: 'namespace-labels',
   type: 'namespaces',

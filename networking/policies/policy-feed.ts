@@ -1,22 +1,23 @@
 /**
- * What one node is told of network policies: those of its own pods, and who may pass by them. It is flat, so that a pod that comes or goes anywhere is one item at the nodes that
- * need it. Where a cluster has no policies there is nothing in it.
+ * The per-node feed of network policies: the policies that select the node's pods, and the peers that they allow. The
+ * feed is flat, so adding or removing a pod changes one item on the nodes that need it. It is empty if the cluster has
+ * no policies.
  */
 import type { NodeRules, PodPolicies } from './node-rules.js';
 import type { Passage } from './passages.js';
 import type { FeedName } from '../../schemas/messages/node-link-feeds.js';
 
-/** By its key: `on`, `pod UID`, `in/namespace/policy` or `out/…`, and `SET ELEMENT`. */
+/** The item's type depends on its key: `on`, `pod UID`, `in/namespace/policy` or `out/…`, and `SET ELEMENT`. */
 export type PolicyItem = true | PodPolicies | readonly Passage[];
 
 export const policyFeed: FeedName<PolicyItem> = { name: 'policies' };
 
-/** There while the cluster has any policy: then each pod of the node has an item, too. */
+/** This key is present while the cluster has any policy. Each pod of the node then has an item too. */
 export const ANY_POLICY = 'on';
 
 export const podItem = (uid: string): string => `pod ${uid}`;
 
-/** Members of sets apart. */
+/** Returns all items except set members. */
 export function ruleItems({ pods, policies }: NodeRules): ReadonlyMap<string, PolicyItem> {
   return new Map<string, PolicyItem>([
     [ANY_POLICY, true],
@@ -28,12 +29,12 @@ export function ruleItems({ pods, policies }: NodeRules): ReadonlyMap<string, Po
 export const memberItem = (set: string, element: string): string => `${set} ${element}`;
 
 export interface ReadPolicies {
-  /** By uid. */
+  /** By pod uid. */
   readonly pods: ReadonlyMap<string, PodPolicies>;
   readonly policies: ReadonlyMap<string, readonly Passage[]>;
 }
 
-/** What `ruleItems` was made of. */
+/** The inverse of `ruleItems`. */
 export function readPolicies(items: ReadonlyMap<string, PolicyItem>): ReadPolicies {
   const [pods, policies] = [new Map<string, PodPolicies>(), new Map<string, readonly Passage[]>()];
   for (const [key, item] of items) {
@@ -46,7 +47,7 @@ export function readPolicies(items: ReadonlyMap<string, PolicyItem>): ReadPolici
 
 const isPassages = (item: PodPolicies | readonly Passage[]): item is readonly Passage[] => Array.isArray(item);
 
-/** Undefined for an item that is no member of a set. */
+/** Returns undefined if the key is not that of a set member. */
 export function readMember(key: string): { readonly set: string; readonly element: string } | undefined {
   const space = key.indexOf(' ');
   return /^(?:pods|ends)_/.test(key) ? { set: key.slice(0, space), element: key.slice(space + 1) } : undefined;

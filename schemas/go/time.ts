@@ -1,4 +1,7 @@
-/** RFC 3339 as Go's `time.Parse` reads it. `Date.parse` differs: it takes February 30 and 24:00, but no comma. */
+/**
+ * RFC 3339 timestamps as Go's `time.Parse` reads them. `Date.parse` differs: it accepts February 30 and 24:00, but not
+ * a decimal comma.
+ */
 
 export const RFC3339 = '2006-01-02T15:04:05Z07:00';
 export const RFC3339_MICRO = '2006-01-02T15:04:05.000000Z07:00';
@@ -8,7 +11,7 @@ export interface Instant {
   /** Since the epoch. */
   readonly seconds: number;
   readonly nanos: number;
-  /** Of the zone in which the time was written. */
+  /** UTC offset of the zone in which the time was written. */
   readonly offsetSeconds: number;
 }
 
@@ -75,7 +78,7 @@ export function parseInstant(text: string, layout: Layout = RFC3339): Instant | 
   return { seconds, nanos: Math.abs(Number(fraction.slice(1, 10).padEnd(9, '0'))), offsetSeconds };
 }
 
-/** Milliseconds since the epoch; undefined for what Go refuses. */
+/** Returns milliseconds since the epoch, or undefined if Go rejects the text. */
 export function parseRfc3339(text: string): number | undefined {
   const instant = parseInstant(text);
   return typeof instant === 'string' ? undefined : instant.seconds * 1000 + Math.floor(instant.nanos / 1_000_000);

@@ -1,4 +1,4 @@
-/** How far the clocks of a time zone are ahead of UTC, and when that changes. */
+/** UTC offsets of time zones, and the times at which they change. */
 
 /** No zone changes its clocks and back again within a week. */
 const STEP_MS = 7 * 86_400_000;
@@ -21,7 +21,7 @@ function formatOf(timeZone: string): Intl.DateTimeFormat {
 /** Whether the zone was used recently. Loading one takes longer than a hundred lookups. */
 export const isZoneLoaded = (zone: string): boolean => formats.has(zone);
 
-/** Whether `offsetAt` can resolve the name. This includes names that Go refuses. */
+/** Whether `offsetAt` can resolve the name. This includes names that Go rejects. */
 export function hasOffsets(zone: string): boolean {
   try {
     offsetAt(0, zone);
@@ -31,7 +31,7 @@ export function hasOffsets(zone: string): boolean {
   }
 }
 
-/** Milliseconds; UTC where no zone is named. Throws a RangeError for an unknown one. */
+/** Returns the zone's UTC offset in milliseconds. Throws a RangeError for an unknown zone. */
 export function offsetAt(atMs: number, zone = 'UTC'): number {
   if (zone === 'UTC' || zone === 'Factory') return 0; // The database's placeholder zone is unknown to `Intl`.
   const [, sign, hours = 0, minutes = 0, seconds = 0] =
@@ -40,7 +40,7 @@ export function offsetAt(atMs: number, zone = 'UTC'): number {
   return sign === '-' ? -ms : ms;
 }
 
-/** The first time after `afterMs` and up to `untilMs` at which the clocks show another offset. */
+/** Returns the first time after `afterMs`, up to `untilMs`, at which the zone's offset changes. */
 export function firstOffsetChange(afterMs: number, untilMs: number, zone?: string): number | undefined {
   if (zone === undefined || zone === 'UTC') return undefined;
   const offsetMs = offsetAt(afterMs, zone);
@@ -51,7 +51,7 @@ export function firstOffsetChange(afterMs: number, untilMs: number, zone?: strin
   return undefined;
 }
 
-/** Clocks change at whole seconds. */
+/** Binary search for the change. Offsets change only at whole seconds. */
 function changeWithin(fromMs: number, toMs: number, offsetMs: number, zone: string): number {
   let [before, after] = [Math.floor(fromMs / SECOND_MS), Math.ceil(toMs / SECOND_MS)];
   while (after - before > 1) {

@@ -1,28 +1,31 @@
-/** What `troupe access report` reads: each process keeps its part in a ConfigMap, so that one question to any gateway finds all. */
+/**
+ * The data behind `troupe access report`. Each process writes its part to a ConfigMap, so one list request to any
+ * gateway returns all parts.
+ */
 
-/** One row for all refusals that are alike. */
+/** One row of the report, which aggregates identical denials. */
 export interface ReportedRefusal {
-  /** A user's name, as access rules know it. */
+  /** The user name, as authorization sees it. */
   readonly who: string;
-  /** `create pods in shop` */
+  /** The request, such as `create pods in shop`. */
   readonly what: string;
-  /** `no role allows it`, or the quota, webhook, policy or level. */
+  /** The cause: no role allows the request, or the name of the quota, webhook, policy or Pod Security level. */
   readonly why: string;
   readonly count: number;
   readonly last: string;
 }
 
 export interface AccessReport {
-  /** When its process started. */
+  /** Start time of the reporting process. */
   readonly since: string;
-  /** How many refusals found no room among the rows. */
+  /** Denials that were not recorded because the row limit was reached. */
   readonly dropped: number;
   readonly refusals: readonly ReportedRefusal[];
 }
 
 export const ACCESS_REPORT = {
   namespace: 'kube-system',
-  /** Of a process that is alone. Others add their role and name. */
+  /** The ConfigMap name for a single-process cluster. Other processes append their role and name. */
   name: 'troupe-access-report',
   labels: { 'access.troupe.dev/report': 'true' },
   field: 'report',

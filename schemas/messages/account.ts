@@ -1,31 +1,37 @@
-/** What only ResourceQuotas are asked: to take what a write needs before it happens, and to be corrected afterwards. Which charges were taken shows in the answer (kinds/quota/charges.ts). */
+/**
+ * The `account` message, which only ResourceQuota actors handle. It charges a write's resources before the write
+ * happens, and corrects the usage afterwards. The reply shows which charges were accepted (kinds/quota/charges.ts).
+ */
 import type { Amounts } from '../kinds/quota/usage.js';
 
-/** What one write takes. */
+/** The resources that one write consumes. */
 export interface Charge {
-  /** The uid of a new object, by which the quota's controller finds it; for an update anything unique. */
+  /**
+   * For a create, the new object's uid, by which the quota controller finds the object. For an update, any unique
+   * value.
+   */
   readonly id: string;
-  /** Of the object. */
+  /** The object's resource type. */
   readonly type: string;
   readonly amounts: Amounts;
 }
 
-/** The outcome of a charged write is known. */
+/** The outcome of a charged write. */
 export interface SettledCharge {
   readonly id: string;
-  /** False: nothing was written, so the amounts are given back. */
+  /** If false, nothing was written and the amounts are refunded. */
   readonly isUsed: boolean;
 }
 
-/** What the quota's controller has found. */
+/** The usage that the quota controller has computed. */
 export interface Count {
   readonly hard: Amounts;
   readonly used: Amounts;
-  /** Charges whose writes are a part of what was counted, or of what has been deleted since. */
+  /** IDs of the charges whose objects are included in `used`, or have since been deleted. */
   readonly seen: readonly string[];
 }
 
-/** In this order. */
+/** The fields are applied in the order listed. */
 export interface Account {
   readonly count?: Count;
   readonly settled?: readonly SettledCharge[];

@@ -1,9 +1,9 @@
-/** What operators can ask hosts about what these run. Everything is read-only, and shows one moment of one host. */
+/** Read-only queries by which operators inspect hosts. Each reply is a snapshot of one host. */
 
-/** Served by every host on `admin.hosts` (gathered) and on its own subject. */
+/** Every host serves this on its own subject and on `admin.hosts`, where the caller gathers all replies. */
 export interface HostAdminProtocol {
   report(message: Record<string, never>): HostReport;
-  /** `kind: 'elsewhere'` where this host does not own the address's shard. */
+  /** Returns `kind: 'elsewhere'` if this host does not own the address's shard. */
   actor(message: { readonly address: string }): ActorReport;
 }
 
@@ -12,21 +12,21 @@ export interface HostReport {
   readonly incarnation: string;
   readonly pid: number;
   readonly upMs: number;
-  /** Its lease was renewed lately enough that it may answer. */
+  /** Whether the host's lease was renewed recently enough for it to serve requests. */
   readonly mayAct: boolean;
   readonly isLeaving: boolean;
-  /** Leases that ended although the process lived. */
+  /** Leases that expired while the process was running. */
   readonly leasesLost: number;
-  /** Hosts whose leases live, as this one last read it in the store. */
+  /** Hosts with a valid lease, as of this host's last read of the store. */
   readonly living: readonly string[];
-  /** Revisions made since its start, and per second over the last ten seconds. */
+  /** Revisions committed since the host started; and the rate over the last ten seconds. */
   readonly commits: number;
   readonly commitsPerSecond: number;
-  /** Messages that resource actors have under way or waiting. */
+  /** Messages that resource actors are processing or have queued. */
   readonly pending: number;
-  /** Claims granted since its start. */
+  /** Shard claims granted since the host started. */
   readonly claimed: number;
-  /** All types that hosts serve, with what this host owns of each. */
+  /** Every type that hosts serve, with the shards that this host owns. */
   readonly types: readonly TypeReport[];
 }
 
@@ -35,7 +35,7 @@ export type ActorKind = 'resource' | 'interleaving' | 'controller';
 export interface TypeReport {
   readonly type: string;
   readonly kind: ActorKind;
-  /** How many slots the type has, in all hosts together. */
+  /** The type's total number of slots, across all hosts. */
   readonly slots: number;
   readonly shards: readonly ShardReport[];
 }
@@ -44,12 +44,12 @@ export interface ShardReport {
   readonly slot: number;
   readonly storeGeneration: number;
   readonly epoch: number;
-  /** Objects whose state is here, or actors that live. */
+  /** Number of loaded objects or running actors. */
   readonly actors: number;
-  /** Messages under way and waiting. */
+  /** In-flight and queued messages. */
   readonly waiting: number;
   readonly restarts: number;
-  /** Interleaving actors and controllers, the busiest first, at most `livingMax`. */
+  /** Running interleaving actors and controllers, busiest first; at most `livingMax`. */
   readonly living: readonly LivingReport[];
 }
 
@@ -66,16 +66,16 @@ export interface OwnedActorReport {
   readonly kind: ActorKind;
   readonly address: string;
   readonly host: string;
-  /** `pods#3` */
+  /** For example `pods#3`. */
   readonly shard: string;
   readonly storeGeneration: number;
   readonly epoch: number;
-  /** An instance is there; a resource actor's is only while messages are pending. */
+  /** Whether an instance exists. A resource actor has one only while messages are pending. */
   readonly isLiving: boolean;
   readonly waiting: number;
   readonly restarts: number;
   readonly lastError?: string | undefined;
-  /** As last committed; absent for actors that keep no snapshot. */
+  /** The last committed state. Absent for actors without a snapshot. */
   readonly state?: StateReport | 'absent' | 'not loaded yet';
 }
 

@@ -1,11 +1,14 @@
-/** The messages between the auctioneer (`auctioneer/main`) and the bidders (`bidder/<pool>`). They are plain data, since they cross the bus. */
+/**
+ * Messages between the scheduler's auctioneer (`auctioneer/main`) and its bidders (`bidder/<pool>`). They cross the
+ * bus, so they are plain data.
+ */
 import type { Bind, Guard } from './resource.js';
 import type { BidExplained, CallForExplanation, ExplainPlacement, Explanation } from './placement.js';
 import type { SchedulerProfile } from './scheduler-profile.js';
 import type { LabelSelector, Labels } from '../meta/label-selector.js';
 import type { ObjectKey, Toleration } from '../meta/object.js';
 
-/** One term of a node affinity: all expressions must hold. */
+/** One node affinity term. All of its expressions must match. */
 export interface NodeTerm {
   readonly matchExpressions?: readonly NodeExpression[];
   readonly matchFields?: readonly NodeExpression[];
@@ -26,19 +29,19 @@ export interface HostPort {
 /** A PersistentVolumeClaim that a pod mounts. */
 export interface MountedClaim {
   readonly key: ObjectKey;
-  /** Made for this pod, and named after it. */
+  /** A generic ephemeral volume: the claim is created for this pod and named after it. */
   readonly isEphemeral?: true;
 }
 
-/** A disk that a pod names without a claim. */
+/** A disk that a pod mounts inline, without a claim. */
 export interface MountedDisk {
-  /** Equal for the same disk. */
+  /** Identifies the disk. */
   readonly id: string;
-  /** With others of which that is true as well. */
+  /** Whether the disk can be shared with other mounts that are also shareable. */
   readonly isShareable: boolean;
 }
 
-/** What selectors see of a pod. */
+/** The attributes of a pod that selectors match on. */
 export interface PodIdentity {
   readonly namespace: string;
   readonly labels: Labels;
@@ -48,7 +51,10 @@ export interface PodIdentity {
 export interface PodTerm {
   readonly topologyKey: string;
   readonly labelSelector?: LabelSelector;
-  /** Pods of these, and of those that `namespaceSelector` matches. The pod's own where its term says nothing. */
+  /**
+   * The term applies to pods in these namespaces and in those matching `namespaceSelector`. Defaults to the pod's own
+   * namespace.
+   */
   readonly namespaces: readonly string[];
   readonly namespaceSelector?: LabelSelector;
 }
@@ -63,144 +69,167 @@ export interface PodRules {
   readonly preferred: readonly WeightedPodTerm[];
 }
 
-/** With the defaults of the API filled in. It counts pods of the pod's own namespace. */
+/** A topology spread constraint with the API defaults applied. It counts pods in the pod's own namespace. */
 export interface SpreadConstraint {
   readonly topologyKey: string;
   readonly maxSkew: number;
   readonly minDomains: number;
-  /** DoNotSchedule; otherwise ScheduleAnyway. */
+  /** True for DoNotSchedule, false for ScheduleAnyway. */
   readonly isHard: boolean;
   readonly labelSelector?: LabelSelector;
-  /** Nodes that the pod's node affinity (its untolerated taints) excludes don't count. */
+  /**
+   * nodeAffinityPolicy and nodeTaintsPolicy: whether to ignore nodes excluded by the pod's node affinity, or by taints
+   * that it does not tolerate.
+   */
   readonly honorsAffinity: boolean;
   readonly honorsTaints: boolean;
 }
 
-/** All that decides where a pod may run: pods with the same `class` are alike to the scheduler. */
+/** Everything that determines where a pod can run. The scheduler treats pods with the same `class` as identical. */
 export interface PodRequest {
   readonly class: string;
-  /** schedulerName: the profile that filters and scores. */
+  /** The pod's schedulerName, which selects the profile for filtering and scoring. */
   readonly profile: string;
   readonly cpuMillis: number;
   readonly memoryBytes: number;
-  /** Every other resource in its whole units: ephemeral-storage, hugepages, extended ones. */
+  /** All other resources, in whole units: ephemeral-storage, hugepages and extended resources. */
   readonly others: Readonly<Record<string, number>>;
-  /** With a default for containers that ask for nothing: for scores only. */
+  /** Used only for scoring. Includes a default for containers without requests. */
   readonly scoredCpuMillis: number;
   readonly scoredMemoryBytes: number;
   readonly nodeSelector?: Readonly<Record<string, string>>;
-  /** At least one term must match; absent: any node. */
+  /** At least one term must match. If absent, every node matches. */
   readonly requiredTerms?: readonly NodeTerm[];
   readonly preferredTerms?: readonly { readonly weight: number; readonly term: NodeTerm }[];
   readonly tolerations: readonly Toleration[];
   readonly hostPorts: readonly HostPort[];
-  /** What the node's agent must be able to do, by Kubernetes' names. */
+  /** Features that the node's agent must support, by their Kubernetes names. */
   readonly features?: readonly string[];
   readonly images: readonly string[];
   readonly claims?: readonly MountedClaim[];
   readonly disks?: readonly MountedDisk[];
-  /** With one of the three that follow: the pod's namespace, and those of its labels that its own selectors name. */
+  /**
+   * Set if any of the next three fields is: the pod's namespace, and those of its labels that its own selectors refer
+   * to.
+   */
   readonly self?: PodIdentity;
   readonly podAffinity?: PodRules;
   readonly podAntiAffinity?: PodRules;
   readonly spread?: readonly SpreadConstraint[];
 }
 
-/** The nodes of a pool, whole. `version` is the auctioneer's, and new for each. */
+/** The complete node list of a pool. The auctioneer gives each assignment a new `version`. */
 export interface Assignment {
   readonly version: string;
   readonly nodes: readonly string[];
-  /** The profiles whose pods are auctioned. The auctioneer's configuration counts, not the one that the bidder's host was started with. */
+  /**
+   * The scheduler profiles. Bidders use the auctioneer's configuration, not the one that their own host was started
+   * with.
+   */
   readonly profiles: readonly SchedulerProfile[];
 }
 
-/** Value of a topology key → number, for the domains that a pool has nodes in; not listed: none. */
+/** A number per topology domain, for the domains in which a pool has nodes. Unlisted domains have zero. */
 export type PerDomain = readonly (readonly [domain: string, amount: number])[];
 
 export interface DomainRule {
   readonly key: string;
-  /** Pods that count, per domain. */
+  /** Matching pods per domain. */
   readonly pods: PerDomain;
-  /** The pods of the call are such pods themselves. */
+  /** Whether the pods being scheduled match the rule themselves. */
   readonly countsItself: boolean;
 }
 
 export interface SpreadRule extends DomainRule {
   readonly maxSkew: number;
-  /** The fewest pods in a domain that isn't listed. */
+  /** The minimum pod count among the unlisted domains. */
   readonly leastElsewhere: number;
-  /** Too few domains (minDomains): the least is 0. */
+  /** There are fewer domains than minDomains, so the global minimum is 0. */
   readonly isLeastZero: boolean;
 }
 
-/** Points of a domain that isn't listed are `otherwise`; a pod of the call that is placed there adds `step`. */
+/**
+ * Score per domain. Unlisted domains score `otherwise`. Each pod of the call that is placed in a domain adds `step`.
+ */
 export interface DomainScore {
   readonly key: string;
   readonly points: PerDomain;
   readonly otherwise: number;
   readonly step: number;
-  /** A node that lacks the key of one of these gets points for none of these. */
+  /** A topology spread score. A node that lacks the key of any spread score gets no points from any of them. */
   readonly isSpread: boolean;
 }
 
-/** Nodes of a pool that can't have the volumes of a call's pods. */
+/** The nodes of a pool that cannot provide the volumes of the pods being scheduled. */
 export interface BarredNodes {
-  /** Each verdict is a list of Kubernetes' reasons; an empty one means that the node can have the volumes. The first verdict is for all nodes that `others` doesn't list. */
+  /**
+   * Each verdict is a list of Kubernetes' failure reasons; an empty list means that the node can provide the volumes.
+   * The first verdict applies to all nodes not listed in `others`.
+   */
   readonly verdicts: readonly (readonly string[])[];
   readonly others: readonly (readonly [node: string, verdict: number])[];
 }
 
-/** What the pods of the whole cluster, and their own volumes, ask of a place for the pods of a call. */
+/** Constraints on the pods being scheduled that depend on cluster-wide state: other pods, and their own volumes. */
 export interface DomainRules {
   readonly spread: readonly SpreadRule[];
-  /** A pod that counts must be in the node's domain, for each. */
+  /** For each rule, the node's domain must contain a matching pod. */
   readonly affinity: readonly DomainRule[];
-  /** No pod anywhere is what `affinity` asks for, and the pods of the call are: the first may go anywhere. */
+  /** No existing pod matches `affinity`, but the pods being scheduled do, so the first of them can go anywhere. */
   readonly isFirst: boolean;
-  /** None may be there, of those that the pod's own terms name, and of those whose terms name the pod. */
+  /**
+   * The node's domain must contain no matching pod. `antiAffinity` has the pod's own terms; `existing` has the terms of
+   * existing pods that match this pod.
+   */
   readonly antiAffinity: readonly DomainRule[];
   readonly existing: readonly DomainRule[];
   readonly scores: readonly DomainScore[];
-  /** Absent: their volumes can be on all nodes of the pool. */
+  /** Absent if every node of the pool can provide the volumes. */
   readonly barred?: BarredNodes;
 }
 
-/** Where could `count` pods like this one run? */
+/** Asks a bidder where `count` identical pods could run. */
 export interface CallForBids {
   readonly request: PodRequest;
   readonly count: number;
-  /** The revision of pods that the call was made from: bidders answer when their views have it. */
+  /** The pods revision on which the call is based. Bidders reply once their views have reached it. */
   readonly podsRevision: number;
   readonly assignment: string;
-  /** Which part of all nodes has each of the request's images; absent: none has any. */
+  /** For each of the request's images, the fraction of all nodes that have it. Absent if no node has any. */
   readonly imageSpread?: readonly number[];
-  /** Absent: the company of other pods doesn't matter. */
+  /** Absent if no cluster-wide constraints apply. */
   readonly rules?: DomainRules;
-  /** Places that are kept for pods of this or a higher priority are taken; absent: none is. */
+  /** Room nominated for pods of this or a higher priority counts as used. If absent, nominations are ignored. */
   readonly priority?: number;
-  /** The uids of those pods in the call for which a place is kept. */
+  /** The uids of the call's pods that have a nominated node. */
   readonly nominees?: readonly string[];
-  /** Pods that will be placed there with those of the call, though nothing is reserved yet: the others of their group. */
+  /**
+   * Other pods of the same group, which will be placed on the given nodes together with the call's pods. Nothing is
+   * reserved for them yet.
+   */
   readonly besides?: readonly { readonly uid: string; readonly node: string; readonly request: PodRequest }[];
 }
 
-/** Where could `count` pods like this one run, if pods of lower priority went? */
+/** Asks a bidder where `count` identical pods could run if lower-priority pods were preempted. */
 export interface CallForVictims extends CallForBids {
   readonly priority: number;
   readonly identity: PodIdentity;
-  /** Victims that have been asked to go before. */
+  /** Victims whose eviction has already been requested. */
   readonly leaving?: readonly Victim[];
 }
 
-/** In the order in which prices are compared. */
+/** The cost of a preemption. Prices are compared field by field, in this order. */
 export interface Price {
-  /** Victims that a disruption budget would keep. */
+  /** Victims whose eviction would violate a PodDisruptionBudget. */
   readonly violations: number;
-  /** Priority of the most important victim. */
+  /** The highest priority among the victims. */
   readonly highest: number;
   readonly sum: number;
   readonly victims: number;
-  /** The earliest start among the most important victims, as on the wire. The later it is, the cheaper the offer. */
+  /**
+   * The earliest start time among the highest-priority victims, as an API timestamp. A later time makes the offer
+   * cheaper.
+   */
   readonly earliestStart: string;
 }
 
@@ -210,15 +239,18 @@ export interface Victim {
   readonly priority: number;
 }
 
-/** A place for one pod. Offers are the cheapest first, each counting on those before it. */
+/**
+ * A node for one pod after preemption. Offers are sorted cheapest first, and each assumes that the earlier ones are
+ * accepted.
+ */
 export interface VictimOffer {
   readonly node: string;
   readonly price: Price;
-  /** Empty if the pods that are in the way are going already. */
+  /** Empty if the pods that must make room are already terminating. */
   readonly victims: readonly Victim[];
 }
 
-/** `outcomes`: why there are no more offers, with numbers of nodes. */
+/** `outcomes` counts nodes by the reason why they yield no further offer. */
 export type VictimsBid =
   | {
       readonly kind: 'victims';
@@ -228,25 +260,31 @@ export type VictimsBid =
     }
   | { readonly kind: 'unassigned' };
 
-/** A place for one pod. Offers are in the order in which the bidder would take them, each counting on those before it. */
+/**
+ * A node for one pod. Offers are sorted by the bidder's preference, and each assumes that the earlier ones are
+ * accepted.
+ */
 export interface Offer {
   readonly node: string;
-  /** The score of the node alone, without the points of its domains. */
+  /** The node's own score, excluding the scores of its domains. */
   readonly score: number;
 }
 
-/** Why the nodes of a pool take no (more) pods of a call. */
+/** Why the nodes of a pool accept no pods, or no more pods, of a call. */
 export interface Decline {
   readonly nodes: number;
-  /** Kubernetes' reason → number of nodes. */
+  /** Number of nodes per Kubernetes failure reason. */
   readonly reasons: Readonly<Record<string, number>>;
-  /** Nodes where no removal of pods could help. */
+  /** Nodes on which preemption cannot help. */
   readonly hopeless: number;
-  /** No node was looked at: the reason is the pod's own. */
+  /** No node was evaluated, because the reason lies in the pod itself. */
   readonly isOfPod?: true;
 }
 
-/** What a pool has and what is taken of it, as scores count; `…Most`: the most that is free on one node. */
+/**
+ * A pool's total and used resources, as counted for scoring. The `…Most` fields are the largest free amount on a single
+ * node.
+ */
 export interface PoolDigest {
   readonly cpuMillis: number;
   readonly memoryBytes: number;
@@ -256,7 +294,7 @@ export interface PoolDigest {
   freeMemoryBytesMost: number;
 }
 
-/** `unassigned`: the bidder has another assignment than the auctioneer thinks (it was restarted). */
+/** `unassigned` means that the bidder does not have the call's assignment, because it was restarted. */
 export type Bid =
   | {
       readonly kind: 'bid';
@@ -266,27 +304,30 @@ export type Bid =
     }
   | { readonly kind: 'unassigned' };
 
-/** What a pod gets with its node, from a Binding of another scheduler that admission plug-ins have seen. */
+/**
+ * Labels and annotations to add to a pod when it is bound. They come from another scheduler's Binding, which has passed
+ * admission.
+ */
 export type AdmittedBinding = Pick<Bind, 'labels' | 'annotations'>;
 
 export interface AwardedPod {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly node: string;
-  /** Present where another scheduler chose the node. */
+  /** Set if another scheduler chose the node. */
   readonly binding?: AdmittedBinding | undefined;
 }
 
 export interface Award {
   readonly request: PodRequest;
   readonly pods: readonly AwardedPod[];
-  /** The auctioneer's right to decide. */
+  /** The fencing guard that proves that this auctioneer is the current one. */
   readonly guard: Guard;
-  /** The nodes' agents run them already: they need room, but nobody asks any more whether they are welcome. */
+  /** The nodes' agents already run these pods. They need resources, but are exempt from the other filters. */
   readonly areRunning?: boolean;
 }
 
-/** A place that another scheduler chose for a pod. */
+/** A binding that another scheduler chose for a pod. */
 export interface OutsideBinding {
   readonly request: PodRequest;
   readonly identity: PodIdentity;
@@ -296,39 +337,46 @@ export interface OutsideBinding {
   readonly binding?: AdmittedBinding | undefined;
 }
 
-/** A pod that a node's agent runs, while the store shows it unbound. */
+/** A pod that a node's agent is running although the store shows it as unbound. */
 export interface TakingBack {
   readonly key: ObjectKey;
   readonly uid: string;
   readonly node: string;
-  /** The generation of pods in which it is unbound. */
+  /** The store generation of pods in which the pod is unbound. */
   readonly storeGeneration: number;
 }
 
 export interface AuctioneerProtocol {
-  /** Awards without a call; refused where the node has no room or is unknown. Repeatable. */
+  /** Awards the pod without an auction. Refused if the node is unknown or has no room. Idempotent. */
   bindOutside(message: OutsideBinding): Promise<AwardOutcome>;
-  /** Binds it there again, for a minute after the store may have lost its tail; refused otherwise. `gone`: the pod is not unbound. Repeatable. */
+  /**
+   * Binds the pod to its node again. Allowed only for a minute after the store may have lost its latest commits.
+   * Returns `gone` if the pod is not unbound. Idempotent.
+   */
   takeBack(message: TakingBack): Promise<AwardOutcome>;
-  /** Changes nothing. */
+  /** Read-only. */
   explain(message: ExplainPlacement): Promise<Explanation>;
 }
 
-/** refused: nothing was bound; `why` in words. gone: the pod no longer is, or is bound already. */
+/** `refused`: the pod was not bound, and `why` has the reason. `gone`: the pod no longer exists or is already bound. */
 export type AwardOutcome =
   | { readonly kind: 'bound' }
   | { readonly kind: 'gone' }
   | { readonly kind: 'refused'; readonly why: string };
 
 export interface BidderProtocol {
-  /** Takes over the nodes that are new to it (guards, fresh views) and drops those that are missing. Repeatable. */
+  /**
+   * Takes over newly assigned nodes (setting guards and refreshing views) and drops those no longer listed. Idempotent.
+   */
   assign(message: Assignment): Promise<void>;
   /** Reserves nothing. */
   bid(message: CallForBids): Promise<Bid>;
-  /** Asks nobody to go: the auctioneer does. */
+  /** Evicts nothing; the auctioneer does that. */
   bidWithVictims(message: CallForVictims): Promise<VictimsBid>;
-  /** For one pod, in full. Reserves nothing. */
+  /** Evaluates one pod in full detail. Reserves nothing. */
   explain(message: CallForExplanation): Promise<BidExplained>;
-  /** Reserves, then binds; answers in order of the pods when the fate of all is known. Repeatable. */
+  /**
+   * Reserves resources, then binds the pods. Replies once all outcomes are known, in the order of `pods`. Idempotent.
+   */
   award(message: Award): Promise<readonly AwardOutcome[]>;
 }

@@ -1,11 +1,17 @@
-/** The events that hosts publish for all readers of a type. They are hints: order and completeness come from the revisions, and lost events are read from the type's change log. */
+/**
+ * Change events that hosts publish to all readers of a type. They are only hints: revisions provide ordering and reveal
+ * gaps, and lost events are read from the type's change log.
+ */
 
 interface Selectables {
   readonly labels?: Readonly<Record<string, string>>;
   readonly fields?: Readonly<Record<string, string>>;
 }
 
-/** Commits of one host to one type, in revision order. One host's commits need not follow each other without holes: other hosts commit to the type as well. */
+/**
+ * One host's commits to one type, in revision order. The revisions may have gaps, because other hosts also commit to
+ * the type.
+ */
 export interface ChangesMessage {
   readonly type: string;
   readonly storeGeneration: number;
@@ -19,13 +25,19 @@ export interface ChangeEntry {
   readonly kind: 'put' | 'delete' | 'marker';
   /** Absent for markers. */
   readonly key?: string;
-  /** Canonical, without resourceVersion; the last object for a delete. Absent for markers, and where the bus could not carry them: then the log has them. */
+  /**
+   * The object in canonical form, without resourceVersion; for a delete, its last state. Absent for markers, and if too
+   * large for the bus, in which case readers fetch it from the log.
+   */
   readonly bytes?: Uint8Array;
-  /** The uid of the object in `bytes`. Readers index it together with `selectables`, so that they need not parse the object. */
+  /**
+   * The uid of the object in `bytes`. Readers index it together with `selectables`, so that they need not parse the
+   * object.
+   */
   readonly uid?: string;
-  /** Labels and selectable fields. Readers know those from before by themselves. */
+  /** The object's labels and selectable fields. Readers already have the previous values. */
   readonly selectables?: Selectables;
-  /** The key's revision before; 0 for a create. */
+  /** The key's previous revision; 0 for a create. */
   readonly previousRevision: number;
 }
 
@@ -40,9 +52,12 @@ export interface Head {
   readonly revision: number;
 }
 
-/** These types' store is not the one that their generation was made on. */
+/** Requests a store generation bump for types whose current generation was created on a different store instance. */
 export interface RaiseMessage {
   readonly types: readonly string[];
-  /** The highest store generation that whoever asks has seen: the raise goes above it, also where the store and all hosts have lost it. */
+  /**
+   * The highest store generation that the sender has seen. The new generation must exceed it, even if the store and all
+   * hosts have lost it.
+   */
   readonly storeGeneration: number;
 }

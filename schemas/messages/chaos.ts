@@ -1,17 +1,20 @@
 /**
- * Faults on purpose: what an operator may ask processes of a cluster that was founded with --allow-chaos. Each fault ends by itself, by the clock of the process that has
- * it, so that an operator who goes away leaves none behind.
+ * Fault injection, which operators can request in a cluster created with --allow-chaos. Every fault expires by the
+ * affected process's own clock, so none is left behind if the operator disconnects.
  */
 
-/** Served by hosts and gateways on `chaos` (gathered) and on their own subject; by agents below their own, through a host. */
+/**
+ * Hosts and gateways serve this on their own subject and on `chaos`, where the caller gathers all replies. Agents serve
+ * it under their own subject, relayed by a host.
+ */
 export interface ChaosProtocol {
   describe(message: Record<string, never>): ProcessReport;
   fault(message: BusFault): Done;
-  /** Ends all faults of the bus. */
+  /** Clears all bus faults. */
   calm(message: Record<string, never>): Done;
-  /** Answers, then ends by SIGKILL. */
+  /** Replies, then kills the process with SIGKILL. */
   kill(message: Record<string, never>): Done;
-  /** Answers, then stops by SIGSTOP, and goes on after the time. */
+  /** Replies, then stops the process with SIGSTOP and resumes it after `forMs`. */
   pause(message: { readonly forMs: number }): Done;
   /** Hosts only. */
   killActor(message: { readonly address: string }): Done;
@@ -19,7 +22,7 @@ export interface ChaosProtocol {
   killShard(message: { readonly type: string; readonly slot: number }): Done;
 }
 
-/** To any host, for an agent, which hears hosts alone. */
+/** Sent to any host to be relayed to an agent, because agents receive messages only from hosts. */
 export interface AgentRelay {
   readonly node: string;
   readonly method: 'describe' | 'fault' | 'calm' | 'kill' | 'pause';
@@ -28,21 +31,21 @@ export interface AgentRelay {
 
 export type BusEffect = 'drop' | 'delay' | 'duplicate';
 
-/** What happens to messages that a process sends or hears. */
+/** A fault that affects the messages that a process sends or receives. */
 export interface BusFault {
   readonly effect: BusEffect;
-  /** As in bus/subjects.ts; it may end in `.>`, and a token may be `*`. `>` is every subject. */
+  /** A subject as in bus/subjects.ts. It may end in `.>`, and a token may be `*`. `>` matches every subject. */
   readonly subject: string;
-  /** The share of messages that are affected, from 0 to 1. */
+  /** The fraction of messages affected, from 0 to 1. */
   readonly rate: number;
-  /** The longest delay. Each message gets a random one, so that messages overtake each other. */
+  /** The maximum delay. Each message gets a random delay, which reorders messages. */
   readonly delayMs: number;
   readonly forMs: number;
 }
 
 export interface ActiveFault extends BusFault {
   readonly leftMs: number;
-  /** Messages that it struck. */
+  /** Number of messages affected so far. */
   readonly struck: number;
 }
 
@@ -53,18 +56,21 @@ export interface ProcessReport {
   readonly faults: readonly ActiveFault[];
 }
 
-/** `what` is a sentence without an end: `h1: pods#3 is dropped at epoch 4`. False: it isn't here. */
+/**
+ * `what` describes the result, without a final period: `h1: pods#3 is dropped at epoch 4`. `isDone` is false if the
+ * target is not in this process.
+ */
 export interface Done {
   readonly isDone: boolean;
   readonly what: string;
 }
 
 export const chaosLimits = {
-  /** How many faults one process can have at a time. */
+  /** Concurrent faults per process. */
   faultsMax: 32,
-  /** A fault that goes on after the operator has stopped watching is an outage. */
+  /** A fault that outlasts the operator's attention is an outage. */
   forMsMax: 10 * 60_000,
   delayMsMax: 60_000,
-  /** Messages that are held back in one process; more go through at once. */
+  /** Delayed messages per process. Further messages are delivered immediately. */
   heldMax: 10_000,
 } as const;

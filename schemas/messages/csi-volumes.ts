@@ -1,6 +1,6 @@
-/** What a node and its link tell each other of storage drivers and their volumes. */
+/** Data about CSI drivers and their volumes that a node agent and its node link exchange. */
 
-/** Of a CSIDriver's spec, what decides how a node mounts. */
+/** The fields of a CSIDriver's spec that affect how a node mounts volumes. */
 export interface CsiDriverSpec {
   readonly attachRequired?: boolean;
   readonly fsGroupPolicy?: string;
@@ -13,23 +13,23 @@ export interface CsiDriverSpec {
 
 type Texts = Readonly<Record<string, string>>;
 
-/** What the API knows of a pod's volume that a driver must be told. */
+/** The API data about a pod's volume that must be passed to its CSI driver. */
 export interface CsiFacts {
-  /** Absent where nobody has described the driver. */
+  /** Absent if no CSIDriver object exists. */
   readonly driver?: CsiDriverSpec;
-  /** Absent where the volume isn't attached before it is mounted. */
+  /** Absent if the volume needs no attach step. */
   readonly attachment?: { readonly attached: boolean; readonly metadata: Texts; readonly error?: string };
-  /** Contents of the Secrets that the volume names. */
+  /** Contents of the Secrets that the volume references. */
   readonly secrets: { readonly stage?: Texts; readonly publish?: Texts; readonly expand?: Texts };
-  /** The size that its claim knows. The volume may have grown since. */
+  /** The size recorded in the claim. The volume may have been expanded since. */
   readonly claimedBytes?: number;
 }
 
-/** A storage driver that runs on a node. */
+/** A CSI driver that runs on a node. */
 export interface NodeDriver {
   readonly name: string;
   readonly nodeID: string;
   readonly topologyKeys: readonly string[];
-  /** How many of its volumes the node can have; absent for any number. */
+  /** Maximum number of the driver's volumes on the node; absent if unlimited. */
   readonly volumesMax?: number;
 }

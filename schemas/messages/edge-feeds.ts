@@ -1,4 +1,4 @@
-/** What every node may know of Ingresses and their classes: those that serve make their edge table of it (schemas/edge). */
+/** Node feeds of Ingresses and IngressClasses. Nodes that run the ingress proxy build its routing table from them. */
 import type { IIngress, IIngressClass } from 'kubernetes-models/networking.k8s.io/v1';
 import { EDGE_CONTROLLER, isDefaultIngressClass } from '../kinds/networking/default-ingress-class.js';
 import type { KubeObject } from '../meta/object.js';
@@ -8,13 +8,13 @@ type Stored<Kind> = Omit<Kind, 'metadata'> & KubeObject;
 type IngressSpec = NonNullable<IIngress['spec']>;
 
 export interface IngressItem extends Pick<IngressSpec, 'defaultBackend' | 'rules' | 'tls'> {
-  /** As in metadata: of several that want the same, the oldest has it. */
+  /** The creation timestamp. When Ingresses conflict, the oldest wins. */
   readonly created: string;
-  /** Empty where it names none: then nobody serves it. */
+  /** Empty if the Ingress specifies no class, in which case it is not served. */
   readonly className: string;
-  /** Those of ingress-nginx, without their prefix. */
+  /** The ingress-nginx annotations, without their prefix. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Those of other Ingress controllers, with their prefix, and with long values cut. */
+  /** The annotations of other Ingress controllers, with their prefix. Long values are truncated. */
   readonly foreignAnnotations?: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +23,7 @@ export const NGINX_PREFIX = 'nginx.ingress.kubernetes.io/';
 const FOREIGN_NAME =
   /^(?:[^/]*(?:ingress|traefik|haproxy|konghq|nginx|apisix|projectcontour|higress|pomerium|ngrok|f5\.com|citrix|tyk\.io)[^/]*\/|traefik\.|zalando\.org\/skipper-)/;
 const FOREIGN_VALUE_CHARS_MAX = 200;
-/** The old way to name a class. */
+/** The deprecated way to specify the class. */
 const CLASS_ANNOTATION = 'kubernetes.io/ingress.class';
 
 export const ingressFeed: NodeFeed<IngressItem> = {
@@ -55,11 +55,11 @@ export const ingressFeed: NodeFeed<IngressItem> = {
 
 export interface IngressClassItem {
   readonly isOurs?: true;
-  /** When a class was made that is marked as the default. */
+  /** The creation timestamp, if the class is marked as the default. */
   readonly defaultSince?: string;
 }
 
-/** Classes of others have an item only if they are marked. */
+/** Classes of other controllers are included only if they are marked as the default. */
 export const ingressClassFeed: NodeFeed<IngressClassItem> = {
   name: 'ingress-classes',
   type: 'ingressclasses.networking.k8s.io',

@@ -1,4 +1,4 @@
-/** Which nodes serve HTTP from outside: those with the label, and all where none has it. */
+/** Node feed that determines which nodes run the ingress proxy: those with the label, or all nodes if none has it. */
 import type { NodeFeed } from './node-link-feeds.js';
 
 const EDGE_LABEL = 'troupe.dev/edge';

@@ -1,32 +1,35 @@
-/** The messages between hosts. All of them are hints: the store decides who owns which shards. */
+/** Messages between hosts. They are all hints: the store decides who owns which shards. */
 
 export interface ShardName {
   readonly type: string;
   readonly slot: number;
 }
 
-/** Each host publishes this with every renewal of its lease, so that others know that it lives. */
+/** Each host publishes this with every lease renewal, to show other hosts that it is alive. */
 export interface Announced {
   readonly kind: 'announced';
-  /** Stable name. */
+  /** The host's name, which is stable across restarts. */
   readonly host: string;
   readonly incarnation: string;
-  /** On its way out: nobody ranks it any more. */
+  /** The host is shutting down and must be left out of the shard ranking. */
   readonly isLeaving: boolean;
-  /** The highest store generation that it knows of: a raise must go above it, also where the store has lost it. */
+  /**
+   * The highest store generation that the host has seen. A generation bump must exceed it, even if the store has lost
+   * it.
+   */
   readonly storeGeneration: number;
-  /** Shards that it waits for while their owners live: joining hosts take turns by this. */
+  /** Number of shards that the host is waiting to take over from live owners. Joining hosts use it to take turns. */
   readonly moving: number;
 }
 
-/** A joining host to the owners: you have these, and I rank first. */
+/** A joining host asks the current owners to release the shards for which it ranks first. */
 export interface Wanted {
   readonly kind: 'wanted';
   readonly host: string;
   readonly shards: readonly ShardName[];
 }
 
-/** Given back: whoever ranks first may claim at once. */
+/** The shards were released, so the host that ranks first can claim them immediately. */
 export interface Released {
   readonly kind: 'released';
   readonly host: string;

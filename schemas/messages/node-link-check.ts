@@ -1,6 +1,7 @@
 /**
- * What an agent says, checked against NodeUpProtocol before anything sees it: types, sizes, and that names are names, since they become keys. Statuses are checked
- * against their API types. An agent may be hostile: nothing that it says may reach code that trusts it.
+ * Validates an agent's messages against NodeUpProtocol before any other code sees them: types, sizes, and the syntax of
+ * names, which become keys. Statuses are validated against their API types. An agent may be malicious, so no
+ * unvalidated data may reach code that trusts it.
  */
 import { BadRequestError } from '../errors.js';
 import { structureOf } from '../openapi/structural.js';
@@ -10,7 +11,7 @@ import type { UsageSample } from './node-usage.js';
 export type UpMethod = keyof NodeUpProtocol;
 export type UpMessage<M extends UpMethod> = Parameters<NodeUpProtocol[M]>[0];
 
-/** Answers the value to go on with. Throws BadRequestError. */
+/** Returns the sanitized value. Throws BadRequestError. */
 type Check = (value: unknown, path: string) => unknown;
 type Shape = Readonly<Record<string, Check>>;
 
@@ -27,7 +28,7 @@ function refuse(path: string, why: string): never {
   throw new BadRequestError(`${path} ${why}`);
 }
 
-/** What isn't named in the shape is dropped. */
+/** Fields that are not in the shape are dropped. */
 const object = (shape: Shape): Check => {
   const fields = Object.entries(shape);
   return (value, path) => {
@@ -78,7 +79,7 @@ const amount: Check = (value, path) => {
   return value;
 };
 
-/** The fields by which items of these lists are identified. */
+/** `required` lists the key fields that every item of these lists must have. */
 const containers = ['name'];
 const required: Readonly<Record<string, readonly string[]>> = {
   conditions: ['type', 'status'],
@@ -103,7 +104,7 @@ const typed =
     return checked;
   };
 
-/** The checker knows what JSON can hold; a message can hold more (bytes, times, big integers). */
+/** The structural check handles only JSON values, but a message can also contain bytes, dates and big integers. */
 function structured(value: unknown, schema: string): { object?: unknown; error?: string } {
   try {
     if (!isPlain(value)) return { error: 'it holds what is no JSON' };
@@ -190,12 +191,12 @@ const messages: Readonly<Record<UpMethod, Check>> = {
   connectApi: object({ id: uid }),
 };
 
-/** The method, if an agent may ask it. */
+/** Returns the method if agents are allowed to call it. */
 export function upMethod(method: string): UpMethod | undefined {
   return Object.hasOwn(messages, method) ? (method as UpMethod) : undefined;
 }
 
-/** The message as the protocol has it, without anything else. Throws BadRequestError. */
+/** Returns the message with only the fields that the protocol defines. Throws BadRequestError. */
 export function checkedUp<M extends UpMethod>(method: M, message: unknown): UpMessage<M> {
   return messages[method](message, method) as UpMessage<M>;
 }
@@ -204,12 +205,12 @@ const totals = { startedAtMs: amount, cpuSeconds: amount, workingSetBytes: amoun
 const measuredPod = object({ uid, containers: list(object({ ...totals, name }), containersMax) });
 const sample = object({ ...totals, timeMs: amount, pods: list(measuredPod, podsMax) });
 
-/** What an agent answers when it is asked what its machine uses. Throws BadRequestError. */
+/** Validates an agent's reply to a usage request. Throws BadRequestError. */
 export function checkedSample(answer: unknown): UsageSample {
   return sample(answer, 'usage') as UsageSample;
 }
 
-/** What JSON.parse could have made. Throws RangeError where it is nested without end. */
+/** Whether JSON.parse could have produced the value. Throws RangeError if it is cyclic or nested too deeply. */
 function isPlain(value: unknown): boolean {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
   if (typeof value === 'number') return Number.isFinite(value);

@@ -1,9 +1,11 @@
 /**
- * Feeds: what every agent may know of the cluster as a whole. A change is one message on a subject that all agents hear (`nodes.<name>`), however many they are.
- * An agent has a copy of each feed that it uses, begins with a snapshot and follows the differences. A copy's position says what is in it: a difference names the
- * position that it follows, and a heartbeat names the agent's, so that whoever has missed something is found and gets a snapshot.
+ * Node feeds distribute cluster-wide state that every agent may read. Each change is one message on a subject that all
+ * agents subscribe to (`nodes.<name>`), regardless of their number. An agent holds a copy of each feed that it uses: it
+ * starts from a snapshot and applies differences. A position identifies a copy's contents. Each difference names the
+ * position that it follows, and each heartbeat reports the agent's position, so an agent that missed a change is
+ * detected and sent a snapshot.
  *
- * A new feed is one declaration here, and one `feeds.hear(…)` in the agent where it is used. actors/node-links/README.md has the steps.
+ * To add a feed, declare it here and subscribe to it in the agent. See actors/node-links/README.md for the steps.
  */
 import type { KubeObject } from '../meta/object.js';
 import { ingressClassFeed, ingressFeed } from './edge-feeds.js';
@@ -23,22 +25,25 @@ import { endsFeed, serviceFeed } from './service-feeds.js';
 import { serviceRangeFeed } from './service-range-feed.js';
 import { zoneFeed } from './zone-feed.js';
 
-/** Every node hears it: nothing may be in it that is only for some. */
+/** Every node receives the feed, so it must not contain data that only some nodes may read. */
 export interface NodeFeed<Item> {
-  /** The last token of its subject. A feed whose items change their form gets a new name, since during an upgrade hosts of both versions serve it. */
+  /**
+   * The last token of the feed's subject. Use a new name when the item format changes, because hosts of two versions
+   * serve the feed during an upgrade.
+   */
   readonly name: string;
-  /** The resource type that it follows. */
+  /** The resource type that the feed is derived from. */
   readonly type: string;
-  /** Somebody may define the type, and take it away, at any time. */
+  /** The type is a custom resource, whose CRD can be created or deleted at any time. */
   readonly isCustom?: true;
-  /** What agents need of an object, as plain JSON; undefined: nothing. Pure. */
+  /** A pure function that returns what agents need of an object as plain JSON, or undefined to omit the object. */
   project(object: KubeObject): Item | undefined;
 }
 
-/** A feed as agents know it. One without a projection is told to each node alone, on `down.<node>`. */
+/** A feed as agents refer to it. A feed without `project` is sent to each node individually, on `down.<node>`. */
 export type FeedName<Item> = Pick<NodeFeed<Item>, 'name'> & Partial<NodeFeed<Item>>;
 
-/** RuntimeClass → the handler that the container runtime knows it by. */
+/** Maps each RuntimeClass to its container runtime handler. */
 export const runtimeHandlers: NodeFeed<string> = {
   name: 'runtime-handlers',
   type: 'runtimeclasses.node.k8s.io',
@@ -65,10 +70,10 @@ export const nodeFeeds: readonly NodeFeed<unknown>[] = [
   namespaceLabelFeed,
 ];
 
-/** What has changed since `after`. Items go by the keys of their objects. */
+/** The changes since position `after`. Items are identified by their objects' keys. */
 export interface FeedDifference<Item = unknown> {
   readonly kind: 'difference';
-  /** Where the subject doesn't say it. */
+  /** The feed's name, if the subject does not identify it. */
   readonly feed?: string;
   readonly after: string;
   readonly position: string;
@@ -76,18 +81,18 @@ export interface FeedDifference<Item = unknown> {
   readonly gone: readonly string[];
 }
 
-/** One of the pages of everything. */
+/** One page of a feed's complete contents. */
 export interface FeedSnapshot<Item = unknown> {
   readonly kind: 'snapshot';
   readonly feed: string;
-  /** For copies at these positions: others are newer, or have been helped already. */
+  /** Only copies at these positions apply the snapshot. Other copies are newer or have already been resynchronized. */
   readonly replaces: readonly string[];
   readonly position: string;
-  /** From 0. */
+  /** Zero-based. */
   readonly page: number;
   readonly pages: number;
   readonly items: readonly (readonly [key: string, item: Item])[];
 }
 
-/** The position of a copy that has nothing yet. */
+/** The position of a copy that has not received anything yet. */
 export const NOTHING_YET = '';

@@ -1,6 +1,6 @@
 /**
- * What a node's agent and its `node-link/<node>` actor in the control plane send each other. The agent dials out: it asks on `up`, and listens on `down`.
- * Everything here is plain JSON data, since it crosses the bus.
+ * Messages between a node agent and its `node-link/<node>` actor in the control plane. The agent opens the connection,
+ * sends requests on `up`, and subscribes to `down`. All messages cross the bus, so they are plain JSON data.
  */
 import type { ConfigMap, Node, PersistentVolume, Pod, PodStatus, Secret } from '../meta/object.js';
 import type { CsiFacts, NodeDriver } from './csi-volumes.js';
@@ -8,7 +8,7 @@ import type { StatusDetails } from '../errors.js';
 import type { FeedDifference, FeedSnapshot } from './node-link-feeds.js';
 import type { NodeUsage, UsageSample } from './node-usage.js';
 
-/** One pod's status as its agent sees it. Committed with the uid as precondition; what is older than `observed` is refused by the actor as unchanged. */
+/** A pod's status as its agent sees it. It is committed with the uid as a precondition. */
 export interface PodReport {
   namespace: string;
   name: string;
@@ -16,7 +16,7 @@ export interface PodReport {
   status: PodStatus;
 }
 
-/** An Event of the agent's (about a pod or its own node), to be written by the control plane's recorder. */
+/** An Event about one of the agent's pods or its node, which the control plane's recorder writes. */
 export interface NodeEvent {
   namespace: string;
   involved: { kind: 'Pod' | 'Node'; name: string; uid: string; fieldPath?: string };
@@ -25,7 +25,7 @@ export interface NodeEvent {
   message: string;
 }
 
-/** Which batch of reports it is: the number grows by one with each of the agent's life. */
+/** Orders batches of reports. Within one incarnation of the agent, the number increases by one per batch. */
 export interface ReportSerial {
   incarnation: string;
   number: number;
@@ -36,24 +36,32 @@ export type ReportOutcome =
   | { kind: 'gone' }
   | { kind: 'refused'; code: number; reason: string; message: string; details?: StatusDetails };
 
-/** A volume by its name in a pod's spec. */
+/** Identifies a volume by its name in a pod's spec. */
 export interface PodVolume {
   namespace: string;
   pod: { name: string; uid: string };
   volume: string;
 }
 
-/** Asks from agent to node-link. All may be repeated. */
+/** Requests from the agent to its node link. All are safe to repeat. */
 export interface NodeUpProtocol {
   /**
-   * At start and after a reconnect: creates or updates the Node object (labels and addresses are the agent's own), answers with the desired pods. `format`: the newest that the agent
-   * knows (schemas/release.ts). One that is too far from the host's is refused.
+   * Called at startup and after reconnecting. Creates or updates the Node, with the agent's labels and addresses, and
+   * returns the desired pods. `format` is the newest format that the agent supports (schemas/release.ts); the agent is
+   * rejected if that is too far from the host's.
    */
   register(message: { node: Node; incarnation: string; format?: number }): Promise<{ desired: DesiredPods }>;
   /**
-   * Every `heartbeatMs`. Costs no commit when `status` is absent or unchanged. `resend`: drift was found, a `down.desired` follows. `wantStatus`: the next one should carry it.
-   * `feeds`: the positions of the agent's copies of shared feeds, by name; the answer names those that this host follows. Hosts of releases without feeds answer none.
-   * `refusedFeeds`: those that the agent may not hear on their own subjects; their changes are sent to it alone.
+   * Sent every `heartbeatMs`. Causes no commit if `status` is absent or unchanged.
+   *
+   * Request:
+   * - `feeds`: the positions of the agent's copies of shared feeds, by name.
+   * - `refusedFeeds`: feeds whose subjects the agent may not subscribe to; their changes are sent to it directly.
+   *
+   * Reply:
+   * - `resend`: the agent's desired pods are out of date, and a `down.desired` follows.
+   * - `wantStatus`: the next heartbeat should include `status`.
+   * - `feeds`: the feeds that this host serves. Hosts of releases without feeds omit it.
    */
   heartbeat(message: {
     incarnation: string;
@@ -63,33 +71,38 @@ export interface NodeUpProtocol {
     refusedFeeds?: string[];
   }): Promise<{ resend: boolean; wantStatus?: boolean; feeds?: string[] }>;
   /**
-   * Batched per turn: all status changes of the node, one batch at a time. One outcome per report, in order; what a later batch has overtaken is not committed.
-   * `storeGeneration`: the newest one of pods that the agent has heard of. A host that only knows an earlier one can't confirm a status, and fails with ServiceUnavailable.
+   * Reports the node's pod status changes, batched per event loop turn, one batch at a time. Returns one outcome per
+   * report, in order. A report that a later batch has superseded is not committed. `storeGeneration` is the newest
+   * store generation of pods that the agent has seen. A host that knows only an earlier one cannot confirm a status and
+   * fails with ServiceUnavailable.
    */
   report(message: {
     reports: PodReport[];
     serial?: ReportSerial;
     storeGeneration?: number;
   }): Promise<{ outcomes: ReportOutcome[] }>;
-  /** The agent's last act for a pod: nothing of it is left on the machine. Deletes with grace 0 and the uid as precondition. Idempotent. */
+  /**
+   * Reports that nothing of the pod is left on the machine. Deletes the pod with a grace period of 0 and the uid as a
+   * precondition. Idempotent.
+   */
   podGone(message: { namespace: string; name: string; uid: string }): Promise<void>;
   events(message: { events: NodeEvent[] }): Promise<void>;
-  /** Only objects that a pod of the node mentions; undefined where absent. */
+  /** Allowed only for objects that a pod on the node references. Returns undefined if the object does not exist. */
   getConfigMap(message: { namespace: string; name: string }): Promise<ConfigMap | undefined>;
   getSecret(message: { namespace: string; name: string }): Promise<Secret | undefined>;
-  /** The volume of a claim that the pod mounts; undefined while they aren't bound to each other. */
+  /** Returns the volume of a claim that the pod mounts, or undefined while the two are not bound to each other. */
   claimedVolume(message: {
     namespace: string;
     claim: string;
     pod: { name: string; uid: string };
   }): Promise<PersistentVolume | undefined>;
-  /** What a storage driver must be told of a volume of the pod, which is named as in its spec. */
+  /** Returns the API data that the CSI driver needs for one of the pod's volumes. */
   driverFacts(message: PodVolume): Promise<CsiFacts>;
-  /** The file system of the pod's volume is as large as the volume has become: its claim says so from now on. */
+  /** Reports that the volume's file system has been expanded. The claim's status is updated with the new size. */
   volumeGrown(message: PodVolume): Promise<void>;
-  /** All storage drivers of the node, and where it is by their words, whenever that changes. */
+  /** Reports all CSI drivers of the node and their topology labels. Sent whenever either changes. */
   storageDrivers(message: { drivers: NodeDriver[]; topology: Record<string, string> }): Promise<void>;
-  /** The handler of the runtime class that the pod names; undefined if there is no such class. */
+  /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
   runtimeHandler(message: { namespace: string; pod: { name: string; uid: string } }): Promise<string | undefined>;
   /** A token for the pod's service account, bound to the pod. */
   serviceAccountToken(message: {
@@ -99,45 +112,61 @@ export interface NodeUpProtocol {
     audiences: string[];
     expirationSeconds: number;
   }): Promise<{ token: string; expiresAtMs: number }>;
-  /** The addresses of IPv4 that Services have, such as `10.96.0.0/12`. A new agent asks before it registers. */
+  /** Returns the IPv4 Service CIDR, such as `10.96.0.0/12`. A new agent requests it before registering. */
   serviceRange(message: Record<string, never>): Promise<string>;
-  /** A pod wants the API: some gateway opens a stream of this id. Fails where none does so. */
+  /** A pod is connecting to the API. Asks a gateway to open a stream with this id, and fails if none does. */
   connectApi(message: { id: string }): Promise<void>;
 }
 
-/** Host → any gateway: an agent has a pod that wants the API, and waits for a stream with this id. */
+/**
+ * Sent by a host to any gateway: a pod is connecting to the API, and its agent is waiting for a stream with this id.
+ */
 export interface ApiCall {
   readonly node: string;
   readonly id: string;
 }
 
-/** Published by an agent on its own `up` subject when nobody serves it: whoever keeps node-links wakes this node's. */
+/**
+ * An agent publishes this on its own `up` subject when its requests go unanswered, so that the control plane activates
+ * its node link.
+ */
 export interface NodeHello {
   readonly kind: 'hello';
   readonly node: string;
 }
 
-/** The whole protocol of `node-link/<node>`: what agents ask, what its keeper asks, and whoever wants to know what the node uses. */
+/** The full protocol of `node-link/<node>`: the agent's requests, plus activation and resource usage queries. */
 export interface NodeLinkProtocol extends NodeUpProtocol {
-  /** Does nothing but be active, so that the node's agent is heard. */
+  /** Only activates the actor, so that it receives the agent's messages. */
   wake(message: Record<string, never>): Promise<void>;
-  /** Measured now or up to `usage.freshMs` ago; the first answer after a pause takes a second. Throws ServiceUnavailableError where the agent doesn't say it. */
+  /**
+   * Returns a measurement that is at most `usage.freshMs` old. The first call after an idle period takes a second.
+   * Throws ServiceUnavailableError if the agent does not report usage.
+   */
   usage(message: Record<string, never>): Promise<NodeUsage>;
 }
 
-/** All pods bound to the node, whole, at one revision of pods. The agent ignores anything below the highest (generation, revision) it has seen. */
+/**
+ * All pods bound to the node, in full, at one revision of pods. The agent ignores messages older than the highest
+ * (generation, revision) that it has seen.
+ */
 export interface DesiredPods {
   storeGeneration: number;
   revision: number;
   pods: Pod[];
-  /** The owner token of the node-link that says so: `<generation>.<epoch>.<incarnation>`. What an earlier owner says is ignored. */
+  /**
+   * The owner token of the sending node link: `<generation>.<epoch>.<incarnation>`. Messages from an earlier owner are
+   * ignored.
+   */
   token?: string;
 }
 
-/** Messages from the node-link to the agent. They are not answered: the next heartbeat finds out if one was lost. */
+/** One-way messages from the node link to the agent. The next heartbeat detects a lost message. */
 export interface NodeDownProtocol {
   desired(message: DesiredPods): void;
-  /** Changes since `after`; an agent that is not at `after` asks for everything by its next heartbeat. */
+  /**
+   * The changes since revision `after`. An agent at another revision requests the full state with its next heartbeat.
+   */
   changed(message: {
     storeGeneration: number;
     after: number;
@@ -146,25 +175,31 @@ export interface NodeDownProtocol {
     removed: { namespace: string; name: string; uid: string }[];
     token?: string;
   }): void;
-  /** A ConfigMap or Secret that a pod of the node mentions has changed: the agent fetches it again. */
+  /** A ConfigMap or Secret that a pod on the node references has changed, so the agent must fetch it again. */
   configChanged(message: { kind: 'ConfigMap' | 'Secret'; namespace: string; name: string }): void;
-  /** A feed anew, in pages, because this node has missed something of it; or what has changed in one that is told to this node alone. */
+  /**
+   * Either a page of a feed's snapshot, because this node missed a change, or a difference in a feed that is sent only
+   * to this node.
+   */
   feed(message: FeedSnapshot | FeedDifference): void;
 }
 
-/** Asks from hosts to the agent itself, on its own subject. Agents of earlier releases answer only the first. */
+/** Requests from hosts to the agent, on the agent's own subject. Agents of earlier releases support only `ping`. */
 export interface NodeAskProtocol {
-  /** The agent is there. It has reported everything that it runs to the control plane at the answered store generation of pods. */
+  /**
+   * Checks that the agent is alive. The reply has the store generation of pods at which the agent has reported all of
+   * its running pods to the control plane.
+   */
   ping(message: Record<string, never>): NodePong;
-  /** Makes the folder that is to be a claim's volume, unless it is there, and answers its path. */
+  /** Creates the directory for a claim's volume if it does not exist, and returns its path. */
   makeFolder(message: VolumeFolder): Promise<string>;
-  /** Deletes it with everything in it. Repeatable. */
+  /** Deletes the directory and its contents. Idempotent. */
   removeFolder(message: VolumeFolder): Promise<void>;
-  /** What everything on the machine has used until now. */
+  /** Returns the cumulative resource usage of the machine and its containers. */
   usage(message: Record<string, never>): Promise<UsageSample>;
 }
 
-/** A folder on a node's disk that is a volume: its name, and whose it is. */
+/** A volume that is a directory on a node's disk: the volume's name and its claim. */
 export interface VolumeFolder {
   readonly volume: string;
   readonly namespace: string;
@@ -176,10 +211,13 @@ export interface NodePong {
   readonly revision: number;
 }
 
-/** How a stream to a node begins. Frames follow in both directions on `BusStream` channels. */
+/** The message that opens a stream to a node. Frames then flow in both directions on `BusStream` channels. */
 export type StreamOpen = PodStreamOpen | NodeStreamOpen;
 
-/** Bytes of a connection, both ways: to the agent's own HTTP side, to a port of the machine, or to a pod that has asked for the API. */
+/**
+ * A bidirectional byte stream: to the agent's HTTP server, to a port of the machine, or to a pod that is connecting to
+ * the API.
+ */
 export type NodeStreamOpen = { kind: 'nodeHttp' } | { kind: 'nodePort'; port: number } | { kind: 'api'; id: string };
 
 export type PodStreamOpen =
@@ -221,10 +259,15 @@ export interface LogOptions {
   stream?: 'All' | 'Stdout' | 'Stderr';
 }
 
-/** Channels of a BusStream. exec and attach use Kubernetes' numbers; all others use `data` both ways. */
+/**
+ * The channels of a BusStream. exec and attach use Kubernetes' numbers; all other streams use `data` in both
+ * directions.
+ */
 export const streamChannel = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, data: 1 } as const;
 
-/** Host → hosts, once a second: nodes that its node-links heard since the last one. */
+/**
+ * Hosts publish this to each other once a second: the nodes whose heartbeats they received since the previous message.
+ */
 export interface HeartbeatsMessage {
   readonly nodes: readonly string[];
 }

@@ -1,6 +1,9 @@
-/** What a node and its pods use, as its agent measures it and as its node-link answers it. Plain JSON data, since it crosses the bus. */
+/**
+ * Resource usage of a node and its pods, as the agent measures it and the node link reports it. It crosses the bus, so
+ * it is plain JSON data.
+ */
 
-/** Since a container's or machine's start. */
+/** Usage counters of a container or machine. CPU time is cumulative since it started. */
 export interface UsageTotals {
   readonly startedAtMs: number;
   readonly cpuSeconds: number;
@@ -11,20 +14,20 @@ export interface ContainerTotals extends UsageTotals {
   readonly name: string;
 }
 
-/** All at one time, which is the machine's. Of pods only containers that run are in it. */
+/** A sample taken at one instant of the machine's clock. It includes only running containers. */
 export interface UsageSample extends UsageTotals {
   readonly timeMs: number;
   readonly pods: readonly { readonly uid: string; readonly containers: readonly ContainerTotals[] }[];
 }
 
 export interface ResourceUsage {
-  /** Billionths of a core, on average over the window. */
+  /** Average over the window, in billionths of a core. */
   readonly cpuNanoCores: number;
-  /** The working set at the window's end. */
+  /** The working set at the end of the window. */
   readonly memoryBytes: number;
 }
 
-/** What was used in a window of time that ended at `timeMs`. */
+/** The measurement window, which ends at `timeMs`. */
 export interface MeasuredWindow {
   readonly timeMs: number;
   readonly windowMs: number;
@@ -36,6 +39,6 @@ export interface PodUsage extends MeasuredWindow {
 }
 
 export interface NodeUsage extends MeasuredWindow, ResourceUsage {
-  /** Those of which the CPU of all containers that run is known. */
+  /** Only pods for which the CPU usage of every running container is known. */
   readonly pods: readonly PodUsage[];
 }

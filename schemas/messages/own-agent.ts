@@ -1,5 +1,5 @@
 /**
- * Marks the asks of an agent that lives in the process which it asks: our own code has just made what it says, so that nobody has to check it as a stranger's. No
- * message of another process can have the mark, since a symbol doesn't travel.
+ * Marks requests from an agent that runs in the same process as the host. They were built by trusted code and need no
+ * validation. Another process cannot forge the mark, because symbols are not serialized.
  */
 export const ownAgent: unique symbol = Symbol('own agent');

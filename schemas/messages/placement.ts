@@ -1,44 +1,53 @@
-/** Why a pod runs where it runs, or waits: what an auction would bring now, and what the last one brought. Plain data that bidders and the auctioneer send, and that the API answers at pods/placement. */
+/**
+ * Explains why a pod runs on its node or is still pending: the result of the last auction, and what an auction would
+ * yield now. Bidders and the auctioneer exchange this plain data, and the API serves it at pods/placement.
+ */
 import type { CallForBids, PodIdentity } from './auction.js';
 import type { ObjectKey } from '../meta/object.js';
 
-/** A node that would take the pod. */
+/** A node that the pod fits on. */
 export interface ScoredNode {
   readonly node: string;
-  /** The sum of `parts`; among equals chance decides. */
+  /** The sum of `parts`. Ties are broken randomly. */
   readonly total: number;
-  /** Plug-in → points, weighted. */
+  /** Weighted score per plugin. */
   readonly parts: Readonly<Record<string, number>>;
 }
 
 export type HurdleKind = 'cordon' | 'taint' | 'label' | 'port' | 'resource' | 'rule';
 
-/** One thing that stands between a pod and a node. */
+/** One reason why a pod does not fit on a node. */
 export interface Hurdle {
   readonly kind: HurdleKind;
-  /** The taint, the label or expressions, the port, the resource, or Kubernetes' reason; empty for a cordon. */
+  /** The taint, label, expressions, port or resource, or Kubernetes' reason. Empty for a cordon. */
   readonly what: string;
 }
 
-/** Nodes that the same things, all of these, stand in the way of. */
+/** A group of nodes that are all blocked by the same set of hurdles. */
 export interface Obstacle {
   readonly hurdles: readonly Hurdle[];
   readonly nodes: number;
-  /** A few of them; where resources lack, the one that comes nearest is the first. */
+  /** A sample of node names. If resources are insufficient, the node that comes closest is first. */
   readonly names: readonly string[];
-  /** How much of each resource the nearest node lacks: cpu in thousandths, others in whole units. */
+  /** The closest node's shortfall per resource: CPU in millicores, others in whole units. */
   readonly lacking?: Readonly<Record<string, number>>;
 }
 
-/** As the condition PodScheduled counts it: each node once, by the first filter that objects (all resources that lack). */
+/**
+ * Counts nodes as the PodScheduled condition does: by the first filter that rejects the node, with one reason for each
+ * insufficient resource.
+ */
 export interface ReasonCount {
   readonly reason: string;
   readonly nodes: number;
-  /** A few of them. */
+  /** A sample of node names. */
   readonly names: readonly string[];
 }
 
-/** `without`: a pod that is to be thought away, with what it takes. `runsOn`: a node that is scored whatever its rank. */
+/**
+ * `without` is a pod to ignore, together with the resources that it uses. `runsOn` is a node to score regardless of its
+ * rank.
+ */
 export interface CallForExplanation extends CallForBids {
   readonly without?: string;
   readonly runsOn?: string;
@@ -46,52 +55,55 @@ export interface CallForExplanation extends CallForBids {
 
 export interface NodesExplained {
   readonly nodes: number;
-  /** Nodes that would take it. */
+  /** Number of nodes that the pod fits on. */
   readonly fitting: number;
-  /** The best of these, the best first. */
+  /** The highest-scoring of those nodes, best first. */
   readonly best: readonly ScoredNode[];
   readonly reasons: readonly ReasonCount[];
   readonly obstacles: readonly Obstacle[];
-  /** The node where it runs, if it would take the pod again. */
+  /** The pod's current node, if the pod would still fit on it. */
   readonly runsOn?: ScoredNode;
 }
 
 export type BidExplained = ({ readonly kind: 'explained' } & NodesExplained) | { readonly kind: 'unassigned' };
 
-/** What a pool said, or would. silent: its bidder has no owner or doesn't answer, so nothing is known of its nodes. */
+/**
+ * A pool's bid in an actual or hypothetical auction. `silent` means that its bidder has no owner or does not reply, so
+ * nothing is known about its nodes.
+ */
 export interface PoolSaid {
   readonly pool: string;
   readonly nodes: number;
   readonly said: 'offers' | 'declines' | 'silent';
-  /** Places offered (of an auction), or nodes that would take it (now). */
+  /** The number of offers in an actual auction, or of fitting nodes in a hypothetical one. */
   readonly offers: number;
   readonly best?: number;
-  /** Reason → nodes. */
+  /** Number of nodes per reason. */
   readonly reasons?: Readonly<Record<string, number>>;
 }
 
-/** One that was held. */
+/** The record of a past auction. */
 export interface AuctionHeld {
-  /** As on the wire. */
+  /** An API timestamp. */
   readonly at: string;
-  /** Equal pods that were auctioned together. */
+  /** Number of identical pods that were auctioned together. */
   readonly pods: number;
-  /** Pools that there were, and those of them that were asked. */
+  /** The total number of pools; `asked` lists those that were queried. */
   readonly pools: number;
   readonly asked: readonly PoolSaid[];
-  /** How many of the pods got places. */
+  /** Number of pods that were assigned a node. */
   readonly awarded: number;
-  /** The place that the pod got. */
+  /** The node that this pod was assigned. */
   readonly node?: string;
 }
 
 export interface AuctionNow extends NodesExplained {
   readonly pools: readonly PoolSaid[];
-  /** Nodes of silent pools; they are not among `nodes`. */
+  /** Nodes in silent pools. They are not included in `nodes`. */
   readonly silentNodes: number;
 }
 
-/** absent: there is no such pod. foreign: no profile serves its schedulerName. ended: it has finished or is being deleted. */
+/** `foreign`: no profile serves the pod's schedulerName. `ended`: the pod has finished or is being deleted. */
 export type PodStanding = 'bound' | 'waiting' | 'gated' | 'foreign' | 'ended';
 
 export interface PlacementExplained {
@@ -101,21 +113,21 @@ export interface PlacementExplained {
   readonly standing: PodStanding;
   readonly schedulerName: string;
   readonly priority: number;
-  /** cpu in thousandths, others in their whole units. */
+  /** Resource requests: CPU in millicores, others in whole units. */
   readonly asks: Readonly<Record<string, number>>;
   readonly identity: PodIdentity;
-  /** Plug-in → weight, in the pod's profile. */
+  /** Weight per plugin in the pod's profile. */
   readonly weights?: Readonly<Record<string, number>>;
-  /** Scheduling profiles of this cluster. */
+  /** The cluster's scheduler profiles. */
   readonly profiles: readonly string[];
-  /** Where it is bound. */
+  /** The node that the pod is bound to. */
   readonly node?: string;
   readonly nominatedNode?: string;
-  /** The condition PodScheduled. */
+  /** The message of the PodScheduled condition. */
   readonly message?: string;
-  /** The newest that the auctioneer remembers of this pod. */
+  /** The pod's most recent auction that the auctioneer remembers. */
   readonly held?: AuctionHeld;
-  /** Absent where the pod is not ours to auction. */
+  /** What an auction would yield now. Absent if this scheduler does not schedule the pod. */
   readonly now?: AuctionNow;
 }
 

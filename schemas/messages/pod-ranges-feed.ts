@@ -1,4 +1,4 @@
-/** Where the pods of each node are: its range of addresses, and the machine that leads there. */
+/** Node feed of pod networks: each node's pod CIDR and the machine address that routes to it. */
 import type { KubeObject, Node } from '../meta/object.js';
 import { MACHINE6_ANNOTATION, WIREGUARD_ANNOTATION } from '../addresses/pod-ranges.js';
 import type { NodeFeed } from './node-link-feeds.js';
@@ -6,21 +6,21 @@ import type { NodeFeed } from './node-link-feeds.js';
 export interface PodRangeItem {
   /** Such as `10.208.3.0/24`. */
   readonly range: string;
-  /** The machine's address; absent where it has told none that others could reach. */
+  /** The machine's address. Absent if the node has reported none that other machines can reach. */
   readonly machine?: string;
-  /** The same of IPv6, where the cluster's pods have it. */
+  /** The IPv6 equivalents, in a dual-stack cluster. */
   readonly range6?: string;
   readonly machine6?: string;
-  /** That of its WireGuard, in base64; absent where it has none. */
+  /** The node's WireGuard public key in base64, if it has one. */
   readonly key?: string;
-  /** A control machine, which all others reach. */
+  /** Set for a control-plane node, which all other nodes can reach. */
   readonly isHub?: true;
 }
 
-/** Simulated nodes' pods are nowhere. */
+/** Pods of simulated nodes have no network. */
 const SIMULATED = 'node.troupe.dev/simulated';
 const CONTROL_PLANE = 'node-role.kubernetes.io/control-plane';
-/** 32 bytes: it becomes an argument of a program. */
+/** A 32-byte key in base64. It is validated because it becomes a command-line argument. */
 const KEY = /^[A-Za-z\d+/]{43}=$/;
 
 export const podRangesFeed: NodeFeed<PodRangeItem> = {

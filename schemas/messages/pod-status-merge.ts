@@ -1,9 +1,12 @@
-/** An agent's report and what the API has → the status to commit. Pure. */
+/** Merges an agent's reported pod status with the stored one to get the status to commit. Pure. */
 import { deepEqual } from '../meta/deep-equal.js';
 import type { Condition, Pod, PodStatus } from '../meta/object.js';
 import { isTerminalPhase } from '../meta/pod-phase.js';
 
-/** Conditions that the scheduler set stand, as do those of readiness gates; a pod that has ended stays so. Undefined: nothing to commit. */
+/**
+ * Preserves the conditions set by the scheduler and for readiness gates. A terminal phase never changes. Returns
+ * undefined if there is nothing to commit.
+ */
 export function mergedStatus(pod: Pod, reported: PodStatus): PodStatus | undefined {
   const current = pod.status ?? {};
   if (isTerminalPhase(current.phase) && !isTerminalPhase(reported.phase)) return undefined;
@@ -17,7 +20,7 @@ export function mergedStatus(pod: Pod, reported: PodStatus): PodStatus | undefin
 function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['conditions'] {
   const existing = (current.conditions ?? []) as Condition[];
   const scheduled = existing.find(({ type }) => type === 'PodScheduled');
-  // What an agent has saved of others' conditions may be old.
+  // The agent's copies of conditions that other components own may be stale.
   const told = ((reported.conditions ?? []) as Condition[]).filter(isAgents);
   const own = told.map((condition) => {
     if (condition.type !== 'PodScheduled' || scheduled?.status !== 'True') return condition;
@@ -31,7 +34,7 @@ function conditionsOf(current: PodStatus, reported: PodStatus): PodStatus['condi
   return [...own, ...existing.filter(({ type }) => !types.has(type) && !PASSING.has(type))] as PodStatus['conditions'];
 }
 
-/** The agent's conditions that are there only while they hold. */
+/** Conditions that the agent removes when they no longer apply. */
 const PASSING = new Set(['PodResizePending', 'PodResizeInProgress']);
 const AGENTS_OWN = new Set([
   'PodReadyToStartContainers',
@@ -43,11 +46,14 @@ const AGENTS_OWN = new Set([
   ...PASSING,
 ]);
 
-/** Others disrupt pods, too. */
+/** Other components also set DisruptionTarget, so its reason decides. */
 const isAgents = ({ type, reason }: Condition): boolean =>
   AGENTS_OWN.has(type) || (type === 'DisruptionTarget' && reason === 'TerminationByKubelet');
 
-/** A text that changes exactly when the agent must get the pod again, so not when its own reports come back. `foreignReadiness` is what others have reported about the pod's readiness. */
+/**
+ * Returns a fingerprint that changes exactly when the pod must be sent to the agent again. The agent's own status
+ * reports do not change it. `foreignReadiness` is the readiness that other components have reported for the pod.
+ */
 export function agentsConcern({ metadata, status }: Pod, foreignReadiness?: string): string {
   const gates = ((status?.conditions ?? []) as Condition[]).filter(({ type }) => !AGENTS_OWN.has(type));
   return JSON.stringify([

@@ -1,4 +1,4 @@
-/** What may be asked of the actor of one API object, at `<type>/<key>`. Implemented by actors/resources/resource-actor.ts. */
+/** Messages to the actor of one API object, at `<type>/<key>`. Implemented by actors/resources/resource-actor.ts. */
 import type { KubeObject } from '../meta/object.js';
 import type { StoredObject } from '../meta/stored-object.js';
 import type { Account } from './account.js';
@@ -6,7 +6,7 @@ import type { Account } from './account.js';
 export type FieldValidation = 'Strict' | 'Warn' | 'Ignore';
 export type PropagationPolicy = 'Orphan' | 'Background' | 'Foreground';
 
-/** Subresources through which an object is written. '' is the object itself. */
+/** The subresource through which an object is written; '' is the object itself. */
 export type WriteTarget = '' | 'status' | 'scale' | 'finalize' | 'ephemeralcontainers' | 'resize' | 'approval';
 
 export interface Preconditions {
@@ -15,33 +15,42 @@ export interface Preconditions {
 }
 
 /**
- * What a write takes from the cluster's stock (a Service's addresses and node ports), which its originator allocates beforehand, because an actor asks nobody. An actor that
- * finds it missing, or made for another state, answers `unsettled` with what it would write.
+ * Cluster-wide resources that a write needs: a Service's IP addresses and node ports. The originator allocates them in
+ * advance, because a resource actor sends no requests. If the allocation is missing or was made for another state, the
+ * actor replies `unsettled` with the object that it would write.
  */
 export interface Allocation {
-  /** The resourceVersion of the state that it was made for; '' for a create. */
+  /** The resourceVersion that the allocation was made for; '' for a create. */
   basis: string;
-  /** In place of the spec that the write leads to. */
+  /** Replaces the spec that the write would produce. */
   spec: unknown;
-  /** uids of the reservations that it counts on: the commit is refused once one of them has been taken away. */
+  /**
+   * The uids of the reservations that the allocation depends on. The commit is rejected if one of them has been
+   * released.
+   */
   reservations: readonly string[];
 }
 
-/** For writes whose originator needs nothing but the resourceVersion of the answer. `stored` then comes without the object's bytes, which are most of an answer. */
+/**
+ * For originators that need only the resulting resourceVersion. The reply's `stored` then omits the object's bytes,
+ * which make up most of a reply.
+ */
 interface BriefAnswer {
   isBrief?: boolean;
 }
 
 interface WriteOptions extends BriefAnswer {
-  /** Only for Services. The name is that of the first release, as hosts of two versions work together during an upgrade. */
+  /**
+   * Only for Services. The name is that of the first release, as hosts of two versions work together during an upgrade.
+   */
   settled?: Allocation;
-  /** The object has been completed and judged by its sender, in another version of its type: it is stored as it is. */
+  /** The sender has already defaulted and validated the object, in another version of its type. It is stored as is. */
   isJudged?: boolean;
-  /** The JSON of metadata.managedFields as it is to be, where the originator has judged that too. */
+  /** The final metadata.managedFields as JSON, if the originator has computed that too. */
   managers?: string;
   /** Replaces a bundled CRD that holds no objects, so its earlier storage versions no longer have to be kept. */
   isTakeover?: boolean | undefined;
-  /** Everything but the commit happens. */
+  /** Runs every step except the commit. */
   dryRun?: boolean;
   fieldValidation?: FieldValidation;
   /** The name of the writer in `metadata.managedFields`. */
@@ -49,35 +58,38 @@ interface WriteOptions extends BriefAnswer {
 }
 
 export interface Create extends WriteOptions {
-  /** Decoded and admitted. metadata.uid has been chosen by the originator (so that a repeat makes the same object). */
+  /** Decoded and admitted. The originator chooses metadata.uid, so that a retry creates the same object. */
   object: KubeObject;
-  /** The uid of the namespace that it was admitted to: the guard `closed/<uid>` must be absent. */
+  /** The uid of the namespace that the object was admitted to. The guard `closed/<uid>` must be absent. */
   namespaceUid?: string;
-  /** Only for custom types: the uid of the definition, guarded in the same way. */
+  /** For custom resources: the uid of the CRD, guarded in the same way. */
   definitionUid?: string | undefined;
-  /** The fields that belong to its creator, as `fieldsV1`, where admission has added others since. */
+  /** The fields that the creator owns, as `fieldsV1`. Set if admission has added other fields. */
   ownFields?: string;
-  /** It was created by being applied. Needs `ownFields`. */
+  /** The object is created by server-side apply. Requires `ownFields`. */
   isApplied?: boolean;
 }
 
 export interface Replace extends WriteOptions {
   object: KubeObject;
   target: WriteTarget;
-  /** Beside its metadata, `object` has only the status: the rest is as stored, which the resourceVersion in `preconditions` names. */
+  /**
+   * `object` contains only metadata and status. The rest is taken from the stored object with the resourceVersion in
+   * `preconditions`.
+   */
   isStatusAlone?: boolean;
-  /** From the object's metadata where the client sent them. */
+  /** Taken from the object's metadata, if the client set them. */
   preconditions: Preconditions;
-  /** Set where a PUT may create (with the uid to use). */
+  /** The uid to use if the PUT may create the object. */
   createUid?: string;
   namespaceUid?: string;
 }
 
 export interface Patch extends WriteOptions {
   patchType: 'json' | 'merge' | 'strategic' | 'apply';
-  /** `apply`: take over the fields that others own. */
+  /** For `apply`: take over fields that other managers own. */
   force?: boolean;
-  /** Parsed body. What is applied has been checked (apply/check-applied.ts). */
+  /** The parsed request body. An apply patch has already been validated (apply/check-applied.ts). */
   patch: unknown;
   target: WriteTarget;
   preconditions: Preconditions;
@@ -90,53 +102,59 @@ export interface Delete {
   propagationPolicy?: PropagationPolicy;
 }
 
-/** Pods only. The bind is refused unless the guards hold: the bidder's right to the node, and the auctioneer's. */
+/** Binds a pod to a node. Rejected unless the guards hold, which fence the node's bidder and the auctioneer. */
 export interface Bind extends BriefAnswer {
   uid: string;
   node: string;
   guards: readonly Guard[];
-  /** What the pod gets with its node, beside its own. */
+  /** Labels and annotations to add to the pod when it is bound. */
   labels?: Readonly<Record<string, string>>;
   annotations?: Readonly<Record<string, string>>;
-  /** Plug-ins have seen it already, as the Binding of another scheduler. */
+  /** The binding comes from another scheduler and has already passed admission. */
   isAdmitted?: boolean;
 }
 
-/** Pods only: sets DisruptionTarget and deletes. */
+/** Evicts a pod: sets its DisruptionTarget condition and deletes it. */
 export interface Evict {
   preconditions: Preconditions;
   gracePeriodSeconds?: number;
   dryRun?: boolean;
-  /** Condition DisruptionTarget's reason and message: `EvictionByEvictionAPI`, `DeletionByTaintManager`, … */
+  /** The reason of the DisruptionTarget condition: `EvictionByEvictionAPI`, `DeletionByTaintManager`, … */
   reason: string;
   message: string;
 }
 
-/** A named field beside a type's objects that a commit requires to equal `value`, or to be absent (null). */
+/**
+ * A commit precondition on a named field that is stored alongside a type's objects. The field must equal `value`, or be
+ * absent if `value` is null.
+ */
 export interface Guard {
   name: string;
   value: string | null;
 }
 
 /**
- * `unchanged`: the write would have changed nothing, so nothing was committed. `terminating`: a delete that waits for grace or finalizers. `unsettled`: nothing was
- * committed, since the originator must settle it first (the client does, so nobody else meets this).
+ * The outcome of a write.
+ * - `unchanged`: the write was a no-op, so nothing was committed.
+ * - `terminating`: a delete is waiting for the grace period or for finalizers.
+ * - `unsettled`: nothing was committed, because the originator must first make an `Allocation`. The client handles
+ *   this, so callers never see it.
  */
 export type WriteResult = 'created' | 'updated' | 'unchanged' | 'terminating' | 'deleted' | 'dry-run' | 'unsettled';
 
 export interface Written {
   result: WriteResult;
-  /** As now stored (or, for `deleted`, as last stored, with the deletion's resourceVersion). */
+  /** The stored object. For `deleted`, its last state with the resourceVersion of the deletion. */
   stored: StoredObject;
   warnings: readonly string[];
 }
 
-/** Whether the ask leaves everything as it is, so that nothing is lost if nobody knows what became of it. */
+/** Whether the request has no side effects, so that an unknown outcome is harmless. */
 export const writesNothing = (method: string, message: unknown): boolean =>
   method === 'read' ||
   (typeof message === 'object' && message !== null && 'dryRun' in message && message.dryRun === true);
 
-/** Each method throws a StatusError (schemas/errors.ts). Each may be repeated with the same ask id. */
+/** Every method can throw a StatusError (schemas/errors.ts), and can be retried with the same ask id. */
 export interface ResourceProtocol {
   create(message: Create): Promise<Written>;
   replace(message: Replace): Promise<Written>;
@@ -145,6 +163,6 @@ export interface ResourceProtocol {
   bind(message: Bind): Promise<Written>;
   evict(message: Evict): Promise<Written>;
   account(message: Account): Promise<Written>;
-  /** A fenced read: undefined means that it really is absent. */
+  /** A fenced read: undefined means that the object definitely does not exist. */
   read(message: Record<string, never>): Promise<StoredObject | undefined>;
 }

@@ -1,4 +1,7 @@
-/** How the pods of one schedulerName are scheduled. Plain data: the auctioneer hands it to the bidders with their nodes. */
+/**
+ * The scheduling configuration for one schedulerName. It is plain data, which the auctioneer sends to bidders with
+ * their node assignments.
+ */
 import type { NodeTerm, SpreadConstraint } from './auction.js';
 
 export interface WeightedResource {
@@ -6,7 +9,7 @@ export interface WeightedResource {
   readonly weight: number;
 }
 
-/** `utilization` 0…100 (percent of a node's allocatable), `score` 0…10. */
+/** `utilization` is 0 to 100 percent of a node's allocatable resources; `score` is 0 to 10. */
 export interface ShapePoint {
   readonly utilization: number;
   readonly score: number;
@@ -15,7 +18,7 @@ export interface ShapePoint {
 export interface ScoringStrategy {
   readonly type: 'LeastAllocated' | 'MostAllocated' | 'RequestedToCapacityRatio';
   readonly resources: readonly WeightedResource[];
-  /** The points for RequestedToCapacityRatio, by rising utilization. */
+  /** The points for RequestedToCapacityRatio, in order of increasing utilization. */
   readonly shape?: readonly ShapePoint[];
 }
 
@@ -26,27 +29,30 @@ export interface AddedAffinity {
 
 export interface SchedulerProfile {
   readonly schedulerName: string;
-  /** The plug-ins that filter, by Kubernetes' names. */
+  /** The filter plugins, by their Kubernetes names. */
   readonly filters: readonly string[];
-  /** The plug-ins that score, with their weights. */
+  /** The score plugins and their weights. */
   readonly scores: Readonly<Record<string, number>>;
-  /** NodeResourcesFit: extended resources that its filter overlooks, whole or all of a group (`example.com`). */
+  /** NodeResourcesFit: extended resources that the filter ignores, by name or by group (`example.com`). */
   readonly ignoredResources: readonly string[];
   readonly ignoredResourceGroups: readonly string[];
   readonly scoring: ScoringStrategy;
-  /** NodeResourcesBalancedAllocation: the resources that are to be in balance. */
+  /** NodeResourcesBalancedAllocation: the resources to balance. */
   readonly balancedResources: readonly string[];
-  /** NodeAffinity: what every pod demands of its node, beside its own wishes. */
+  /** NodeAffinity: applies to every pod, in addition to the pod's own node affinity. */
   readonly addedAffinity?: AddedAffinity;
-  /** PodTopologySpread: of pods that have no constraints; their selector is that of the pod's services and owner. */
+  /**
+   * PodTopologySpread: default constraints for pods that have none. The selector is derived from the pod's Services and
+   * owner.
+   */
   readonly defaultSpread: readonly SpreadConstraint[];
-  /** InterPodAffinity: what a required term of a pod that runs already counts for, 0…100. */
+  /** InterPodAffinity: the score weight of an existing pod's required affinity term, 0 to 100. */
   readonly hardPodAffinityWeight: number;
   readonly ignorePreferredTermsOfExistingPods: boolean;
-  /** Whether its pods may drive out others. */
+  /** Whether pods of this profile may preempt other pods. */
   readonly preempts: boolean;
   readonly minCandidateNodesPercentage: number;
   readonly minCandidateNodesAbsolute: number;
-  /** How many of a hundred nodes are asked before the rest; 0: the auctioneer decides. */
+  /** The percentage of nodes that is queried before the rest. With 0, the auctioneer decides. */
   readonly percentageOfNodesToScore: number;
 }
