@@ -46,7 +46,7 @@ const object = (shape: Shape): Check => {
 const list =
   (item: Check, max: number): Check =>
   (value, path) => {
-    if (!Array.isArray(value) || value.length > max) refuse(path, `must be a list of at most ${max}`);
+    if (!Array.isArray(value) || value.length > max) refuse(path, `must be a list of at most ${max} items`);
     return Array.from(value, (one, i) => item(one, `${path}[${i}]`));
   };
 
@@ -58,7 +58,8 @@ const optional =
 const text =
   (pattern: RegExp, max: number): Check =>
   (value, path) => {
-    if (typeof value !== 'string' || value.length > max || !pattern.test(value)) refuse(path, 'is no such text');
+    if (typeof value !== 'string' || value.length > max || !pattern.test(value))
+      refuse(path, 'must be a string of valid format and length');
     return value;
   };
 
@@ -70,12 +71,12 @@ const oneOf =
   };
 
 const whole: Check = (value, path) => {
-  if (!Number.isSafeInteger(value) || (value as number) < 0) refuse(path, 'must be a whole number');
+  if (!Number.isSafeInteger(value) || (value as number) < 0) refuse(path, 'must be a non-negative integer');
   return value;
 };
 
 const amount: Check = (value, path) => {
-  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) refuse(path, 'must be an amount');
+  if (typeof value !== 'number' || !Number.isFinite(value) || value < 0) refuse(path, 'must be a non-negative number');
   return value;
 };
 
@@ -95,7 +96,7 @@ const typed =
   (value, path) => {
     if (typeof value !== 'object' || value === null) refuse(path, 'must be an object');
     const { object: checked, error } = structured(value, schema);
-    if (error !== undefined) refuse(path, `is odd: ${error}`);
+    if (error !== undefined) refuse(path, `is invalid: ${error}`);
     for (const [field, keys] of Object.entries(required)) {
       const items = (checked as Record<string, readonly Record<string, unknown>[] | undefined>)[field] ?? [];
       if (items.some((item) => keys.some((key) => !item[key])))
@@ -107,7 +108,7 @@ const typed =
 /** The structural check handles only JSON values, but a message can also contain bytes, dates and big integers. */
 function structured(value: unknown, schema: string): { object?: unknown; error?: string } {
   try {
-    if (!isPlain(value)) return { error: 'it holds what is no JSON' };
+    if (!isPlain(value)) return { error: 'it contains a non-JSON value' };
     return structureOf(value, schema, 'Ignore');
   } catch (error) {
     return { error: (error as Error).message };
@@ -120,7 +121,8 @@ const uid = text(/^[\w.:-]+$/, 253);
 const anyText = text(/^/, textMax);
 const textMap: Check = (value, path) => {
   const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
-  if (!isMap || Object.keys(value).length > labelsMax) refuse(path, `must be an object of at most ${labelsMax} texts`);
+  if (!isMap || Object.keys(value).length > labelsMax)
+    refuse(path, `must be an object with at most ${labelsMax} string values`);
   return Object.fromEntries(
     Object.entries(value).map(([key, one]) => [key, anyText(one, `${path}.${key.slice(0, 80)}`)]),
   );

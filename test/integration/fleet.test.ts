@@ -42,7 +42,7 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
 
   const audit = ['--audit-policy', path.join(root, 'deploy', 'examples', 'audit-policy.yaml')];
   const token = tokenIn(await okIn(m1, 'init', ...audit, ...simulated));
-  t.regex((await typedIn(m2, 'join', token.slice(0, -3))).stderr, /the token is not whole/);
+  t.regex((await typedIn(m2, 'join', token.slice(0, -3))).stderr, /the join token is incomplete or corrupted/);
   await okIn(m2, 'join', token, ...simulated);
 
   const rows = await until<readonly Row[]>(

@@ -20,7 +20,7 @@ export const formats: Story = async (lab, progress) => {
 
   assert.match(
     (await typedOf(far, m1, 'upgrade')).stderr,
-    /^troupe: nothing was touched: .* a version between them.*\n$/,
+    /^troupe: nothing was touched: .* an intermediate version.*\n$/,
   );
   assert.match(
     (await typedOf(next, m1, 'upgrade', 'finish')).stderr,

@@ -417,7 +417,7 @@ test('an agent says its format, and one that is too new for the host is told wha
     const about = { address: 'node-link/node-a', method: 'register', budgetMs: 5_000, from: 'system' } as const;
     return ask(nodeUpSubject('node-a'), { id: `register-${format}`, message, ...about });
   };
-  await t.throwsAsync(register(release.format + 2), { message: /upgrade the control machines first$/ });
+  await t.throwsAsync(register(release.format + 2), { message: /upgrade the control-plane nodes first$/ });
   t.is(stage.node('node-a')!.metadata.labels?.['format'], undefined);
   stage.bus.ask = (subject, message) => {
     if (message.method === 'register') said.push(message.message);

@@ -19,7 +19,7 @@ test("a rule leaves out its own stages and the policy's, and its word on managed
 });
 
 const refused: readonly (readonly [string, string])[] = [
-  ['[]', 'rules: Required value: without a rule nothing would be logged'],
+  ['[]', 'rules: Required value: a policy without rules would log nothing'],
   ['[{}]', 'rules[0].level: Required value'],
   [
     '[{level: All}]',

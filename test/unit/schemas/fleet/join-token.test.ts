@@ -26,8 +26,8 @@ test('what was not copied whole, or is something else, is no token', (t) => {
   const text = joinTokenText(token);
   const none = (word: string, why: RegExp) =>
     t.throws(() => joinTokenIn(word), { instanceOf: JoinTokenError, message: why });
-  none(text.slice(0, -1), /not whole/);
-  none(text.replace('.', '.A'), /not whole/);
-  none('troupe1.', /not whole/);
+  none(text.slice(0, -1), /incomplete or corrupted/);
+  none(text.replace('.', '.A'), /incomplete or corrupted/);
+  none('troupe1.', /incomplete or corrupted/);
   none('K10abc::server:123', /begins with troupe1/);
 });
