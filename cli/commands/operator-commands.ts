@@ -1,4 +1,4 @@
-/** The command lines of those who look into a cluster: `troupe actors` and `troupe explain-placement`. */
+/** Defines the inspection commands `troupe actors` and `troupe explain-placement`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../server/process/command-line.js';
 import { asOperator, jsonOnly } from '../flags/shared-flags.js';

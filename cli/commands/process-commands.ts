@@ -1,4 +1,7 @@
-/** The commands that run a cluster's processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from them. */
+/**
+ * The commands that run a cluster's processes: `up`, `host`, `gateway` and `node`. A fleet derives its settings from
+ * them.
+ */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { examples } from '../../server/process/command-line.js';
 import { evictionDefaults } from '../../server/node/eviction-defaults.js';
@@ -98,17 +101,18 @@ export function addUp(program: Command): void {
       ]),
     )
     .action(async (options) => (await import('./up/up.js')).up(options));
-  addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up))))); // Last, as the help shows them in this order.
+  // Added last, because the help lists flags in this order.
+  addEncryptionFlag(withEdgeFlags(withBalancerPool(withNodeGrace(withAccessFlags(up)))));
 }
 
-/** Kubernetes' name and spelling. */
+/** Named as in kube-apiserver. */
 function authorizationOption(more = ''): Option {
   const help =
     'RBAC (default in new clusters): users and pods may do what roles allow; AlwaysAllow: whoever is authenticated may do everything';
   return new Option('--authorization-mode <mode>', help + more).choices(['AlwaysAllow', 'RBAC', 'Node,RBAC']);
 }
 
-/** Options of every process of a cluster; agents reach no store. */
+/** Adds the flags that every process of a multi-process cluster has. Node agents do not use the store. */
 function ofCluster(command: Command, reachesStore: boolean): Command {
   command
     .requiredOption('--bus <url>', 'NATS, several servers by commas: nats://[USER@]HOST:4222')

@@ -1,4 +1,4 @@
-/** Options of commands that serve the API: who gets in, and what is written down of it. */
+/** Defines the authentication, authorization, admission and audit flags. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 
 function count(text: string): number {
@@ -13,7 +13,7 @@ function positive(text: string): number {
   return number;
 }
 
-/** Options of processes that write: all but agents. */
+/** Adds the flags of processes that write objects, which is all but node agents. */
 export function withAdmissionFlags(command: Command): Command {
   return command
     .option('--enable-admission-plugins <list>', 'plug-ins beside the default ones, by commas (docs/access.md)')
@@ -23,7 +23,7 @@ export function withAdmissionFlags(command: Command): Command {
 
 const each = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 
-/** Options of processes that issue tokens to pods or users. */
+/** Adds the flags of processes that issue tokens to pods or users. */
 export function withTokenFlags(command: Command): Command {
   return command
     .option('--service-account-issuer <url>', 'in whose name tokens of service accounts are (docs/access.md)', each)
@@ -33,7 +33,7 @@ export function withTokenFlags(command: Command): Command {
     .option('--service-account-max-token-expiration <duration>', 'how long a token lasts at most that is asked for');
 }
 
-/** Options of processes that write or serve the API. */
+/** Adds the flags of processes that write objects or serve the API. */
 export function withAuditFlags(command: Command): Command {
   return command
     .option('--audit-policy <file>', 'keeps an audit log: which requests it tells of, and how much (docs/access.md)')

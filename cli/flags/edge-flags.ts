@@ -62,11 +62,11 @@ export function withEdgeFlags(command: Command): Command {
   return command;
 }
 
-/** Only the flags of the proxy that were given. */
+/** Returns only the ingress proxy flags that were given. */
 export const edgeFlagsIn = (options: EdgeFlags): EdgeFlags =>
   Object.fromEntries(keys.flatMap((key) => (options[key] === undefined ? [] : [[key, options[key]]])));
 
-/** By the names on the command line. */
+/** Maps each flag's name on the command line to its value. */
 export const edgeFlagsByName = (options: EdgeFlags): Record<string, string | undefined> =>
   Object.fromEntries(keys.map((key) => [FLAGS[key].usage.split(' ')[0], options[key]]));
 

@@ -1,10 +1,13 @@
-/** The flag of all processes that reach the store. */
+/** `--encryption-config`, for every process that uses the store. */
 import path from 'node:path';
 import { type Command, Option } from 'commander';
 
 const kubernetesName = 'encryption-provider-config';
 
-/** Also in Kubernetes' spelling, which comes out as the same option. The file's whole name, for whoever asks a running cluster. */
+/**
+ * Also accepts kube-apiserver's name for the flag. The path is made absolute, because other commands read it from the
+ * running cluster.
+ */
 export function addEncryptionFlag(command: Command, more = ''): Command {
   const help = `what is encrypted in the store: an EncryptionConfiguration (docs/access.md)${more}`;
   return command

@@ -1,4 +1,4 @@
-/** How long a node may be silent: a flag of whoever runs controllers, with kube-controller-manager's name. */
+/** `--node-monitor-grace-period`, as in kube-controller-manager, for every command that runs controllers. */
 import type { Command } from 'commander';
 import { durationMs } from '../../server/process/durations.js';
 
@@ -6,7 +6,7 @@ export interface NodeGraceFlag {
   readonly nodeMonitorGracePeriod?: string | undefined;
 }
 
-/** Agents speak every five seconds. */
+/** Agents send a heartbeat every five seconds. */
 const GRACE_MIN_MS = 10_000;
 
 export const withNodeGrace = (command: Command): Command =>
@@ -15,7 +15,7 @@ export const withNodeGrace = (command: Command): Command =>
     'how long a node may be silent before it is NotReady, e.g. 5m for machines with poor lines (default: 20s)',
   );
 
-/** Undefined: the usual. Throws an Error of one line. */
+/** Returns undefined for the default. Throws a one-line Error for an invalid value. */
 export function nodeGraceIn({ nodeMonitorGracePeriod: period }: NodeGraceFlag): number | undefined {
   const graceMs = period === undefined ? undefined : durationMs(period);
   if (graceMs === undefined || graceMs >= GRACE_MIN_MS) return graceMs;

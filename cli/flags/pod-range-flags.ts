@@ -1,4 +1,4 @@
-/** Where nodes get the addresses of their pods from: flags of whoever runs controllers, in Kubernetes' words. */
+/** Pod CIDR flags, as in kube-controller-manager, for every command that runs controllers. */
 import type { Command } from 'commander';
 import { type PodRanges, podRangesOf } from '../../schemas/addresses/pod-ranges.js';
 
@@ -12,7 +12,7 @@ export const withPodRangeFlags = (command: Command): Command =>
     .option('--cluster-cidr <range>', 'the addresses of all pods (default 10.208.0.0/12); the same for all hosts')
     .option('--node-cidr-mask-size <bits>', 'how long the prefix of a node is among these (default 24)');
 
-/** Undefined: the usual. Throws an Error of one line. */
+/** Returns undefined for the default. Throws a one-line Error for invalid flags. */
 export function podRangesIn({ clusterCidr, nodeCidrMaskSize }: PodRangeFlags): PodRanges | undefined {
   if (clusterCidr === undefined && nodeCidrMaskSize === undefined) return undefined;
   const ranges = podRangesOf(clusterCidr, nodeCidrMaskSize === undefined ? undefined : Number(nodeCidrMaskSize));

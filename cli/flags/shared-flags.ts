@@ -1,7 +1,7 @@
-/** What several commands take. */
+/** Flags and argument parsers that several commands share. */
 import { type Command, InvalidArgumentError } from 'commander';
 
-/** Options of those who look at a cluster from outside. */
+/** Adds the flags with which an administrator's command connects to NATS. */
 export function asOperator(command: Command): Command {
   return command
     .option('--bus <url>', 'NATS, several servers by commas: nats://[USER@]HOST:4222')
@@ -18,7 +18,7 @@ export function jsonOnly(text: string): string {
   return text;
 }
 
-/** An empty one, as a script's unset variable gives, would mean the current folder. */
+/** Rejects an empty path, such as an unset shell variable produces, because it would mean the current directory. */
 export function folderName(text: string): string {
   if (text === '') throw new InvalidArgumentError('It is empty.');
   return text;

@@ -25,7 +25,10 @@ const oneNode = 'each machine of a fleet is one node; `troupe up` simulates many
 const chosenOnce = 'it is chosen by `troupe init` for the life of the cluster';
 const chosenOnJoin = 'it is chosen when a machine joins; reset the machine and join it again';
 
-/** The flags of `up`, `host`, `gateway` and `node` that are no settings, and why. `init` defines some of them itself. */
+/**
+ * The flags of `up`, `host`, `gateway` and `node` that are not settings, each with the reason. `init` defines some of
+ * them itself.
+ */
 export const excludedFlags: Readonly<Record<string, string>> = {
   '--api': chosenOnce,
   '--cluster': chosenOnce,
@@ -52,7 +55,7 @@ export const excludedFlags: Readonly<Record<string, string>> = {
   '--kubeconfig-merge': 'only `troupe init` merges the kubeconfig',
 };
 
-/** Other spellings: those of Kubernetes and of k3s. */
+/** Aliases used by Kubernetes and k3s. */
 export const flagAliases: Readonly<Record<string, string>> = {
   '--audit-policy-file': '--audit-policy',
   '--encryption-provider-config': '--encryption-config',
@@ -62,7 +65,7 @@ export const flagAliases: Readonly<Record<string, string>> = {
   '--register-with-taints': '--node-taints',
 };
 
-/** New definitions of `up`, `host`, `gateway` and `node`, below one parent. */
+/** Builds fresh definitions of `up`, `host`, `gateway` and `node` under one parent command. */
 export function processCommands(): Readonly<Record<ProcessRole | 'up', Command>> {
   const program = new Command('troupe');
   addUp(program);
@@ -78,7 +81,8 @@ export function settingCatalog(): ReadonlyMap<string, Setting> {
   if (catalog) return catalog;
   const commands = processCommands();
   const settings = new Map<string, Setting>();
-  // `node` has the defaults of a fleet's agents, and the help of `up` says nothing about keeping several processes alike.
+  // The first definition wins: `node` has the defaults of a fleet's agents, and the help of `up` omits "must match on
+  // all".
   for (const option of [commands.node, commands.up, commands.host, commands.gateway].flatMap((one) => one.options)) {
     const flag = option.long!;
     const roles = processRoles.filter((role) => commands[role].options.some(({ long }) => long === flag));
@@ -94,11 +98,14 @@ export function settingCatalog(): ReadonlyMap<string, Setting> {
 export const isNodeSetting = (flag: string): boolean => settingCatalog().get(flag)?.roles.join() === 'node';
 
 export interface SettingOptions {
-  /** As they were typed. */
+  /** The raw values from the command line. */
   readonly settings?: SettingFlags;
 }
 
-/** Adds all settings to a command, which gets them as `settings`. Excluded flags that it lacks are refused with the reason. */
+/**
+ * Adds all settings to a command, whose action receives them as `settings`. An excluded flag that the command does not
+ * define itself is rejected with the reason.
+ */
 export function withSettings(command: Command, isListed: (setting: Setting) => boolean = () => true): Command {
   const collect = (flag: string) => (value: string | undefined) => {
     const before: SettingFlags = command.getOptionValue('settings') ?? {};

@@ -1,4 +1,4 @@
-/** The command line of `troupe chaos`. */
+/** Defines `troupe chaos`. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { shownExample } from '../../../server/process/installation.js';

@@ -1,4 +1,4 @@
-/** Completion for bash; file names are offered where no word fits. */
+/** Generates the bash completion script. It falls back to file names if no word matches. */
 import { flagsWithValue, type Place } from './command-words.js';
 
 export function bashScript(places: readonly Place[]): string {

@@ -1,21 +1,23 @@
-/** What may be typed at each place of the command line, read from its definition, so that completion knows every command and flag that there is. */
+/**
+ * Derives the possible completions at each position from the command definitions, so that no command or flag is missed.
+ */
 import type { Command } from 'commander';
 
 export interface Word {
   readonly word: string;
-  /** The first sentence of its help. */
+  /** The first clause of its help text. */
   readonly means: string;
-  /** It stands before a value, `--data DIR`. */
+  /** Whether a value follows, as in `--data DIR`. */
   readonly takesValue: boolean;
 }
 
 export interface Place {
-  /** The commands before it: `chaos kill`, or nothing for the first word. */
+  /** The preceding commands, such as `chaos kill`. Empty at the first word. */
   readonly commands: string;
   readonly words: readonly Word[];
 }
 
-/** The place after each command and its subcommands, outermost first. */
+/** Returns the completion context of a command and of each of its subcommands, outermost first. */
 export function placesOf(command: Command, commands = ''): Place[] {
   const here = { commands, words: [...subcommandsOf(command), ...choicesOf(command), ...flagsOf(command)] };
   const below = command.commands.flatMap((each) =>
@@ -24,7 +26,7 @@ export function placesOf(command: Command, commands = ''): Place[] {
   return [here, ...below];
 }
 
-/** Flags that stand before a value, wherever they are. */
+/** Returns the flags that take a value, across all commands. */
 export function flagsWithValue(places: readonly Place[]): string[] {
   const flags = places.flatMap(({ words }) => words.filter(({ takesValue }) => takesValue));
   return [...new Set(flags.map(({ word }) => word))];

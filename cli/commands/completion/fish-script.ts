@@ -1,4 +1,4 @@
-/** Completion for fish. */
+/** Generates the fish completion script. */
 import type { Place, Word } from './command-words.js';
 
 export function fishScript(places: readonly Place[]): string {

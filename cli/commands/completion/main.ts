@@ -1,4 +1,4 @@
-/** `troupe completion SHELL`: a script that the shell reads once and that starts nothing of Troupe afterwards. */
+/** `troupe completion SHELL`: prints a static script, so that completing a word never starts Troupe. */
 import type { Command } from 'commander';
 import { programOf } from '../k/main.js';
 import { bashScript } from './bash-script.js';
@@ -16,7 +16,9 @@ export function completion(shell: string, program: Command): void {
   process.stdout.write(scripts[shell]!(allPlaces(program)));
 }
 
-/** The small client reads its own command line, so `troupe k` has no subcommands in the definition of `troupe`. */
+/**
+ * `troupe k` parses its own command line, so its subcommands are missing from the main definition and are added here.
+ */
 export function allPlaces(program: Command): Place[] {
   const ofClient = ['k', 'kubectl'].flatMap((name) =>
     placesOf(

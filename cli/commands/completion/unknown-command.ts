@@ -1,8 +1,8 @@
-/** Says what somebody may have meant who typed a command that isn't there. */
+/** Explains an unknown command and suggests what the user may have meant. */
 import { commandText } from '../../../server/process/command-line.js';
 import { nearestWord } from './nearest-word.js';
 
-/** They need sources, a compiler and test tools, which the package leaves out. */
+/** These need the sources, a compiler and test tools, which the package omits. */
 const ofDevelopment = [
   'build',
   'test',
@@ -14,10 +14,10 @@ const ofDevelopment = [
   'check-chaos',
 ];
 
-/** Commands of the small client, which kubectl's users type without its name. */
+/** Commands of the built-in client, which kubectl users may type without the `k`. */
 const ofClient = ['get', 'describe', 'apply', 'delete', 'logs', 'exec', 'scale', 'rollout', 'wait'];
 
-/** What only kubectl has. */
+/** Commands that only kubectl has. */
 const ofKubectl = [
   'port-forward',
   'top',
@@ -32,7 +32,7 @@ const ofKubectl = [
   'drain',
 ];
 
-/** What kind, k3s, minikube and Docker call these. */
+/** Command names of kind, k3s, minikube and Docker, mapped to Troupe's. */
 const elsewhere: Readonly<Record<string, string>> = {
   start: 'up',
   restart: 'up',
@@ -48,7 +48,7 @@ const elsewhere: Readonly<Record<string, string>> = {
   list: 'status',
 };
 
-/** What these do with a command that isn't here, because it has no counterpart or another name. */
+/** Advice for commands of those tools that have no direct counterpart here. */
 function answerOf(word: string, next: string): string | undefined {
   if (['load', 'image', 'images', 'ctr'].includes(word)) return "images of the machine's Docker Engine need no loading";
   if (word === 'delete' && next === 'cluster') return `a cluster is deleted by ${commandText('down', '--purge')}`;
@@ -57,7 +57,7 @@ function answerOf(word: string, next: string): string | undefined {
   return isConfig ? 'the kubeconfig is admin.kubeconfig in the data folder, by default ./.troupe' : undefined;
 }
 
-/** One line. `next` is the word behind it. */
+/** Returns a one-line message. `next` is the argument after `word`. */
 export function whyUnknown(word: string, commands: readonly string[], next = ''): string {
   const answer = answerOf(word, next);
   if (answer) return answer;

@@ -1,4 +1,4 @@
-/** Completion for zsh, sourced or as a file `_troupe` on its fpath. */
+/** Generates the zsh completion script, which works both sourced and as `_troupe` on the fpath. */
 import { flagsWithValue, type Place, type Word } from './command-words.js';
 
 export function zshScript(places: readonly Place[]): string {
@@ -27,7 +27,7 @@ if [ "\${funcstack[1]}" = _troupe ]; then _troupe "$@"; else compdef _troupe tro
 `;
 }
 
-/** `word:what it means`, where a colon would end the word. */
+/** Formats `word:description`. Colons in the word are escaped. */
 function described({ word, means }: Word): string {
   const text = means ? `${word.replaceAll(':', String.raw`\:`)}:${means}` : word;
   return `'${text.replaceAll("'", String.raw`'\''`)}'`;

@@ -1,4 +1,4 @@
-/** What the API itself tells of who may do what. */
+/** Checks authentication, authorization and Pod Security through the API. */
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { bad, type Finding, ok, some } from './finding.js';
 import {
@@ -11,10 +11,10 @@ import {
 } from './rights.js';
 
 const rbac = '/apis/rbac.authorization.k8s.io/v1';
-/** Nobody has bound a role to this one. */
+/** A user with no role bindings. */
 const stranger = { user: 'troupe-doctor:stranger', groups: ['system:authenticated'] };
 
-/** `start` makes the command that starts the cluster with other flags. */
+/** `start` formats the command that restarts the cluster with the given flags. */
 export async function accessFindings(
   client: ClusterClient,
   anonymousStatus: number,
@@ -55,7 +55,7 @@ async function mayStranger(client: ClusterClient): Promise<boolean> {
 }
 
 const unknown = ['system:anonymous', 'system:unauthenticated'];
-/** Kubernetes' own: the version and whether the server is well. */
+/** Kubernetes' default binding, which exposes only the version and health endpoints. */
 const harmless = 'system:public-info-viewer';
 
 function anonymousFinding(status: number, bindings: readonly Binding[]): Finding {

@@ -1,11 +1,11 @@
-/** When certificates expire. */
+/** Checks certificate expiry. */
 import { X509Certificate } from 'node:crypto';
 import type { ClusterClient } from '../../../client/cluster-client.js';
 import { bad, type Finding, look, ok } from './finding.js';
 import { authorityOf } from './nobody.js';
 
 const dayMs = 86_400_000;
-/** From then on a start makes new ones. */
+/** Within this many days of expiry, a restart renews the certificate. */
 const soonDays = 30;
 
 function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, fix: string): Finding {

@@ -1,4 +1,4 @@
-/** `troupe doctor`, whose code is loaded when it is chosen. */
+/** Defines `troupe doctor`. */
 import { type Command, Option } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { folderName, jsonOnly } from '../../flags/shared-flags.js';

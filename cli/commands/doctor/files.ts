@@ -1,11 +1,11 @@
-/** Looks whether others may read files that hold keys. */
+/** Checks that files with keys are readable only by their owner. */
 import { statSync } from 'node:fs';
 import { shownPath, shellWord } from '../../../server/process/command-line.js';
 import { bad, type Finding, ok } from './finding.js';
 
 const others = 0o077;
 
-/** Undefined where the file isn't there, and where the system has no modes. */
+/** Returns undefined if the file does not exist, or on Windows, which has no file modes. */
 export function modeFinding(about: string, file: string): Finding | undefined {
   const stat = statSync(file, { throwIfNoEntry: false });
   if (!stat || process.platform === 'win32') return undefined;

@@ -1,13 +1,13 @@
-/** What the doctor says of one thing that it looked at. */
+/** The result of one check. */
 export type Verdict = 'ok' | 'look' | 'bad';
 
 export interface Finding {
-  /** `bad` makes the command fail; `look` may be as it should, which only the administrator knows. */
+  /** `bad` makes the command fail. `look` is a warning: the setting may be intended. */
   readonly verdict: Verdict;
-  /** What was looked at. */
+  /** What was checked. */
   readonly about: string;
   readonly says: string;
-  /** The command or flag that mends it. */
+  /** The command or flag that fixes the problem. */
   readonly mend?: string;
 }
 
@@ -17,7 +17,7 @@ export const bad = (about: string, says: string, mend: string): Finding => ({ ve
 
 const namedMax = 5;
 
-/** A few names of many. */
+/** Lists the first few names and counts the rest. */
 export function some(names: readonly string[]): string {
   const rest = names.length - namedMax;
   return names.slice(0, namedMax).join(', ') + (rest > 0 ? ` and ${rest} more` : '');

@@ -1,4 +1,4 @@
-/** What the cluster was started with, and what of it an administrator should know. */
+/** Checks the security-related flags that the cluster was started with. */
 import { isMeant } from '../../../runtime/snapshots/encryption/resource-names.js';
 import { encryptionFile } from '../../../server/control-plane/encryption-file.js';
 import { bad, type Finding, look, ok } from './finding.js';

@@ -22,7 +22,7 @@ import { askAsNobody } from './nobody.js';
 const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...flags]);
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
 
-/** A worker has no kubeconfig, so only its own state is checked. Throws one line where nothing can be checked. */
+/** A worker has no kubeconfig, so only its own state is checked. Throws if nothing can be checked. */
 export async function fleetFindings(folder: FleetFolder): Promise<Finding[]> {
   const fleet = folder.read();
   if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);

@@ -1,4 +1,4 @@
-/** The command lines of `troupe edge`. */
+/** Defines `troupe edge`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { ofKubeconfig, standIn } from '../network/network-command.js';

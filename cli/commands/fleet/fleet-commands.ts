@@ -1,4 +1,4 @@
-/** The command lines of machines and of what they show each other. */
+/** Defines the commands that create and operate a multi-node cluster (a fleet), and `troupe certs`. */
 import { isIPv4 } from 'node:net';
 import path from 'node:path';
 import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
@@ -215,7 +215,7 @@ const beginning = (command: Command): Command =>
     .addOption(runtimeOption().default('docker'))
     .option('--dry-run', 'shows what would be made, and touches nothing', false);
 
-/** `reset` removes it later, from wherever it is typed. */
+/** The path is made absolute, because `troupe reset` may later be run from another directory. */
 const wholeName = (text: string): string => path.resolve(folderName(text));
 
 function ipAddress(text: string): string {

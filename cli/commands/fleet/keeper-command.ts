@@ -1,4 +1,4 @@
-/** The command line of `troupe keeper`. */
+/** Defines `troupe keeper`, which runs the failover manager. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';

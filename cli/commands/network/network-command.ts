@@ -1,4 +1,4 @@
-/** The command lines of `troupe network`. */
+/** Defines `troupe network`. */
 import type { Command } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { jsonOnly } from '../../flags/shared-flags.js';
@@ -9,7 +9,7 @@ export const ofKubeconfig = (command: Command): Command =>
     .option('--data <dir>', 'the data folder whose kubeconfig is meant (default: ./.troupe)')
     .option('-o, --output <format>', 'json', jsonOnly);
 
-/** A command that is meant where none is named. What is left over was to be the name of one. */
+/** Configures a default subcommand, so that a leftover argument is reported as an unknown command. */
 export const standIn = (command: Command): Command =>
   command.allowExcessArguments().hook('preAction', (_, { args: [word], parent }) => {
     const known = parent?.commands.map((one) => one.name()).join(', ');

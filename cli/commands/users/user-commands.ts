@@ -1,4 +1,4 @@
-/** The command lines of `troupe user`: people with certificates of their own. */
+/** Defines `troupe user`, which manages users with client certificates. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { examples } from '../../../server/process/command-line.js';
 import { jsonOnly } from '../../flags/shared-flags.js';
