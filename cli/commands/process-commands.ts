@@ -15,71 +15,66 @@ import { withNodeRegistration } from '../flags/node-registration-flags.js';
 import { withPodRangeFlags } from '../flags/pod-range-flags.js';
 import { folderName, upTo, withCertificateYears } from '../flags/shared-flags.js';
 
-const seccompHelp = 'runs containers that name no seccomp profile without any, as a kubelet does';
-const sysctlsHelp = 'what pods may set on this machine besides the safe ones, e.g. net.core.somaxconn,kernel.msg*';
+const seccompHelp = 'Run containers that specify no seccomp profile unconfined, as the kubelet does by default';
+const sysctlsHelp = 'Unsafe sysctls that pods may set, e.g. net.core.somaxconn,kernel.msg*';
 const reservedHelp =
-  'what of this machine its pods leave to others, besides what a kubelet keeps free, e.g. cpu=500m,memory=1Gi';
-const providersHelp =
-  "programs that give logins for registries, as clouds have them: a kubelet's CredentialProviderConfig";
+  'Resources reserved for the system, in addition to the eviction thresholds, e.g. cpu=500m,memory=1Gi';
+const providersHelp = 'CredentialProviderConfig file, for plugins that supply registry credentials';
 const evictionHelp = (byDefault: string) =>
-  `how little may be left before pods are evicted, as a kubelet's: other signals aren't watched then (default: ${byDefault})`;
+  `Hard eviction thresholds, as for the kubelet; signals that are not listed are ignored (default: ${byDefault})`;
 const shutdownHelp =
-  "how long this machine's shutdown waits until its pods have ended, e.g. 30s; takes root and systemd (default: not at all)";
+  'How long a system shutdown waits for pods to terminate, e.g. 30s; requires root and systemd (default: no wait)';
 const dnsHelp =
-  "who answers pods' names: the node, or only the pods behind kube-system/kube-dns, such as CoreDNS (default: node)";
+  'DNS server for pods: built into the node, or the pods behind kube-system/kube-dns, such as CoreDNS (default: node)';
 const dnsUpstreamHelp =
-  "whom pods' DNS asks for names outside the cluster: ADDRESS, or DOMAIN=ADDRESS for one domain (default: whom the machine asks)";
+  "Upstream DNS servers: ADDRESS, or DOMAIN=ADDRESS for one domain (default: the machine's resolvers)";
 
 const wholeNumber = upTo(10_000);
-const schedulerConfigHelp = 'scheduling profiles: a KubeSchedulerConfiguration (docs/scheduling.md)';
+const schedulerConfigHelp = 'KubeSchedulerConfiguration file with scheduling profiles (see docs/guides/scheduling.md)';
 
 const serviceRangeHelp =
-  'the addresses of Services in a new cluster (default: 10.96.0.0/12, or others where this machine has a network there)';
-const secondRangeHelp = '10.96.0.0/12,fd00:10:96::/112 gives Services and pods addresses of IPv6, too';
-const networkHelp = 'whether Service addresses route to pods (default: as at the last start; on in a new cluster)';
+  'CIDR for Service addresses in a new cluster (default: 10.96.0.0/12, or another if that overlaps a local network)';
+const secondRangeHelp = 'for dual-stack, add an IPv6 CIDR: 10.96.0.0/12,fd00:10:96::/112';
+const networkHelp = 'Route Service addresses to pods (default: as at the last start; on in a new cluster)';
 const serviceDriverHelp =
-  'what leads from Services to their pods: the IPVS of the kernel, or nftables (default: as at the last start; IPVS where a new node has it)';
-const edgeHelp = 'whether Ingresses route to Services (default: as at the last start; on in a new cluster)';
-const rebalanceHelp =
-  'evicts pods from overfull nodes and those that they may not be on any more, where a better place is free';
+  'Service proxy implementation (default: as at the last start; on a new node, ipvs if the kernel supports it)';
+const edgeHelp =
+  'Run the ingress proxy for Ingresses and Gateways (default: as at the last start; on in a new cluster)';
+const rebalanceHelp = 'Evict pods from overloaded or no longer eligible nodes when a better node has room';
 
 export function addUp(program: Command): void {
   const up = program
     .command('up', { isDefault: true })
-    .description('Starts a one-node cluster in this process, or attaches to the one that runs in the data folder.')
-    .option('--data <dir>', "the cluster's state, certificates and kubeconfig", folderName, './.troupe')
+    .description('Start a single-node cluster, or attach to the one running in the data directory')
+    .option('--data <dir>', 'Data directory for state, certificates and the kubeconfig', folderName, './.troupe')
     .option(
       '--api <host:port>',
-      'where the API listens; port 0 picks a free one, and the port of the last start is kept (default 127.0.0.1:6443, or the next free port)',
+      'API listen address; port 0 picks a free port (default: the last port used, else 127.0.0.1:6443 or the next free port)',
       hostAndPort,
     )
-    .option(
-      '--runtime <name>',
-      'what runs containers: docker or simulated (default: docker where it answers)',
-      runtimeName,
-    )
-    .option('--nodes <count>', 'how many simulated nodes (default: 1, or as many as --node-shapes counts)', wholeNumber)
-    .option('--node-shapes <file>', 'what simulated nodes are like: YAML with sizes, zones, taints, delays, failures')
+    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
     .option('--image-credential-provider-config <file>', providersHelp)
-    .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
+    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.up))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
     .option('--dns-upstream <list>', dnsUpstreamHelp)
-    .option('--demo', 'runs deploy/examples/hello.yaml and prints a URL whose page shows which pod answered', false)
-    .option('--yes', 'installs what is missing without asking', false)
-    .option('--bus <url>', 'NATS instead of messages within the process, e.g. nats://127.0.0.1:4222 (with --store)')
-    .option('--store <url>', 'Redis instead of a file in the data folder, e.g. redis://127.0.0.1:6379 (with --bus)')
-    .option('--store-ca-file <file>', 'the CA of a Redis with TLS (rediss://…)')
+    .option('--demo', 'Deploy deploy/examples/hello.yaml and print its URL', false)
+    .option('--yes', 'Install missing packages without asking', false)
+    .option('--bus <url>', 'Use NATS instead of the in-process bus, e.g. nats://127.0.0.1:4222 (requires --store)')
+    .option('--store <url>', 'Use Redis instead of the embedded store, e.g. redis://127.0.0.1:6379 (requires --bus)')
+    .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
     .option(
       '--cluster <name>',
-      "its name in kubeconfigs instead of its folder's; with --bus and --store, which cluster on these",
+      'Cluster name in kubeconfigs, instead of one derived from the directory; with --bus, also in NATS and Redis',
       'troupe',
     )
-    .option('--allow-chaos', 'with --bus: allows fault injection (troupe chaos)')
+    .option('--allow-chaos', 'Allow fault injection with `troupe chaos` (requires --bus)')
     .option('--scheduler-config <file>', schedulerConfigHelp)
     .option('--rebalance', rebalanceHelp)
     .addOption(authorizationOption())
@@ -87,8 +82,8 @@ export function addUp(program: Command): void {
     .option('--service-cidr <ranges>', `${serviceRangeHelp}; ${secondRangeHelp}`)
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
     .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
-    .option('-d, --detach', 'ends when the cluster is ready, which runs on in the background')
-    .option('--kubeconfig-merge', 'adds the cluster to your own kubeconfig (~/.kube/config, or the one of KUBECONFIG)')
+    .option('-d, --detach', 'Run the cluster in the background, and return once it is ready')
+    .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)')
     .addHelpText(
       'after',
       examples('up', [
@@ -108,49 +103,50 @@ export function addUp(program: Command): void {
 /** Named as in kube-apiserver. */
 function authorizationOption(more = ''): Option {
   const help =
-    'RBAC (default in new clusters): users and pods may do what roles allow; AlwaysAllow: whoever is authenticated may do everything';
+    'RBAC (default in new clusters) grants access by roles; AlwaysAllow lets every authenticated user and pod do anything';
   return new Option('--authorization-mode <mode>', help + more).choices(['AlwaysAllow', 'RBAC', 'Node,RBAC']);
 }
 
 /** Adds the flags that every process of a multi-process cluster has. Node agents do not use the store. */
 function ofCluster(command: Command, reachesStore: boolean): Command {
   command
-    .requiredOption('--bus <url>', 'NATS, several servers by commas: nats://[USER@]HOST:4222')
-    .option('--cluster <name>', 'which cluster on that NATS and that Redis', 'troupe')
+    .requiredOption('--bus <url>', 'Comma-separated NATS URLs: nats://[USER@]HOST:4222')
+    .option('--cluster <name>', 'Cluster name in NATS and Redis', 'troupe')
     .option(
       '--name <name>',
-      "this process's name in the cluster: unique in its role, the same after a restart (default: the machine's)",
+      'Process name; must be unique within its role and stable across restarts (default: the hostname)',
     )
-    .option('--bus-password-file <file>', "the password of NATS' user; or set TROUPE_BUS_PASSWORD")
-    .option(
-      '--bus-nkey-file <file>',
-      "the seed of NATS' user, as `troupe rights` makes it, instead of a user and a password",
-    )
-    .option('--bus-creds-file <file>', 'a credentials file of NATS, instead of a user and a password')
-    .option('--ca-file <file>', 'the CA of a NATS with TLS (tls://…)')
-    .option('--allow-chaos', 'allows fault injection if the cluster was created with this flag (troupe chaos)');
+    .option('--bus-password-file <file>', 'File with the NATS password (or set TROUPE_BUS_PASSWORD)')
+    .option('--bus-nkey-file <file>', 'File with a NATS NKey seed from `troupe rights`, instead of a user and password')
+    .option('--bus-creds-file <file>', 'NATS credentials file, instead of a user and password')
+    .option('--ca-file <file>', 'CA certificate for NATS over TLS (tls://…)')
+    .option('--allow-chaos', 'Allow fault injection with `troupe chaos`, if the cluster was created with this flag');
   if (reachesStore)
-    addEncryptionFlag(withCertificateYears(command), '; the same for all hosts and gateways')
-      .requiredOption('--store <url>', 'Redis: redis://[USER@]HOST:6379[/DB], or rediss:// for TLS')
-      .option('--store-password-file <file>', "the password of Redis' user; or set TROUPE_STORE_PASSWORD")
-      .option('--store-ca-file <file>', 'the CA of a Redis with TLS (rediss://…)')
+    addEncryptionFlag(withCertificateYears(command), '; must match on all hosts and gateways')
+      .requiredOption('--store <url>', 'Redis URL: redis://[USER@]HOST:6379[/DB], or rediss:// for TLS')
+      .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
+      .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
       .option(
         '--durability <level>',
-        'what an acknowledgement is worth: memory, fsync or replicated',
+        'Durability of acknowledged writes: memory, fsync or replicated',
         durability,
         'fsync',
       )
-      .option('--replicas <count>', 'how many replicas confirm each commit, with --durability replicated', wholeNumber);
+      .option(
+        '--replicas <count>',
+        'Number of replicas that must confirm each write, with --durability replicated',
+        wholeNumber,
+      );
   return command;
 }
 
 export function addRoles(program: Command): void {
   const host = withBalancerPool(withNodeGrace(withPodRangeFlags(ofCluster(program.command('host'), true))));
   withAuditFlags(withTokenFlags(withAdmissionFlags(host)))
-    .description('Runs actors: the control plane is as many of these as you start.')
-    .option('--data <dir>', 'where its log goes', folderName, './.troupe/host')
-    .option('--scheduler-config <file>', `${schedulerConfigHelp}; the same for all hosts`)
-    .option('--rebalance', `${rebalanceHelp}; the same for all hosts`)
+    .description('Run a control-plane host (actors, controllers, scheduler); hosts share the work')
+    .option('--data <dir>', 'Directory for the log', folderName, './.troupe/host')
+    .option('--scheduler-config <file>', `${schedulerConfigHelp}; must match on all hosts`)
+    .option('--rebalance', `${rebalanceHelp}; must match on all hosts`)
     .option('--service-cidr <range>', serviceRangeHelp)
     .addOption(new Option('--edge <switch>', edgeHelp).choices(['on', 'off']))
     .addHelpText(
@@ -159,45 +155,38 @@ export function addRoles(program: Command): void {
     )
     .action(async (options) => (await import('../../server/cluster/host.js')).host(options));
   withAccessFlags(ofCluster(program.command('gateway'), true))
-    .description('Serves the Kubernetes API; start as many as you like.')
-    .option('--data <dir>', 'where its log and the kubeconfig go', folderName, './.troupe/gateway')
-    .option('--api <host:port>', 'where the API listens (default 127.0.0.1:6443)', hostAndPort)
-    .option(
-      '--service-cidr <ranges>',
-      `${secondRangeHelp}; the first range is the cluster's own; the same for all gateways`,
-    )
+    .description('Run a stateless Kubernetes API server')
+    .option('--data <dir>', 'Directory for the log and the kubeconfig', folderName, './.troupe/gateway')
+    .option('--api <host:port>', 'API listen address (default: 127.0.0.1:6443)', hostAndPort)
+    .option('--service-cidr <ranges>', `The cluster's Service CIDR; ${secondRangeHelp}; must match on all gateways`)
     .option(
       '--apiserver-cert-extra-sans <list>',
-      'more names and addresses by which clients reach it, such as those of a load balancer',
+      "Additional names and addresses for the serving certificate, such as a load balancer's",
     )
-    .addOption(authorizationOption('; the same for all gateways'))
+    .addOption(authorizationOption('; must match on all gateways'))
     .addHelpText(
       'after',
       examples('gateway', ['--bus nats://127.0.0.1:4222 --store redis://127.0.0.1:6379 --api 0.0.0.0:6443']),
     )
     .action(async (options) => (await import('../../server/cluster/gateway.js')).gateway(options));
   withNodeRegistration(withEdgeFlags(ofCluster(program.command('node'), false)))
-    .description("Runs this machine's containers; it dials out to NATS, and nothing dials in.")
-    .option('--data <dir>', 'what it keeps: its pods, volumes and log', folderName, './.troupe/node')
-    .option(
-      '--runtime <name>',
-      'what runs containers: docker or simulated (default: docker where it answers)',
-      runtimeName,
-    )
-    .option('--nodes <count>', 'how many simulated nodes (default: 1, or as many as --node-shapes counts)', wholeNumber)
-    .option('--node-shapes <file>', 'what simulated nodes are like: YAML with sizes, zones, taints, delays, failures')
+    .description("Run the node agent, which runs this machine's pods")
+    .option('--data <dir>', 'Data directory for pods, volumes and the log', folderName, './.troupe/node')
+    .option('--runtime <name>', 'Container runtime: docker or simulated (default: docker if available)', runtimeName)
+    .option('--nodes <count>', 'Number of simulated nodes (default: 1, or the total in --node-shapes)', wholeNumber)
+    .option('--node-shapes <file>', 'YAML file with the sizes, zones, taints, delays and failures of simulated nodes')
     .option('--allowed-unsafe-sysctls <list>', sysctlsHelp)
     .option('--no-seccomp-default', seccompHelp)
     .option('--system-reserved <list>', reservedHelp)
     .option('--image-credential-provider-config <file>', providersHelp)
-    .option('--image-credential-provider-bin-dir <folder>', 'where these programs are')
+    .option('--image-credential-provider-bin-dir <folder>', 'Directory of the credential provider plugins')
     .option('--eviction-hard <list>', evictionHelp(evictionDefaults.node))
     .option('--shutdown-grace-period <duration>', shutdownHelp)
     .addOption(new Option('--dns <server>', dnsHelp).choices(['node', 'external']))
     .option('--dns-upstream <list>', dnsUpstreamHelp)
     .addOption(new Option('--network <switch>', networkHelp).choices(['on', 'off']))
     .addOption(new Option('--service-driver <name>', serviceDriverHelp).choices(['ipvs', 'nftables']))
-    .option('--yes', 'installs what is missing without asking', false)
+    .option('--yes', 'Install missing packages without asking', false)
     .addHelpText(
       'after',
       examples('node', [
@@ -210,18 +199,18 @@ export function addRoles(program: Command): void {
 
 function durability(text: string): string {
   if (!['memory', 'fsync', 'replicated'].includes(text))
-    throw new InvalidArgumentError('It is memory, fsync or replicated.');
+    throw new InvalidArgumentError('Must be memory, fsync or replicated.');
   return text;
 }
 
 function hostAndPort(text: string): { host: string; port: number } {
   const match = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text);
   const port = Number(match?.[3]);
-  if (!match || port > 65_535) throw new InvalidArgumentError('It is HOST:PORT, e.g. 127.0.0.1:6443 or [::1]:0.');
+  if (!match || port > 65_535) throw new InvalidArgumentError('Must be HOST:PORT, such as 127.0.0.1:6443 or [::1]:0.');
   return { host: match[1] ?? match[2] ?? '', port };
 }
 
 function runtimeName(text: string): string {
-  if (text !== 'docker' && text !== 'simulated') throw new InvalidArgumentError('It is docker or simulated.');
+  if (text !== 'docker' && text !== 'simulated') throw new InvalidArgumentError('Must be docker or simulated.');
   return text;
 }

@@ -3,22 +3,29 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 
 function count(text: string): number {
   const number = Number(text);
-  if (!/^\d+$/.test(text) || number > 1_000_000) throw new InvalidArgumentError('It is a whole number from 0.');
+  if (!/^\d+$/.test(text) || number > 1_000_000)
+    throw new InvalidArgumentError('Must be a non-negative integer, at most 1000000.');
   return number;
 }
 
 function positive(text: string): number {
   const number = count(text);
-  if (number === 0) throw new InvalidArgumentError('It is a whole number from 1.');
+  if (number === 0) throw new InvalidArgumentError('Must be a positive integer.');
   return number;
 }
 
 /** Adds the flags of processes that write objects, which is all but node agents. */
 export function withAdmissionFlags(command: Command): Command {
   return command
-    .option('--enable-admission-plugins <list>', 'plug-ins beside the default ones, by commas (docs/access.md)')
-    .option('--disable-admission-plugins <list>', 'default plug-ins that look at no write')
-    .option('--admission-control-config-file <file>', 'settings of plug-ins: an AdmissionConfiguration');
+    .option(
+      '--enable-admission-plugins <list>',
+      'Comma-separated admission plugins to enable in addition to the defaults (see docs/security/admission.md)',
+    )
+    .option('--disable-admission-plugins <list>', 'Comma-separated admission plugins to disable')
+    .option(
+      '--admission-control-config-file <file>',
+      'AdmissionConfiguration file with settings for admission plugins',
+    );
 }
 
 const each = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
@@ -26,42 +33,68 @@ const each = (text: string, before: readonly string[] = []): readonly string[] =
 /** Adds the flags of processes that issue tokens to pods or users. */
 export function withTokenFlags(command: Command): Command {
   return command
-    .option('--service-account-issuer <url>', 'in whose name tokens of service accounts are (docs/access.md)', each)
-    .option('--service-account-signing-key-file <file>', "signs them in place of the cluster's own key")
-    .option('--service-account-key-file <file>', 'whose tokens are good beside: former keys', each)
-    .option('--service-account-jwks-uri <url>', 'where others find the keys, if not at the API')
-    .option('--service-account-max-token-expiration <duration>', 'how long a token lasts at most that is asked for');
+    .option(
+      '--service-account-issuer <url>',
+      'Issuer of service account tokens; repeat to accept others too (see docs/security/authentication.md)',
+      each,
+    )
+    .option(
+      '--service-account-signing-key-file <file>',
+      "Private key for signing service account tokens (default: the cluster's own key)",
+    )
+    .option(
+      '--service-account-key-file <file>',
+      'Additional keys for verifying service account tokens; repeatable',
+      each,
+    )
+    .option('--service-account-jwks-uri <url>', "Public URL of the token verification keys (default: the API server's)")
+    .option(
+      '--service-account-max-token-expiration <duration>',
+      'Maximum lifetime of a requested service account token',
+    );
 }
 
 /** Adds the flags of processes that write objects or serve the API. */
 export function withAuditFlags(command: Command): Command {
   return command
-    .option('--audit-policy <file>', 'keeps an audit log: which requests it tells of, and how much (docs/access.md)')
+    .option('--audit-policy <file>', 'Enable audit logging with this audit Policy file (see docs/security/audit.md)')
     .addOption(new Option('--audit-policy-file <file>').hideHelp())
-    .option('--audit-log-path <file>', 'where the audit log goes (default: audit.log in the data folder)')
-    .option('--audit-log-maxage <days>', 'for how long its full files are kept (default: 366)', count)
-    .option('--audit-log-maxbackup <count>', 'how many full files are kept (default: 100)', count)
-    .option('--audit-log-maxsize <megabytes>', 'when a file is full (default: 100)', count)
-    .option('--audit-webhook-config-file <file>', 'another server that gets the audit log: its kubeconfig')
-    .option('--audit-webhook-batch-max-wait <duration>', 'at the latest after that time (default: 30s)')
+    .option('--audit-log-path <file>', 'Path of the audit log (default: audit.log in the data directory)')
+    .option('--audit-log-maxage <days>', 'Days to keep rotated audit logs (default: 366)', count)
+    .option('--audit-log-maxbackup <count>', 'Number of rotated audit logs to keep (default: 100)', count)
+    .option('--audit-log-maxsize <megabytes>', 'Size at which the audit log is rotated (default: 100)', count)
+    .option('--audit-webhook-config-file <file>', 'Kubeconfig of a webhook that receives audit events')
+    .option(
+      '--audit-webhook-batch-max-wait <duration>',
+      'Maximum time before a batch of audit events is sent (default: 30s)',
+    )
     .addOption(new Option('--audit-webhook-batch-max-size <count>').argParser(positive).hideHelp())
     .addOption(new Option('--audit-webhook-batch-buffer-size <count>').argParser(positive).hideHelp());
 }
 
 export function withAccessFlags(command: Command): Command {
   return withAuditFlags(withTokenFlags(withAdmissionFlags(command)))
-    .option('--authentication-config <file>', 'users of other issuers (OpenID Connect): an AuthenticationConfiguration')
-    .option('--token-auth-file <file>', 'users by tokens that never end: token,user,uid,"group1,group2" a line')
-    .option('--authentication-token-webhook-config-file <file>', 'users whom another server knows: its kubeconfig')
+    .option('--authentication-config <file>', 'AuthenticationConfiguration file, for OpenID Connect (OIDC) issuers')
+    .option('--token-auth-file <file>', 'Static token file, with one token,user,uid,"group1,group2" per line')
+    .option('--authentication-token-webhook-config-file <file>', 'Kubeconfig of a token authentication webhook')
     .addOption(
-      new Option('--authentication-token-webhook-version <version>', 'of the reviews that it is sent').choices([
-        'v1',
-        'v1beta1',
-      ]),
+      new Option(
+        '--authentication-token-webhook-version <version>',
+        'TokenReview version that the webhook expects',
+      ).choices(['v1', 'v1beta1']),
     )
-    .option('--authentication-token-webhook-cache-ttl <duration>', 'for how long its answers count (default: 2m0s)')
-    .option('--requestheader-client-ca-file <file>', 'proxies that name users in headers: who signs their certificates')
-    .option('--requestheader-allowed-names <list>', 'the common names in these certificates (default: any)')
+    .option(
+      '--authentication-token-webhook-cache-ttl <duration>',
+      "How long to cache the token webhook's responses (default: 2m0s)",
+    )
+    .option(
+      '--requestheader-client-ca-file <file>',
+      'CA of authenticating proxies, which identify users in request headers',
+    )
+    .option(
+      '--requestheader-allowed-names <list>',
+      "Common names allowed in these proxies' certificates (default: any)",
+    )
     .addOption(new Option('--requestheader-username-headers <list>').hideHelp())
     .addOption(new Option('--requestheader-uid-headers <list>').hideHelp())
     .addOption(new Option('--requestheader-group-headers <list>').hideHelp())
@@ -69,7 +102,7 @@ export function withAccessFlags(command: Command): Command {
     .addOption(
       new Option(
         '--authorization-config <file>',
-        'who says what users may do, webhooks too: an AuthorizationConfiguration',
+        'AuthorizationConfiguration file, for a chain of authorizers including webhooks',
       ).conflicts('authorizationMode'),
     );
 }

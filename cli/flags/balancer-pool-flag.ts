@@ -12,12 +12,12 @@ export const withBalancerPool = (command: Command): Command =>
     .addOption(
       new Option(
         '--load-balancer <switch>',
-        'off leaves Services of type LoadBalancer to another controller, such as MetalLB (default: on)',
+        'Built-in load balancer; off leaves LoadBalancer Services to another controller, such as MetalLB (default: on)',
       ).choices(['on', 'off']),
     )
     .option(
       '--load-balancer-pool <ranges>',
-      "free addresses of the nodes' network for Services of type LoadBalancer, e.g. 192.168.1.240-192.168.1.250 (default: the nodes' own)",
+      "Unused addresses in the nodes' network for LoadBalancer Services, e.g. 192.168.1.240-192.168.1.250 (default: the nodes' addresses)",
     );
 
 /** Returns undefined for the default, the nodes' own addresses. Throws a one-line Error for invalid flags. */

@@ -14,22 +14,22 @@ const RANGES_MAX = 100;
 const FLAGS = {
   edgePorts: {
     usage: '--edge-ports <http,https>',
-    help: 'ports for Ingresses and Gateways; without root e.g. 8080,8443 (default: as at the last start; 80,443 in a new cluster)',
+    help: 'HTTP and HTTPS ports for Ingresses and Gateways, e.g. 8080,8443 without root (default: as at the last start; 80,443 in a new cluster)',
     parse: parsePorts,
   },
   edgeTrustedProxies: {
     usage: '--edge-trusted-proxies <cidrs>',
-    help: 'proxies whose X-Forwarded-* headers are trusted (default: none)',
+    help: 'Proxies whose X-Forwarded-* headers are trusted (default: none)',
     parse: parseRanges,
   },
   edgeProxyProtocol: {
     usage: '--edge-proxy-protocol <cidrs>',
-    help: 'load balancers that must send the PROXY protocol (default: none)',
+    help: 'Load balancers that must send the PROXY protocol (default: none)',
     parse: parseRanges,
   },
   edgeHsts: {
     usage: '--edge-hsts <value>',
-    help: `Strict-Transport-Security of Ingress hosts with a certificate, or off (default: ${DEFAULT_HSTS})`,
+    help: `Strict-Transport-Security header for Ingress hosts with a certificate, or off (default: ${DEFAULT_HSTS})`,
     parse: matching(
       /^(?:off|max-age=\d{1,10}(?:; ?(?:includeSubDomains|preload))*)$/,
       "Use off, or a value such as 'max-age=31536000; includeSubDomains'.",
@@ -37,17 +37,17 @@ const FLAGS = {
   },
   edgeMaxHeaderSize: {
     usage: '--edge-max-header-size <size>',
-    help: `limit for all headers of a request or response (default: ${DEFAULT_HEADER_BYTES / 1_024}k)`,
+    help: `Maximum total size of the headers of a request or response (default: ${DEFAULT_HEADER_BYTES / 1_024}k)`,
     parse: between(16, 1_000, 'k'),
   },
   edgeMaxHeaders: {
     usage: '--edge-max-headers <count>',
-    help: `limit for the number of headers (default: ${DEFAULT_HEADERS})`,
+    help: `Maximum number of headers (default: ${DEFAULT_HEADERS})`,
     parse: between(32, 4_096, ''),
   },
   edgeUnderscoresInHeaders: {
     usage: '--edge-underscores-in-headers <switch>',
-    help: 'whether Ingresses forward headers with _ in their names: on or off (default: off)',
+    help: 'Whether Ingresses forward headers with _ in their names: on or off (default: off)',
     parse: matching(/^(?:on|off)$/, 'Use on or off.'),
   },
 } as const;
@@ -86,7 +86,7 @@ export function proxySettingsOf(flags: EdgeFlags): ProxySettings {
 function parsePorts(text: string): string {
   const ports = text.split(',').map((port) => (/^\d{1,5}$/.test(port) ? Number(port) : 0));
   if (ports.length !== 2 || ports[0] === ports[1] || ports.some((port) => port < 1 || port > PORT_MAX))
-    throw new InvalidArgumentError('It is two ports, for HTTP and for HTTPS: 8080,8443.');
+    throw new InvalidArgumentError('Must be two different ports, for HTTP and HTTPS, such as 8080,8443.');
   return text;
 }
 

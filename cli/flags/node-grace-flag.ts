@@ -12,7 +12,7 @@ const GRACE_MIN_MS = 10_000;
 export const withNodeGrace = (command: Command): Command =>
   command.option(
     '--node-monitor-grace-period <duration>',
-    'how long a node may be silent before it is NotReady, e.g. 5m for machines with poor lines (default: 20s)',
+    'Time without a heartbeat before a node becomes NotReady, e.g. 5m on unreliable links (default: 20s)',
   );
 
 /** Returns undefined for the default. Throws a one-line Error for an invalid value. */
@@ -20,6 +20,6 @@ export function nodeGraceIn({ nodeMonitorGracePeriod: period }: NodeGraceFlag): 
   const graceMs = period === undefined ? undefined : durationMs(period);
   if (graceMs === undefined || graceMs >= GRACE_MIN_MS) return graceMs;
   throw new Error(
-    `--node-monitor-grace-period ${period} is too short for nodes that speak every 5s: write 10s or more`,
+    `--node-monitor-grace-period ${period} is too short: nodes send a heartbeat every 5s, so use at least 10s`,
   );
 }

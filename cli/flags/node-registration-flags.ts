@@ -20,8 +20,12 @@ const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
 export const withNodeRegistration = (command: Command): Command =>
   command
-    .option('--node-labels <list>', 'labels of the node, e.g. disk=ssd,topology.kubernetes.io/zone=a', addLabels)
-    .option('--node-taints <list>', 'taints that the node registers with, e.g. dedicated=db:NoSchedule', addTaints);
+    .option(
+      '--node-labels <list>',
+      'Labels to register the node with, e.g. disk=ssd,topology.kubernetes.io/zone=a',
+      addLabels,
+    )
+    .option('--node-taints <list>', 'Taints to register the node with, e.g. dedicated=db:NoSchedule', addTaints);
 
 /** Parses `key=value,…`. The flag can be repeated. */
 export function addLabels(list: string, before: NodeLabels = {}): NodeLabels {

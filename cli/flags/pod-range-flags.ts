@@ -9,8 +9,8 @@ export interface PodRangeFlags {
 
 export const withPodRangeFlags = (command: Command): Command =>
   command
-    .option('--cluster-cidr <range>', 'the addresses of all pods (default 10.208.0.0/12); the same for all hosts')
-    .option('--node-cidr-mask-size <bits>', 'how long the prefix of a node is among these (default 24)');
+    .option('--cluster-cidr <range>', 'CIDR for pod addresses; must match on all hosts (default: 10.208.0.0/12)')
+    .option('--node-cidr-mask-size <bits>', "Prefix length of each node's pod CIDR (default: 24)");
 
 /** Returns undefined for the default. Throws a one-line Error for invalid flags. */
 export function podRangesIn({ clusterCidr, nodeCidrMaskSize }: PodRangeFlags): PodRanges | undefined {

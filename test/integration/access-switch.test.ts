@@ -11,7 +11,7 @@ check(
   async (t, { k, namespace, troupe }) => {
     const access = async (word: string) =>
       (await runTroupe(['access', word], { env: { KUBECONFIG: troupe.kubeconfig } })).stdout;
-    t.regex(await access('report'), /^Access rules are enforced here/);
+    t.regex(await access('report'), /^Access rules are enforced in this cluster/);
     await k.ok('annotate namespace kube-system access.troupe.dev/enforced-');
     await k.ok(`label namespace ${namespace} pod-security.kubernetes.io/enforce=baseline`);
     await k.ok('create quota none --hard=configmaps=0');
@@ -43,9 +43,9 @@ check(
     t.regex(rows, new RegExp(`create pods in ${namespace} +violates PodSecurity "baseline:latest" +1 `));
     t.regex(rows, new RegExp(`create configmaps in ${namespace} +exceeded quota: none +1 `));
 
-    t.regex(await access('enforce'), /^Access rules are enforced from now on.*\n2 users or accounts did things/);
+    t.regex(await access('enforce'), /^Access rules are now enforced.*\n2 users or service accounts made requests/);
     t.regex(await k.fails(`get pods --as ${ci}`), /User ".*:ci" cannot list resource "pods"/);
     t.regex(await k.fails('create configmap more'), /exceeded quota: none/);
-    t.is(await access('enforce'), 'Access rules are enforced already.\n');
+    t.is(await access('enforce'), 'Access rules are already enforced.\n');
   },
 );

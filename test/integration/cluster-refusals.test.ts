@@ -85,14 +85,14 @@ real('settings that can work nowhere are refused before anything is tried', asyn
   t.deepEqual(
     said.map((line) => line.replaceAll(place.folder, '')),
     [
-      'troupe: a password in --bus can be seen by every user of this machine: leave the user in the URL and put the password into a file for --bus-password-file',
-      'troupe: a password in --store can be seen by every user of this machine: leave the user in the URL and put the password into a file for --store-password-file',
+      'troupe: a password in --bus is visible to every user of this machine: keep only the user name in the URL, and pass the password with --bus-password-file',
+      'troupe: a password in --store is visible to every user of this machine: keep only the user name in the URL, and pass the password with --store-password-file',
       'troupe: --bus "what is this" is no URL: write nats://127.0.0.1:4222',
       'troupe: "http://127.0.0.1" is no url of NATS: write nats://HOST:PORT or tls://HOST:PORT',
-      'troupe: the password of troupe is missing: name a file by --bus-password-file, or set TROUPE_BUS_PASSWORD',
+      'troupe: no password for user troupe: use --bus-password-file or set TROUPE_BUS_PASSWORD',
       "troupe: /nowhere/at/all can't be read: ENOENT: no such file or directory, open '/nowhere/at/all'",
-      'troupe: the file of --bus-nkey-file holds no seed of a NATS user (SU…), as `troupe rights` makes them',
-      'troupe: --cluster "a.b" is no name: use lower-case letters, digits and dashes, at most 63',
+      'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
+      'troupe: --cluster "a.b" is not a valid name: use at most 63 lowercase letters, digits and dashes',
       'troupe: "a_b-1" can\'t be a node\'s name: use lower-case letters, digits, dashes and dots in --name, at most 63 in all',
     ],
   );

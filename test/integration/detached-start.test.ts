@@ -31,7 +31,7 @@ test('a detached start that fails says why and has the code of the failure', asy
   const start = runTroupe(['up', '--detach', '--runtime', 'simulated', '--bus', 'nats://127.0.0.1:1', '--data', data]);
   const error = (await t.throwsAsync(start)) as Error & { code: number; stderr: string };
   t.is(error.code, 1);
-  t.regex(error.stderr, /--store is missing/);
+  t.regex(error.stderr, /--store is required/);
 });
 
 checkDocker(

@@ -7,7 +7,7 @@ import { asOperator, jsonOnly } from '../../flags/shared-flags.js';
 export function addChaos(program: Command): void {
   const chaos = program
     .command('chaos')
-    .description('Makes faults on purpose in a live cluster that was founded with --allow-chaos.')
+    .description('Inject faults into a running cluster that was created with --allow-chaos')
     .addHelpText(
       'after',
       examples('chaos', [
@@ -18,50 +18,47 @@ export function addChaos(program: Command): void {
       ]),
     );
   asOperator(chaos.command('kill'))
-    .description('Kills an actor, a shard (its ownership), or a process by SIGKILL.')
-    .argument('<what>', 'actor, shard, host, gateway or agent')
-    .argument('<selector>', 'its name or address; with * in it, one of those that match, by chance')
+    .description("Kill an actor, revoke a shard's ownership, or kill a process with SIGKILL")
+    .argument('<what>', 'One of actor, shard, host, gateway or agent')
+    .argument('<selector>', 'Name or address; with a * wildcard, one match is picked at random')
     .action(async (what, selector, options) => {
       const [{ killOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
       await act(killOf(what, selector), options);
     });
   asOperator(chaos.command('pause'))
-    .description('Stops a process by SIGSTOP for a while.')
-    .argument('<what>', 'host, gateway or agent')
-    .argument('<selector>', 'its name; with * in it, one of those that match, by chance')
-    .requiredOption('--for <duration>', 'how long: 10s, 2m')
+    .description('Pause a process with SIGSTOP for a given time')
+    .argument('<what>', 'One of host, gateway or agent')
+    .argument('<selector>', 'Process name; with a * wildcard, one match is picked at random')
+    .requiredOption('--for <duration>', 'Length of the pause, e.g. 10s or 2m')
     .action(async (what, selector, options) => {
       const [{ pauseOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
       await act(pauseOf(what, selector, options.for), options);
     });
   for (const effect of ['drop', 'delay', 'duplicate'] as const) addBusFault(chaos, effect);
   asOperator(chaos.command('run'))
-    .description('Runs a plan of faults beside a load of its own, checks what must hold, and reports.')
-    .requiredOption('--plan <file>', 'YAML: steps, rates, or both (docs/operations.md)')
-    .option(
-      '--seed <number>',
-      'repeats what chance decided in a run (default: the plan says it, or chance)',
-      seedNumber,
-    )
-    .option('--kubeconfig <file>', 'of the API that the load writes to; or set KUBECONFIG')
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .description('Run a fault plan under generated load, check invariants and print a report')
+    .requiredOption('--plan <file>', 'YAML plan with steps, rates or both (see docs/operations/chaos-testing.md)')
+    .option('--seed <number>', "Random seed, to repeat a run (default: the plan's seed, or a random one)", seedNumber)
+    .option('--kubeconfig <file>', 'Kubeconfig for the generated load (default: $KUBECONFIG)')
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .action(async (options) => (await import('./run.js')).run(options));
   asOperator(chaos.command('calm'))
-    .description('Ends all faults of the bus.')
+    .description('Stop all active bus faults')
     .action(async (options) => (await import('./main.js')).calm(options));
   asOperator(chaos.command('status'))
-    .description('Lists the processes that take faults, and which are on.')
+    .description('List the processes that accept faults, and the active faults')
     .action(async (options) => (await import('./main.js')).status(options));
 }
 
 function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): void {
-  const verbs = { drop: 'Loses', delay: 'Holds back', duplicate: 'Doubles' };
+  const verbs = { drop: 'Drop', delay: 'Delay', duplicate: 'Duplicate' };
   const command = asOperator(chaos.command(effect))
-    .description(`${verbs[effect]} messages on a subject of the bus, in every process.`)
-    .argument('<subject>', 'ask.pods.3, ask.>, changes.pods, heads, hosts, up.*.ask, > …')
-    .option('--rate <rate>', 'of how many, from 0 to 1', '1')
-    .requiredOption('--for <duration>', 'how long: 10s, 2m');
-  if (effect === 'delay') command.option('--by <duration>', 'at most; the time of each is drawn', '200ms');
+    .description(`${verbs[effect]} messages on a bus subject, in every process`)
+    .argument('<subject>', 'NATS subject, e.g. ask.pods.3, ask.>, changes.pods, heads, hosts, up.*.ask or >')
+    .option('--rate <rate>', 'Fraction of messages affected, from 0 to 1', '1')
+    .requiredOption('--for <duration>', 'Length of the fault, e.g. 10s or 2m');
+  if (effect === 'delay')
+    command.option('--by <duration>', 'Maximum delay; each message is delayed by a random time up to this', '200ms');
   command.action(async (subject, options) => {
     const [{ busFaultOf }, { act }] = [await import('./actions.js'), await import('./main.js')];
     await act(busFaultOf(effect, subject, options), options);
@@ -70,6 +67,6 @@ function addBusFault(chaos: Command, effect: 'drop' | 'delay' | 'duplicate'): vo
 
 function seedNumber(text: string): number {
   const seed = Number(text);
-  if (!Number.isSafeInteger(seed) || seed < 0) throw new InvalidArgumentError('It is a whole number.');
+  if (!Number.isSafeInteger(seed) || seed < 0) throw new InvalidArgumentError('Must be a non-negative integer.');
   return seed;
 }

@@ -50,21 +50,23 @@ const elsewhere: Readonly<Record<string, string>> = {
 
 /** Advice for commands of those tools that have no direct counterpart here. */
 function answerOf(word: string, next: string): string | undefined {
-  if (['load', 'image', 'images', 'ctr'].includes(word)) return "images of the machine's Docker Engine need no loading";
-  if (word === 'delete' && next === 'cluster') return `a cluster is deleted by ${commandText('down', '--purge')}`;
-  if (word === 'get' && next === 'clusters') return `clusters are listed by ${commandText('status')}`;
+  if (['load', 'image', 'images', 'ctr'].includes(word))
+    return "images do not need to be loaded: pods use the local Docker Engine's images directly";
+  if (word === 'delete' && next === 'cluster') return `to delete a cluster, run ${commandText('down', '--purge')}`;
+  if (word === 'get' && next === 'clusters') return `to list clusters, run ${commandText('status')}`;
   const isConfig = word === 'kubeconfig' || (word === 'get' && next === 'kubeconfig');
-  return isConfig ? 'the kubeconfig is admin.kubeconfig in the data folder, by default ./.troupe' : undefined;
+  return isConfig ? 'the kubeconfig is admin.kubeconfig in the data directory (default: ./.troupe)' : undefined;
 }
 
 /** Returns a one-line message. `next` is the argument after `word`. */
 export function whyUnknown(word: string, commands: readonly string[], next = ''): string {
   const answer = answerOf(word, next);
   if (answer) return answer;
-  if (ofDevelopment.includes(word)) return `${word} is for Troupe's developers and needs a checkout of its sources`;
-  if (ofClient.includes(word)) return `${word} is a command of the small client: ${commandText('k', `${word} …`)}`;
-  if (ofKubectl.includes(word)) return `${word} is a command of kubectl: https://kubernetes.io/docs/tasks/tools/`;
+  if (ofDevelopment.includes(word)) return `${word} is a development command and requires a source checkout`;
+  if (ofClient.includes(word)) return `${word} is a command of the built-in client: ${commandText('k', `${word} …`)}`;
+  if (ofKubectl.includes(word))
+    return `${word} is a kubectl command; to install kubectl, see https://kubernetes.io/docs/tasks/tools/`;
   const near = (Object.hasOwn(elsewhere, word) && elsewhere[word]) || nearestWord(word.slice(0, 50), commands);
-  const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help')} lists them`;
-  return `there is no command ${JSON.stringify(word)}; ${hint}`;
+  const hint = near ? `did you mean ${commandText(near)}?` : `${commandText('', '--help')} lists all commands`;
+  return `unknown command ${JSON.stringify(word)}; ${hint}`;
 }

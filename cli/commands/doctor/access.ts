@@ -32,10 +32,10 @@ export async function accessFindings(
     (await mayStranger(client))
       ? bad(
           'authorization',
-          'whoever is authenticated may do everything, and so may each pod',
+          'every authenticated user and every pod has full access',
           start('--authorization-mode', 'RBAC'),
         )
-      : ok('authorization', 'users and pods may do what roles allow'),
+      : ok('authorization', 'users and pods have only the access that their roles grant'),
     ...adminFindings(roles, clusterBindings),
     ...defaultAccountFindings([...clusterBindings, ...bindings]),
     ...podSecurityFindings(namespaces),
@@ -69,10 +69,14 @@ function anonymousFinding(status: number, bindings: readonly Binding[]): Finding
   if (status < 300)
     return bad(
       about,
-      'whoever reaches the API reads Secrets without a name',
+      'anyone who can reach the API can read Secrets anonymously',
       'kubectl get clusterrolebindings -o wide | grep system:',
     );
   if (given.length > 0)
-    return bad(about, `people without a name have rights by ${some(given)}`, 'delete these bindings, or their subject');
-  return ok(about, 'requests without a certificate or token are refused');
+    return bad(
+      about,
+      `anonymous users are granted permissions by ${some(given)}`,
+      'delete these bindings, or remove the anonymous subjects from them',
+    );
+  return ok(about, 'requests without a certificate or token are rejected');
 }

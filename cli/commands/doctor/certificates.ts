@@ -13,8 +13,8 @@ function checkExpiry(name: string, certificate: X509Certificate, nowMs: number, 
   if (certificate.validFromDate.getTime() > nowMs)
     return bad(about, `is not valid before ${certificate.validFromDate.toISOString()}`, `check the clock, then ${fix}`);
   const days = Math.floor((Date.parse(certificate.validTo) - nowMs) / dayMs);
-  if (days < 0) return bad(about, `ended ${-days} days ago`, fix);
-  const says = `ends in ${days} days`;
+  if (days < 0) return bad(about, `expired ${-days} days ago`, fix);
+  const says = `expires in ${days} days`;
   return days < soonDays ? look(about, says, fix) : ok(about, says);
 }
 

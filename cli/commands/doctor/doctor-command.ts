@@ -6,16 +6,16 @@ import { folderName, jsonOnly } from '../../flags/shared-flags.js';
 export function addDoctor(program: Command): void {
   program
     .command('doctor')
-    .description('Looks for what is open in a running cluster, and names what mends it; fails where something is bad.')
+    .description("Check the cluster's security settings and suggest fixes")
     .option(
       '--data <dir>',
-      `its data directory, or that of a gateway; without a cluster there, this machine's fleet (default: "./.troupe")`,
+      `Data directory of the cluster or of a gateway; if no cluster runs there, this machine's fleet is checked (default: "./.troupe")`,
       folderName,
     )
-    .addOption(new Option('--fleet <file>', 'the fleet file of this machine').conflicts('data'))
-    .option('--bus <url>', "how the cluster's processes reach NATS, to judge that too")
-    .option('--store <url>', 'how they reach Redis')
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .addOption(new Option('--fleet <file>', "Path to this machine's fleet file").conflicts('data'))
+    .option('--bus <url>', 'NATS URL that the cluster uses, to check it too')
+    .option('--store <url>', 'Redis URL that the cluster uses, to check it too')
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .addHelpText('after', examples('doctor', ['', '--data /var/lib/troupe -o json']))
     .action(async (options) => (await import('./main.js')).doctor(options));
 }

@@ -11,7 +11,11 @@ export function modeFinding(about: string, file: string): Finding | undefined {
   if (!stat || process.platform === 'win32') return undefined;
   const mode = stat.mode & 0o777;
   const shown = shownPath(file);
-  if ((mode & others) === 0) return ok(about, `only its owner reads ${shown}`);
+  if ((mode & others) === 0) return ok(about, `only the owner can read ${shown}`);
   const closed = (stat.isDirectory() ? 0o700 : 0o600).toString(8);
-  return bad(about, `${shown} has mode ${mode.toString(8)}: others may read it`, `chmod ${closed} ${shellWord(shown)}`);
+  return bad(
+    about,
+    `${shown} has mode ${mode.toString(8)}, so other users can read it`,
+    `chmod ${closed} ${shellWord(shown)}`,
+  );
 }

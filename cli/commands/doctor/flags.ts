@@ -11,20 +11,27 @@ export function flagFindings(flags: Flags, start: (...args: string[]) => string)
   return [
     ...encryptionFindings(flags['--encryption-config'], start),
     audit
-      ? ok('audit', `requests are written down as ${audit} says`)
+      ? ok('audit', `requests are logged according to ${audit}`)
       : look(
           'audit',
-          'nobody can tell later who changed what',
+          'audit logging is off, so there is no record of who changed what',
           start('--audit-policy', 'deploy/examples/audit-policy.yaml'),
         ),
-    ...(chaos ? [bad('chaos', 'the cluster takes faults on purpose', 'start it without --allow-chaos')] : []),
+    ...(chaos ? [bad('chaos', 'fault injection is enabled', 'restart without --allow-chaos')] : []),
   ];
 }
 
 function encryptionFindings(name: string | undefined, start: (...args: string[]) => string): Finding[] {
   const about = 'encryption';
-  const mend = `${start('--encryption-config', 'FILE')} (docs/access.md has the file)`;
-  if (name === undefined) return [look(about, 'whoever reads the disk, a backup or Redis reads all Secrets', mend)];
+  const mend = `${start('--encryption-config', 'FILE')} (see docs/security/encryption-at-rest.md)`;
+  if (name === undefined)
+    return [
+      look(
+        about,
+        'Secrets are not encrypted at rest: anyone with access to the disk, a backup or Redis can read them',
+        mend,
+      ),
+    ];
   const file = encryptionFile(name);
   const mode = modeFinding('encryption: keys', file.name);
   return [secretsFinding(), ...(mode ? [mode] : [])];
@@ -34,14 +41,14 @@ function encryptionFindings(name: string | undefined, start: (...args: string[])
       const rules = file.parse(file.read());
       const rule = rules.find(({ resources }) => resources.some((resource) => isMeant('secrets', resource)));
       const [first] = rule?.providers ?? [];
-      if (first && first.kind !== 'identity') return ok(about, `Secrets are written by ${first.kind}`);
+      if (first && first.kind !== 'identity') return ok(about, `Secrets are encrypted with ${first.kind}`);
       return look(
         about,
-        `${name} leaves Secrets in clear text`,
-        'name secrets there, with aesgcm as the first provider',
+        `${name} leaves Secrets unencrypted`,
+        'list secrets in that file, with aesgcm as the first provider',
       );
     } catch (error) {
-      return bad(about, (error as Error).message.split('\n')[0]!, 'without that file the next start fails: restore it');
+      return bad(about, (error as Error).message.split('\n')[0]!, 'restore the file; the next start fails without it');
     }
   }
 }

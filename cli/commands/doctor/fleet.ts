@@ -71,9 +71,9 @@ async function reachabilityFinding(folder: FleetFolder, { controlMachines, ports
     ),
   );
   const away = (await Promise.all(answers)).flat();
-  if (away.length === 0) return ok('control plane', 'all control-plane nodes answer');
+  if (away.length === 0) return ok('control plane', 'all control-plane nodes are reachable');
   const fix = `start the machine, or replace it with \`${commandLine('machines', ['replace', 'NAME'])}\``;
-  return bad('control plane', `no answer from ${away.join(', ')}`, fix);
+  return bad('control plane', `no response from ${away.join(', ')}`, fix);
 }
 
 async function settingsFinding(folder: FleetFolder): Promise<Finding> {
@@ -81,15 +81,15 @@ async function settingsFinding(folder: FleetFolder): Promise<Finding> {
   const revisions = new Set(
     states.flatMap(({ status, isOutdated }) => status?.settings.revision ?? (isOutdated ? 0 : [])),
   );
-  if (revisions.size <= 1) return ok('settings', 'the control-plane nodes that answer have the same settings');
+  if (revisions.size <= 1) return ok('settings', 'all reachable control-plane nodes have the same settings');
   return look('settings', 'the control-plane nodes have different settings', `see \`${commandLine('settings')}\``);
 }
 
 function availabilityFinding(fleet: Fleet): Finding {
   const about = 'high availability';
   const warning = availabilityWarning(fleet, fleet.controlMachines.length);
-  if (warning === undefined) return ok(about, 'any one control-plane node may fail');
-  return look(about, warning, 'see "High availability" in docs/fleet.md');
+  if (warning === undefined) return ok(about, 'the cluster tolerates the loss of any one control-plane node');
+  return look(about, warning, 'see docs/install/high-availability.md');
 }
 
 function fileFindings(folder: FleetFolder): Finding[] {
@@ -97,5 +97,5 @@ function fileFindings(folder: FleetFolder): Finding[] {
   const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(folder.folder, name));
   const files = [...secrets, ...others].filter((file) => existsSync(file));
   const open = files.flatMap((file) => modeFinding('keys', file) ?? []).filter(({ verdict }) => verdict !== 'ok');
-  return open.length > 0 ? open : [ok('keys', `only root reads the keys in ${folder.folder}`)];
+  return open.length > 0 ? open : [ok('keys', `only root can read the keys in ${folder.folder}`)];
 }

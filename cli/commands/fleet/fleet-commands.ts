@@ -15,11 +15,11 @@ const usesMax = 1_000;
 export function addFleet(program: Command): void {
   const api = processCommands().up.options.find(({ long }) => long === '--api')!;
   const init = withCertificateYears(withSharedAddresses(beginning(program.command('init'))))
-    .description('Makes this machine the first one of a cluster, and prints the line by which others join.')
-    .option('--cluster <name>', "the cluster's name", 'troupe')
-    .option('--from <dir>', 'the data folder of a stopped cluster of `troupe up`, which moves in whole', wholeName)
-    .option(api.flags, 'the port of the API on all control-plane nodes (default: 0.0.0.0:6443)', api.parseArg!)
-    .option('--kubeconfig-merge', 'adds the cluster to your own kubeconfig (~/.kube/config, or the one of KUBECONFIG)');
+    .description('Create a multi-node cluster on this machine and print the join command')
+    .option('--cluster <name>', 'Cluster name', 'troupe')
+    .option('--from <dir>', 'Import the stopped `troupe up` cluster in this data directory', wholeName)
+    .option(api.flags, 'Address and port of the API on all control-plane nodes (default: 0.0.0.0:6443)', api.parseArg!)
+    .option('--kubeconfig-merge', 'Add the cluster to your kubeconfig ($KUBECONFIG or ~/.kube/config)');
   withSettings(init)
     .addHelpText('after', examples('init', ['--dry-run', '--name m1 --address 10.0.0.1', '--from ./.troupe']))
     .action(async (options) =>
@@ -28,23 +28,21 @@ export function addFleet(program: Command): void {
         : (await import('../../../fleet/move-in/move-in.js')).moveIn(options.from, options),
     );
   withSettings(beginning(program.command('join')), ({ flag }) => isNodeSetting(flag))
-    .description('Makes this machine one of a cluster; it dials out, and nothing dials in.')
-    .argument('<token>', 'what `troupe init` or `troupe machines token` has printed')
+    .description('Join this machine to a cluster')
+    .argument('<token>', 'Join token, printed by `troupe init` or `troupe machines token`')
     .action(async (token, options) => (await import('../../../fleet/install/join.js')).join(token, options));
   onMachine(program.command('run'))
-    .description('Runs what `troupe init` or `troupe join` has put on this machine: its unit does so, or a container.')
-    .addOption(runtimeOption('what runs containers (default: as at the last start)'))
+    .description("Run this machine's processes in the foreground, as its systemd unit or container does")
+    .addOption(runtimeOption('Container runtime (default: as at the last start)'))
     .action(async (options) => (await import('../../../fleet/supervisor/run.js')).run(options));
   onMachine(program.command('reset'))
-    .description('Removes from this machine what `troupe init` or `troupe join` has made, and nothing else.')
-    .option('--yes', 'without asking', false)
+    .description('Uninstall: remove what `troupe init` or `troupe join` created on this machine')
+    .option('--yes', 'Do not ask for confirmation', false)
     .action(async (options) => (await import('../../../fleet/install/reset.js')).reset(options));
   withSharedAddresses(onMachine(program.command('change-address')), ' (default: as before)')
-    .description(
-      'Moves this control-plane node to a new IP address, or tells this machine that another node has moved.',
-    )
-    .argument('[address]', "the new address (default: this machine's first address)", ipAddress)
-    .option('--node <name>', 'the control-plane node that has moved (default: this machine)')
+    .description("Change a control-plane node's IP address, or record another node's new address")
+    .argument('[address]', "New IP address (default: this machine's first address)", ipAddress)
+    .option('--node <name>', 'Control-plane node whose address changed (default: this machine)')
     .addHelpText('after', examples('change-address', ['', '10.0.0.11', '10.0.0.11 --node m1']))
     .action(async (address, options) =>
       (await import('../../../fleet/address/change-address.js')).changeAddress(address, options),
@@ -53,46 +51,43 @@ export function addFleet(program: Command): void {
   addSettings(program);
   addBackup(program);
   addUpgrade(program);
-  const store = program
-    .command('store')
-    .description("The cluster's store, when most of its machines are lost.")
-    .helpCommand(false);
+  const store = program.command('store').description('Recover the store after losing quorum').helpCommand(false);
   onMachine(store.command('recover'))
     .description(
-      'Lets this control machine go on alone, once the others are lost for good; says first what may be missing.',
+      'Continue with only this control-plane node after the others are permanently lost; first shows which data may be missing',
     )
-    .option('--yes', 'without asking', false)
-    .option('--address <address>', "this machine's new IP address, if that has changed", ipAddress)
+    .option('--yes', 'Do not ask for confirmation', false)
+    .option('--address <address>', "This machine's new IP address, if it has changed", ipAddress)
     .action(async (options) => (await import('../../../fleet/store/recover-store.js')).recoverStore(options));
 }
 
 function addSettings(program: Command): void {
   const settings = program
     .command('settings')
-    .description("Shows and changes a fleet's settings: the flags that `troupe init` and `troupe join` take.")
+    .description("Show and change a multi-node cluster's settings (the flags of `troupe init` and `troupe join`)")
     .helpCommand(false);
   const changing = (command: Command) =>
     asAdministrator(command)
-      .option('--machine <name>', "changes only this machine's node settings")
-      .option('--dry-run', 'checks the change, and touches nothing', false);
+      .option('--machine <name>', 'Change the node settings of this machine only')
+      .option('--dry-run', 'Validate the change without applying it', false);
   onMachine(settings.command('list', { isDefault: true }))
-    .description('Lists the settings, and the revision that each control-plane node runs.')
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .description('List the settings, and the revision that each control-plane node runs')
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .action(async (options) => (await import('./show-settings.js')).listSettings(options));
   onMachine(settings.command('get'))
-    .description('Prints the value of a cluster-wide setting, or the content of its file.')
-    .argument('<name>', 'a flag without its dashes, such as encryption-config')
+    .description('Print the value of a cluster-wide setting, or the content of its file')
+    .argument('<name>', 'Flag name without the leading dashes, e.g. encryption-config')
     .action(async (name, options) => (await import('./show-settings.js')).getSetting(name, options));
   withSettings(changing(settings.command('set')))
-    .description('Changes settings, and restarts the processes that use them, one control-plane node at a time.')
+    .description('Change settings and restart the affected processes, one control-plane node at a time')
     .addHelpText(
       'after',
       examples('settings', ['set --authentication-config oidc.yaml', 'set --machine m2 --node-labels disk=ssd']),
     )
     .action(async (options) => (await import('../../../fleet/settings/change-settings.js')).setSettings(options));
   changing(settings.command('unset'))
-    .description('Returns settings to their defaults.')
-    .argument('<names...>', 'flags without their dashes, such as load-balancer-pool')
+    .description('Reset settings to their defaults')
+    .argument('<names...>', 'Flag names without the leading dashes, e.g. load-balancer-pool')
     .allowUnknownOption()
     .action(async (names, options) =>
       (await import('../../../fleet/settings/change-settings.js')).unsetSettings(names, options),
@@ -101,9 +96,9 @@ function addSettings(program: Command): void {
 
 function addUpgrade(program: Command): void {
   const steps =
-    'back: to the version before; status: the versions of all hosts and gateways; finish: once all have the new one, the cluster takes its format, and the way back ends';
+    'back: roll back to the previous version; status: show the versions of all hosts and gateways; finish: switch to the new storage format once all are upgraded, which rules out a rollback';
   atStore(program.command('upgrade'))
-    .description("Lets this machine's programs go over to the version that is installed, while pods run on.")
+    .description("Restart this machine's processes on the installed version, without stopping pods")
     .addArgument(new Argument('[step]', steps).choices(['back', 'status', 'finish']))
     .addHelpText('after', examples('upgrade', ['', 'back', 'status', 'finish']))
     .action(async (step, options) => {
@@ -115,22 +110,20 @@ function addUpgrade(program: Command): void {
 
 const atStore = (command: Command): Command =>
   onMachine(command)
-    .option('--store <url>', 'the Redis of a cluster that was set up by hand: redis://troupe.admin@HOST:6379')
-    .option('--store-password-file <file>', "the password of Redis' user; or set TROUPE_STORE_PASSWORD")
-    .option('--store-ca-file <file>', 'the CA of a Redis with TLS (rediss://…)')
-    .option('--cluster <name>', 'which cluster on that Redis (default: troupe)');
+    .option('--store <url>', 'Redis URL of a manually installed cluster, e.g. redis://troupe.admin@HOST:6379')
+    .option('--store-password-file <file>', 'File with the Redis password (or set TROUPE_STORE_PASSWORD)')
+    .option('--store-ca-file <file>', 'CA certificate for Redis over TLS (rediss://…)')
+    .option('--cluster <name>', 'Cluster name in that Redis (default: troupe)');
 
 function addBackup(program: Command): void {
   onMachine(program.command('backup'))
-    .description(
-      'Puts all that the cluster of `troupe init` is into one file, while it runs. Type it on a control machine.',
-    )
-    .argument('<file>', 'it holds all secrets, and is readable for you alone')
+    .description('Back up a running multi-node cluster to a file, on a control-plane node')
+    .argument('<file>', 'File to create; it contains all secrets and is readable only by you')
     .addHelpText('after', examples('backup', ['/var/backups/troupe']))
     .action(async (file, options) => (await import('../../../fleet/backup/backup.js')).backup(file, options));
   withSharedAddresses(beginning(program.command('restore')), ' (default: as before)')
-    .description('Makes this machine the first one of the cluster that a backup has.')
-    .argument('<file>', 'what `troupe backup` has made')
+    .description('Restore a cluster from a backup, with this machine as its first node')
+    .argument('<file>', 'Backup file created by `troupe backup`')
     .addHelpText('after', examples('restore', ['/var/backups/troupe --dry-run', '/var/backups/troupe']))
     .action(async (file, options) => (await import('../../../fleet/backup/restore.js')).restore(file, options));
 }
@@ -139,87 +132,97 @@ const withSharedAddresses = (command: Command, more = ''): Command =>
   command
     .option(
       '--store-address <address>',
-      `a free one of this network, where three control machines keep the store${more}`,
+      `Virtual IP for the store, for high availability: an unused address in this subnet${more}`,
       ipAddress,
     )
-    .option('--api-address <address>', `another one, where they serve the API${more}`, ipAddress);
+    .option(
+      '--api-address <address>',
+      `Virtual IP for the API, for high availability: another unused address${more}`,
+      ipAddress,
+    );
 
 function addMachines(program: Command): void {
   const machines = program
     .command('machines')
     .alias('machine')
-    .description("Lists the cluster's machines; makes tokens for others, and forgets those that are gone.")
+    .description('List, add, drain, replace and remove machines')
     .helpCommand(false);
   asAdministrator(machines.command('list', { isDefault: true }))
-    .description('Lists them.')
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .description("List the cluster's machines")
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .action(async (options) => (await import('./machines.js')).listMachines(options));
   asAdministrator(machines.command('token'))
-    .description('Prints a line by which machines join.')
+    .description('Create a join token and print the join command')
     .option(
       '--control',
-      'for a control machine, which runs a host, a gateway, NATS and a copy of the store, too',
+      'Join as a control-plane node, which also runs a host, a gateway, NATS and a store replica',
       false,
     )
-    .option('--hours <count>', 'how long it can be used', upTo(hoursMax), 1)
-    .option('--uses <count>', 'by how many machines', upTo(usesMax), 1)
+    .option('--hours <count>', 'Hours until the token expires', upTo(hoursMax), 1)
+    .option('--uses <count>', 'Number of machines that can use the token', upTo(usesMax), 1)
     .action(async (options) => (await import('./machines.js')).makeToken(options));
   asAdministrator(machines.command('remove'))
-    .description('Takes a machine out of the cluster: its processes can connect no more, and its pods are replaced.')
-    .argument('<name>', 'which')
+    .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
+    .argument('<name>', 'Machine name')
     .addHelpText('after', examples('machines', ['remove m4']))
     .action(async (name, options) => (await import('./machines.js')).removeMachine(name, options));
   asAdministrator(machines.command('replace'))
-    .description('Prints a line by which another machine takes the place of one, which the cluster forgets then.')
-    .argument('<name>', 'whose place')
+    .description(
+      'Print a join command for a machine that replaces this one; the old machine is removed when it is used',
+    )
+    .argument('<name>', 'Name of the machine to replace')
     .addHelpText('after', examples('machines', ['replace m2']))
     .action(async (name, options) => (await import('./machines.js')).replaceMachine(name, options));
   asAdministrator(machines.command('drain'))
-    .description('Moves pods away from a machine, and what it leads as a control machine: it may be switched off then.')
-    .argument('<name>', 'which')
-    .option('--force', 'also pods that no controller replaces', false)
+    .description('Evict pods from a machine and hand over its control-plane roles, so that it can be shut down')
+    .argument('<name>', 'Machine name')
+    .option('--force', 'Also evict pods that no controller will recreate', false)
     .addHelpText('after', examples('machines', ['drain m2']))
     .action(async (name, options) =>
       (await import('../../../fleet/maintenance/drain-machine.js')).drainMachine(name, options),
     );
   asAdministrator(machines.command('uncordon'))
-    .description('Lets pods run again on a machine that was drained.')
-    .argument('<name>', 'which')
+    .description('Allow pods on a drained machine again')
+    .argument('<name>', 'Machine name')
     .action(async (name, options) =>
       (await import('../../../fleet/maintenance/drain-machine.js')).uncordonMachine(name, options),
     );
 }
 
 const onMachine = (command: Command): Command =>
-  command.option('--fleet <file>', 'what this machine knows of its cluster', wholeName, FLEET_FILE);
+  command.option(
+    '--fleet <file>',
+    "Path to this machine's fleet file, which describes its cluster",
+    wholeName,
+    FLEET_FILE,
+  );
 
 const asAdministrator = (command: Command): Command =>
   onMachine(command).option(
     '--kubeconfig <file>',
-    "the administrator's kubeconfig (default: the one beside that file)",
+    'Administrator kubeconfig (default: the one next to the fleet file)',
   );
 
-const runtimeOption = (help = 'what runs containers'): Option =>
+const runtimeOption = (help = 'Container runtime'): Option =>
   new Option('--runtime <name>', help).choices(['docker', 'simulated']);
 
 const beginning = (command: Command): Command =>
   onMachine(command)
-    .option('--name <name>', "this machine's name in the cluster (default: its host name)")
-    .option('--address <address>', 'where the other machines reach it (default: its first address)', ipAddress)
+    .option('--name <name>', "This machine's name in the cluster (default: its hostname)")
     .option(
-      '--data <dir>',
-      'the data directory; it may exist if it is empty, such as a mount point',
-      wholeName,
-      dataFolder,
+      '--address <address>',
+      'IP address at which other machines reach this one (default: its first address)',
+      ipAddress,
     )
+    .option('--data <dir>', 'Data directory; must be new or empty, such as a mount point', wholeName, dataFolder)
     .addOption(runtimeOption().default('docker'))
-    .option('--dry-run', 'shows what would be made, and touches nothing', false);
+    .option('--dry-run', 'Show what would be created, without changing anything', false);
 
 /** The path is made absolute, because `troupe reset` may later be run from another directory. */
 const wholeName = (text: string): string => path.resolve(folderName(text));
 
 function ipAddress(text: string): string {
-  if (!isIPv4(text)) throw new InvalidArgumentError('It is an IPv4 address.');
+  if (!isIPv4(text)) throw new InvalidArgumentError('Must be an IPv4 address.');
   return text;
 }
 
@@ -227,16 +230,17 @@ export function addCerts(program: Command): void {
   const certs = program
     .command('certs')
     .helpCommand(false)
-    .description('Shows when certificates end, as servers show them now, and what renews them; fails below 30 days.')
-    .option('--kubeconfig <file>', 'the kubeconfig (default: KUBECONFIG, else the data folder has one)')
-    .option('--data <dir>', 'the data folder whose kubeconfig is meant (default: ./.troupe)')
+    .description('Show certificate expiry (fails below 30 days), or rotate the CA')
+    .option('--kubeconfig <file>', 'Path to the kubeconfig (default: $KUBECONFIG, or the one in the data directory)')
+    .option('--data <dir>', 'Data directory whose kubeconfig to use (default: ./.troupe)')
     .addOption(new Option('--fleet <file>').default(FLEET_FILE).hideHelp())
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .addHelpText('after', examples('certs', ['', '-o json']))
     .action(async (options) => (await import('./certs.js')).certs(options));
-  const steps = 'begin: a second one is trusted; switch: servers show it; finish: the old one counts no more';
-  addEncryptionFlag(atStore(certs.command('rotate-ca')), '; that of the hosts')
-    .description("Gives the API's authority another key, in three steps; without one, says which is next.")
+  const steps =
+    'begin: also trust a new CA; switch: serve certificates from the new CA; finish: stop trusting the old CA';
+  addEncryptionFlag(atStore(certs.command('rotate-ca')), '; must match the hosts')
+    .description('Rotate the API CA in three steps; without a step, show which is next')
     .addArgument(new Argument('[step]', steps).choices(['begin', 'switch', 'finish']))
     .addHelpText('after', examples('certs', ['rotate-ca', 'rotate-ca begin']))
     .action(async (step, _, command) =>

@@ -7,9 +7,9 @@ import { folderName } from '../../flags/shared-flags.js';
 export function addKeeper(program: Command): void {
   program
     .command('keeper')
-    .description("Sees to it that one of three machines has the store's master, and clients find it, whichever dies.")
-    .option('--fleet <file>', 'what this machine knows of the others', FLEET_FILE)
-    .option('--data <dir>', 'where its log goes', folderName, './.troupe/keeper')
+    .description('Run automatic Redis failover on three control-plane nodes')
+    .option('--fleet <file>', "Path to this machine's fleet file, which describes its cluster", FLEET_FILE)
+    .option('--data <dir>', 'Directory for the log', folderName, './.troupe/keeper')
     .addHelpText('after', examples('keeper', [`--fleet ${FLEET_FILE}`]))
     .action(async (options) => (await import('../../../fleet/failover/run-keeper.js')).keeper(options));
 }

@@ -89,7 +89,7 @@ test('stored settings need none of the files that were named, directly or by oth
 test('settings with which a process would not start are refused, and the message names the file as typed', async (t) => {
   const other = path.join(root, 'package.json');
   const cases: readonly (readonly [SettingFlags, RegExp])[] = [
-    [{ '--audit-log-path': ['audit.log'] }, /says where, but not what/],
+    [{ '--audit-log-path': ['audit.log'] }, /requires an audit policy/],
     [{ '--audit-policy': [other] }, /^--audit-policy \S+package\.json/],
     [{ '--audit-policy': [auditPolicy], '--audit-log-path': ['/var/log/audit.log'] }, /their own directories/],
     [{ '--audit-policy': [auditPolicy], '--audit-webhook-batch-max-wait': ['soon'] }, /must be a duration/],

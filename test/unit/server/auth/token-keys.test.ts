@@ -26,7 +26,7 @@ test('keys come from files of any kind, and what is of no use is refused with it
   const weak = generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }) as string;
   const flag = '--service-account-signing-key-file';
   for (const [name, why] of [
-    [file('empty', 'x'), 'there is no key in it'],
+    [file('empty', 'x'), 'no PEM-encoded key found'],
     [
       file('ed25519', weak),
       'a key of type ed25519 signs no tokens: it must be of RSA, or of EC with P-256, P-384 or P-521',

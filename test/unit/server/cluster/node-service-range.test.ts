@@ -53,5 +53,5 @@ test('a node that an earlier release has run needs no host, and says where the c
   await node.compare('172.28.0.0/16');
   t.deepEqual(node.said, []);
   await node.compare('10.96.0.0/12');
-  t.regex(node.said.join(), /this one has 172\.28\.0\.0\/16\. Make it anew: .*down .*--purge/);
+  t.regex(node.said.join(), /the cluster now uses 172\.28\.0\.0\/16\. Reset the node with: .*down .*--purge/);
 });
