@@ -1,4 +1,6 @@
-/** Types in Kubernetes' own groups need its approval, or an admission that they have none. */
+/**
+ * A CRD in one of Kubernetes' own API groups needs the approval annotation, which may also state that it is unapproved.
+ */
 import type { FieldError } from '../errors.js';
 import { requestUriError } from '../go/url.js';
 import { invalid, required } from '../meta/field-errors.js';
@@ -17,7 +19,7 @@ function approvalOf({ metadata }: CustomResourceDefinition): Approval {
   return requestUriError(text) === undefined && /^[^:/]+:\/\/[^/]/.test(text) ? 'approved' : 'invalid';
 }
 
-/** What was so before may stay. */
+/** An update is accepted if the approval state is unchanged. */
 export function approvalErrors(
   definition: CustomResourceDefinition,
   previous?: CustomResourceDefinition,

@@ -1,13 +1,16 @@
-/** The certificates by which a webhook is known. */
+/** Validates the CA bundle that verifies a webhook's certificate. */
 import { X509Certificate } from 'node:crypto';
 import type { CustomResourceDefinition } from './definition.js';
 
 const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g;
 
-/** Each in PEM by itself. */
+/** Splits a bundle into one PEM block per certificate. */
 export const certificatesIn = (pem: string): readonly string[] => pem.match(CERTIFICATE) ?? [];
 
-/** In Go's words, why nobody could be known by a bundle (PEM in base64); undefined for a good one, and for none at all. One good certificate is enough. */
+/**
+ * Returns Go's error message for an unusable bundle (base64-encoded PEM), or undefined for a valid or empty one. One
+ * valid certificate is enough.
+ */
 export function whyNoCaBundle(base64 = ''): string | undefined {
   const text = Buffer.from(base64, 'base64').toString('latin1');
   if (text === '') return undefined;
@@ -26,6 +29,6 @@ function isReadable(pem: string): boolean {
   }
 }
 
-/** The CA bundle of the webhook that converts the definition's objects. */
+/** The CA bundle of the CRD's conversion webhook. */
 export const caBundleOf = ({ spec }: CustomResourceDefinition): string | undefined =>
   spec.conversion?.webhook?.clientConfig?.caBundle;

@@ -1,4 +1,4 @@
-/** Numbers that end in a digit by which a slip is found. */
+/** Validates numbers that end in a check digit: ISBNs and credit card numbers. */
 import { REGEXP_SPACE } from '../go/strings.js';
 
 const digitsOf = (text: string): number[] => Array.from(text, Number);
@@ -23,7 +23,7 @@ export function isIsbn13(text: string): boolean {
 const CARD =
   /^(?:4\d{12}(?:\d{3})?|5[1-5]\d{14}|6(?:011|5\d\d)\d{12}|3[47]\d{13}|3(?:0[0-5]|[68]\d)\d{11}|(?:2131|1800|35\d{3})\d{11})$/;
 
-/** Whatever stands between the digits is left out. */
+/** Ignores all non-digit characters. */
 export function isCreditCard(text: string): boolean {
   const code = text.replaceAll(/\D+/g, '');
   if (!CARD.test(code)) return false;

@@ -7,12 +7,12 @@ import type { Frame, Run } from './frame.js';
 import { attempt } from './logic.js';
 
 export interface Scope {
-  /** A slot for a variable, in a scope of its own. */
+  /** Allocates a slot for each variable, in a new nested scope. */
   readonly with: (names: readonly string[]) => { readonly slots: readonly number[]; readonly scope: Scope };
   readonly compile: (node: Expression) => Run;
 }
 
-/** Sets the loop's variables for each turn. A turn that returns true is the last. */
+/** Iterates over a range, setting the loop variables for each iteration. Stops when `iterate` returns true. */
 type Turns = (range: Value, frame: Frame, turn: () => boolean) => void;
 
 function turnsOf([first, second]: readonly number[]): Turns {
@@ -40,7 +40,10 @@ function turnsOf([first, second]: readonly number[]): Turns {
 const callNamed = (node: Expression, name: string): Call | undefined =>
   node.kind === 'call' && node.name === name ? node : undefined;
 
-/** The loops that macros make. What each turn costs is what cel-go counts for the nodes that aren't compiled here. */
+/**
+ * Compiles the comprehension that a macro expands to. Each iteration is charged what cel-go charges for the nodes that
+ * are optimized away here.
+ */
 export function compileFold(node: Fold, outer: Scope): Run {
   const range = outer.compile(node.range);
   const start = outer.compile(node.start);
@@ -55,20 +58,20 @@ export function compileFold(node: Fold, outer: Scope): Run {
     frame.slots[carried[0]!] = unshared(start(frame));
     turns(over, frame, () => {
       frame.slots[carried[0]!] = step(frame);
-      frame.charge(0.1); // A turn that does nothing takes time too.
+      frame.charge(0.1); // Even an empty iteration takes time.
       return false;
     });
     return result(frame);
   };
 }
 
-/** The loop adds to what it carries, and constants are shared by all evaluations. */
+/** Copies an empty accumulator: the loop mutates it, and constants are shared by all evaluations. */
 function unshared(value: Value): Value {
   if (value instanceof ItemList && value.size === 0) return new ItemList([]);
   return value instanceof EntryMap && value.size === 0 ? new EntryMap(new Map()) : value;
 }
 
-/** `all` and `exists`: the first turn that decides does, whatever failed before it. */
+/** Compiles `all` and `exists`. The first decisive iteration determines the result, even if earlier ones failed. */
 function compileQuantifier(node: Fold, scope: Scope, range: Run, turns: Turns): Run {
   const decisive = callNamed(node.step, '_||_') !== undefined;
   const test = scope.compile((node.step as Call).args[1]!);
@@ -91,7 +94,7 @@ function compileQuantifier(node: Fold, scope: Scope, range: Run, turns: Turns): 
 
 const APPEND_COST = 12;
 
-/** `carried + [item]` adds to the list itself, which nobody else has seen yet. */
+/** `accumulator + [item]` appends in place, which is safe because nothing else can see the list yet. */
 function compileStep(step: Expression, carried: number, scope: Scope): Run {
   const choice = callNamed(step, '_?_:_');
   if (choice) {

@@ -1,7 +1,7 @@
 import { Meter } from '../values/meter.js';
 import type { Value } from '../values/value.js';
 
-/** One evaluation: its budget, and a slot for each variable. */
+/** The state of one evaluation: its cost budget, and a slot for each variable. */
 export class Frame extends Meter {
   constructor(
     limit: number,
@@ -11,5 +11,5 @@ export class Frame extends Meter {
   }
 }
 
-/** A node, compiled. Throws Failures, and OverBudget. */
+/** A compiled node. Throws Failure or OverBudget. */
 export type Run = (frame: Frame) => Value;

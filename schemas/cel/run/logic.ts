@@ -4,19 +4,25 @@ import type { Frame, Run } from './frame.js';
 
 const NOT_BOOLEAN = new Failure('no such overload');
 
-/** What a term of `&&` and `||` gives: a failure is only one if no other term decides. Anything but a Failure is thrown on. */
+/**
+ * Evaluates a term of `&&` or `||`. A Failure is returned, because it only counts if no other term is decisive.
+ * Anything else that is thrown propagates.
+ */
 export function attempt(run: Run, frame: Frame): boolean | Failure {
   try {
     const value = run(frame);
     return typeof value === 'boolean' ? value : NOT_BOOLEAN;
   } catch (failure) {
     if (!(failure instanceof Failure)) throw failure;
-    frame.charge(1); // Throwing takes as long as ten reads.
+    frame.charge(1); // Throwing takes as long as ten field reads.
     return failure;
   }
 }
 
-/** `&&` (`decisive` is false) and `||` (it is true): the first term that decides does, whatever failed before it. */
+/**
+ * Compiles `&&` (`decisive` is false) or `||` (`decisive` is true). The first decisive term determines the result, even
+ * if earlier terms failed.
+ */
 export function compileLogic(terms: readonly Run[], decisive: boolean): Run {
   return (frame) => {
     let failure: Failure | undefined;

@@ -19,7 +19,9 @@ function childrenOf(node: Expression): readonly Expression[] {
   }
 }
 
-/** Each node once, however many places it stands in. A `visit` that returns false keeps what is below from being visited. */
+/**
+ * Visits each node once, even if it appears several times in the tree. Returning false from `visit` skips its children.
+ */
 export function walkExpression(root: Expression, visit: (node: Expression) => boolean | undefined): void {
   const seen = new Set<Expression>();
   const pending = [root];

@@ -1,10 +1,13 @@
 import { type SourceError, SyntaxFailure } from './source-errors.js';
 import type { Token } from './tokens.js';
 
-/** Words that are no names, not even of fields. */
+/** Words that cannot be used as identifiers or field names. */
 export const keywords = new Set(['in', 'true', 'false', 'null']);
 
-/** Goes through the tokens. It recovers from what ANTLR recovers from, one token too many or a closing bracket too few, so that messages are the same. */
+/**
+ * A cursor over tokens. To produce the same messages as ANTLR, it recovers from the same errors: one extra token, or
+ * one missing closing bracket.
+ */
 export class Cursor {
   protected next = 0;
 
@@ -30,7 +33,7 @@ export class Cursor {
     return this.sees(text) ? this.tokens[this.next++] : undefined;
   }
 
-  /** `wanted` is how the message lists what could stand here, if more than `text` could. */
+  /** `wanted` lists the expected tokens for the error message, if there are others besides `text`. */
   protected expect(text: string, wanted = `'${text}'`): Token {
     const found = this.take(text);
     if (found) return found;
@@ -49,7 +52,7 @@ export class Cursor {
     return this.tokens.reduce((open, { kind, text }) => open + (kind === 'symbol' ? change(text) : 0), 0);
   }
 
-  /** Leaves out one token too many, as ANTLR does if the next one is right. */
+  /** Reports and skips one extra token, as ANTLR does when the next token is valid. */
   protected pass(wanted: string): void {
     const { text, at } = this.tokens[this.next++]!;
     this.errors.push({ at, message: `Syntax error: extraneous input '${text}' expecting ${wanted}` });
@@ -60,14 +63,14 @@ export class Cursor {
     throw new SyntaxFailure({ at, message: `Syntax error: mismatched input '${text}' expecting ${wanted}` });
   }
 
-  /** Could an expression begin with this token? */
+  /** Whether an expression can start with this token. */
   protected canStart(index: number): boolean {
     const { kind, text } = this.tokens[index] ?? { kind: 'end' };
     if (kind === 'symbol') return '([{.-!'.includes(text!);
     return kind !== 'end' && kind !== 'escaped' && text !== 'in';
   }
 
-  /** Undefined if no name comes here. */
+  /** Consumes an identifier. Returns undefined if the current token is not one. */
   protected name(): string | undefined {
     const { kind, text } = this.token;
     if (kind !== 'name' || keywords.has(text)) return undefined;
@@ -75,7 +78,7 @@ export class Cursor {
     return text;
   }
 
-  /** What must follow a dot. */
+  /** Consumes the field name that must follow a dot. */
   protected fieldName(): string {
     const name = this.name();
     if (name !== undefined) return name;

@@ -3,7 +3,7 @@ import type { CelType } from '../types/type.js';
 import type { Value } from '../values/value.js';
 
 interface Node {
-  /** What errors point at: an offset into the source text. */
+  /** The source offset at which errors are reported. */
   readonly at: number;
   /** Set by the checker. */
   type?: CelType;
@@ -17,7 +17,7 @@ export interface Literal extends Node {
 export interface Identifier extends Node {
   readonly kind: 'identifier';
   readonly name: string;
-  /** Set by the checker if it names a type. */
+  /** Set by the checker if the identifier names a type. */
   typeName?: string;
 }
 
@@ -27,20 +27,20 @@ export interface Select extends Node {
   readonly field: string;
   /** `has(a.b)`, `a.?b`. */
   readonly mode?: 'has' | 'optional';
-  /** Set by the checker if the whole, as `google.protobuf.Duration`, names a type. */
+  /** Set by the checker if the whole selection names a type, such as `google.protobuf.Duration`. */
   typeName?: string;
 }
 
-/** A function, or an operator under its name in CEL (`_+_`). `&&` and `||` take any number of arguments. */
+/** A call of a function, or of an operator by its CEL name (`_+_`). `&&` and `||` take any number of arguments. */
 export interface Call extends Node {
   readonly kind: 'call';
-  /** The checker joins `optional` and `of` to `optional.of`. */
+  /** The checker merges a namespace into the name: `optional` and `of` become `optional.of`. */
   name: string;
   target?: Expression;
   readonly args: readonly Expression[];
-  /** Those that fit the types, set by the checker. */
+  /** The overloads that match the argument types. Set by the checker. */
   overloads?: readonly Overload[];
-  /** What `optMap` is short for repeats its target; this evaluates it once. */
+  /** The expansion of `optMap` repeats its target. This form lets the compiler evaluate it only once. */
   readonly bound?: {
     readonly target: Expression;
     readonly variable: string;
@@ -52,7 +52,7 @@ export interface Call extends Node {
 export interface ListLiteral extends Node {
   readonly kind: 'list';
   readonly items: readonly Expression[];
-  /** `[?a, b]`. */
+  /** The indexes of optional items, as in `[?a, b]`. */
   readonly optional: ReadonlySet<number>;
 }
 
@@ -81,15 +81,15 @@ export interface ObjectField {
   readonly optional: boolean;
 }
 
-/** What all macros over lists and maps become: a loop that carries one value along. */
+/** A comprehension: the loop with one accumulator that every list and map macro expands to. */
 export interface Fold extends Node {
   readonly kind: 'fold';
   readonly range: Expression;
-  /** The item or key; with a second variable, the index or key, and the item or value. */
+  /** One variable is the item or key. Two variables are the index and item, or the key and value. */
   readonly variables: readonly [string] | readonly [string, string];
   readonly carried: string;
   readonly start: Expression;
-  /** The loop goes on while this is true. */
+  /** The loop continues while this is true. */
   readonly condition: Expression;
   readonly step: Expression;
   readonly result: Expression;

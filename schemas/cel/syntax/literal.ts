@@ -3,13 +3,13 @@ import { Uint, type Value } from '../values/value.js';
 import { unquote, unquoteBytes } from './string-literal.js';
 import type { TokenKind } from './tokens.js';
 
-/** What a literal that has no value is called. */
+/** The error message for an invalid literal. */
 export function badLiteral(kind: TokenKind): string {
   if (kind === 'string' || kind === 'bytes') return 'unable to unescape string';
   return `invalid ${kind === 'float' ? 'double' : kind} literal`;
 }
 
-/** Undefined for a number that its type can't hold, and for text with an escape that means nothing. */
+/** Returns undefined for a number that overflows its type, and for a string with an invalid escape. */
 export function literalValue(kind: TokenKind, text: string): Value | undefined {
   if (kind === 'string') return unquote(text);
   if (kind === 'bytes') return unquoteBytes(text.slice(1));

@@ -2,14 +2,14 @@ import type { Value } from '../values/value.js';
 import type { Call, Expression, Fold } from './expression.js';
 import type { SourceError } from './source-errors.js';
 
-/** Names that no expression can contain: the carried value of a loop, and what sortBy sorts. */
+/** Names that cannot occur in source text: a loop's accumulator, and the list that sortBy sorts. */
 const CARRIED = '@result';
 const SORTED = '@sorted';
 const UNUSED = '#unused';
 
 type Args = readonly Expression[];
 
-/** Builds nodes that point at the macro's call. */
+/** Builds nodes that are positioned at the macro call. */
 class Builder {
   constructor(readonly at: number) {}
 
@@ -29,7 +29,7 @@ class Builder {
     return { kind: 'fold', at: this.at, range, variables, carried: CARRIED, ...parts, result: this.carried() };
   }
 
-  /** `value` under a name in `result`: a loop without a turn. */
+  /** Binds `name` to `value` within `result`, using a loop with no iterations. */
   bind(name: string, value: Expression, result: Expression): Fold {
     const never = this.literal(false);
     const parts = { range: this.list(), variables: [UNUSED] as const, condition: never, step: this.name(name) };
@@ -107,7 +107,7 @@ const optional =
 interface Macro {
   readonly variables: 1 | 2;
   readonly expand: Expand;
-  /** What is said when no name stands where a variable must. */
+  /** The error message for a variable argument that is not an identifier. */
   readonly complaint: string;
 }
 
@@ -116,7 +116,7 @@ const IDENTIFIER = 'argument is not an identifier';
 const one = (expand: Expand, complaint: string): Macro => ({ variables: 1, expand, complaint });
 const two = (expand: Expand): Macro => ({ variables: 2, expand, complaint: NAME });
 
-/** By name and number of arguments. */
+/** Keyed by name and argument count. */
 const macros = new Map<string, Macro>([
   ['all/2', one(all, NAME)],
   ['all/3', two(all)],
@@ -151,7 +151,9 @@ function complaintAbout({ variables, complaint }: Macro, args: Args): SourceErro
   return taken && { at: taken.at, message: 'iteration variable overwrites accumulator variable' };
 }
 
-/** What `target.name(args)` is short for; an error if its arguments are wrong; undefined if it is no macro. */
+/**
+ * Expands the macro `target.name(args)`. Returns an error for invalid arguments, and undefined if it is not a macro.
+ */
 export function expandMember(
   at: number,
   target: Expression,
@@ -166,7 +168,7 @@ export function expandMember(
   return macro.expand(new Builder(at), target, variables as unknown as Variables, args.slice(macro.variables));
 }
 
-/** The same for `has(a.b)`, the only macro that is no member. */
+/** Expands `has(a.b)`, the only global macro. Results are as for `expandMember`. */
 export function expandGlobal(at: number, name: string, args: Args): Expression | SourceError | undefined {
   const [arg] = args;
   if (name !== 'has' || args.length !== 1 || !arg) return undefined;

@@ -5,7 +5,7 @@ import { expandGlobal, expandMember } from './macros.js';
 import { type SourceError, SyntaxFailure } from './source-errors.js';
 import { type Token, tokensOf } from './tokens.js';
 
-/** cel-go's own limits: what is deeper or longer is no expression that a person wrote. */
+/** cel-go's limits on nesting depth and source length. */
 const DEPTH_MAX = 250;
 const LENGTH_MAX = 100_000;
 
@@ -17,14 +17,14 @@ const sums = new Set(['+', '-']);
 const products = new Set(['*', '/', '%']);
 
 const LITERALS = "'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
-/** What an expression can begin with, as ANTLR lists it; after `(` of a call and `[` of an index there is one more. */
+/** The tokens that can start an expression, as ANTLR lists them. Call arguments and indexes each allow one more. */
 const STARTS = `{'[', '{', '(', '.', '-', '!', ${LITERALS}`;
 const ARGUMENT_STARTS = `{'[', '{', '(', ')', '.', '-', '!', ${LITERALS}`;
 const INDEX_STARTS = `{'[', '{', '(', '.', '-', '!', '?', ${LITERALS}`;
 
 export type Parsed = { readonly expression: Expression } | { readonly errors: readonly SourceError[] };
 
-/** Macros are expanded. Never throws, whatever the text. */
+/** Parses an expression and expands its macros. Never throws, whatever the input. */
 export function parse(text: string): Parsed {
   const size = text.length > LENGTH_MAX ? Array.from(text).length : 0;
   if (size > LENGTH_MAX) {
@@ -53,13 +53,16 @@ class Parser extends Cursor {
     return this.token.kind === 'end' ? expression : this.unexpected('<EOF>');
   }
 
-  /** An error that doesn't keep the rest from being read. */
+  /** Records an error after which parsing can continue. */
   private report(error: SourceError): Expression {
     this.errors.push(error);
     return { kind: 'literal', at: error.at, value: null };
   }
 
-  /** Both nesting and chains (`a + b + c …`) make a deep tree, and everything that walks it is recursive. */
+  /**
+   * Limits the depth of the tree, because all traversals are recursive. Chains (`a + b + c …`) deepen it as nesting
+   * does.
+   */
   private deeper(rule: Rule): void {
     if (++this.depths[rule] <= DEPTH_MAX) return;
     throw new SyntaxFailure({ at: -1, message: `expression recursion limit exceeded: ${DEPTH_MAX}` });
@@ -107,7 +110,7 @@ class Parser extends Cursor {
   private unary = (): Expression => {
     const { at, text: operator } = this.token;
     let count = 0;
-    const isNumber = this.startsNegativeNumber(); // `-1` is a literal, and `--1` twice the negation of 1.
+    const isNumber = this.startsNegativeNumber(); // `-1` is a literal, but `--1` negates 1 twice.
     while (!isNumber && (operator === '!' || operator === '-') && this.take(operator)) count++;
     const operand = this.member();
     return count % 2 === 0 ? operand : { kind: 'call', at, name: `${operator}_`, args: [operand] };
@@ -266,7 +269,7 @@ class Parser extends Cursor {
   }
 }
 
-/** `a.b.c`, as only names and fields make it; undefined for everything else. */
+/** Returns the dotted name (`a.b.c`) of an expression made only of identifiers and selections; otherwise undefined. */
 export function qualifiedName(expression: Expression): string | undefined {
   if (expression.kind === 'identifier') return expression.name;
   if (expression.kind !== 'select' || expression.mode) return undefined;

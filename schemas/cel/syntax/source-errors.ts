@@ -1,5 +1,5 @@
 export interface SourceError {
-  /** An offset into the text; -1 for an error of the whole. */
+  /** The source offset, or -1 for an error that concerns the whole expression. */
   readonly at: number;
   readonly message: string;
 }
@@ -7,7 +7,7 @@ export interface SourceError {
 const ERRORS_MAX = 100;
 const LINE_MAX = 16_384;
 
-/** Thrown by the parser, which stops at the first. */
+/** Thrown by the parser at the first error from which it cannot recover. */
 export class SyntaxFailure {
   constructor(readonly error: SourceError) {}
 }
@@ -19,7 +19,7 @@ interface Place {
 
 const NOWHERE: Place = { line: -1, column: 0 };
 
-/** Each as `ERROR: <input>:1:5: message`, then its line and a caret under the place. In the order of the text. */
+/** Formats errors in source order, each as `ERROR: <input>:1:5: message` followed by the source line and a caret. */
 export function describeErrors(text: string, errors: readonly SourceError[]): string {
   const lines = text.split('\n');
   const placed = errors.slice(0, ERRORS_MAX).map((error) => ({ ...error, ...placeOf(text, error.at) }));

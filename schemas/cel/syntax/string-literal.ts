@@ -27,7 +27,7 @@ function partsOf(token: string): Parts {
   return { raw, body: quoted.slice(quotes, -quotes) };
 }
 
-/** What a string token stands for; undefined if it names no code point. */
+/** Decodes a string token. Returns undefined if an escape is not a valid code point. */
 export function unquote(token: string): string | undefined {
   const { raw, body } = partsOf(token);
   if (raw || !body.includes('\\')) return body;
@@ -43,7 +43,10 @@ export function unquote(token: string): string | undefined {
   return good ? text : undefined;
 }
 
-/** What a bytes token without its `b` stands for: here `\xff` and `\377` are bytes. Undefined for an escaped code point. */
+/**
+ * Decodes a bytes token without its `b` prefix; `\xff` and `\377` are single bytes. Returns undefined for a Unicode
+ * escape.
+ */
 export function unquoteBytes(token: string): Uint8Array | undefined {
   const { raw, body } = partsOf(token);
   if (raw) return new TextEncoder().encode(body);

@@ -20,7 +20,7 @@ const STRING = [
   `[rR]'[^'\\n\\r]*'`,
 ].join('|');
 
-/** Each alternative begins with other characters than it ends with, so that none can be tried in more than one way. */
+/** The alternatives are unambiguous, so the pattern cannot backtrack excessively. */
 const TOKEN = new RegExp(
   [
     String.raw`(?<space>[\t \r\n\f]+|//[^\n]*)`,
@@ -38,10 +38,10 @@ const TOKEN = new RegExp(
 
 const kinds = ['float', 'uint', 'int', 'bytes', 'string', 'name', 'escaped', 'symbol'] as const;
 
-/** What begins like a token and goes wrong: all of it is passed over, with the character that is wrong. */
+/** Matches a malformed token up to and including the offending character, so that it can be skipped. */
 const BROKEN = new RegExp(String.raw`(?:"(?:${ESC}|[^\\"\n\r])*|'(?:${ESC}|[^\\'\n\r])*|[&|=])(?:\\?[^])?|[^]`, 'uy');
 
-/** What is no token goes to `errors`, and the rest is read on. The last token is the `end`. */
+/** Unrecognized input is added to `errors` and skipped. The last token is always of kind `end`. */
 export function tokensOf(text: string, errors: SourceError[]): Token[] {
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;

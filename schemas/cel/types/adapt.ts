@@ -9,14 +9,14 @@ import { Duration, Timestamp, type Value } from '../values/value.js';
 import { escapeName, isKeyword } from './escape.js';
 import { type JsonSchema, valuesSchema, withObjectMeta } from './json-schema.js';
 
-/** Makes a CEL value of a part of an object. Throws a Failure for what isn't as its schema says. */
+/** Converts part of an API object to a CEL value. Throws a Failure if it does not match its schema. */
 export type Adapter = (raw: unknown) => Value;
 
 const bad = (wanted: string): never => {
   throw new Failure(`invalid data, expected ${wanted}`);
 };
 
-/** Nothing is converted before an expression looks at it. */
+/** Conversion is lazy: nested values are converted when an expression reads them. */
 export function adapterOf(schema: JsonSchema, isResource = false): Adapter {
   const adapt = adapterOfValue(isResource ? withObjectMeta(schema) : schema);
   return (raw) => {
@@ -47,7 +47,8 @@ function adapterOfValue(schema: JsonSchema): Adapter {
 
 function toInt(raw: unknown): bigint {
   if (typeof raw === 'number' && Number.isInteger(raw)) return BigInt(raw);
-  const exact = raw instanceof Number ? plainNumber(JSON.stringify(raw)) : undefined; // An ExactNumber: its digits count.
+  // An ExactNumber: use its exact digits.
+  const exact = raw instanceof Number ? plainNumber(JSON.stringify(raw)) : undefined;
   return typeof exact === 'bigint' ? exact : bad('int');
 }
 
@@ -78,7 +79,7 @@ function listAdapter(schema: JsonSchema): Adapter {
     Array.isArray(raw) ? new DataList(raw, adapt, keys) : bad('an array for the provided schema with type=array');
 }
 
-/** Undefined for lists in which the order counts. */
+/** Returns undefined for lists in which order is significant. */
 function listKeys(schema: JsonSchema): ListKeys | undefined {
   if (schema['x-kubernetes-list-type'] === 'set') return { type: 'set', keyOf };
   if (schema['x-kubernetes-list-type'] !== 'map') return undefined;

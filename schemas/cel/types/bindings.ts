@@ -3,13 +3,15 @@ import { type CelType, composite, DYN, sameType } from './type.js';
 const nullable = new Set(['opaque', 'object', 'duration', 'timestamp', 'null']);
 const wild = (type: CelType) => type.kind === 'dyn' || type.kind === 'error';
 
-/** What the type parameters of an expression stand for, as found so far. */
+/** The types inferred so far for an expression's type parameters. */
 export class Bindings {
   private readonly bound = new Map<string, CelType>();
-  /** What to put back when an attempt fails: copying the map for each attempt would take quadratic time. */
+  /** The undo log for a failed unification. Copying the map for each attempt would take quadratic time. */
   private trail: (readonly [name: string, before: CelType | undefined])[] = [];
 
-  /** Could a value of type `from` stand where `to` is wanted? Binds parameters if so, and leaves all as it was if not. */
+  /**
+   * Whether a value of type `from` is assignable to `to`. Binds type parameters if so, and changes nothing otherwise.
+   */
   assign(from: CelType, to: CelType): boolean {
     return this.assignAll([from], [to]);
   }
@@ -24,7 +26,7 @@ export class Bindings {
     return false;
   }
 
-  /** With parameters replaced by what they stand for; those that stand for nothing yet become dyn if `isFinal`. */
+  /** Substitutes bound type parameters. If `isFinal`, unbound ones become dyn. */
   resolve(type: CelType, isFinal = false): CelType {
     if (type.kind === 'parameter') {
       const bound = this.bound.get(type.name);
@@ -55,7 +57,7 @@ export class Bindings {
     return from.of.every((part, i) => this.fits(part, to.of[i]!));
   }
 
-  /** Can the parameter stand for `type`? Undefined if it stands for nothing yet and can't stand for this, which contains it. */
+  /** Unifies a parameter with `type`. Returns undefined if the parameter is unbound and occurs inside `type`. */
   private stands(parameter: CelType, type: CelType): boolean | undefined {
     if (sameType(parameter, type)) return true;
     const bound = this.bound.get(parameter.name);
@@ -79,7 +81,7 @@ export class Bindings {
   }
 }
 
-/** The more general one of two types that fit each other. */
+/** Returns the more general of two compatible types. */
 export function moreGeneral(a: CelType, b: CelType): CelType {
   return saysLess(a, b) ? a : b;
 }

@@ -15,21 +15,21 @@ import {
   TIMESTAMP,
 } from './type.js';
 
-/** A type as a schema declares it, with what its limits say of its size. */
+/** A type declared by a schema, with the size bounds that follow from the schema's limits. */
 export interface Declared {
   readonly type: CelType;
-  /** Characters, bytes, items or entries; 0 for what has none. */
+  /** The maximum number of characters, bytes, items or entries; 0 for types without a size. */
   readonly elementsMax: number;
-  /** Bytes of the shortest JSON. */
+  /** The size of the shortest valid JSON encoding. */
   readonly bytesMin: number;
   /** The declaration of a list's items or a map's values. */
   readonly element?: Declared;
   readonly key?: Declared;
-  /** By the name in expressions. */
+  /** Keyed by the escaped name used in expressions. */
   readonly fields?: ReadonlyMap<string, Declared>;
 }
 
-/** Kubernetes' limit for requests when it estimates costs, whatever the server's real one is. */
+/** The request size limit that Kubernetes assumes for cost estimates, regardless of the server's actual limit. */
 const REQUEST_BYTES = 3 * 1024 * 1024;
 
 const simple = (type: CelType, bytesMin: number, elementsMax = 0): Declared => ({ type, bytesMin, elementsMax });
@@ -48,7 +48,10 @@ const texts: ReadonlyMap<string, Declared> = new Map([
 
 const KEY = simple(STRING, 2);
 
-/** Undefined for what expressions can't see: values of unknown types, and lists and maps of them. `name` is the object's own, for messages. */
+/**
+ * Returns undefined for values that CEL cannot access: those of unknown type, and lists and maps of them. `name` is the
+ * type name used in messages.
+ */
 export function declare(given: JsonSchema, isResource: boolean, name: string): Declared | undefined {
   if (given['x-kubernetes-int-or-string']) return simple(DYN, 1, longest(given));
   const schema = isResource ? withObjectMeta(given) : given;

@@ -1,4 +1,4 @@
-/** How the names of properties are written in expressions. */
+/** Escapes property names for use in CEL expressions. */
 
 const keywords = new Set(
   'true false null in as break const continue else for function if import let loop package namespace return var void while'.split(
@@ -13,13 +13,13 @@ const escapes: Readonly<Record<string, string>> = {
   '/': '__slash__',
 };
 
-/** Undefined for a name that no expression can use. */
+/** Returns undefined for a name that cannot be used in expressions. */
 export function escapeName(name: string): string | undefined {
   if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
   return keywords.has(name) ? `__${name}__` : name.replace(/__|[-./]/g, (part) => escapes[part]!);
 }
 
-/** An expression may also name a keyword's field as it is (`self.namespace`). */
+/** A field named after a keyword may also be accessed unescaped (`self.namespace`). */
 export function isKeyword(name: string): boolean {
   return keywords.has(name);
 }

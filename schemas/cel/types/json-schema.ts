@@ -1,4 +1,4 @@
-/** What CEL reads of a structural schema, in the JSON form of JSONSchemaProps. */
+/** The parts of a structural schema that CEL uses, in the JSON form of JSONSchemaProps. */
 export interface JsonSchema {
   readonly type?: string;
   readonly format?: string;
@@ -34,7 +34,7 @@ export interface ValidationRule {
 const text: JsonSchema = { type: 'string' };
 const metadata: JsonSchema = { type: 'object', properties: { name: text, generateName: text } };
 
-/** The root of a resource always has these fields, whether or not its schema names them. */
+/** Adds `kind`, `apiVersion` and `metadata`, which the root of a resource has even if its schema omits them. */
 export function withObjectMeta(schema: JsonSchema): JsonSchema {
   const { kind, apiVersion, metadata: meta } = schema.properties ?? {};
   const { name, generateName } = meta?.properties ?? {};
@@ -43,7 +43,7 @@ export function withObjectMeta(schema: JsonSchema): JsonSchema {
   return isWhole ? schema : { ...schema, properties: { ...schema.properties, kind: text, apiVersion: text, metadata } };
 }
 
-/** The schema of a map's values; undefined if there is none, or only a yes. */
+/** The schema of a map's values; undefined if `additionalProperties` is absent or a boolean. */
 export function valuesSchema({ additionalProperties }: JsonSchema): JsonSchema | undefined {
   return typeof additionalProperties === 'object' ? additionalProperties : undefined;
 }

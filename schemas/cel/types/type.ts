@@ -1,4 +1,4 @@
-/** The types that the checker knows. */
+/** The kinds of types that the checker knows. */
 export type Kind =
   | 'dyn'
   | 'error'
@@ -20,16 +20,16 @@ export type Kind =
 
 export interface CelType {
   readonly kind: Kind;
-  /** As the run-time type is called; a parameter's own name. */
+  /** The run-time type name, or the name of a type parameter. */
   readonly name: string;
   readonly of: readonly CelType[];
-  /** How many types it is made of, itself included. */
+  /** The number of types that this one is composed of, including itself. */
   readonly weight: number;
-  /** For objects: the type of a field by its name in expressions. */
+  /** For objects: looks up a field's type by its escaped name. */
   readonly fieldOf?: (name: string) => CelType | undefined;
 }
 
-/** Types can be nested in themselves by macros (`.map(a, {a: a})`), doubling each time; what is larger than any real one is dynamic. */
+/** Macros can double a type's size repeatedly (`.map(a, {a: a})`). A type larger than any realistic one becomes dyn. */
 const WEIGHT_MAX = 500;
 
 const simple = (kind: Kind, name: string = kind): CelType => ({ kind, name, of: [], weight: 1 });
@@ -56,27 +56,27 @@ export const mapOf = (key: CelType, value: CelType) => composite('map', 'map', k
 export const typeOf = (type: CelType) => composite('type', 'type', type);
 export const optionalOf = (value: CelType) => composite('opaque', 'optional_type', value);
 export const parameter = (name: string) => simple('parameter', name);
-/** A type without fields that a library brings. */
+/** An opaque type defined by a library. */
 export const extensionType = (name: string) => simple('opaque', name);
 
 export function objectType(name: string, fieldOf: (name: string) => CelType | undefined): CelType {
   return { ...simple('object', name), fieldOf };
 }
 
-/** The value's type of an optional; undefined for others. */
+/** Returns the value type of an optional, or undefined for other types. */
 export function unwrapped(type: CelType): CelType | undefined {
   return type.kind === 'opaque' && type.name === 'optional_type' ? type.of[0] : undefined;
 }
 
 const shown: Partial<Record<Kind, string>> = { null: 'null', timestamp: 'timestamp', duration: 'duration' };
 
-/** As messages name it: `list(map(string, int))`. */
+/** Formats a type for messages: `list(map(string, int))`. */
 export function typeText(type: CelType): string {
   const name = shown[type.kind] ?? type.name;
   return type.of.length > 0 ? `${name}(${type.of.map(typeText).join(', ')})` : name;
 }
 
-/** The same type, part for part. */
+/** Structural equality of types. */
 export function sameType(a: CelType, b: CelType): boolean {
   if (a === b) return true;
   return (

@@ -1,4 +1,7 @@
-/** Values by which an expression asks what somebody may do: `authorizer.group('apps').resource('deployments').check('create').allowed()`. */
+/**
+ * The CEL values for authorization checks:
+ * `authorizer.group('apps').resource('deployments').check('create').allowed()`.
+ */
 import { noSuchOverload } from './failure.js';
 import { Extension, type Value } from './value.js';
 
@@ -9,7 +12,7 @@ export interface AskedUser {
   readonly extra?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
-/** A question in the form in which requests are authorized. */
+/** An access check, in the form that the request authorizer takes. */
 export interface AccessQuestion {
   readonly user: AskedUser;
   readonly verb: string;
@@ -19,7 +22,7 @@ export interface AccessQuestion {
   readonly subresource: string | undefined;
   readonly namespace: string | undefined;
   readonly name: string | undefined;
-  /** For what is no resource. */
+  /** For non-resource URLs. */
   readonly path?: string;
   readonly fieldSelector?: string;
   readonly labelSelector?: string;
@@ -29,11 +32,11 @@ export interface AccessQuestion {
 export interface AccessAnswer {
   readonly allowed: boolean;
   readonly reason: string;
-  /** What went wrong on the way to the answer. */
+  /** An error that occurred during the check. */
   readonly error?: string | undefined;
 }
 
-/** May throw something of its own, which ends the evaluation and is thrown on. */
+/** Anything that this throws aborts the evaluation and propagates to its caller. */
 export type AskAccess = (question: AccessQuestion) => AccessAnswer;
 
 const NOTHING = {
@@ -47,7 +50,7 @@ const NOTHING = {
 
 type Asked = Omit<AccessQuestion, 'user' | 'verb' | 'isQuestion'>;
 
-/** None of them can be compared. */
+/** Authorization values cannot be compared. */
 abstract class Part extends Extension {
   equals(): boolean {
     return noSuchOverload();
@@ -57,7 +60,7 @@ abstract class Part extends Extension {
 export class Authorizer extends Part {
   readonly typeName = 'kubernetes.authorization.Authorizer';
 
-  /** `requestResource`: what the request itself is about. */
+  /** `requestResource` is the resource of the request being admitted. */
   constructor(
     readonly user: AskedUser,
     private readonly ask: AskAccess,

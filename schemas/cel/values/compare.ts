@@ -3,7 +3,7 @@ import { Failure, noSuchOverload } from './failure.js';
 import { compareNumbers, isNumeric } from './numbers.js';
 import { Duration, Timestamp, type Value } from './value.js';
 
-/** By code points, as Go compares UTF-8: JavaScript would put surrogates before U+E000. */
+/** Compares by code point, as Go does for UTF-8. JavaScript would sort surrogates before U+E000. */
 function compareStrings(a: string, b: string): number {
   if (a === b) return 0;
   const length = Math.min(a.length, b.length);
@@ -17,7 +17,7 @@ const lifted = (unit: number) => (unit >= 0xe000 ? unit - 0x2000 : unit >= 0xd80
 
 const order = (a: bigint | number, b: bigint | number) => (a < b ? -1 : a > b ? 1 : 0);
 
-/** Below 0, 0, above 0. Throws Failures for what has no order, in the words of `operator`. */
+/** Returns a negative number, 0 or a positive number. Throws a Failure that names `operator` for unordered values. */
 export function compare(a: Value, b: Value, operator: string): number {
   if (isNumeric(a)) {
     if (!isNumeric(b) && !Number.isNaN(a)) return noSuchOverload();

@@ -6,7 +6,7 @@ import { plainValue } from './plain.js';
 import { typeNameOf } from './type-name.js';
 import { Duration, Extension, Optional, Timestamp, TypeValue, type Value } from './value.js';
 
-/** A tenth of a unit for each value that is compared inside of others, so that comparing large objects again and again ends too. */
+/** The cost of comparing each nested value, so that repeated comparisons of large objects exhaust the budget. */
 const NESTED_COST = 0.1;
 
 /** CEL's `==`: values of different types differ, except that numbers compare by value. */
@@ -63,7 +63,7 @@ function byKey(list: ListValue, keys: ListKeys, meter: Meter): Map<Key | undefin
   return known;
 }
 
-/** CEL's `+` of lists. A set gets what it hasn't yet; in a map list, items of `b` take the places of those with the same keys. */
+/** CEL's `+` for lists. A set gains only new items. In a map list, items of `b` replace those with the same keys. */
 export function joinLists(a: ListValue, b: ListValue, meter: Meter): ListValue {
   const { keys } = a;
   if (!keys) return a.size === 0 ? b : b.size === 0 ? a : new JoinedList(a, b);
@@ -91,7 +91,7 @@ function equalMaps(a: MapValue, b: MapValue, meter: Meter): boolean {
   return true;
 }
 
-/** Fields that the schema leaves open are compared as they are. */
+/** Fields without a type in the schema are compared as plain JSON. */
 function equalObjects(a: ObjectValue, b: ObjectValue, meter: Meter): boolean {
   for (const name of Object.keys(a.raw)) {
     if (a.raw[name] === b.raw[name]) continue;

@@ -1,12 +1,12 @@
 /**
- * What an expression ends with instead of a value. These are no Errors: `error || true` is true, so they are thrown and caught by the thousand within one
- * expression, and a stack trace would cost more than everything else.
+ * A CEL evaluation error. It does not extend Error: `error || true` is true, so one expression may throw and catch
+ * thousands of them, and capturing stack traces would dominate the cost.
  */
 export class Failure {
   constructor(readonly message: string) {}
 }
 
-/** The budget is used up. No operator absorbs this. */
+/** Thrown when the cost budget is exhausted. Unlike a Failure, no operator absorbs it. */
 export class OverBudget {
   readonly message = 'operation cancelled: actual cost limit exceeded';
 }

@@ -5,7 +5,10 @@ import { formatDuration, formatTimestamp } from './time.js';
 import { typeNameOf } from './type-name.js';
 import { Duration, Timestamp, Uint, type Value } from './value.js';
 
-/** A value as JSON, as far as it has one: times and durations are texts, bytes are base64. Throws a Failure for all else. */
+/**
+ * Converts a value to JSON. Timestamps and durations become strings, and bytes become base64. Throws a Failure for
+ * values without a JSON form.
+ */
 export function jsonOf(value: Value): unknown {
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || typeof value === 'number')
     return value;

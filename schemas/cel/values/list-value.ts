@@ -2,10 +2,13 @@ import { OverBudget } from './failure.js';
 import type { Key } from './map-value.js';
 import type { Value } from './value.js';
 
-/** How `==` and `+` treat a list with x-kubernetes-list-type `set` or `map`: by the keys of its items, not by their order. */
+/**
+ * For lists with x-kubernetes-list-type `set` or `map`, `==` and `+` go by the keys of the items instead of their
+ * order.
+ */
 export interface ListKeys {
   readonly type: 'set' | 'map';
-  /** The same for items that stand for the same thing. */
+  /** Returns equal keys for items with the same identity. */
   keyOf(item: Value): Key | undefined;
 }
 
@@ -13,11 +16,11 @@ export abstract class ListValue {
   abstract readonly size: number;
   readonly keys?: ListKeys;
 
-  /** `index` is within the list. */
+  /** `index` must be in range. */
   abstract at(index: number): Value;
 }
 
-/** A list that an expression made. */
+/** A list built by an expression. */
 export class ItemList extends ListValue {
   constructor(
     readonly items: Value[],
@@ -35,7 +38,7 @@ export class ItemList extends ListValue {
   }
 }
 
-/** A list of an API object: its items become values when they are looked at. */
+/** A list in an API object. Its items are converted to CEL values on access. */
 export class DataList extends ListValue {
   constructor(
     private readonly raw: readonly unknown[],
@@ -56,7 +59,7 @@ export class DataList extends ListValue {
 
 const SIZE_MAX = 2 ** 31;
 
-/** Two lists, one after the other, without a copy: `+` costs one unit whatever their size. */
+/** A view of two concatenated lists. Nothing is copied, because `+` costs one unit whatever their size. */
 export class JoinedList extends ListValue {
   readonly size: number;
 
@@ -66,7 +69,7 @@ export class JoinedList extends ListValue {
   ) {
     super();
     this.size = first.size + second.size;
-    if (this.size > SIZE_MAX) throw new OverBudget(); // A list can be joined with itself again and again.
+    if (this.size > SIZE_MAX) throw new OverBudget(); // Joining a list with itself repeatedly doubles its size.
   }
 
   at(index: number): Value {

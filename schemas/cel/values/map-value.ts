@@ -8,17 +8,17 @@ export abstract class MapValue {
   abstract keys(): readonly Value[];
 }
 
-/** A key as a JavaScript Map has it: 1, 1u and 1.0 are the same key. */
+/** A CEL map key, normalized for a JavaScript Map: 1, 1u and 1.0 are the same key. */
 export type Key = string | boolean | bigint | number;
 
-/** Undefined for what can be no key. */
+/** Returns undefined for a value that cannot be a key. */
 export function keyOf(value: Value): Key | undefined {
   if (typeof value === 'string' || typeof value === 'bigint' || typeof value === 'boolean') return value;
   if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : value;
   return value instanceof Uint ? value.value : undefined;
 }
 
-/** A map that an expression made. */
+/** A map built by an expression. */
 export class EntryMap extends MapValue {
   constructor(readonly entries: Map<Key | undefined, readonly [key: Value, value: Value]>) {
     super();
@@ -37,7 +37,7 @@ export class EntryMap extends MapValue {
   }
 }
 
-/** An object that an expression made (`Type{field: value}`). */
+/** An object built by an expression (`Type{field: value}`). */
 export class MadeObject extends EntryMap {
   constructor(
     readonly typeName: string,
@@ -71,11 +71,11 @@ export class DataMap extends MapValue {
   }
 }
 
-/** What an object's type says of its fields. */
+/** The fields of an object type. */
 export interface Shape {
-  /** By the name in the object; fields without a CEL type are among them, as equality sees them. */
+  /** Keyed by the unescaped property name. */
   readonly adapters: ReadonlyMap<string, (raw: unknown) => Value>;
-  /** The name in the object for a name in an expression. */
+  /** Converts an escaped name from an expression to the property name. */
   rawName(name: string): string | undefined;
   nameOf(rawName: string): string;
 }
@@ -98,7 +98,7 @@ export class ObjectValue extends MapValue {
     return name === undefined ? undefined : this.field(name);
   }
 
-  /** By its name in the object. */
+  /** Reads a field by its unescaped name. */
   field(rawName: string): Value | undefined {
     if (!Object.hasOwn(this.raw, rawName)) return undefined;
     const value = this.raw[rawName];

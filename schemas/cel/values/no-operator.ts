@@ -1,7 +1,9 @@
 import { Failure } from './failure.js';
 import { Duration, Timestamp, type Value } from './value.js';
 
-/** Texts and times, which have functions of their own, say less of an operator that they don't know. */
+/**
+ * Throws the error for an unsupported operator. For strings, timestamps and durations, the message omits the operator.
+ */
 export function noOperator(name: string, value: Value): never {
   const isBrief = typeof value === 'string' || value instanceof Timestamp || value instanceof Duration;
   throw new Failure(isBrief ? 'no such overload' : `no such overload: ${name}`);

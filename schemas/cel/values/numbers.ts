@@ -5,13 +5,13 @@ export const INT_MIN = -(2n ** 63n);
 export const INT_MAX = 2n ** 63n - 1n;
 const UINT_MAX = 2n ** 64n - 1n;
 
-/** Throws a Failure for what 64 bits can't hold. */
+/** Throws a Failure on int64 overflow. */
 export function toInt(value: bigint): bigint {
   if (value > INT_MAX || value < INT_MIN) throw new Failure('integer overflow');
   return value;
 }
 
-/** Throws a Failure for what 64 bits without a sign can't hold. */
+/** Throws a Failure on uint64 overflow. */
 export function toUint(value: bigint): Uint {
   if (value < 0n || value > UINT_MAX) throw new Failure('unsigned integer overflow');
   return new Uint(value);
@@ -25,7 +25,10 @@ export function isNumeric(value: Value): value is Numeric {
 
 const whole = (value: bigint | Uint): bigint => (typeof value === 'bigint' ? value : value.value);
 
-/** Below 0, 0, above 0, across types; NaN if either is. An int beside a double is rounded to one, as in Go. */
+/**
+ * Compares across numeric types, returning -1, 0, 1, or NaN if either is NaN. As in Go, an int is converted to a double
+ * for comparison with one.
+ */
 export function compareNumbers(a: Numeric, b: Numeric): number {
   if (typeof a === 'number' || typeof b === 'number') {
     const [left, right] = [typeof a === 'number' ? a : Number(whole(a)), typeof b === 'number' ? b : Number(whole(b))];
@@ -37,7 +40,10 @@ export function compareNumbers(a: Numeric, b: Numeric): number {
 
 export type Arithmetic = '+' | '-' | '*' | '/' | '%';
 
-/** Both numbers must be of one type, since CEL converts none by itself. Throws Failures for overflow and division by zero. */
+/**
+ * Both operands must have the same type, since CEL has no implicit conversions. Throws a Failure on overflow and
+ * division by zero.
+ */
 export function calculate(operator: Arithmetic, a: Numeric, b: Value): Numeric {
   if (typeof a === 'bigint') return typeof b === 'bigint' ? toInt(integral(operator, a, b)) : noSuchOverload();
   if (typeof a === 'number') return typeof b === 'number' ? floating(operator, a, b) : noSuchOverload();

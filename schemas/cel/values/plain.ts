@@ -2,7 +2,7 @@ import { DataList } from './list-value.js';
 import { DataMap } from './map-value.js';
 import type { Value } from './value.js';
 
-/** JSON without a type: numbers are doubles, unless they are whole. */
+/** Converts untyped JSON. Whole numbers become ints, and other numbers doubles. */
 export function plainValue(raw: unknown): Value {
   if (raw === null || raw === undefined) return null;
   if (typeof raw === 'string' || typeof raw === 'boolean') return raw;
@@ -12,7 +12,7 @@ export function plainValue(raw: unknown): Value {
   return new DataMap(raw as Record<string, unknown>, plainValue);
 }
 
-/** From a literal of a JSON text, so that no digit is lost. */
+/** Converts a JSON number literal without losing digits of an integer. */
 export function plainNumber(digits: string): Value {
   return /^-?\d+$/.test(digits) ? BigInt(digits) : Number(digits);
 }

@@ -5,12 +5,12 @@ import { toInt } from './numbers.js';
 import { Duration, Timestamp } from './value.js';
 
 const SECOND = 1_000_000_000n;
-/** Bounds the work of parsing, which is not charged by length. */
+/** Bounds the time spent parsing, which is not charged by length. */
 const TEXT_MAX = 4_096;
 const EARLIEST = -62_135_596_800; // 0001-01-01T00:00:00Z
 const LATEST = 253_402_300_799; // 9999-12-31T23:59:59Z
 
-/** Go's form (`1h30m`, `-1.5s`); undefined for anything else, and for what 64 bits of nanoseconds can't hold. */
+/** Parses Go's format (`1h30m`, `-1.5s`). Returns undefined if the text is invalid or overflows int64 nanoseconds. */
 export function parseDuration(text: string): Duration | undefined {
   const nanos = text.length > TEXT_MAX ? undefined : parseDurationNanos(text);
   return typeof nanos === 'bigint' ? new Duration(nanos) : undefined;
@@ -25,7 +25,10 @@ export function formatDuration({ nanos }: Duration): string {
   return `${nanos < 0n ? '-' : ''}${size / SECOND}${fraction && `.${fraction}`}s`;
 }
 
-/** RFC 3339; undefined for anything else, also for a 30th of February. Throws a Failure for a time outside of the years 1 to 9999. */
+/**
+ * Parses RFC 3339. Returns undefined for invalid text or dates (February 30). Throws a Failure outside the years 1 to
+ * 9999.
+ */
 export function parseTimestamp(text: string): Timestamp | undefined {
   const instant = text.length > TEXT_MAX ? undefined : parseInstant(text);
   return typeof instant === 'object' ? inRange(instant.seconds, instant.nanos, instant.offsetSeconds) : undefined;
@@ -37,7 +40,7 @@ export function inRange(seconds: number, nanos: number, offset = 0): Timestamp {
   return new Timestamp(seconds, nanos, offset);
 }
 
-/** RFC 3339 with as many digits of a second as are needed, in the zone that it was written in. */
+/** Formats as RFC 3339 in the timestamp's original zone, with only as many fractional digits as needed. */
 export function formatTimestamp({ seconds, nanos, offsetSeconds }: Timestamp): string {
   const local = new Date((seconds + offsetSeconds) * 1000).toISOString();
   const text = local.startsWith('+') || local.startsWith('-') ? local.slice(3, 22) : local.slice(0, 19);
@@ -59,7 +62,7 @@ export function later(time: Timestamp, by: Duration): Timestamp {
   return inRange(time.seconds + Number((nanos - rest) / SECOND), Number(rest), time.offsetSeconds);
 }
 
-/** Throws a Failure if 64 bits of nanoseconds can't hold it. */
+/** Throws a Failure if the result overflows int64 nanoseconds. */
 export function between(from: Timestamp, to: Timestamp): Duration {
   return new Duration(toInt(BigInt(to.seconds - from.seconds) * SECOND + BigInt(to.nanos - from.nanos)));
 }

@@ -9,7 +9,7 @@ const primitives: Readonly<Record<string, string>> = {
   string: 'string',
 };
 
-/** The run-time type: without what is in a list or a map. Objects of the API are maps. */
+/** The run-time type name, without element types. API objects are maps. */
 export function typeNameOf(value: Value): string {
   if (value === null) return 'null_type';
   if (typeof value !== 'object') return primitives[typeof value]!;

@@ -1,7 +1,7 @@
 import type { ListValue } from './list-value.js';
 import type { MapValue } from './map-value.js';
 
-/** What CEL computes with. An int is a bigint and a double a number; a uint needs a class of its own, so that it differs from an int. */
+/** A CEL value. An int is a bigint and a double is a number. A uint has its own class to distinguish it from an int. */
 export type Value =
   | null
   | boolean
@@ -26,7 +26,7 @@ export class Duration {
   constructor(readonly nanos: bigint) {}
 }
 
-/** A moment, and the zone that it was written in, which only its text shows. */
+/** An instant with its original zone offset, which only affects formatting. */
 export class Timestamp {
   constructor(
     readonly seconds: number,
@@ -41,20 +41,20 @@ export class Optional {
 
 export const NONE = new Optional(undefined);
 
-/** What `type(x)` gives, and what `int`, `string`, `list` … are. */
+/** The result of `type(x)`, and the value of a type name such as `int` or `string`. */
 export class TypeValue {
   constructor(readonly name: string) {}
 }
 
-/** A type that a library brings: addresses, quantities, versions, authorizers. */
+/** A value of a library type: an address, a quantity, a version or an authorizer. */
 export abstract class Extension {
   abstract readonly typeName: string;
 
-  /** Most have no fields. */
+  /** Most library types have no fields. */
   field(_name: string): Value | undefined {
     return undefined;
   }
 
-  /** `other` is of the same type. */
+  /** `other` has the same type. */
   abstract equals(other: this): boolean;
 }
