@@ -1,4 +1,7 @@
-/** Obeys what the control plane says of the node's pods, in its order: nothing is stopped before the control plane knows what runs here. */
+/**
+ * Applies the control plane's pod messages in order. No pod is stopped before the control plane knows what runs on this
+ * node.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { DesiredPods, PodReport, ReportOutcome } from '../../schemas/messages/node-link.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -26,22 +29,25 @@ export interface PodOrdersParts {
 }
 
 export class PodOrders {
-  /** The newest generation of pods that somebody has spoken of. */
+  /** The newest store generation seen in any message. */
   #heardGeneration = 0;
-  /** The generation at which everything that runs here was reported. */
+  /** The store generation for which all running pods have been reported. */
   #toldGeneration = 0;
   #isTellingAll = false;
-  /** Batches of reports sent so far. */
+  /** The number of report batches sent so far. */
   #reports = 0;
 
   constructor(private readonly parts: PodOrdersParts) {}
 
-  /** What is known to be wanted: at a start what was saved, until somebody says otherwise. */
+  /** Applies the known desired pods. At startup these are the saved ones, until the control plane sends newer ones. */
   resume(): void {
     this.#obey({ kind: 'obey', pods: [...this.parts.desired.pods.values()], removed: [] });
   }
 
-  /** A larger generation may have lost what runs here: everything is reported again before anything is stopped. `isAnswer`: to a register. */
+  /**
+   * Applies a full list of pods. A higher store generation may have lost pods that run here, so all pods are reported
+   * again before any is stopped. `isAnswer` is true for the response to a registration.
+   */
   replace(desired: DesiredPods, isAnswer = false): void {
     const obey = () => {
       const verdict = this.parts.desired.replace(desired);
@@ -52,9 +58,10 @@ export class PodOrders {
     this.#heardGeneration = Math.max(this.#heardGeneration, generation);
     const raised = generation > this.parts.desired.storeGeneration && generation > this.#toldGeneration;
     if (!raised || this.parts.pods.size === 0) return obey();
-    // Pods whose end the store has forgotten are wanted again. Where others have their room by now they are refused first, or the others would find none in the books.
+    // Pods whose termination the store has forgotten are desired again. If other pods have taken their resources, they
+    // must be rejected first; otherwise the control plane's accounting would have no room for the others.
     this.#obey({ kind: 'obey', pods: this.parts.desired.join(desired), removed: [] });
-    // What is told now comes before the agent's own probes have decided.
+    // Adopt the stored probe results, since the report is sent before the agent's own probes have any.
     for (const { metadata, status } of desired.pods) this.parts.pods.get(metadata.uid)?.learn(status);
     void this.#tellAll(generation);
   }
@@ -79,7 +86,10 @@ export class PodOrders {
     return answer;
   }
 
-  /** A pod that is known to have ended is replaced. So its end is saved before it is told, or an agent that starts anew would run it beside its successor. */
+  /**
+   * Persists terminal statuses before they are reported. A pod reported as terminal gets replaced, and a restarted
+   * agent would otherwise run it alongside its replacement.
+   */
   #saveEnds(ends: readonly PodReport[]): Promise<void> {
     const { desired, saver } = this.parts;
     for (const { uid, status } of ends) desired.told(uid, status);
@@ -87,7 +97,10 @@ export class PodOrders {
     return saver.saved();
   }
 
-  /** What is reported may bring back pods whose binds the store had lost: only what is desired afterwards is obeyed. */
+  /**
+   * Reports all pods and then registers again. The reports may restore bindings that the store lost, so only the list
+   * received afterwards is applied.
+   */
   async #tellAll(generation: number): Promise<void> {
     if (this.#isTellingAll) return;
     this.#isTellingAll = true;
@@ -99,7 +112,7 @@ export class PodOrders {
       clock.after(isTold ? 0 : agentLimits.reconnectMs, () => void registration.register());
   }
 
-  /** It is known which pods are wanted: before that, what nobody has begun yet would look like an orphan. */
+  /** Called once the desired pods are known. Before that, any pod without a worker would look like an orphan. */
   #knowsAll(): void {
     this.parts.adoption.answered();
     if (this.parts.machine.connected) this.parts.pods.removeOrphans();

@@ -1,11 +1,14 @@
-/** Pods that a machine doesn't run whatever room it has: the kubelet's admission, in its words. Pure. */
+/**
+ * Rejects pods that a node cannot run regardless of free resources, like the kubelet's admission and with its messages.
+ * Pure.
+ */
 import type { Pod } from '../../schemas/meta/object.js';
 import { appArmorOf } from '../pod/container-spec.js';
 import type { PodVerdict } from '../pod/pod-status.js';
 import { type Pressure, whyNotUnder } from './pressure.js';
 import { sysctlName } from '../pod/sysctl-name.js';
 
-/** Those that a pod may set without harm to others, as Kubernetes has them. */
+/** The sysctls that Kubernetes considers safe. */
 const SAFE_SYSCTLS = new Set([
   'kernel.shm_rmid_forced',
   'net.ipv4.ip_local_port_range',
@@ -25,13 +28,13 @@ const OS_LABEL = 'kubernetes.io/os';
 
 export interface MachineRules {
   readonly hasAppArmor: boolean;
-  /** Besides the safe ones: names, and beginnings with `*`. */
+  /** Sysctls allowed in addition to the safe ones: names, or prefixes that end in `*`. */
   readonly unsafeSysctls: readonly string[];
   readonly pressures: readonly Pressure[];
   readonly isShuttingDown: boolean;
 }
 
-/** Undefined where nothing speaks against it. */
+/** Returns why the pod is rejected, or undefined if it is admitted. */
 export function whyRefused(pod: Pod, machine: MachineRules): PodVerdict | undefined {
   if (machine.isShuttingDown)
     return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };

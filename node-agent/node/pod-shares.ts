@@ -1,4 +1,7 @@
-/** Tells the runtime what each pod of the node may use as a whole: those that have changed soon, and all now and then, because systemd forgets it when it is set up anew. */
+/**
+ * Applies pod-level cgroup settings through the runtime: promptly for changed pods, and periodically for all, because
+ * systemd resets them when it reloads.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { podShareOf } from '../../schemas/kinds/pod/pod-share.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
@@ -21,15 +24,17 @@ export interface PodSharesParts {
 export class PodShares {
   #due: Timer | undefined;
   #dueMs = 0;
-  /** By cgroup. */
+  /** The settings last applied, by cgroup parent. */
   #told = new Map<string, PodCgroup>();
   #allDueMs = 0;
-  /** All pods are looked at whenever one of them has changed. */
+  /** Cached, because all pods are examined whenever one of them changes. */
   readonly #cgroups = new WeakMap<Pod, PodCgroup>();
 
   constructor(private readonly parts: PodSharesParts) {}
 
-  /** What runs here, or what it may use, may be another. Costs nothing where the runtime can't act on it. */
+  /**
+   * Schedules an update after pods or their resources may have changed. Does nothing if the runtime has no pod cgroups.
+   */
   changed(): void {
     if (this.parts.runtime.shareOut) this.#tellIn(agentLimits.sharesDelayMs);
   }
@@ -49,24 +54,24 @@ export class PodShares {
     this.#due?.cancel();
   }
 
-  /** Resolves when it is so. Never rejects: containers have bounds of their own. */
+  /** Resolves once the settings are applied. Never rejects, since containers also have their own limits. */
   async tell(): Promise<void> {
     const { runtime, clock } = this.parts;
     const pods = this.#pods();
     const before = this.#told;
-    // Among pods that ask for nothing there is nobody to protect.
+    // If no pod has requests or limits, there is nothing to protect.
     if (before.size === 0 && pods.every(({ share }) => share.cpuMillis === 0 && !share.memoryBytesMax)) return;
     this.#told = new Map(pods.map((pod) => [pod.parent, pod]));
     const isAllDue = clock.monotonic() >= this.#allDueMs;
     if (isAllDue) this.#allDueMs = clock.monotonic() + agentLimits.sharesAgainMs;
-    // A pod that has gone is named once more, so that its tier is weighed anew.
+    // Include removed pods once more, so that the weight of their QoS class is recalculated.
     const gone = [...before.values()].filter(({ parent }) => !this.#told.has(parent));
     const due = [...pods.filter((pod) => isAllDue || !deepEqual(pod, before.get(pod.parent))), ...gone];
     let waitMs = this.#allDueMs - clock.monotonic();
     try {
       if (due.length > 0) await runtime.shareOut?.(due);
     } catch {
-      [this.#allDueMs, waitMs] = [0, agentLimits.sharesAgainMs]; // The next time all are told.
+      [this.#allDueMs, waitMs] = [0, agentLimits.sharesAgainMs]; // Apply all pods next time.
     }
     if (pods.length > 0) this.#tellIn(waitMs);
   }

@@ -1,10 +1,13 @@
-/** Which pods a machine ends for one that it can't do without: the kubelet's choice. The fewest, and of these the ones that ask for least. Pure. */
+/**
+ * Chooses the pods to preempt for a critical pod, as the kubelet does: as few as possible, and among those the ones
+ * with the smallest requests. Pure.
+ */
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import { podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Pod } from '../../schemas/meta/object.js';
 
-/** So much of a resource is lacking. */
+/** The missing amount of one resource. */
 export interface Lack {
   readonly name: string;
   readonly amount: number;
@@ -12,7 +15,10 @@ export interface Lack {
 
 const needOf = ({ spec }: Pod, name: string): number => (name === 'pods' ? 1 : (podNeeds(spec)[name] ?? 0));
 
-/** Undefined where even all of them would not do. `pods`: those that hold something here. */
+/**
+ * Returns undefined if even preempting all candidates is not enough. `pods` are the pods that hold resources on the
+ * node.
+ */
 export function podsToPreempt(newcomer: Pod, pods: readonly Pod[], lacks: readonly Lack[]): Pod[] | undefined {
   const weaker = pods.filter((pod) => isWeaker(pod, newcomer));
   if (without(lacks, weaker).length > 0) return undefined;
@@ -28,13 +34,13 @@ export function podsToPreempt(newcomer: Pod, pods: readonly Pod[], lacks: readon
 const isWeaker = (pod: Pod, newcomer: Pod): boolean =>
   (isCritical(newcomer) && !isCritical(pod)) || (newcomer.spec.priority ?? 0) > (pod.spec.priority ?? 0);
 
-/** What is still lacking once these have gone. */
+/** Returns the shortfalls that remain once these pods are gone. */
 export function without(lacks: readonly Lack[], pods: readonly Pod[]): Lack[] {
   const left = ({ name, amount }: Lack) => amount - pods.reduce((sum, pod) => sum + needOf(pod, name), 0);
   return lacks.map((lack) => ({ name: lack.name, amount: left(lack) })).filter(({ amount }) => amount > 0);
 }
 
-/** One after the other, each time who brings it nearest to the end. */
+/** Greedily picks the pod that leaves the smallest remaining shortfall, until none is left. */
 function nearest(candidates: readonly Pod[], wanted: readonly Lack[]): Pod[] {
   const left = [...candidates];
   const chosen: Pod[] = [];
@@ -56,7 +62,7 @@ function isBetter(pod: Pod, best: Pod, lacks: readonly Lack[]): boolean {
   return distance === least ? asksForLess(pod, best) : distance < least;
 }
 
-/** Each resource counts alike, however much of it there is. */
+/** Each resource has the same weight, regardless of its magnitude. */
 const distanceOf = (pod: Pod, lacks: readonly Lack[]): number =>
   lacks.reduce((sum, { name, amount }) => sum + (Math.max(0, amount - needOf(pod, name)) / amount) ** 2, 0);
 

@@ -1,4 +1,4 @@
-/** What a machine is short of, as others are told: the kubelet's conditions, events and admission. Pure. */
+/** Translates node pressure into the kubelet's conditions, events and admission decisions. Pure. */
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Node, Pod } from '../../schemas/meta/object.js';
@@ -7,11 +7,11 @@ import type { PodVerdict } from '../pod/pod-status.js';
 
 export type Pressure = 'MemoryPressure' | 'DiskPressure' | 'PIDPressure';
 
-/** A condition of a node. */
+/** A node condition without its timestamps. */
 export type Said = readonly [type: string, status: 'True' | 'False', reason: string, message: string];
 
 interface Words {
-  /** Reason and message of the condition; the event's reason. */
+  /** The condition's reason and message, and the event's reason. */
   readonly pressed: readonly [reason: string, message: string, event: string];
   readonly free: readonly [reason: string, message: string, event: string];
 }
@@ -42,7 +42,7 @@ export const pressureConditions = (pressures: readonly Pressure[]): Said[] =>
 
 type Conditions = NonNullable<Node['status']>['conditions'];
 
-/** What began or ended since: the reasons of its events. */
+/** Returns the event reasons for the pressures that have started or stopped. */
 export function pressureEvents(now: Conditions, before: Conditions): string[] {
   const isPressed = (conditions: Conditions, type: Pressure) =>
     conditions?.some((condition) => condition.type === type && condition.status === 'True') ?? false;
@@ -53,7 +53,7 @@ export function pressureEvents(now: Conditions, before: Conditions): string[] {
 
 const MEMORY_TAINT = { key: 'node.kubernetes.io/memory-pressure', effect: 'NoSchedule' } as const;
 
-/** Why a machine doesn't take a pod while it is short of something. Where that is memory alone, pods that ask for some are let in. */
+/** Returns why a node under pressure rejects a pod. Under memory pressure alone, only BestEffort pods are rejected. */
 export function whyNotUnder(pressures: readonly Pressure[], pod: Pod): PodVerdict | undefined {
   if (pressures.length === 0 || isCritical(pod)) return undefined;
   const isMemoryAlone = pressures.every((pressure) => pressure === 'MemoryPressure');

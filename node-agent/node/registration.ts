@@ -1,4 +1,4 @@
-/** Keeps the node known to the control plane: registers, again after each loss, and sends heartbeats in between. */
+/** Registers the node with the control plane, sends heartbeats, and registers again after every lost connection. */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -20,14 +20,14 @@ export interface RegistrationParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Its heartbeats say what the agent has of these. */
+  /** Heartbeats report the agent's positions in the desired pods and in the feeds. */
   readonly desired: DesiredState;
   readonly feeds: HeardFeeds;
   registered(desired: DesiredPods): void;
   lost(): void;
-  /** The control plane has this status now. */
+  /** Called when the control plane has accepted this status. */
   sent(status: NonNullable<Node['status']>): void;
-  /** Called with the reason, each time, once the first register has been tried for seconds in vain. */
+  /** Called for each failure once the first registration has been failing for several seconds. */
   onRefusal?: ((error: Error) => void) | undefined;
 }
 
@@ -48,7 +48,7 @@ export class Registration {
     return this.#isRegistered;
   }
 
-  /** Resolves once the control plane has answered the first time. */
+  /** Resolves after the first successful registration. */
   async start(): Promise<void> {
     const registered = new Promise<void>((resolve) => this.#whenRegistered.push(resolve));
     void this.register();
@@ -84,10 +84,11 @@ export class Registration {
     this.#backOff.reset();
     this.parts.registered(desired);
     for (const resolve of this.#whenRegistered.splice(0)) resolve();
-    if (this.parts.feeds.needHeartbeat) void this.beat(); // Pods may wait for what it brings.
+    // Pods may be waiting for the feeds that the heartbeat requests.
+    if (this.parts.feeds.needHeartbeat) void this.beat();
   }
 
-  /** An ask has failed: the node registers again. */
+  /** Registers the node again after a request has failed. */
   lost(): void {
     if (!this.#isRegistered || this.#stopped) return;
     this.#isRegistered = false;

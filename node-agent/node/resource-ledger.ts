@@ -1,4 +1,7 @@
-/** What the pods of one node use of it, and why one more doesn't fit: the kubelet's own check, made again after the scheduler's. */
+/**
+ * Accounts for the resources that a node's pods use and checks whether another pod fits. Like the kubelet, it repeats
+ * the scheduler's check.
+ */
 import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import { isExtendedResource } from '../../schemas/kinds/resource-names.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -28,7 +31,7 @@ export class ResourceLedger {
     this.allocatable = allocatable;
   }
 
-  /** Undefined where it fits. */
+  /** Returns why the pod does not fit, or undefined if it does. */
   whyUnfit(pod: Pod): PodVerdict | undefined {
     if (this.#holdings.has(pod.metadata.uid)) return undefined;
     const [shortage] = this.#shortages({ pods: 1, ...podNeeds(pod.spec) });
@@ -38,7 +41,10 @@ export class ResourceLedger {
     return { reason: 'NodePorts', message };
   }
 
-  /** What others would have to give up for it; nothing where that alone would not do. */
+  /**
+   * Returns the resources that other pods would have to release for this pod. Empty if that would not help because a
+   * host port is taken.
+   */
   lacksFor(pod: Pod): readonly Lack[] {
     if (portsOf(pod).some((port) => this.#taken(port))) return [];
     return this.#shortages({ pods: 1, ...podNeeds(pod.spec) }).map(({ name, requested, used, capacity }) => ({
@@ -47,7 +53,10 @@ export class ResourceLedger {
     }));
   }
 
-  /** Holds what a pod asks for now in place of what it holds. Where that doesn't fit it keeps what it holds, and the answer says why: `Deferred` until room comes free, or `Infeasible`. */
+  /**
+   * Replaces a pod's allocation with its current requests. If they do not fit, the allocation stays and the result is
+   * `Deferred` (until resources are released) or `Infeasible`.
+   */
   resize(pod: Pod): PodVerdict | undefined {
     const held = this.#holdings.get(pod.metadata.uid);
     if (!held) return undefined;
@@ -64,7 +73,7 @@ export class ResourceLedger {
     return undefined;
   }
 
-  /** Of what there is too little beside what others hold. Who holds as much already may keep it. */
+  /** Returns the resources that do not fit alongside other pods. A pod may always keep what it already holds. */
   #shortages(need: Amounts, held: Amounts = {}): Shortage[] {
     const shortages: Shortage[] = [];
     for (const name in need) {
@@ -78,7 +87,10 @@ export class ResourceLedger {
     return shortages;
   }
 
-  /** Clients may advertise resources in the Node's status that the machine knows nothing of. The scheduler alone counts those. */
+  /**
+   * Clients may advertise extended resources in the Node's status that the agent does not know. Only the scheduler
+   * accounts for those.
+   */
   #counts(name: string): boolean {
     return this.allocatable[name] !== undefined || !isExtendedResource(name);
   }
@@ -87,7 +99,7 @@ export class ResourceLedger {
     if (!this.#holdings.has(pod.metadata.uid)) this.holdAs(pod.metadata.uid, holdingOf(pod));
   }
 
-  /** For a pod of which nothing else is known. */
+  /** Allocates resources for a pod of which only the footprint is known. */
   holdAs(uid: string, { amounts, ports }: Pick<Holding, 'amounts' | 'ports'>): void {
     if (this.#holdings.has(uid)) return;
     for (const name in amounts) this.#used[name] = (this.#used[name] ?? 0) + amounts[name]!;

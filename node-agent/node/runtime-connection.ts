@@ -1,4 +1,7 @@
-/** The agent's connection to the container runtime: asks until it answers, hands events to the pods, and looks again after events may have been missed. */
+/**
+ * Connects the agent to the container runtime: retries until it responds, dispatches its events to pod workers, and
+ * resyncs after events may have been missed.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
@@ -15,7 +18,7 @@ export interface RuntimeConnectionParts {
   readonly machine: Machine;
   readonly adoption: Adoption;
   readonly pods: NodePods;
-  /** The machine was listed: pods may begin. */
+  /** Called once the runtime's containers have been listed, so that pods may start. */
   connected(): void;
 }
 
@@ -37,7 +40,7 @@ export class RuntimeConnection {
     );
   }
 
-  /** One try; others follow until one succeeds. */
+  /** Makes one attempt and schedules retries until one succeeds. */
   async connect(): Promise<void> {
     const { adoption, clock, logger, machine, nodeName, pods } = this.parts;
     try {
@@ -67,7 +70,7 @@ export class RuntimeConnection {
         actor.resync(own?.sandboxes ?? [], own?.containers ?? []);
       }
     } catch {
-      machine.setDown(); // Pods keep their status; the heartbeat says why the node isn't ready.
+      machine.setDown(); // Pods keep their status, and the heartbeat reports why the node is not ready.
     }
   }
 }

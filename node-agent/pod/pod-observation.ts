@@ -1,40 +1,46 @@
-/** What the agent knows of one pod on its machine: the input of the plan and of the status, both pure. */
+/**
+ * The observed state of one pod on the node. It is the input of the pure functions that compute the plan and the
+ * status.
+ */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState, Sandbox } from '../containers/container-runtime.js';
 import { type ContainerKind, restartsAfter } from './pod-facts.js';
 import { isOfEarlierRound, roundOf } from './restart-rounds.js';
 import { runtimeLabels } from './runtime-labels.js';
 
-/** The newest container of a name, and the one before it (`lastState`, `logs --previous`). */
+/** The current container with a name, and its predecessor (for `lastState` and `logs --previous`). */
 export interface ObservedContainer {
   readonly current: ContainerState;
   readonly previous?: ContainerState;
-  /** Monotonic; when its end was seen. */
+  /** The monotonic time at which the container exited. */
   readonly exitedMs?: number;
-  /** The end's message: the termination file, or the last lines of the log. */
+  /** The termination message, from the termination log file or the last lines of the container's log. */
   readonly terminationMessage?: string;
   readonly previousTerminationMessage?: string;
-  /** What it was given since it was created, as resizing.ts keeps it. */
+  /** The resources applied by an in-place resize, as serialized by resizing.ts. */
   readonly resources?: string;
-  /** Why it could not be given what its pod says now. */
+  /** Why the last resize failed. */
   readonly resizeError?: string;
-  /** The postStart hook has not returned yet: it counts as not started. */
+  /** The postStart hook has not returned yet, so the container does not count as started. */
   readonly starting?: boolean;
 }
 
-/** The agent itself ends a running container. */
+/** The agent's decision to kill a running container. */
 export interface Doom {
-  /** The container's. */
+  /** The container's ID. */
   readonly id: string;
-  /** Of the Killing event. */
+  /** The message of the Killing event. */
   readonly message: string;
-  /** A probe's own; the pod's where there is none. */
+  /** The probe's own grace period. Defaults to the pod's. */
   readonly graceSeconds?: number | undefined;
-  /** It starts again whatever its exit code will be. */
+  /** Whether the container restarts regardless of its exit code. */
   readonly restarts: boolean;
 }
 
-/** What a failed probe means for a running container, in the kubelet's words. The plan kills it, as often as that takes. */
+/**
+ * Returns the kill decision for a failed probe, with the kubelet's message. The plan repeats the kill until the
+ * container has exited.
+ */
 export function giveUp(
   { spec }: Pod,
   name: string,
@@ -50,13 +56,13 @@ export function giveUp(
   return { id, message: `Container ${name} ${why}${restarts ? ', will be restarted' : ''}`, graceSeconds, restarts };
 }
 
-/** Why a container isn't running: becomes `state.waiting`. */
+/** Why a container is not running. Reported as `state.waiting`. */
 export interface WaitingReason {
   readonly reason: string;
   readonly message?: string;
 }
 
-/** What probes have found; undefined where nothing was found yet. */
+/** The current probe results of a pod's containers. */
 export interface ProbeFindings {
   /** The startup probe has passed. */
   started(container: string): boolean;
@@ -69,12 +75,12 @@ export interface PodObservation {
   readonly volumesReady: boolean;
   readonly containers: ReadonlyMap<string, ObservedContainer>;
   readonly waiting: ReadonlyMap<string, WaitingReason>;
-  /** By name; of a container that was replaced, it means nothing. */
+  /** Kill decisions by container name. An entry for a container that has since been replaced has no effect. */
   readonly doomed: ReadonlyMap<string, Doom>;
   readonly probes: ProbeFindings;
 }
 
-/** The container of a name, unless it is history: of an earlier sandbox, or from before all began anew. */
+/** Returns the current container with this name, unless it belongs to an earlier sandbox or restart round. */
 export function currentOf(
   pod: Pod,
   seen: Pick<PodObservation, 'containers' | 'doomed' | 'sandbox'>,
@@ -86,7 +92,7 @@ export function currentOf(
   return attempt === undefined || Number(attempt) === seen.sandbox.attempt ? observed.current : undefined;
 }
 
-/** Is an ended container to be started once more? */
+/** Whether an exited container will be restarted. */
 export function comesAgain(
   pod: Pod,
   seen: PodObservation,
@@ -101,17 +107,17 @@ export function comesAgain(
 export const isRunning = (observed: Pick<ObservedContainer, 'current'> | undefined): boolean =>
   observed?.current.state === 'running';
 
-/** A container that could not be started counts as ended, so that it is tried again with the next attempt. */
+/** Treats a container that failed to start as exited, so that it is retried with the next attempt number. */
 export function normalized(state: ContainerState, nowMs: number): ContainerState {
   if (state.state !== 'created' || !state.error) return state;
   return { ...state, state: 'exited', exitCode: state.exitCode || 128, finishedAtMs: state.finishedAtMs ?? nowMs };
 }
 
-/** Where a container that we knew has vanished from the machine. */
+/** Returns the state of a known container that has disappeared from the runtime. */
 export function vanished(state: ContainerState, nowMs: number): ContainerState {
   if (state.state === 'exited') return state;
   return { ...state, state: 'exited', exitCode: 137, error: LOST, finishedAtMs: nowMs };
 }
 
-/** The kubelet's words for it. */
+/** The kubelet's message for a container that has disappeared. */
 export const LOST = 'The container could not be located when the pod was terminated';

@@ -1,4 +1,4 @@
-/** A pod's phase, by the kubelet's rules. Pure. */
+/** Computes a pod's phase by the kubelet's rules. Pure. */
 import type { Container, ContainerStatus, Pod } from '../../schemas/meta/object.js';
 import { isSidecar, restartsAfter } from './pod-facts.js';
 
@@ -6,7 +6,7 @@ export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
 type Statuses = ReadonlyMap<string, ContainerStatus>;
 
-/** `ending`: the pod was deleted or has to end, so that nothing is started again. */
+/** `ending` means that the pod is terminating, so no container restarts. */
 export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): Phase {
   const counts = countsOf(pod, statuses);
   if (ending) return phaseOfEnding(pod, statuses, counts);
@@ -17,7 +17,7 @@ export function phaseOf(pod: Pod, statuses: Statuses, ending: boolean): Phase {
   return ended === good ? 'Succeeded' : 'Failed';
 }
 
-/** Some main container has started, be it long ago. */
+/** Whether any main container has ever started. */
 export const hasBegun = ({ spec }: Pod, statuses: Statuses): boolean =>
   spec.containers.some(({ name }) => {
     const { state, lastState } = statuses.get(name) ?? {};
@@ -25,21 +25,21 @@ export const hasBegun = ({ spec }: Pod, statuses: Statuses): boolean =>
   });
 
 interface Counts {
-  /** Init containers that have not ended. */
+  /** Init containers that have not terminated. */
   initializing: number;
   /** Sidecars that have not started. */
   starting: number;
   waiting: number;
   running: number;
-  /** Main containers. */
+  /** Main containers that have terminated. */
   ended: number;
   good: number;
   restarting: number;
-  /** An init container that may not start again. */
+  /** An init container has failed and will not restart. */
   hasFailedToBegin: boolean;
 }
 
-/** The last end of a container that waits to start again is the one before. */
+/** Returns a container's latest termination, which is in `lastState` while it waits to restart. */
 const endOf = ({ state, lastState }: Partial<ContainerStatus>) =>
   state?.terminated ?? (state?.running ? undefined : lastState?.terminated);
 
@@ -83,7 +83,7 @@ function countMain(
   }
 }
 
-/** What has never run has failed then. */
+/** The phase of a terminating pod. A container that never ran counts as failed. */
 function phaseOfEnding({ spec }: Pod, statuses: Statuses, { running }: Counts): Phase {
   const ends = spec.containers
     .map(({ name }): Partial<ContainerStatus> => statuses.get(name) ?? {})

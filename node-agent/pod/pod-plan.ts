@@ -1,4 +1,7 @@
-/** What to do next for a pod that should run: (spec, observed) → actions. Pure and level-based: asked again after each thing that happened. */
+/**
+ * Plans the next actions for a pod that should run, from its spec and observed state. Pure and level-based: it is
+ * called again after every change.
+ */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { type ContainerKind, isSidecar, toldContainers, toldEnd } from './pod-facts.js';
@@ -28,24 +31,24 @@ export type PodAction =
 
 export interface PodPlan {
   readonly actions: readonly PodAction[];
-  /** Nothing more will ever be started: the sidecars may end, and the pod is Succeeded or Failed. */
+  /** Nothing more will be started: sidecars may stop, and the pod is Succeeded or Failed. */
   readonly finished: boolean;
-  /** Containers that wait for their back-off, and the monotonic time at which it ends. */
+  /** Containers in backoff, with the monotonic time at which it expires. */
   readonly backingOff: ReadonlyMap<string, { readonly untilMs: number; readonly delayMs: number }>;
 }
 
-/** When an ended container may start again; undefined for now. */
+/** Returns when an exited container may restart, or undefined if it may restart now. */
 export type WaitOf = (
   name: string,
   exitedMs: number,
 ) => { readonly untilMs: number; readonly delayMs: number } | undefined;
 
-/** The kubelet says no more. */
+/** The kubelet's message for this case. */
 const BEGINS_ANEW = 'killing';
 
 type Progress = 'pending' | 'done' | 'failed';
 
-/** Repeatable; answers what is to be done at this moment, whatever was asked before. */
+/** Returns the actions that are due now, independently of earlier calls. */
 export function planPod(pod: Pod, seen: PodObservation, waitOf: WaitOf): PodPlan {
   const planner = new Planner(pod, seen, waitOf);
   planner.run();
@@ -79,7 +82,7 @@ class Planner implements PodPlan {
     if (initialized === 'done') this.#mains();
   }
 
-  /** All containers are to begin anew, and some of the last round still run. */
+  /** Kills containers of the previous round when all containers must restart. Returns true while any of them runs. */
   #beginsAnew(): boolean {
     const round = roundOf(this.pod, this.seen);
     const old = [...this.seen.containers.values()].filter((one) => isRunning(one) && isOfEarlierRound(one, round));
@@ -102,7 +105,10 @@ class Planner implements PodPlan {
     this.actions.push({ kind: 'createSandbox', attempt: sandbox ? sandbox.attempt + 1 : 0 });
   }
 
-  /** After a sandbox died: is there anything left to run in a new one? Who may not run twice ends with it, whatever containers say of themselves. */
+  /**
+   * Whether anything is left to run in a new sandbox after the old one died. A pod with restartPolicy Never terminates
+   * with its sandbox, regardless of its containers' own policies.
+   */
   #wantsSandboxAgain(): boolean {
     const { pod, seen } = this;
     if (seen.containers.size === 0) return true;
@@ -123,7 +129,10 @@ class Planner implements PodPlan {
     }
   }
 
-  /** As far as the last one that has begun: of those before it only sidecars matter, and nobody waits for them again. */
+  /**
+   * Advances initialization from the last init container that has started. Of the earlier ones only sidecars matter,
+   * and they are not waited for again.
+   */
   #initialize(): Progress {
     const { pod, seen } = this;
     const { initContainers = [], containers } = pod.spec;
@@ -141,7 +150,7 @@ class Planner implements PodPlan {
     return 'done';
   }
 
-  /** A sidecar lets the next one begin once it has started (its startup probe passed, if it has one). */
+  /** The next init container may start once a sidecar has started and passed its startup probe, if any. */
   #sidecar(container: Container): Progress {
     const observed = this.seen.containers.get(container.name);
     const current = currentOf(this.pod, this.seen, container.name);
@@ -164,7 +173,10 @@ class Planner implements PodPlan {
     return 'pending';
   }
 
-  /** One starts after the other, as the kubelet has it: the next may need what a postStart hook prepares. */
+  /**
+   * Main containers start one after another, as in the kubelet, because one may depend on an earlier one's postStart
+   * hook.
+   */
   #mains(): void {
     this.#isMainStarting = this.pod.spec.containers.some(({ name }) => this.seen.containers.get(name)?.starting);
     const round = roundOf(this.pod, this.seen);
@@ -173,7 +185,7 @@ class Planner implements PodPlan {
       const observed = this.seen.containers.get(container.name);
       const current = currentOf(this.pod, this.seen, container.name);
       const isNew = !observed || isOfEarlierRound(observed, round);
-      // What has done its work in an earlier sandbox doesn't do it again.
+      // A container that completed in an earlier sandbox does not run again.
       if (!isNew && observed.current.state === 'exited' && !this.#restartsAfter(container, 'main', observed.current))
         continue;
       if (observed?.current.state === 'exited' && (current || isNew)) this.#restart(container, 'main', observed!);
@@ -193,14 +205,18 @@ class Planner implements PodPlan {
   #start(container: Container, containerKind: ContainerKind, observed: ObservedContainer | undefined): void {
     if (containerKind === 'main') {
       if (this.#isMainStarting) return;
-      this.#isMainStarting = !this.seen.waiting.has(container.name); // One that can't start holds nobody back.
+      // A container that cannot start does not block the others.
+      this.#isMainStarting = !this.seen.waiting.has(container.name);
     }
     const current = observed?.current;
     const attempt = current ? current.attempt + (current.state === 'created' ? 0 : 1) : this.#startsTold(container);
     this.actions.push({ kind: 'start', container, containerKind, attempt });
   }
 
-  /** A runtime that has forgotten its containers doesn't make their restarts undone. */
+  /**
+   * Derives the attempt number from the reported status, so that restart counts survive a runtime that has lost its
+   * containers.
+   */
   #startsTold({ name }: Container): number {
     const told = toldContainers(this.pod.status).find((status) => status.name === name);
     return told?.containerID ? told.restartCount + 1 : 0;
@@ -210,7 +226,9 @@ class Planner implements PodPlan {
     return comesAgain(this.pod, this.seen, container, kind, state);
   }
 
-  /** Kills a running container that its probes gave up, or whose image is another now. */
+  /**
+   * Kills a running container that has failed a probe or whose image has changed. Returns true if it is being killed.
+   */
   #hasToEnd(container: Container, current: ContainerState): boolean {
     const doom = this.seen.doomed.get(container.name);
     const image = current.labels[runtimeLabels.image];
@@ -221,7 +239,10 @@ class Planner implements PodPlan {
     return true;
   }
 
-  /** Has a running container what its pod says now? It is given that in place, unless its resizePolicy wants a restart for what has changed: then it has to end. */
+  /**
+   * Applies changed resources to a running container, in place unless its resizePolicy requires a restart. Returns true
+   * if it is being killed for that.
+   */
   #resize(container: Container, current: ContainerState): boolean {
     const resizing = resizingOf(this.pod, container, this.seen.containers.get(container.name));
     if (!resizing) return false;
@@ -239,7 +260,9 @@ class Planner implements PodPlan {
   }
 }
 
-/** Which containers to stop next, all at once; empty when none runs. The others first, then sidecars in reverse order. */
+/**
+ * Returns the containers to stop next, concurrently; empty if none is running. Sidecars stop last, in reverse order.
+ */
 export function nextToStop(
   pod: Pod,
   seen: { readonly containers: ReadonlyMap<string, Pick<ObservedContainer, 'current'>> },
@@ -248,7 +271,7 @@ export function nextToStop(
   const sidecars = new Set((pod.spec.initContainers ?? []).filter(isSidecar).map((container) => container.name));
   const running = [...seen.containers.values()].filter(isRunning).map((observed) => observed.current);
   const others = running.filter((state) => !sidecars.has(state.name));
-  // A pod that ended by itself keeps nothing waiting: what still runs then are sidecars and ephemeral containers.
+  // In a pod that finished by itself, only sidecars and ephemeral containers can still be running.
   if (others.length > 0) return finishedNormally ? others.filter((state) => state.kind !== 'main') : others;
   const order = (pod.spec.initContainers ?? []).map((container) => container.name);
   const last = running.sort((a, b) => order.indexOf(b.name) - order.indexOf(a.name))[0];

@@ -1,4 +1,4 @@
-/** The agent's picture of one pod's containers: kept up to date from what the runtime says. */
+/** The agent's record of one pod's containers, updated from what the runtime reports. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { SparseMap, SparseSet } from '../../schemas/meta/sparse.js';
 import type { ContainerState, Sandbox } from '../containers/container-runtime.js';
@@ -40,7 +40,7 @@ export class PodRecord implements PodObservation {
     return false;
   }
 
-  /** Takes in a container's state; answers the id of the one that is now too old to be shown. */
+  /** Records a container's state. Returns the ID of an older container that is no longer needed and can be removed. */
   observe(raw: ContainerState, terminationMessage?: string): string | undefined {
     const state = normalized(raw, this.clock.now());
     const known = this.containers.get(state.name);
@@ -69,7 +69,7 @@ export class PodRecord implements PodObservation {
     return same ? undefined : known?.previous?.id;
   }
 
-  /** From before its start until its postStart hook has returned. */
+  /** Marks a container as starting, from before its start until its postStart hook has returned. */
   setStarting(name: string, starting: boolean): void {
     if (starting) this.#starting.add(name);
     else this.#starting.delete(name);
@@ -77,7 +77,7 @@ export class PodRecord implements PodObservation {
     if (known?.starting) this.containers.set(name, { ...known, starting });
   }
 
-  /** A running container was given other resources, or could not be. */
+  /** Records the outcome of an in-place resize. */
   setResized(id: string, outcome: Pick<ObservedContainer, 'resources' | 'resizeError'>): void {
     const known = this.byId(id);
     if (!known) return;
@@ -85,7 +85,7 @@ export class PodRecord implements PodObservation {
     this.containers.set(known.current.name, { ...rest, ...outcome });
   }
 
-  /** The runtime no longer has it. */
+  /** Records that the container has disappeared from the runtime. */
   lose(name: string): void {
     const known = this.containers.get(name);
     if (known) this.observe(vanished(known.current, this.clock.now()));

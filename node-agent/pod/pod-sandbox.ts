@@ -1,4 +1,4 @@
-/** One pod's sandbox: made before its containers, again when it has died, and removed with the pod. */
+/** Manages one pod's sandbox. It is created before the containers, recreated if it dies, and removed with the pod. */
 import type { Pod } from '../../schemas/meta/object.js';
 import { podCgroupParent } from '../containers/cgroup-parent.js';
 import { RuntimeError, type Sandbox } from '../containers/container-runtime.js';
@@ -10,7 +10,7 @@ import type { PodRecord } from './pod-record.js';
 import type { PodServices } from './pod-services.js';
 
 export class PodSandbox {
-  /** Ids of earlier attempts: stopped, and removed with the pod. */
+  /** The IDs of earlier sandboxes. They are stopped and are removed with the pod. */
   readonly #old: string[] = [];
 
   constructor(
@@ -19,7 +19,7 @@ export class PodSandbox {
     private readonly record: PodRecord,
   ) {}
 
-  /** The newest sandbox is the pod's; others are left of attempts that an earlier agent could not finish. */
+  /** Adopts the newest sandbox. The others are left over from attempts that an earlier agent did not finish. */
   adopt(sandboxes: readonly Sandbox[]): void {
     const [newest, ...older] = [...sandboxes].sort((a, b) => b.attempt - a.attempt);
     this.record.sandbox = newest;
@@ -33,7 +33,8 @@ export class PodSandbox {
     try {
       await this.#create(attempt);
     } catch (error) {
-      if (error instanceof RuntimeError && error.kind === 'unwanted') throw error; // Nothing has failed.
+      // Not a failure: the pod is terminating.
+      if (error instanceof RuntimeError && error.kind === 'unwanted') throw error;
       const message = `Failed to create pod sandbox: ${(error as Error).message}`;
       this.services.event(this.host.pod, 'Warning', 'FailedCreatePodSandBox', message);
       throw error;
@@ -47,7 +48,8 @@ export class PodSandbox {
     const dns = dnsOf(pod, hostDns, clusterDns);
     const before = this.record.sandbox;
     const cgroupParent = podCgroupParent(machine.cgroupDriver, qosOf(pod), pod.metadata.uid);
-    const handler = before?.runtimeHandler ?? (await this.#runtimeHandler()); // After a reboot there may be nobody to ask.
+    // After a reboot the control plane may be unreachable.
+    const handler = before?.runtimeHandler ?? (await this.#runtimeHandler());
     const usedDns = dns.servers.length > 0 ? dns : undefined;
     if (usedDns && !clusterDns && wantsClusterDns(pod)) this.#tellMissingDns(pod);
     for (const omission of dns.omitted) this.services.event(pod, 'Warning', 'DNSConfigForming', omission);
@@ -59,7 +61,7 @@ export class PodSandbox {
     void runtime.stopSandbox(before.id).catch(() => undefined); // It is removed with the pod.
   }
 
-  /** A program that waits for a name of the cluster would otherwise hang without a word. */
+  /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */
   #tellMissingDns(pod: Pod): void {
     const why =
       'this node has no DNS of the cluster, for which its agent must be root, so names of Services are not found. Falling back to "Default" policy, the machine\'s own settings.';
@@ -75,7 +77,7 @@ export class PodSandbox {
     return handler;
   }
 
-  /** Asks the runtime how it is. */
+  /** Refreshes the sandbox's state from the runtime. */
   async inspect(): Promise<void> {
     const { sandbox } = this.record;
     if (!sandbox) return;
@@ -87,7 +89,7 @@ export class PodSandbox {
     this.record.sandbox = { ...sandbox, running: false };
   }
 
-  /** With all that are left of earlier attempts. */
+  /** Removes the sandbox and those of earlier attempts. */
   async remove(): Promise<void> {
     const { sandbox } = this.record;
     const ids = [...this.#old, ...(sandbox ? [sandbox.id] : [])];

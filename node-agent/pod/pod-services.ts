@@ -1,4 +1,6 @@
-/** What a node lends to its pods. One object per node; everything here may be called as often as needed. */
+/**
+ * The services that a node provides to its pod workers. There is one instance per node, and all calls may be repeated.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -13,18 +15,18 @@ import type { ProbeTransport } from '../probes/probe-transport.js';
 import type { PodVolumes } from '../volumes/pod-volumes.js';
 import type { PodActor } from './pod-actor.js';
 
-/** Objects that pods mention, read through the node's link and kept while they are mentioned. */
+/** Reads the objects that pods reference through the node-link, and caches them while they are referenced. */
 export interface ConfigSource {
   configMap(namespace: string, name: string): Promise<ConfigMap | undefined>;
   secret(namespace: string, name: string): Promise<Secret | undefined>;
-  /** Of a claim that the pod mounts; undefined while it has none. */
+  /** Returns the PersistentVolume of a claim that the pod mounts, or undefined while the claim is unbound. */
   volume(pod: Pod, claim: string): Promise<PersistentVolume | undefined>;
-  /** What a storage driver must be told of a volume of the pod, by its name there. */
+  /** Returns what a CSI driver needs to know about one of the pod's volumes, given by its name in the pod spec. */
   driverFacts(pod: Pod, volume: string): Promise<CsiFacts>;
   volumeGrown(pod: Pod, volume: string): Promise<void>;
-  /** Of the runtime class that the pod names; undefined where there is no such class. */
+  /** Returns the handler of the pod's RuntimeClass, or undefined if the class does not exist. */
   runtimeHandler(pod: Pod): Promise<string | undefined>;
-  /** Services by `namespace/name`, as far as this node hears of them. */
+  /** Returns the Services known to this node, by `namespace/name`. */
   services(): Promise<ReadonlyMap<string, ServiceItem>>;
   token(
     pod: Pod,
@@ -33,7 +35,7 @@ export interface ConfigSource {
   ): Promise<{ token: string; expiresAtMs: number }>;
 }
 
-/** What is known of the machine once its runtime has answered. */
+/** What is known about the machine once its runtime has responded. */
 export interface MachineFacts {
   readonly runtimeName: string;
   readonly hostIPs: readonly string[];
@@ -41,7 +43,7 @@ export interface MachineFacts {
   readonly hasRecursiveReadOnly: boolean;
   readonly seccompDefault: boolean;
   readonly cgroupDriver: RuntimeInfo['cgroupDriver'];
-  /** Resource name → quantity; for `resourceFieldRef` of limits that aren't set. */
+  /** Maps resource names to quantities. Used for `resourceFieldRef` on limits that are not set. */
   readonly allocatable: Readonly<Record<string, string>>;
 }
 
@@ -55,24 +57,29 @@ export interface PodServices {
   readonly transport: ProbeTransport;
   readonly slots: ExecSlots;
   readonly config: ConfigSource;
-  /** Absent, or without an answer, where nobody has any. */
+  /** Absent, or returns undefined, if the node has no device plugins. */
   readonly devices?: () => Pick<DevicePlugins, 'grant'> | undefined;
-  /** Whether this node's edge, or another node, has yet to hear that the pod at this address leaves. */
+  /**
+   * Whether this node's ingress proxy or another node may still send traffic to the terminating pod at this address.
+   */
   readonly isCountedOn?: (podIP: string) => boolean;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly machine: MachineFacts;
-  /** Gives pods as a whole what they ask for now. Never rejects. */
+  /** Applies the current pod-level cgroup settings of all pods. Never rejects. */
   shareOut(): Promise<void>;
-  /** Never fails, never waits. */
+  /** Records an Event. Never throws or blocks. */
   event(pod: Pod, type: 'Normal' | 'Warning', reason: string, message: string, container?: string): void;
-  /** From a registry. `isNew`: the machine had no image of this name before. Never rejects. */
+  /** Records an image pull. `isNew` means that the node had no image with this name before. */
   imagePulled(name: string, id: string, isNew: boolean, by?: string): Promise<void>;
-  /** As MachineCare's `neededFor`. */
+  /** See `Housekeeping.neededFor`. */
   imageNeeds(name: string, id: string): Promise<readonly string[] | undefined>;
-  /** The pod's status may have changed: it is computed and reported once at the end of this turn. */
+  /**
+   * Signals that the pod's status may have changed. It is computed and reported once, at the end of this event loop
+   * turn.
+   */
   changed(actor: PodActor): void;
-  /** Nothing of the pod is left on the machine. */
+  /** Signals that nothing of the pod is left on the node. */
   gone(actor: PodActor): void;
 }

@@ -1,4 +1,4 @@
-/** What is observed of a pod → its status, in Kubernetes' exact shape. Pure. */
+/** Computes a pod's status from its observed state, exactly in Kubernetes' shape. Pure. */
 import { qosClassOf } from '../../schemas/kinds/pod/pod-qos.js';
 import type { Condition, Container, ContainerStatus, Pod, PodStatus } from '../../schemas/meta/object.js';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
@@ -11,11 +11,11 @@ import { hasBegun, type Phase, phaseOf } from './pod-phase.js';
 import { isRestartingAll, mayRestartAll } from './restart-rounds.js';
 import { resizeInProgress } from './resizing.js';
 
-/** Why a pod ended otherwise than by its containers: `DeadlineExceeded`, `OutOfcpu`, … */
+/** Why the node rejected or terminated a pod, such as `DeadlineExceeded` or `OutOfcpu`. */
 export interface PodVerdict {
   readonly reason: string;
   readonly message: string;
-  /** Its machine needs what it uses: a Job's rules may leave such an end uncounted. */
+  /** The node needed the pod's resources. A Job's failure policy may ignore such a termination. */
   readonly isDisruption?: boolean;
 }
 
@@ -25,16 +25,19 @@ export interface PodStatusContext {
   readonly hostIPs: readonly string[];
   readonly nowMs: number;
   readonly startedAtMs: number;
-  /** Nothing will be started again. */
+  /** The pod is terminating, so no container restarts. */
   readonly ending: boolean;
-  /** All containers have stopped, after `ending`. */
+  /** The pod is terminating and all containers have stopped. */
   readonly stopped: boolean;
   readonly verdict?: PodVerdict;
-  /** Why it keeps the resources that it had: `Deferred`, `Infeasible`. */
+  /** Why a resize is pending: `Deferred` or `Infeasible`. */
   readonly pendingResize?: PodVerdict;
 }
 
-/** `before`: the last status made by this function, else what the API has. A pod that was Succeeded or Failed stays so. */
+/**
+ * `before` is this function's previous result, or else the status stored in the API. A Succeeded or Failed pod keeps
+ * its phase.
+ */
 export function podStatus(
   pod: Pod,
   seen: PodObservation,
@@ -63,7 +66,7 @@ export function podStatus(
   const phase = finalPhase(pod, all, before, context);
   const time = formatTime(context.nowMs);
   const earlier = (before?.conditions ?? pod.status?.conditions ?? []) as Condition[];
-  // It is made while volumes are being made, and is of no use before these are there.
+  // The sandbox is created concurrently with the volumes and is not reported until they are ready.
   const sandbox = seen.volumesReady || seen.containers.size > 0 ? seen.sandbox : undefined;
   const sandboxReady = sandbox?.running === true && !context.stopped;
   const { verdict } = context;
@@ -92,16 +95,19 @@ export function podStatus(
   };
 }
 
-/** What all containers have together, where the pod itself says so. */
+/** Returns the pod-level resources, if the pod specifies any. */
 function wholeOf({ spec: { resources } }: Pod): Pick<PodStatus, 'resources' | 'allocatedResources'> {
   if (!resources) return {};
   return { resources, ...(resources.requests && { allocatedResources: resources.requests }) };
 }
 
-/** Init containers are told in the order of the spec, others so. */
+/** Init container statuses are in spec order; all others are sorted by name. */
 const byName = (a: ContainerStatus, b: ContainerStatus): number => (a.name < b.name ? -1 : 1);
 
-/** An init container that has done its work runs once more in a new sandbox, and the API lets it not begin anew: what was told of its end stays until it ends again. */
+/**
+ * A completed init container runs again in a new sandbox, but the API rejects a transition out of its terminated state.
+ * The reported termination therefore stays until the container terminates again.
+ */
 function withToldEnd(
   pod: Pod,
   container: Container,
@@ -126,12 +132,13 @@ function finalPhase(
   if (isTerminalPhase(before?.phase)) return before!.phase as Phase;
   if (context.verdict && context.stopped) return 'Failed';
   const phase = phaseOf(pod, all, context.ending);
-  // Terminal only once everything has stopped: others read it as "nothing of it runs any more".
+  // Report a terminal phase only once everything has stopped, because controllers take it to mean that nothing runs any
+  // more.
   if (isTerminalPhase(phase) && !context.stopped) return hasBegun(pod, all) ? 'Running' : 'Pending';
   return phase;
 }
 
-/** The status of a pod that the node refuses to run. */
+/** Returns the status of a pod that the node has rejected. */
 export function rejectedStatus(pod: Pod, verdict: PodVerdict, nowMs: number): PodStatus {
   const generation = pod.metadata.generation;
   return {

@@ -1,4 +1,6 @@
-/** exec, attach, port-forward and logs of the node's pods. Errors travel as the stream's end, in Kubernetes' words. */
+/**
+ * Serves exec, attach, port-forward and logs for the node's pods. Errors close the stream and use Kubernetes' messages.
+ */
 import type { BusStream } from '../../bus/stream.js';
 import { BadRequestError, InternalError, NotFoundError, StatusError, type Status } from '../../schemas/errors.js';
 import { type PodStreamOpen, streamChannel } from '../../schemas/messages/node-link.js';
@@ -71,7 +73,7 @@ function idForLogs(actor: PodActor, open: PodStreamOpen & { kind: 'logs' }): str
   const where = `container "${name}" in pod "${open.pod}"`;
   const known = actor.container(name);
   if (options.previous) {
-    // A container that waits to be started again has its end as the previous one.
+    // For a container that is waiting to restart, the previous logs are those of the instance that just exited.
     const waiting = known?.current.state === 'exited' && actor.waitingReason(name) !== undefined;
     const previous = waiting ? known.current : known?.previous;
     if (!previous) throw new BadRequestError(`previous terminated ${where} not found`);
@@ -100,7 +102,7 @@ function runningId(actor: PodActor, name: string): string {
   throw new BadRequestError(`container ${name} is not created or running`);
 }
 
-/** The Status that ends exec and attach, on the error channel. */
+/** Writes the final Status of exec or attach to the error channel. */
 async function writeStatus(stream: BusStream, exitCode: number): Promise<void> {
   const status: Status =
     exitCode === 0

@@ -1,4 +1,4 @@
-/** Which of a pod's image pull secrets fit an image. Pure. */
+/** Selects the image pull secrets that match an image. Pure. */
 import type { Secret } from '../../schemas/meta/object.js';
 import type { RegistryAuth } from '../containers/container-runtime.js';
 import { fitOf } from '../containers/registry-pattern.js';
@@ -10,7 +10,10 @@ interface Entry {
   identitytoken?: string;
 }
 
-/** All that match, the longest path first; empty where none does. `own`: Docker configurations of the machine itself, which come last. */
+/**
+ * Returns all matching credentials, longest path first. `own` holds the node's own Docker configuration files, whose
+ * credentials come last.
+ */
 export function authsFor(image: string, secrets: readonly Secret[], own: readonly string[] = []): RegistryAuth[] {
   return [...matching(image, secrets.map(entriesOf)), ...matching(image, own.map(loginsOf))];
 }
@@ -32,13 +35,13 @@ function entriesOf({ data }: Secret): Record<string, Entry> {
 const loginsOf = (text: string): Record<string, Entry> =>
   withPasswords(parsed<{ auths?: Record<string, Entry> }>(text)?.auths);
 
-/** Those that a helper program keeps have none here, and are of no use. */
+/** Drops entries without credentials, such as those that a credential helper stores. */
 function withPasswords(entries: Record<string, Entry> = {}): Record<string, Entry> {
   const isUsable = ({ auth, username, identitytoken }: Entry) => Boolean(auth || username || identitytoken);
   return Object.fromEntries(Object.entries(entries).filter(([, entry]) => isUsable(entry)));
 }
 
-/** A broken one helps nobody; the pull then says that it is not authorized. */
+/** Ignores invalid JSON. The pull then fails as unauthorized. */
 function parsed<T extends object>(text: string): T | undefined {
   try {
     return (JSON.parse(text) as T | null) ?? undefined;

@@ -1,4 +1,4 @@
-/** Tells how a resize of a pod goes on, in the kubelet's words. */
+/** Records the kubelet's Events for the progress of a pod resize. */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { PodVerdict } from './pod-status.js';
 
@@ -9,7 +9,10 @@ export class ResizeEvents {
 
   constructor(private readonly tell: Tell) {}
 
-  /** Asked whenever something has changed. `pending`: why it can't have what it asks for; `progress`: there while its containers are being given it. */
+  /**
+   * Called after every change. `pending` is why the resize cannot be applied yet; `progress` is set while it is being
+   * applied.
+   */
   look(
     pod: Pod,
     pending: PodVerdict | undefined,

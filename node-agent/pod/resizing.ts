@@ -1,4 +1,7 @@
-/** Resizing pods in place (KEP-1287): what containers have while that isn't what they ask for. Pure. */
+/**
+ * In-place pod resize (KEP-1287): compares the resources that containers have with those that their spec requests.
+ * Pure.
+ */
 import { type Amounts, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { compareQuantities } from '../../schemas/meta/quantity.js';
@@ -9,13 +12,13 @@ import { runtimeLabels } from './runtime-labels.js';
 type Resources = NonNullable<Container['resources']>;
 
 export interface Resizing {
-  /** What it has until then. */
+  /** The resources that the container has until the resize is applied. */
   readonly has: Resources;
-  /** `cpu`, `memory`: what the container itself asks for, which is what its resizePolicy is about. */
+  /** Which of the container's own resources (`cpu`, `memory`) have changed. Its resizePolicy applies to these. */
   readonly changed: readonly string[];
 }
 
-/** What a container may have: where it has no limit of its own, it may have all that its pod has. */
+/** Returns a container's effective resources. Pod-level limits apply where it has no limit of its own. */
 function effective({ spec }: Pod, { resources = {} }: Container): Resources {
   const { cpu, memory } = spec.resources?.limits ?? {};
   if (cpu === undefined && memory === undefined) return resources;
@@ -23,13 +26,13 @@ function effective({ spec }: Pod, { resources = {} }: Container): Resources {
   return { ...resources, limits: { ...whole, ...resources.limits } };
 }
 
-/** How it is kept what a container was given. */
+/** Serializes the resources applied to a container. */
 export const resourcesText = (pod: Pod, container: Container): string => JSON.stringify(effective(pod, container));
 
-/** Its spec is as it was created: most pods are never resized, and cost nothing here. */
+/** Whether the spec is unchanged since creation. A fast path, since most pods are never resized. */
 const isUnchanged = ({ metadata }: Pod): boolean => (metadata.generation ?? 1) === 1;
 
-/** Undefined unless a running container has yet to be given what its pod says. */
+/** Returns the pending resize of a running container, if any. */
 export function resizingOf(
   pod: Pod,
   container: Container,
@@ -38,7 +41,8 @@ export function resizingOf(
   if (isUnchanged(pod) || !isRunning(observed)) return undefined;
   const given = observed?.resources ?? observed?.current.labels[runtimeLabels.resources];
   if (given === resourcesText(pod, container)) return undefined;
-  // A container of an older version doesn't say: it is given once more what the API believes that it has.
+  // Containers created by older versions have no resources label. Use the status from the API and apply the resources
+  // again.
   const has = given === undefined ? reportedResources(pod, container) : (JSON.parse(given) as Resources);
   const others = namesThatDiffer(effective(pod, container), has);
   if (others.length === 0 && given !== undefined) return undefined;
@@ -51,7 +55,7 @@ const namesThatDiffer = ({ limits, requests }: Resources, has: Resources): reado
     (name) => !isSame(limits?.[name], has.limits?.[name]) || !isSame(requests?.[name], has.requests?.[name]),
   );
 
-/** Limits of the pod are told of the pod. */
+/** Drops the limits inherited from the pod, which are reported at pod level. */
 function ownOf(has: Resources, { resources }: Container): Resources {
   if (!has.limits) return has;
   const own = Object.entries(has.limits).filter(([name]) => resources?.limits?.[name] !== undefined);
@@ -67,7 +71,7 @@ function reportedResources({ status }: Pod, { name, resources = {} }: Container)
 const isSame = (a: string | number | undefined, b: string | number | undefined): boolean =>
   a === b || (a !== undefined && b !== undefined && compareQuantities(a, b) === 0);
 
-/** Undefined where all containers have what they may have. */
+/** Returns undefined if all containers have their allocated resources. */
 export function resizeInProgress(pod: Pod, seen: PodObservation): { reason?: string; message?: string } | undefined {
   if (isUnchanged(pod)) return undefined;
   const { containers, initContainers = [] } = pod.spec;
@@ -79,7 +83,7 @@ export function resizeInProgress(pod: Pod, seen: PodObservation): { reason?: str
   return message ? { reason: 'Error', message } : {};
 }
 
-/** A pod with the resources that it had in an earlier state. */
+/** Returns the pod with the resources of an earlier version of it. */
 export const withResourcesOf = (pod: Pod, earlier: Pod): Pod =>
   withResources(
     pod,
@@ -87,7 +91,10 @@ export const withResourcesOf = (pod: Pod, earlier: Pod): Pod =>
     ({ name, resources }) => containerNamed(earlier, name)?.resources ?? resources,
   );
 
-/** A pod that an earlier agent ran, with the resources that it had there if it has asked for more since: whether there is room for that is to be seen once all are here. */
+/**
+ * Returns a pod that an earlier agent ran with its previous resources, if it has requested more since. Whether the
+ * increase fits is decided after all pods have been admitted.
+ */
 export function asItRan(pod: Pod): Pod {
   if (isUnchanged(pod)) return pod;
   const whole = pod.spec.resources && (pod.status?.resources ?? pod.spec.resources);

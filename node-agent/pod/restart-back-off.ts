@@ -1,4 +1,7 @@
-/** How long something that keeps failing waits: 10 s doubling to 5 min, forgotten after 10 min of quiet. As the kubelet's flowcontrol.Backoff. */
+/**
+ * Backoff for repeated failures, like the kubelet's flowcontrol.Backoff: 10 s doubling to 5 min, reset after 10 min
+ * without a failure.
+ */
 import { backOffMs } from '../../schemas/back-off.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import type { Container } from '../../schemas/meta/object.js';
@@ -11,7 +14,9 @@ interface Entry {
   readonly updatedMs: number;
 }
 
-/** Keyed by container or image; all times are monotonic milliseconds. One per pod, so it is bounded by the pod's spec. */
+/**
+ * Keyed by container or image; all times are monotonic milliseconds. One per pod, so it is bounded by the pod's spec.
+ */
 export class RestartBackOff {
   readonly #entries = new SparseMap<string, Entry>();
 
@@ -20,7 +25,10 @@ export class RestartBackOff {
     private readonly maxMs: number = agentLimits.backOffMaxMs,
   ) {}
 
-  /** When a thing that failed at `failedMs` may be tried again, and the delay that is told to users; undefined when it may be at once. */
+  /**
+   * Returns when something that failed at `failedMs` may be retried and the delay to show to users, or undefined if it
+   * may be retried now.
+   */
   waitAfter(key: string, failedMs: number, nowMs: number): { untilMs: number; delayMs: number } | undefined {
     const entry = this.#entries.get(key);
     if (!entry || this.#expired(entry, failedMs)) return undefined;
@@ -28,13 +36,13 @@ export class RestartBackOff {
     return untilMs > nowMs ? { untilMs, delayMs: entry.delayMs } : undefined;
   }
 
-  /** Since the last `next`: for pulls, whose failure is the moment of the entry. */
+  /** Like `waitAfter`, measured from the last call of `next`. Used for image pulls, which call it when they fail. */
   waitSinceUpdate(key: string, nowMs: number): { untilMs: number; delayMs: number } | undefined {
     const entry = this.#entries.get(key);
     return entry && this.waitAfter(key, entry.updatedMs, nowMs);
   }
 
-  /** Counts one more try. */
+  /** Records one more attempt. */
   next(key: string, failedMs: number, nowMs: number): void {
     const entry = this.#entries.get(key);
     const fresh = !entry || this.#expired(entry, failedMs);
@@ -55,6 +63,6 @@ export class RestartBackOff {
   }
 }
 
-/** One that has another image or other resources needn't wait for what it was. */
+/** Whether the image or resources have changed, in which case the earlier backoff no longer applies. */
 export const isCorrected = (before: Container, after: Container): boolean =>
   before.image !== after.image || !deepEqual(before.resources ?? {}, after.resources ?? {});

@@ -1,4 +1,7 @@
-/** Pods all of whose containers begin anew when one of them ends as its rule says (KEP-5532). Each time is a round, and what is of an earlier one is history. Pure. */
+/**
+ * Supports pods that restart all containers when one exits with a matching rule (KEP-5532). Each such restart begins a
+ * new round, and containers of earlier rounds are obsolete. Pure.
+ */
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
 import { containerNamed, restartRule } from './pod-facts.js';
@@ -7,7 +10,7 @@ import { runtimeLabels } from './runtime-labels.js';
 
 const RESTART_ALL = 'RestartAllContainers';
 
-/** Few pods can, and others cost nothing here. */
+/** Whether any container has such a rule. Few pods do, and the others skip the remaining checks. */
 export const mayRestartAll = ({ spec }: Pod): boolean =>
   [...(spec.initContainers ?? []), ...spec.containers].some(hasRule);
 
@@ -18,20 +21,20 @@ const roundIn = ({ labels }: ContainerState): number => Number(labels[runtimeLab
 
 type Seen = Pick<PodObservation, 'containers' | 'doomed'>;
 
-/** The round of the containers that run or are to be started. */
+/** Returns the round of the containers that are running or about to start. */
 export function roundOf(pod: Pod, seen: Seen): number {
   if (!mayRestartAll(pod)) return 0;
   const [round, isOver] = lastRound(pod, seen);
   return isOver ? round + 1 : round;
 }
 
-/** One has ended so, and none has begun since. */
+/** Whether a container has triggered a restart of all containers and none has started since. */
 export const isRestartingAll = (pod: Pod, seen: Seen): boolean => mayRestartAll(pod) && lastRound(pod, seen)[1];
 
 function lastRound(pod: Pod, { containers, doomed }: Seen): [round: number, isOver: boolean] {
   const all = [...containers.values()].map(({ current }) => current).filter(({ kind }) => kind !== 'ephemeral');
   const round = Math.max(0, ...all.map(roundIn));
-  // One that the agent itself has ended only restarts alone.
+  // A container that the agent killed restarts alone.
   const hasEnded = (state: ContainerState) =>
     roundIn(state) === round && state.state === 'exited' && doomed.get(state.name)?.id !== state.id;
   return [round, all.some((state) => hasEnded(state) && endsRound(pod, state))];

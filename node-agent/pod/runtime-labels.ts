@@ -1,15 +1,20 @@
-/** What the agent adds to the labels of containers beside the identity that the runtime itself keeps: all of it must survive the agent. */
+/**
+ * The labels that the agent puts on containers, in addition to the runtime's identity labels. They hold state that must
+ * survive an agent restart.
+ */
 export const runtimeLabels = {
-  /** The sandbox's attempt that the container joined: init containers run again in a new sandbox. */
+  /** The attempt number of the container's sandbox. Init containers run again in a new sandbox. */
   sandboxAttempt: 'io.troupe.sandbox-attempt',
-  /** How often all of the pod's containers had begun anew before it (restart-rounds.ts); absent where never. */
+  /**
+   * How many times all of the pod's containers had been restarted before this one (restart-rounds.ts). Absent if never.
+   */
   round: 'io.troupe.round',
-  /** The image as the pod's spec names it: a container whose spec names another is restarted. */
+  /** The image as named in the pod's spec. A container is restarted when its spec names another. */
   image: 'io.troupe.image',
-  /** Of cpu, memory and the like, what the container was created with (resizing.ts). */
+  /** The resources that the container was created with (resizing.ts). */
   resources: 'io.troupe.resources',
-  /** What status.imageID shows: a repository digest where there is one. */
+  /** The value of status.imageID: a repository digest if there is one. */
   imageId: 'io.troupe.image-id',
-  /** Of a sandbox: what its pod has of the machine (pod-holding.ts). */
+  /** On a sandbox: the node resources that its pod occupies (pod-footprint.ts). */
   holding: 'io.troupe.holding',
 } as const;

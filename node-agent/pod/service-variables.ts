@@ -1,4 +1,4 @@
-/** What a container's environment says of Services, as the kubelet names it: for programs that don't ask DNS. Pure. */
+/** Builds the kubelet's Service environment variables, for applications that do not use DNS. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 
@@ -9,7 +9,10 @@ export interface ApiService {
 
 const nameOf = (text: string): string => text.replaceAll('-', '_').toUpperCase();
 
-/** Of all Services of the pod's namespace that have an address, unless it doesn't want them. `services`: by `namespace/name`. */
+/**
+ * Returns the variables of all Services with a cluster IP in the pod's namespace, unless `enableServiceLinks` is false.
+ * `services` is keyed by `namespace/name`.
+ */
 export function linkVariables(
   { metadata, spec }: Pod,
   services: ReadonlyMap<string, ServiceItem>,
@@ -22,10 +25,10 @@ export function linkVariables(
   return variables;
 }
 
-/** They are the same for all containers, which then share their texts. */
+/** Cached so that all containers share the same strings. */
 const apiVariablesMade = new WeakMap<ApiService, ReadonlyMap<string, string>>();
 
-/** What every pod is told of the API's own Service. */
+/** Returns the variables of the `kubernetes` Service, which every pod gets. */
 export function apiVariables(service: ApiService | undefined): ReadonlyMap<string, string> {
   const made = service && apiVariablesMade.get(service);
   if (made) return made;
