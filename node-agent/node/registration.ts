@@ -72,7 +72,10 @@ export class Registration {
       this.#accept(desired);
     } catch (error) {
       this.#isRegistering = false;
-      logger.debug({ node: nodeName, error: (error as Error).message }, 'the control plane is out of reach');
+      logger.debug(
+        { node: nodeName, error: (error as Error).message },
+        'failed to register with the control plane; will retry',
+      );
       if (this.#whenRegistered.length > 0 && this.#backOff.delayMs >= LONG_RETRY_MS) onRefusal?.(error as Error);
       this.#retryLater();
     }

@@ -64,7 +64,7 @@ export class PodSandbox {
   /** Without this Event, a process that waits for a cluster DNS name would hang with no explanation. */
   #tellMissingDns(pod: Pod): void {
     const why =
-      'this node has no DNS of the cluster, for which its agent must be root, so names of Services are not found. Falling back to "Default" policy, the machine\'s own settings.';
+      'cluster DNS is not available on this node because the node agent is not running as root, so Service names will not resolve. Falling back to "Default" policy, which uses the DNS settings of the host.';
     this.services.event(pod, 'Warning', 'MissingClusterDNS', why);
   }
 
