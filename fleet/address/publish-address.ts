@@ -1,4 +1,4 @@
-/** Writes a control-plane node's new address into its record, from which the other machines learn it. */
+/** Writes a control-plane node's new address to its record, from which the other machines read it. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -14,7 +14,7 @@ import { hostIn } from '../supervisor/server-files.js';
 const DEADLINE_MS = 30_000;
 const RETRY_MS = 500;
 
-/** Uses the first API server among `hosts` that works. Can be repeated. Throws one line. */
+/** Uses the first working API server among `hosts`. Idempotent. Throws one line on failure. */
 export async function publishAddress(
   folder: FleetFolder,
   address: string,

@@ -1,4 +1,4 @@
-/** Sees whether this machine's gateway answers: a machine without one doesn't get the API's address. */
+/** Probes this machine's gateway. A machine whose gateway is down must not get the API's virtual IP. */
 import { request } from 'node:https';
 import type { Clock } from '../../runtime/process/clock.js';
 
@@ -20,7 +20,10 @@ export class ApiWatch {
     return this.#isThere;
   }
 
-  /** A gateway that lives is enough: without a store all are unready, and some still answer reads. Its certificate is no matter, since nothing is told to it. */
+  /**
+   * Checks liveness, not readiness: without a store all gateways are unready, yet some still serve reads. The
+   * certificate is not verified, because the probe sends nothing secret.
+   */
   #ask(): void {
     const { host, port, clock } = this;
     const asked = request({ host, port, path: '/livez', rejectUnauthorized: false, agent: false }, (response) => {

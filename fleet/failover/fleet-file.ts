@@ -1,4 +1,4 @@
-/** The fleet as this machine's file has it, read again when the file changes. */
+/** Holds the fleet configuration and reloads it when its file changes. */
 import { existsSync, statSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -10,10 +10,10 @@ const LOOK_EVERY_MS = 2_000;
 export class FleetFile {
   readonly #folder: FleetFolder;
   #fleet: Fleet;
-  /** The time of the file that was read last; the first look reads it once more. */
+  /** The modification time at the last read. It starts at 0, so the first poll reads the file again. */
   #changedMs = 0;
 
-  /** Throws one line that says what to do. */
+  /** Throws one line with the cause and the fix. */
   constructor(
     file: string,
     private readonly clock: Clock,
@@ -28,7 +28,7 @@ export class FleetFile {
     return this.#fleet;
   }
 
-  /** A file that `init` has put beside it; undefined where there is none. */
+  /** Reads a secret that `init` stored next to the fleet file. Undefined if it does not exist. */
   secret(name: keyof typeof secretsBeside): string | undefined {
     return existsSync(this.#folder.path(name)) ? this.#folder.secret(name) : undefined;
   }
@@ -47,7 +47,7 @@ export class FleetFile {
     });
   }
 
-  /** The old one stays in force until the new one can be read. */
+  /** The previous configuration stays in effect until the new one can be read. */
   #read(): void {
     const { mtimeMs } = statSync(this.#folder.file);
     if (mtimeMs === this.#changedMs) return;

@@ -1,11 +1,13 @@
 /**
- * A port that refuses nobody. While an address is still here but its server has ended, the kernel would refuse whoever connects; without an answer clients ask again after a second, when another
- * machine has the address. Connections that the next owner doesn't know are ended as ever, since those answers look otherwise.
+ * Drops the TCP resets that reject new connections to the API's virtual IP. If the server has exited while the address
+ * is still on this machine, the kernel would refuse clients. With no reply, they retry after a second, when another
+ * machine has the address. Resets for established connections that a new owner does not know have different flags and
+ * still pass.
  */
 import { runProgram } from '../../node-agent/network/machine-program.js';
 
 const table = 'troupe-keeper';
-/** Repeatable. */
+/** Idempotent: it creates the table before deleting it. */
 const removed = `table ip ${table}\ndelete table ip ${table}\n`;
 
 export async function quietPort(address: string, port: number): Promise<void> {

@@ -1,4 +1,4 @@
-/** The way to the voters of a fleet, from one of its control machines. */
+/** Creates the client for a fleet's etcd members on a control-plane node. */
 import { Agent as HttpAgent } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { EtcdRegister } from './etcd-register.js';
@@ -6,13 +6,13 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { type Fleet, ownControl, type secretsBeside } from '../../schemas/fleet/machines.js';
 
 export interface KnownFleet {
-  /** As it is now. */
+  /** The current configuration. */
   readonly fleet: Fleet;
-  /** Undefined where there is none. */
+  /** Undefined if the secret does not exist. */
   secret(name: keyof typeof secretsBeside): string | undefined;
 }
 
-/** This machine's own voter is asked first. */
+/** The local etcd member is tried first. */
 export function registerOf(known: KnownFleet, clock: Clock): EtcdRegister {
   const [ca, cert, key] = [known.secret('ca'), known.secret('certificate'), known.secret('key')];
   const isSecret = ca !== undefined && cert !== undefined && key !== undefined;

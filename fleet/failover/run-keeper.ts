@@ -1,4 +1,7 @@
-/** `troupe keeper`: this control machine's part in keeping the store's master and the shared addresses. */
+/**
+ * `troupe keeper`: runs this control-plane node's failover manager, which manages the Redis primary and the virtual
+ * IPs.
+ */
 import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
 import type { AddressName, HeldAddresses } from './held-addresses.js';
 import { Keeper } from './keeper.js';

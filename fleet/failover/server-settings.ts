@@ -1,13 +1,13 @@
-/** How the servers that a keeper leads are started: Redis' settings as in redis.conf, and the configuration of the voter, etcd. */
+/** The Redis and etcd configuration that the failover manager depends on. */
 import { type Fleet, type FleetPorts, ownControl } from '../../schemas/fleet/machines.js';
 import { NOWHERE } from './nowhere.js';
 
-/** What a keeper needs of Redis, besides a port, a folder and users. */
+/** The Redis settings that failover requires, apart from port, directory and users. */
 export const redisSettings: Readonly<Record<string, string>> = {
-  // It never starts as a master: only the keeper knows whether its data is still the truth.
+  // Redis never starts as a primary: only the failover manager knows whether its data is current.
   replicaof: `${NOWHERE.host} ${NOWHERE.port}`,
   appendonly: 'yes',
-  // Also where it copies: what it confirms is on its disk.
+  // On replicas too, so that every acknowledged write is on disk.
   appendfsync: 'always',
   'no-appendfsync-on-rewrite': 'no',
   'aof-use-rdb-preamble': 'yes',
@@ -17,21 +17,22 @@ export const redisSettings: Readonly<Record<string, string>> = {
   'repl-ping-replica-period': '1',
   'repl-timeout': '10',
   'repl-diskless-sync-delay': '0',
-  // So much may be written while a machine is away before it has to copy everything.
+  // How much can be written while a node is down before it needs a full resync.
   'repl-backlog-size': '64mb',
   'repl-backlog-ttl': '0',
 };
 
-/** The voter holds a kilobyte, which changes some times a second: older versions of it go after minutes. */
+/** etcd holds about a kilobyte that changes several times a second. Old revisions are compacted after a few minutes. */
 const VOTER_SETTINGS = {
   'heartbeat-interval': 100,
   'election-timeout': 700,
-  // Else a machine that was cut off comes back with a vote of its own, and nothing is decided for a second: long enough for addresses to end.
+  // Otherwise a member that returns from a partition forces an election, which blocks decisions for a second: long
+  // enough for the virtual IP leases to expire.
   'pre-vote': true,
   'auto-compaction-mode': 'revision',
   'auto-compaction-retention': '1000',
   'snapshot-count': 10_000,
-  // Keepers speak JSON. It is on by default, but not where there is a file.
+  // Failover managers use the JSON gateway. It is on by default, except when etcd reads a configuration file.
   'enable-grpc-gateway': true,
   logger: 'zap',
   'log-level': 'warn',
@@ -39,15 +40,15 @@ const VOTER_SETTINGS = {
 
 export interface VoterFiles {
   readonly data: string;
-  /** This machine's certificates; without them nothing is secret, which is for tests. */
+  /** This machine's certificates. Without them, traffic is unencrypted, which is only for tests. */
   readonly tls?: { readonly ca: string; readonly certificate: string; readonly key: string };
 }
 
-/** The voter listens on the keepers' port, and for its own kind on the next one. */
+/** The peer URL. etcd listens for clients on the `keeper` port and for peers on the next one. */
 export const voterUrl = (address: string, { keeper }: FleetPorts, isSecret = true): string =>
   `${isSecret ? 'https' : 'http'}://${address}:${keeper + 1}`;
 
-/** What etcd on this machine reads from a file. What it says of the other voters counts at the first start alone. */
+/** This machine's etcd configuration file. The member list applies only at the first start. */
 export function voterConfig(fleet: Fleet, { data, tls }: VoterFiles): string {
   const { controlMachines, clusterId, ports } = fleet;
   const { name, address } = ownControl(fleet)!;

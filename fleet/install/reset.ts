@@ -1,4 +1,4 @@
-/** `troupe reset`: removes from this machine what the list of `init` or `join` names, and nothing else. */
+/** `troupe reset`: removes exactly what the install manifest of `init` or `join` lists. */
 import { existsSync, lstatSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
@@ -21,21 +21,21 @@ export interface ResetOptions {
   readonly yes: boolean;
 }
 
-/** Runs one step and returns whether it succeeded. A failure is noted and does not stop the reset. */
+/** Runs one step and returns whether it succeeded. A failure is recorded and does not stop the reset. */
 type Attempt = (what: string, work: () => Promise<unknown>) => Promise<boolean>;
 
-/** What `troupe run` creates in the data directory. Each may be a mount point or a link, too. */
+/** The entries that `troupe run` creates in the data directory. Each may itself be a mount point or a symlink. */
 const dataEntries = ['redis', 'nats', 'voter', 'keeper', 'host', 'gateway', 'node', 'machine', 'programs'];
 const isOwnEntry = (name: string): boolean => dataEntries.includes(name) || name.startsWith('run.log');
 
-/** Removes the keys even if another step fails, and then throws with what is left. Can be repeated. */
+/** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
 export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const progress = new Progress();
   const folder = new FleetFolder(file);
   const made = readMade(folder.folder);
   if (!made) return progress.say(`Nothing was made here by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`);
   const fleet = readableFleet(folder);
-  // Without keepers the first control machine has the only master.
+  // Without failover managers, the first control-plane node runs the only Redis primary.
   const hasStore = fleet !== undefined && !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
   const loses = hasStore ? `all objects of the cluster ${fleet.cluster}` : 'its pods and volumes';
   if (!yes) {
@@ -43,7 +43,7 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
     if (!isAnybodyThere()) throw new Error(`this machine would lose ${loses}: --yes says that it should`);
     if (!(await agreed(question, false))) return progress.say('Nothing was touched.');
   }
-  process.chdir('/'); // The current directory may be one of those that are deleted.
+  process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(folder.kubeconfig)) await removeSaying(folder.kubeconfig, progress);
   const problems = await removeMade(made, folder.folder, progress);
   if (problems.length > 0)
@@ -57,11 +57,11 @@ function readableFleet(folder: FleetFolder): Fleet | undefined {
   try {
     return folder.read();
   } catch {
-    return undefined; // It is only needed for the messages.
+    return undefined; // The fleet file is needed only for messages.
   }
 }
 
-/** Returns one line for each thing that is left. The list itself stays then, so that the reset can be repeated. */
+/** Returns one line for each item that remains. The manifest is then kept, so that the reset can be retried. */
 async function removeMade(made: Made, listFolder: string, progress: Progress): Promise<readonly string[]> {
   const problems: string[] = [];
   const attempt: Attempt = (what, work) =>
@@ -99,12 +99,12 @@ async function removeData(data: string, made: Made, attempt: Attempt, progress: 
   const hasRun = existsSync(node) && isClusterFolder(node);
   const isNodeDown =
     !hasRun || (await attempt('remove the pods', () => takeDown({ data: node, purge: true, yes: true }, progress)));
-  // The next attempt finds the containers by the agent's state, which it keeps without the agent's key.
+  // Keep the agent's state, by which a retry finds the containers, but delete its key.
   if (!isNodeDown) rmSync(path.join(node, 'bus.nkey'), { force: true });
   const entries = dataEntries.filter((name) => name !== 'node' || isNodeDown).map((name) => path.join(data, name));
   const left = entries.flatMap((entry) => emptyDirectory(entry));
   for (const entry of entries) removeIfPossible(entry);
-  // A disk or a directory that the administrator provided may have got other files since.
+  // A disk or directory provided by the administrator may contain other files by now.
   const isProvided =
     made.existing?.includes(data) || lstatSync(data).isSymbolicLink() || isMountPoint(realpathSync(data));
   const foreign = isProvided ? entriesIn(data).filter((name) => !isOwnEntry(name)) : [];
@@ -114,12 +114,12 @@ async function removeData(data: string, made: Made, attempt: Attempt, progress: 
   return left;
 }
 
-/** A mount point, a symbolic link and a directory with content stay. */
+/** Leaves mount points, symlinks and non-empty directories in place. */
 function removeIfPossible(directory: string): void {
   try {
     rmdirSync(directory);
   } catch {
-    // Content that is left has been reported.
+    // Any remaining content has already been reported.
   }
 }
 

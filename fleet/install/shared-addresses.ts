@@ -15,8 +15,8 @@ const entriesOf = ({ storeAddress, apiAddress }: SharedAddresses): (readonly [st
 ];
 
 /**
- * Returns one line for each address that this machine, at `ownAddress`, could not take. `areHeld`: the cluster is using
- * the addresses, so they are expected to answer.
+ * Returns one line for each virtual IP that this machine, at `ownAddress`, could not hold. With `areHeld`, the cluster
+ * already uses the addresses, so they are not probed.
  */
 export async function sharedAddressProblems(
   shared: SharedAddresses,
@@ -32,7 +32,7 @@ export async function sharedAddressProblems(
     if (all.some((one) => one.address === address)) return `${flag} ${address} belongs to this machine: ${unused}`;
     const problem = subnetProblem(address, own?.cidr ?? `${ownAddress}/32`);
     if (problem !== undefined) return `${flag} ${address} ${problem}`;
-    // Only root can probe, and the plan reports that already.
+    // Probing requires root, which the preflight checks already report.
     if (areHeld || !own || process.getuid?.() !== 0) return [];
     return probeAddress(own.device, address).then(
       (holder) => (holder === undefined ? [] : `${flag} ${address} is in use by the device ${holder}: ${unused}`),
@@ -51,7 +51,7 @@ export function subnetProblem(address: string, ownCidr: string): string | undefi
   return isReserved ? `is the network or broadcast address of ${ipRangeText(subnet)}: choose another` : undefined;
 }
 
-/** Returns one line for each address of the control plane that the settings would give to a Service. Pure. */
+/** Returns one line for each control-plane address that the load balancer pool could assign to a Service. Pure. */
 export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string[] {
   const text = flags['--load-balancer-pool']?.at(-1);
   const pool = text === undefined ? [] : balancerPoolOf(text);
@@ -64,7 +64,7 @@ export function poolProblems(fleet: Fleet, flags: SettingFlags): readonly string
   });
 }
 
-/** Why a cluster with that many control-plane nodes is not highly available; undefined where it is. Pure. */
+/** Returns why a cluster with that many control-plane nodes is not highly available, or undefined if it is. Pure. */
 export function availabilityWarning(fleet: Fleet, controlPlaneNodes: number): string | undefined {
   const first = fleet.controlMachines[0]!.name;
   const fix = 'run `troupe backup`, reset the control-plane nodes, and run `troupe restore` with both flags';

@@ -1,8 +1,8 @@
-/** Whether a machine may join by a token; if not, why, in a sentence for whoever typed it. Pure. */
+/** Validates join tokens and records their use. Pure. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { JoinRequest, TokenRecord } from './join-messages.js';
 
-/** The longest life that `--hours` allows, and an hour for clock skew. */
+/** The longest lifetime that `--hours` allows, plus an hour for clock skew. */
 const lifeMaxMs = (24 * 7 + 1) * 3_600_000;
 
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
@@ -21,7 +21,10 @@ export function whyRefused(
   return undefined;
 }
 
-/** The token once that machine has used it; undefined where it had before, and its answer was lost on the way. */
+/**
+ * Returns the record after this machine's use. Undefined if the machine has used it before and is retrying after a lost
+ * response.
+ */
 export function afterUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
   if (hasUsed(token, machine)) return undefined;
   const { usesLeft, usedBy, usedWith = [] } = token;

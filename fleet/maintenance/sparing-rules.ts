@@ -1,9 +1,12 @@
-/** Which control machines a cluster can do without; if not, why, in a sentence for whoever typed it. Pure. */
+/**
+ * Decides whether a control-plane node can be drained, replaced, removed or used for recovery. Each rule returns a
+ * message for the user if not. Pure.
+ */
 import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { leftBehindBy } from '../supervisor/fleet-news.js';
 
-/** The control machines of a cluster, the first one first, and whether keepers choose the master among them. */
+/** The control-plane nodes in join order, and whether failover managers elect the Redis primary among them. */
 export interface Control {
   readonly names: readonly string[];
   readonly hasKeepers: boolean;
@@ -14,11 +17,11 @@ export const controlOf = (fleet: Fleet): Control => ({
   hasKeepers: hasKeepers(fleet),
 });
 
-/** Without keepers the first machine has the master for good, however many copy it. */
+/** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
 export const hasOnlyMaster = (name: string, control: Control): boolean =>
   !control.hasKeepers && control.names[0] === name;
 
-/** `living` are the control machines that answer. Keepers need both of the others for a majority. */
+/** `responding` lists the control-plane nodes that respond. A quorum needs both of the other two. */
 export function whyNotSpared(name: string, control: Control, living: readonly string[]): string | undefined {
   const lost = control.names.find((other) => other !== name && !living.includes(other));
   if (!control.hasKeepers || lost === undefined) return undefined;
@@ -38,7 +41,10 @@ export function whyNotRemoved(name: string, control: Control): string | undefine
   return `${name} is one of ${CONTROL_MACHINES_MAX} control machines, and with two no other one could die: \`${commandLine('machines', ['replace', name])}\` gives its place to another one`;
 }
 
-/** Why this machine may not go on alone. `answers` are those of the other control machines. */
+/**
+ * Returns why this node cannot recover the cluster on its own. `answers` holds the other control-plane nodes'
+ * responses.
+ */
 export function whyNotRecovered(fleet: Fleet, answers: ReadonlyMap<string, Fleet>): string | undefined {
   const { machine } = fleet;
   const control = controlOf(fleet);

@@ -1,11 +1,11 @@
-/** Selects from a fleet's settings, and turns them into the arguments and files of one process. Pure. */
+/** Selects and merges fleet settings, and converts them to the arguments and files of one process. Pure. */
 import path from 'node:path';
 import type { SettingFlags, SettingValues } from '../../schemas/fleet/settings.js';
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { type ProcessRole, settingCatalog } from './setting-flags.js';
 import { auditFiles } from './audit-files.js';
 
-/** Stands in a stored file for the directory of the process that reads it. */
+/** In a stored file, this is replaced with the directory of the process that reads it. */
 export const DIRECTORY_PLACEHOLDER = '/@troupe-settings@';
 
 const auditFileNames: Readonly<Record<string, string>> = {
@@ -20,14 +20,14 @@ export const storedFileName = (flag: string, index: number): string =>
 const isFileOf = (flag: string, name: string): boolean =>
   name === auditFileNames[flag] || name.startsWith(`setting-${flag.slice(2)}.`);
 
-/** The chosen flags with their files. */
+/** The selected flags with their files. */
 export function pickSettings({ flags, files }: SettingValues, isChosen: (flag: string) => boolean): SettingValues {
   const chosen = Object.entries(flags).filter(([flag]) => isChosen(flag));
   const theirs = Object.entries(files).filter(([name]) => chosen.some(([flag]) => isFileOf(flag, name)));
   return { flags: Object.fromEntries(chosen), files: Object.fromEntries(theirs) };
 }
 
-/** Each flag of `changes` replaces its namesake, with its files. */
+/** Each flag in `changes` replaces the same flag in `base`, including its files. */
 export function mergeSettings(base: SettingValues, changes: SettingValues): SettingValues {
   const rest = pickSettings(base, (flag) => !(flag in changes.flags));
   return { flags: { ...rest.flags, ...changes.flags }, files: { ...rest.files, ...changes.files } };

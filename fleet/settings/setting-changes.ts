@@ -1,4 +1,4 @@
-/** Which changes of settings a running cluster cannot take, and why. Pure. */
+/** Validates settings changes for a running cluster. Pure. */
 import type { EncryptionRule } from '../../runtime/snapshots/encryption/encryption-configuration.js';
 import type { SettingValues } from '../../schemas/fleet/settings.js';
 import { settingCatalog } from './setting-flags.js';
@@ -32,7 +32,9 @@ export function changeProblems(before: SettingValues, after: SettingValues, cont
   return problems;
 }
 
-/** The processes store these flags' values themselves: those of the ingress proxy, and those whose help says so. */
+/**
+ * Flags whose values the processes persist themselves: those of the ingress proxy, and those whose help text says so.
+ */
 export const isRemembered = (flag: string): boolean =>
   flag.startsWith('--edge') ||
   /default: .*\b(last|previous) start/.test(settingCatalog().get(flag)?.option.description ?? '');

@@ -1,6 +1,6 @@
 /**
- * Copies the files that settings name into the settings, with the files that those name in turn. Hosts and gateways run
- * as users of their own and on other machines, so they can read none of the originals.
+ * Embeds the files that settings refer to, including files that those refer to in turn. Hosts and gateways run as
+ * separate users and on other machines, so they cannot read the originals.
  */
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -50,7 +50,9 @@ function readBounded(file: string): string {
   return readFileSync(file, 'utf8');
 }
 
-/** Follows the `path` of an admission plugin and each `kubeConfigFile`. A file without them is kept as it was written. */
+/**
+ * Follows the `path` of each admission plugin and each `kubeConfigFile`. A file without references is stored unchanged.
+ */
 function embedReferences(file: string, store: Store, isPluginFile = false): string {
   const text = readBounded(file);
   let hasReferences = false;
@@ -65,7 +67,7 @@ function embedReferences(file: string, store: Store, isPluginFile = false): stri
   return hasReferences ? `${rewritten}\n` : text;
 }
 
-/** A kubeconfig that contains its certificates and its token. */
+/** Returns a kubeconfig with its certificates and token inlined. */
 function inlineKubeconfig(file: string): string {
   readBounded(file);
   const { url, tls, token } = webhookConnection(file, ['https:', 'http:']);

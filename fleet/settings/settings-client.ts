@@ -1,4 +1,4 @@
-/** Requests for a fleet's settings to the join port of a control-plane node, which answers without the API or the store. */
+/** Client for the settings endpoint on a control-plane node's join port, which works without the API or the store. */
 import { createHmac } from 'node:crypto';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -8,19 +8,19 @@ import { hostIn } from '../supervisor/server-files.js';
 
 const timeoutMs = 5_000;
 
-/** What one control-plane node has, and how far its processes are. */
+/** The settings of one control-plane node and the state of its processes. */
 export interface SettingsStatus {
   readonly settings: FleetSettings;
   readonly era: number;
-  /** The flags that its version knows. */
+  /** The flags that the node's version supports. */
   readonly knownFlags: readonly string[];
-  /** The processes that are not ready with these settings, with the last line of each. */
+  /** The processes that are not yet ready with these settings, each with its last output line. */
   readonly pending: Readonly<Record<string, string>>;
   /** The processes that have just exited, with their errors. */
   readonly failed: Readonly<Record<string, string>>;
 }
 
-/** The node runs a release without settings, or does not know the machine. */
+/** The node runs a release without fleet settings, or has no record of the machine. */
 export class SettingsNotServedError extends Error {}
 
 /** Only control-plane nodes have the password that this is derived from. */

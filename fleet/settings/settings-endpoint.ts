@@ -33,7 +33,7 @@ export async function answerSettings(
   return [200, {}];
 }
 
-/** Returns undefined for a body that is too large or no JSON. */
+/** Returns undefined if the body is too large or is not JSON. */
 async function readJson(request: IncomingMessage): Promise<unknown> {
   let text = '';
   for await (const chunk of request.setEncoding('utf8')) {

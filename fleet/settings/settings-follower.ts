@@ -13,7 +13,7 @@ export const SETTINGS_POLL_MS = 15_000;
 const firstAnswerMs = 1_000;
 
 export class SettingsFollower {
-  /** The number of changes whose restarts have not all begun. */
+  /** The number of changes whose restarts are still being issued. */
   #applying = 0;
   #isStopped = false;
 
@@ -24,7 +24,7 @@ export class SettingsFollower {
     private readonly apply: () => Promise<void>,
   ) {}
 
-  /** Waits briefly for a first answer, so that a machine that missed a change does not start with old settings. */
+  /** Waits briefly for a first response, so that a machine that missed a change does not start with old settings. */
   async start(): Promise<void> {
     const { clock, ends } = this.life;
     ends.push(() => {
@@ -88,7 +88,7 @@ export class SettingsFollower {
     }
   }
 
-  /** Settings spread only from a node whose control plane runs with them, so a bad change stays where it was made. */
+  /** Settings propagate only from a node whose control plane is ready with them, so a bad change does not spread. */
   async #pollPeer(address: string, ownEra: number): Promise<void> {
     const { settings, era, pending } = await fetchStatus(this.folder, address);
     const isProven = !('host' in pending || 'gateway' in pending);

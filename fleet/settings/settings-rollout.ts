@@ -1,4 +1,4 @@
-/** Takes new settings to the control-plane nodes one at a time, and goes back where a process refuses them. */
+/** Rolls new settings out to one control-plane node at a time, and rolls back if a process fails to start with them. */
 import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { settingCatalog } from './setting-flags.js';
@@ -16,7 +16,7 @@ interface RolloutPorts {
   readonly say: (line: string) => void;
 }
 
-/** Resolves when all of `machines` run with `next`. Rejects with the cause and with the state that the cluster is in. */
+/** Resolves when all `machines` run with `next`. Rejects with the cause and the state that the cluster is left in. */
 export async function rollOut(
   machines: readonly string[],
   before: FleetSettings,
@@ -34,7 +34,10 @@ export async function rollOut(
   }
 }
 
-/** Returns the error of a process that exits. A slow process is no reason to go back: it may have used a new key. */
+/**
+ * Returns the error of a process that exits. A slow process causes no rollback, because it may already have used a new
+ * key.
+ */
 async function applyOn(
   machine: string,
   settings: FleetSettings,

@@ -1,4 +1,6 @@
-/** `troupe store recover`: this control machine goes on alone, because the others are lost for good. */
+/**
+ * `troupe store recover`: continues the cluster on this control-plane node alone after the others are permanently lost.
+ */
 import { randomBytes } from 'node:crypto';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import path from 'node:path';
@@ -86,7 +88,10 @@ async function ownCopy(fleet: Fleet, folder: FleetFolder, hasView: boolean) {
   };
 }
 
-/** Its id is a new one, and so is its era: the voters of the others have no say any more, and the others see that they are left behind. */
+/**
+ * Assigns a new cluster ID, which excludes the old etcd members, and a new era, from which the old nodes detect that
+ * they are no longer members.
+ */
 function goAlone(fleet: Fleet, folder: FleetFolder): void {
   rmSync(path.join(fleet.data, 'voter'), { recursive: true, force: true });
   const { name, address } = ownControl(fleet)!;

@@ -1,4 +1,7 @@
-/** How a command reaches a cluster's Redis as its administrator: by the files of a control machine, or by `--store` where the cluster was set up by hand. */
+/**
+ * Builds admin access to a cluster's Redis, from a control-plane node's files or, for a manually installed cluster,
+ * from `--store`.
+ */
 import { silentLogger } from '../../runtime/process/logger.js';
 import { ClusterFormat } from '../../runtime/snapshots/redis/cluster-format.js';
 import type { RedisAccess } from '../../runtime/snapshots/redis/redis-link.js';
@@ -19,15 +22,15 @@ export interface StoreOptions {
 
 export interface StoreAccess extends RedisAccess {
   readonly cluster: string;
-  /** Absent where the cluster was set up by hand. */
+  /** Absent for a manually installed cluster. */
   readonly fleet?: Fleet;
 }
 
-/** Where commands reach the Redis primary: over loopback if it is always on this node, whose address may have changed. */
+/** The Redis primary's address. Uses loopback if the primary is always on this node, whose address may have changed. */
 export const adminStoreHost = (fleet: Fleet): string =>
   !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine ? '127.0.0.1' : storeHost(fleet);
 
-/** Throws one line where the options lead to no store. */
+/** Throws one line if the options do not identify a store. */
 export function storeAccess(options: StoreOptions): StoreAccess {
   const { store, cluster = 'troupe' } = options;
   if (store !== undefined) {

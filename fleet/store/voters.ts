@@ -1,4 +1,4 @@
-/** The voters of a fleet's control machines, when one of them is replaced or changes its address. */
+/** Updates etcd membership when a control-plane node is replaced or changes its address. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
@@ -6,7 +6,7 @@ import { type KnownFleet, registerOf } from '../failover/register-of.js';
 import { voterUrl } from '../failover/server-settings.js';
 import type { FleetFolder } from '../state/fleet-folder.js';
 
-/** They refuse while they don't all know of each other, which a change before this one may have left so. */
+/** etcd rejects membership changes until all members are connected, which may take a while after a previous change. */
 const patienceMs = 30_000;
 const retryMs = 500;
 
@@ -23,7 +23,10 @@ export const knownFleet = (folder: FleetFolder, fleet: () => Fleet = () => folde
   secret: (name) => folder.secret(name),
 });
 
-/** Resolves when that machine's voter may begin, and one that is no control machine any more has no vote. Rejects where most of the others don't agree in time. */
+/**
+ * Adds the machine's etcd member and removes members that are no longer control-plane nodes. Rejects if no quorum
+ * accepts the change in time.
+ */
 export async function letVoterIn(machine: string, { folder, fleet, clock }: Place): Promise<void> {
   const register = registerOf(knownFleet(folder, fleet), clock);
   const { controlMachines, ports } = fleet();
@@ -32,7 +35,7 @@ export async function letVoterIn(machine: string, { folder, fleet, clock }: Plac
   return retry(clock, () => register.letIn(beginner, controlMachines.map(urlOf)));
 }
 
-/** Gives this node's etcd member another address. Can be repeated. Rejects if etcd has no quorum. */
+/** Changes the address of this node's etcd member. Idempotent. Rejects if etcd has no quorum. */
 export function moveVoter(address: string, { folder, fleet, clock }: Place): Promise<void> {
   const register = registerOf(knownFleet(folder, fleet), clock);
   const { machine, ports } = fleet();
@@ -42,7 +45,7 @@ export function moveVoter(address: string, { folder, fleet, clock }: Place): Pro
 }
 
 async function retry(clock: Clock, work: () => Promise<void>): Promise<void> {
-  // Unlike the clock's timers, this pause keeps a command's process alive.
+  // Unlike the clock's timers, this pause keeps the command's process alive.
   for (const endMs = clock.monotonic() + patienceMs; ; await pause(retryMs)) {
     try {
       return await work();

@@ -1,4 +1,4 @@
-/** What runs on a machine of the fleet, in the order in which it is started. */
+/** Defines the processes that run on a fleet machine, in start order. */
 import { totalmem } from 'node:os';
 import path from 'node:path';
 import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
@@ -15,7 +15,7 @@ import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../s
 import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
 import type { Program } from './supervisor.js';
 
-/** Users that `init` and `join` make on control machines, so that no program reads another one's secrets. */
+/** The users that `init` and `join` create on control-plane nodes, so that no process can read another's secrets. */
 export const programUsers = {
   redis: 'troupe-redis',
   nats: 'troupe-nats',
@@ -25,10 +25,10 @@ export const programUsers = {
 } as const;
 
 const EXTRA_NAMES = '--apiserver-cert-extra-sans';
-/** Redis may use a quarter of the machine. */
+/** Redis may use a quarter of the machine's memory. */
 const memoryShare = 4;
 
-/** Throws where a file of the machine is missing. */
+/** Throws if one of the machine's key or certificate files is missing. */
 export function programsOf(
   folder: FleetFolder,
   fleet: Fleet,
@@ -52,20 +52,20 @@ export function programsOf(
   ];
 }
 
-/** The cluster's settings with this machine's own on top. */
+/** The cluster's settings, overridden by this machine's own. */
 export function settingsInEffect(folder: FleetFolder, fleet: Fleet, machines: readonly MachineRecord[]): SettingValues {
   const cluster = folder.readSettings();
   const own = ownControl(fleet) ? machines.find(({ name }) => name === fleet.machine)?.settings : cluster.machineFlags;
   return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
 }
 
-/** The file of `--encryption-config` that this machine's host reads; undefined where the store is not encrypted. */
+/** The `--encryption-config` file that this machine's host reads, or undefined if the store is not encrypted. */
 export function encryptionConfigOf(folder: FleetFolder): string | undefined {
   const name = folder.readSettings().flags['--encryption-config']?.at(-1);
   return name && path.resolve(folder.read().data, 'host', name);
 }
 
-/** The API's certificate also names the shared address. */
+/** Adds the API's virtual IP to the names in its certificate. */
 function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet): SettingValues {
   const names = [...(apiAddress ? [apiAddress.address] : []), ...(flags[EXTRA_NAMES] ?? [])];
   return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
@@ -80,7 +80,7 @@ function natsProgram(folder: FleetFolder, fleet: Fleet, machines: readonly Machi
     user: programUsers.nats,
     files: { ...certificateFiles(folder), 'nats.conf': natsConfig(fleet, machines, own) },
     reload: 'SIGHUP',
-    stopSignal: 'SIGUSR2', // Clients are sent to other servers one by one.
+    stopSignal: 'SIGUSR2', // Lame duck mode: clients move to other servers gradually.
   };
 }
 
@@ -89,7 +89,7 @@ function redisProgram(folder: FleetFolder, fleet: Fleet, machines: readonly Mach
   const passwords = { admin: folder.secret('redisAdmin'), replica: folder.secret('redisReplica') };
   const place = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
   const ask = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
-  // A server that has lived without keepers takes their settings while it runs.
+  // Applies the failover settings to a server that was started before the cluster became highly available.
   const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));
   const sets = [['tls-cert-file', `${own}/${tlsFiles.certificate}`], ...changes];
   const again = ['ACL LOAD', ...sets.map(([name, value]) => `CONFIG SET ${name} ${value}`)].join('\\n');
@@ -123,11 +123,12 @@ function voterProgram(folder: FleetFolder, fleet: Fleet): Program {
       ...certificateFiles(folder),
       'voter.json': voterConfig(fleet, { data: path.join(own, 'etcd'), tls }),
     },
-    reload: ['true'], // It reads its certificate for each connection, and is told of other voters by these.
+    // etcd rereads its certificate for each connection and learns of membership changes from its peers.
+    reload: ['true'],
   };
 }
 
-/** It gives this machine addresses, so it is root's. */
+/** Runs as root, because it adds the virtual IPs to this machine. */
 const keeperProgram = (folder: FleetFolder, { data }: Fleet): Program => ({
   name: 'keeper',
   command: process.execPath,
@@ -140,7 +141,7 @@ const keeperProgram = (folder: FleetFolder, { data }: Fleet): Program => ({
     '--data',
     path.join(data, 'keeper'),
   ],
-  // It reads the machine's own, and only at a start: new ones restart it.
+  // It reads the machine's certificates only at startup. Listing them here restarts it when they change.
   files: certificateFiles(folder),
 });
 
@@ -163,7 +164,8 @@ function troupeProgram(
   const name = role === 'agent' ? 'node' : role;
   const place = path.join(data, name);
   const keys = keyFilesOf(folder.folder, role);
-  // From its own server a control machine's process learns of the others, so that it needn't be restarted when there are more.
+  // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
+  // when nodes are added.
   const own = ownControl(fleet);
   const servers = own ? [own] : controlMachines;
   const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');

@@ -1,4 +1,7 @@
-/** `troupe run`: everything that belongs on this machine, started and kept by one process. The systemd unit has this command, and where no systemd runs, `init` and `join` start it. */
+/**
+ * `troupe run`: starts and supervises all of this machine's processes. The systemd unit runs this command. Without
+ * systemd, `init` and `join` start it directly.
+ */
 import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { livesUntilSignal } from '../../server/cluster/process-life.js';
@@ -26,7 +29,7 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
     throw new Error(`the data directory ${data} is empty, because ${mount} is not mounted: mount it`);
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
-  chmodSync(data, 0o711); // Each program's folder in it is its own.
+  chmodSync(data, 0o711); // Each subdirectory is private to its process.
   becomeChosen(new KeptPrograms(data));
   const own = path.join(data, 'machine');
   const other = runningCluster(own);

@@ -1,4 +1,4 @@
-/** What NATS and Redis of a control machine read. Pure: all of it follows from the fleet and the machines' records. */
+/** Generates the NATS and Redis configuration of a control-plane node from the fleet and the machine records. Pure. */
 import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { redisSettings } from '../failover/server-settings.js';
@@ -6,7 +6,7 @@ import { type Member, memberId } from '../permissions/members.js';
 import { natsAccount } from '../permissions/nats-account.js';
 import { hashedUserLine, serverUserLines } from '../permissions/redis-users.js';
 
-/** Each server finds its own copies of the machine's certificate in its folder. */
+/** Each server has its own copy of the machine's certificates in its directory. */
 export const tlsFiles = { ca: 'ca.crt', certificate: 'machine.crt', key: 'machine.key' } as const;
 
 interface KnownMember extends Member {
@@ -25,7 +25,10 @@ const membersOf = (machines: readonly MachineRecord[]): readonly KnownMember[] =
     })),
   );
 
-/** `folder` is where its certificate lies. A server takes new routes while it runs, but doesn't begin to listen for them then: so the first machine's does from the start. */
+/**
+ * `folder` contains the server's certificate. NATS can reload its routes but cannot start listening for them at run
+ * time, so even a single node listens from the start.
+ */
 export function natsConfig(fleet: Fleet, machines: readonly MachineRecord[], folder: string): string {
   const { ports, cluster, controlMachines } = fleet;
   const address = ownControl(fleet)?.address ?? '127.0.0.1';
@@ -67,13 +70,13 @@ export function redisUsers({ cluster }: Fleet, machines: readonly MachineRecord[
 }
 
 export interface RedisPlace {
-  /** The folder that has its certificate and its users. */
+  /** The directory that contains the certificate and the ACL file. */
   readonly folder: string;
   readonly data: string;
   readonly memoryBytes: number;
 }
 
-/** As deploy/systemd has it, with TLS. */
+/** The same configuration as in deploy/systemd, plus TLS. */
 export function redisConfig(
   fleet: Fleet,
   { folder, data, memoryBytes }: RedisPlace,
@@ -86,7 +89,7 @@ export function redisConfig(
     'tls-ca-cert-file': `${folder}/${tlsFiles.ca}`,
     'tls-cert-file': `${folder}/${tlsFiles.certificate}`,
     'tls-key-file': `${folder}/${tlsFiles.key}`,
-    // Its clients are known by their passwords.
+    // Clients authenticate with passwords.
     'tls-auth-clients': 'no',
     'tls-replication': 'yes',
     'protected-mode': 'no',
@@ -105,7 +108,7 @@ export function redisConfig(
     .join('');
 }
 
-/** Without keepers the first machine's is the master, and the others copy it. */
+/** Without failover managers, the first node is the primary and the others are its replicas. */
 function masterOf(fleet: Fleet): Readonly<Record<string, string>> {
   const { machine, controlMachines, ports } = fleet;
   const [first] = controlMachines;

@@ -1,4 +1,7 @@
-/** Keeps the programs of this machine running: starts them in order, again when they end, and stops them in reverse. */
+/**
+ * Supervises this machine's processes: starts them in order, restarts them when they exit, and stops them in reverse
+ * order.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 
@@ -6,17 +9,17 @@ export interface Program {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
-  /** The user that runs it; root where it is absent. */
+  /** The user to run as. Defaults to root. */
   readonly user?: string;
   readonly stopSignal?: NodeJS.Signals;
-  /** What it reads, by names in its own folder. */
+  /** File contents by name, written to the process's directory. */
   readonly files: Readonly<Record<string, string>>;
-  /** Makes the running program read files that have changed. It is restarted where this is absent. */
+  /** How to make the running process reload changed files. Without it, the process is restarted. */
   readonly reload?: readonly string[] | 'SIGHUP';
 }
 
 export interface RunningProgram {
-  /** Resolves with how it ended. */
+  /** Resolves with the exit code or signal. */
   readonly ended: Promise<string>;
   kill(signal: NodeJS.Signals): void;
   /** Rejects with one line. */
@@ -24,14 +27,14 @@ export interface RunningProgram {
 }
 
 export interface Launcher {
-  /** Writes its files first. */
+  /** Writes the process's files, then starts it. */
   start(program: Program): RunningProgram;
   writeFiles(program: Program): void;
 }
 
 const firstPauseMs = 500;
 const pauseMaxMs = 15_000;
-/** A program that ran for so long is started again at once. */
+/** The restart backoff is reset for a process that ran at least this long. */
 const wellMs = 60_000;
 const stopDeadlineMs = 35_000;
 
@@ -46,7 +49,7 @@ export class Supervisor {
 
   constructor(private readonly ports: Ports) {}
 
-  /** These run from now on, and no others. Resolves when those that changed have been told or begun again. */
+  /** Makes these the only running processes. Resolves when the changed ones have been reloaded or restarted. */
   async run(programs: readonly Program[]): Promise<void> {
     const names = new Set(programs.map(({ name }) => name));
     for (const [name, kept] of [...this.#kept].reverse()) {
@@ -61,7 +64,7 @@ export class Supervisor {
     }
   }
 
-  /** Does nothing if no program has that name. */
+  /** Does nothing if no process has that name. */
   async restart(name: string): Promise<void> {
     await this.#kept.get(name)?.restart();
   }
@@ -117,7 +120,7 @@ class KeptProgram {
     const startedMs = clock.monotonic();
     this.#running = running;
     void running.ended.then((how) => {
-      if (this.#running !== running) return; // It was to end.
+      if (this.#running !== running) return; // It was stopped deliberately.
       this.#running = undefined;
       if (clock.monotonic() - startedMs >= wellMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();

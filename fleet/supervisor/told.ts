@@ -1,4 +1,7 @@
-/** What the programs of this machine have said last, and which are ready: a file, so that `init` and `join` can wait for them and say what is in the way. */
+/**
+ * What the programs of this machine have said last, and which are ready: a file, so that `init` and `join` can wait for
+ * them and say what is in the way.
+ */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';

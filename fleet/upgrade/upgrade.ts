@@ -1,4 +1,7 @@
-/** `troupe upgrade`: this machine's programs go over to the version that is installed, or back to the one before. Pods run on. */
+/**
+ * `troupe upgrade`: switches this machine's processes to the installed version, or back to the previous one. Pods keep
+ * running.
+ */
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
 import { type Release, whyOtherFormat } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
@@ -18,7 +21,7 @@ export interface UpgradeOptions {
   readonly store?: string;
 }
 
-/** Repeatable. Where the new version doesn't become ready, the machine goes back by itself. */
+/** Idempotent. Rolls back automatically if the new version does not become ready. */
 export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise<void> {
   if (options.store !== undefined)
     throw new Error('--store is for `finish` and `status`: where a cluster was set up by hand, restart its processes');
@@ -34,7 +37,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   if (to === from) return progress.say(`${fleet.machine} runs ${from} already.`);
   const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
-  // A setting that its process remembers cannot be unset, so refusing it would block the way back for good.
+  // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
     throw new Error(
@@ -57,7 +60,10 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
 \`${commandLine('upgrade', ['back'])}\` leads back to ${from}, until \`${commandLine('upgrade', ['finish'])}\` gives the cluster a newer format.`);
 }
 
-/** A store that is away stops nothing, since the other version may be what brings it back. Its processes look at the format themselves. */
+/**
+ * An unavailable store does not block the switch, because the other version may be what fixes it. Processes also check
+ * the format at startup.
+ */
 async function assertKnowsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
   const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
   if (format === undefined) return;
@@ -68,7 +74,7 @@ async function assertKnowsFormat(name: string, its: Release, options: UpgradeOpt
   if (why !== undefined) throw new Error(`nothing was touched: the cluster ${why}`);
 }
 
-/** The next machine may go when this one has the whole store again. */
+/** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */
 async function takeBack(fleet: Fleet, folder: FleetFolder, options: UpgradeOptions): Promise<void> {
   if (!ownControl(fleet) || !hasKeepers(fleet)) return;
   await hasWholeStore(fleet.machine, folder);

@@ -11,10 +11,10 @@ import { fetchStatus, SettingsNotServedError, type SettingsStatus } from '../../
 export interface NodeState {
   readonly name: string;
   readonly address: string;
-  /** Absent where the node gave none. */
+  /** Absent if the node did not respond. */
   readonly status?: SettingsStatus;
   readonly error?: string;
-  /** It runs a release without settings. */
+  /** The node runs a release without fleet settings. */
   readonly isOutdated?: boolean;
 }
 
@@ -32,7 +32,7 @@ export function nodeStates(folder: FleetFolder): Promise<readonly NodeState[]> {
   return Promise.all(states);
 }
 
-/** Returns the flag for `dns`, `--dns` or an alias. Throws one line for anything else. */
+/** Resolves a name such as `dns`, `--dns` or an alias to its flag. Throws one line if it is not a setting. */
 export function settingNamed(name: string): string {
   const typed = `--${name.replace(/^--/, '')}`;
   const flag = flagAliases[typed] ?? typed;
@@ -41,7 +41,7 @@ export function settingNamed(name: string): string {
   throw new Error(`${typed} is not a setting: ${reason}`);
 }
 
-/** Prints no content of a file, since that may be secret. On a worker it prints what that machine has. */
+/** Never prints file contents, which may be secret. On a worker, prints that machine's settings. */
 export async function listSettings(options: MachinesOptions): Promise<void> {
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
