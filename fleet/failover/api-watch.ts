@@ -30,7 +30,7 @@ export class ApiWatch {
       this.#isThere = true;
       response.resume();
     });
-    const timer = clock.after(ANSWER_MAX_MS, () => asked.destroy(new Error('too late')));
+    const timer = clock.after(ANSWER_MAX_MS, () => asked.destroy(new Error('request timed out')));
     asked.on('error', () => {
       this.#isThere = false;
     });

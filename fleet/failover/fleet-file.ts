@@ -38,10 +38,7 @@ export class FleetFile {
       try {
         this.#read();
       } catch (error) {
-        this.logger.warn(
-          { file: this.#folder.file, error: (error as Error).message },
-          'the file of the fleet is not read',
-        );
+        this.logger.warn({ file: this.#folder.file, error: (error as Error).message }, 'failed to read the fleet file');
       }
       this.#again();
     });

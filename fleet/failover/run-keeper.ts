@@ -27,14 +27,18 @@ export function keeper({ fleet, data }: KeeperOptions): Promise<void> {
 async function keep(file: FleetFile, { clock, logger, progress, ends }: Life): Promise<void> {
   const { machine, ports, storeAddress, apiAddress } = file.fleet;
   const own = ownControl(file.fleet);
-  if (!own) throw new Error(`${machine} runs pods alone: keepers are for control machines`);
-  if (!storeAddress) throw new Error('the file of the fleet names no storeAddress, which is what a keeper moves');
+  if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
+  if (!storeAddress)
+    throw new Error('the fleet file has no storeAddress, the virtual IP that the failover manager requires');
   const addresses = new LeasedAddresses({ clock, logger });
   const server = new RedisStoreServer({ ...redisOf(file, own), machines: () => redisPlaces(file), clock });
   const api = apiAddress && new ApiWatch('127.0.0.1', ports.api, clock);
   if (apiAddress) {
     await quietPort(apiAddress.address, ports.api).catch((error: Error) =>
-      logger.warn({ error: error.message }, 'clients may be refused for a moment when the API moves'),
+      logger.warn(
+        { error: error.message },
+        'failed to suppress TCP resets: connections may be refused briefly when the API moves',
+      ),
     );
     ends.push(() => endQuiet().catch(() => {}));
   }
@@ -56,7 +60,7 @@ async function keep(file: FleetFile, { clock, logger, progress, ends }: Life): P
     server.close();
     addresses.close();
   });
-  progress.say(`Keeper ${machine} watches over the store at ${storeAddress.address}.`);
+  progress.say(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
   await Promise.race([over, addresses.ended.then((why) => Promise.reject(new Error(why)))]);
 }
 

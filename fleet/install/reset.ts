@@ -33,22 +33,25 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const progress = new Progress();
   const folder = new FleetFolder(file);
   const made = readMade(folder.folder);
-  if (!made) return progress.say(`Nothing was made here by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`);
+  if (!made)
+    return progress.say(
+      `Nothing to reset: this machine was not set up by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`,
+    );
   const fleet = readableFleet(folder);
   // Without failover managers, the first control-plane node runs the only Redis primary.
   const hasStore = fleet !== undefined && !hasKeepers(fleet) && fleet.controlMachines[0]?.name === fleet.machine;
-  const loses = hasStore ? `all objects of the cluster ${fleet.cluster}` : 'its pods and volumes';
+  const loses = hasStore ? `all objects of cluster ${fleet.cluster}` : "this machine's pods and volumes";
   if (!yes) {
-    const question = `This machine loses ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Go on?`;
-    if (!isAnybodyThere()) throw new Error(`this machine would lose ${loses}: --yes says that it should`);
-    if (!(await agreed(question, false))) return progress.say('Nothing was touched.');
+    const question = `This deletes ${loses}, and ${[...made.folders, ...made.units].join(', ')}. Continue?`;
+    if (!isAnybodyThere()) throw new Error(`reset would delete ${loses}: pass --yes to confirm`);
+    if (!(await agreed(question, false))) return progress.say('No changes were made.');
   }
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(folder.kubeconfig)) await removeSaying(folder.kubeconfig, progress);
   const problems = await removeMade(made, folder.folder, progress);
   if (problems.length > 0)
     throw new Error(
-      `the reset is incomplete. Fix this, and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
+      `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
     );
   progress.say(farewell(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));
 }
@@ -94,7 +97,7 @@ async function removeData(data: string, made: Made, attempt: Attempt, progress: 
       `${mount} is not mounted, and that disk still has the cluster's data and keys: mount it, or delete ${MADE_FILE} beside the fleet file if the disk is gone`,
     ];
   if (!existsSync(data)) return [];
-  await attempt('stop the processes', () => progress.step('Stopping its programs', () => stopPrograms(data)));
+  await attempt('stop the processes', () => progress.step('Stopping the processes', () => stopPrograms(data)));
   const node = path.join(data, 'node');
   const hasRun = existsSync(node) && isClusterFolder(node);
   const isNodeDown =
@@ -109,7 +112,7 @@ async function removeData(data: string, made: Made, attempt: Attempt, progress: 
     made.existing?.includes(data) || lstatSync(data).isSymbolicLink() || isMountPoint(realpathSync(data));
   const foreign = isProvided ? entriesIn(data).filter((name) => !isOwnEntry(name)) : [];
   left.push(...emptyDirectory(data, [...dataEntries, ...foreign]));
-  if (foreign.length > 0) progress.say(`${data} keeps what Troupe did not create: ${foreign.join(', ')}.`);
+  if (foreign.length > 0) progress.say(`Kept files in ${data} that Troupe did not create: ${foreign.join(', ')}.`);
   if (!isProvided) removeIfPossible(data);
   return left;
 }
@@ -125,7 +128,10 @@ function removeIfPossible(directory: string): void {
 
 function farewell({ packages }: Made, machine: string | undefined): string {
   const forget =
-    machine && `The cluster still lists it: \`${commandLine('machines', ['remove', machine])}\` on a control machine.`;
-  const stay = packages.length > 0 && `Debian's ${packages.join(', ')} stay: apt-get remove takes them away.`;
-  return ['Nothing of Troupe is left on this machine.', forget, stay].filter(Boolean).join('\n');
+    machine &&
+    `The cluster still lists this machine: run \`${commandLine('machines', ['remove', machine])}\` on a control-plane node.`;
+  const stay =
+    packages.length > 0 &&
+    `These Debian packages remain installed: ${packages.join(', ')}. Remove them with apt-get remove.`;
+  return ['Troupe has been removed from this machine.', forget, stay].filter(Boolean).join('\n');
 }

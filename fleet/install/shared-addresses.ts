@@ -46,7 +46,7 @@ export async function sharedAddressProblems(
 export function subnetProblem(address: string, ownCidr: string): string | undefined {
   const [ip, subnet] = [parseIp(address), parseIpRange(ownCidr)];
   if (!ip || !subnet || !containsIp(subnet, ip))
-    return `is outside this machine's subnet ${subnet ? ipRangeText(subnet) : ownCidr}: the shared addresses and all control-plane nodes must be in one subnet`;
+    return `is outside this machine's subnet ${subnet ? ipRangeText(subnet) : ownCidr}: the virtual IPs and all control-plane nodes must be in one subnet`;
   const isReserved = ip.value === subnet.base || ip.value === subnet.base + sizeOf(subnet) - 1n;
   return isReserved ? `is the network or broadcast address of ${ipRangeText(subnet)}: choose another` : undefined;
 }

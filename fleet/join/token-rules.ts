@@ -13,11 +13,11 @@ export function whyRefused(
   nowMs: number,
 ): string | undefined {
   const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
-  if (!isKnown) return "this cluster doesn't know the token: it was revoked, or belongs to another cluster";
+  if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
   if (token.untilMs <= nowMs) return endedSentence(token.untilMs, nowMs);
   if (token.untilMs > nowMs + lifeMaxMs) return "the token was created while the cluster's clock was ahead";
   if (token.usesLeft <= 0 && !hasUsed(token, machine))
-    return `the token was used already, by ${token.usedBy.join(', ')}`;
+    return `the token was already used by ${token.usedBy.join(', ')}`;
   return undefined;
 }
 
@@ -43,5 +43,5 @@ const hasUsed = ({ usedWith = [] }: TokenRecord, machine: JoinRequest['machine']
 
 export function endedSentence(untilMs: number, nowMs: number): string {
   const minutes = Math.max(1, Math.round((nowMs - untilMs) / 60_000));
-  return `the token ended ${minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`} ago`;
+  return `the token expired ${minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`} ago`;
 }

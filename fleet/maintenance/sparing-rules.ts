@@ -25,20 +25,20 @@ export const hasOnlyMaster = (name: string, control: Control): boolean =>
 export function whyNotSpared(name: string, control: Control, living: readonly string[]): string | undefined {
   const lost = control.names.find((other) => other !== name && !living.includes(other));
   if (!control.hasKeepers || lost === undefined) return undefined;
-  return `${lost} doesn't answer, and without it ${name} can't be spared for a moment`;
+  return `cannot take ${name} out of service: ${lost} is not responding, so the control plane would lose its quorum`;
 }
 
 export function whyNotReplaced(name: string, control: Control): string | undefined {
   if (!hasOnlyMaster(name, control)) return undefined;
-  const move = `\`${commandLine('backup', ['FILE'])}\` there and \`${commandLine('restore', ['FILE'])}\` on another machine move it`;
-  const recover = `; if it is lost, \`${commandLine('store', ['recover'])}\` on another control machine goes on without it`;
-  return `${name} has the only master of the cluster's store: ${move}${control.names.length > 1 ? recover : ''}`;
+  const move = `to move it, run \`${commandLine('backup', ['FILE'])}\` there and \`${commandLine('restore', ['FILE'])}\` on another machine`;
+  const recover = `; if it is lost, run \`${commandLine('store', ['recover'])}\` on another control-plane node`;
+  return `cannot replace ${name}, which runs the cluster's only Redis primary: ${move}${control.names.length > 1 ? recover : ''}`;
 }
 
 export function whyNotRemoved(name: string, control: Control): string | undefined {
-  if (hasOnlyMaster(name, control)) return `${name} has the cluster's store, and nothing goes on without it`;
+  if (hasOnlyMaster(name, control)) return `cannot remove ${name}: it runs the cluster's only Redis primary`;
   if (!control.hasKeepers || !control.names.includes(name)) return undefined;
-  return `${name} is one of ${CONTROL_MACHINES_MAX} control machines, and with two no other one could die: \`${commandLine('machines', ['replace', name])}\` gives its place to another one`;
+  return `cannot remove ${name}: with fewer than ${CONTROL_MACHINES_MAX} control-plane nodes, the cluster could not tolerate a failure. Use \`${commandLine('machines', ['replace', name])}\` instead`;
 }
 
 /**
@@ -48,17 +48,19 @@ export function whyNotRemoved(name: string, control: Control): string | undefine
 export function whyNotRecovered(fleet: Fleet, answers: ReadonlyMap<string, Fleet>): string | undefined {
   const { machine } = fleet;
   const control = controlOf(fleet);
-  if (!ownControl(fleet)) return `${machine} runs pods alone: type this on a control machine that is left`;
-  if (control.names.length === 1) return `${machine} is the only control machine: there is nobody to go on without`;
+  if (!ownControl(fleet)) return `${machine} is a worker node: run this command on a surviving control-plane node`;
+  if (control.names.length === 1)
+    return `${machine} is already the only control-plane node: there is nothing to recover`;
   const ahead = leftBehindBy(fleet, answers);
   if (ahead !== undefined)
-    return `${ahead} has gone on without ${machine} already: \`${commandLine('reset')}\` here, then join`;
+    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('reset')}\` here and join again`;
   const [living] = answers.keys();
   if (living === undefined) return undefined;
   if (control.hasKeepers)
-    return `${living} answers: two of three control machines go on by themselves. \`${commandLine('machines', ['replace', 'NAME'])}\` gives the lost one's place to another one`;
+    return `recovery is not needed: ${living} is responding, and two of three control-plane nodes form a quorum. Replace the failed node with \`${commandLine('machines', ['replace', 'NAME'])}\``;
   const master = [machine, ...answers.keys()].find((name) => hasOnlyMaster(name, control));
   return (
-    master && `${master} has the store's master, and ${master === machine ? living : 'it'} answers: nothing is lost`
+    master &&
+    `recovery is not needed: ${master} runs the Redis primary, and ${master === machine ? living : 'it'} is responding`
   );
 }

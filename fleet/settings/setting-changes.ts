@@ -8,9 +8,9 @@ import { changedFlags } from './process-settings.js';
 export const ENCRYPTION_FLAG = '--encryption-config';
 
 const immutable: Readonly<Record<string, string>> = {
-  '--service-cidr': 'Services have addresses of this range',
-  '--cluster-cidr': 'nodes and pods have addresses of this range',
-  '--node-cidr-mask-size': 'nodes have pod ranges of this size',
+  '--service-cidr': 'Services already have addresses in this range',
+  '--cluster-cidr': 'nodes and pods already have addresses in this range',
+  '--node-cidr-mask-size': 'nodes already have pod ranges of this size',
 };
 
 /** Returns one line for each problem. */

@@ -60,7 +60,7 @@ function call(folder: FleetFolder, address: string, path: string, credential?: s
       };
       text(response).then(parse).then(resolve, reject);
     });
-    sent.on('error', (error) => reject(options.signal.aborted ? new Error('no answer') : error));
+    sent.on('error', (error) => reject(options.signal.aborted ? new Error('request timed out') : error));
     sent.end(body);
   });
 }

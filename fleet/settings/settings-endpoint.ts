@@ -21,14 +21,14 @@ export async function answerSettings(
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
     const machine = folder.readMachines().find((one) => one.name === name);
-    if (!machine) return refusal(404, 'the cluster has no such machine');
+    if (!machine) return refusal(404, 'machine not found');
     return [200, workerSettings(folder.readSettings(), folder.read(), machine.settings)];
   }
   if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(folder))))
     return refusal(403, 'only control-plane nodes of this cluster may read or change its settings');
   if (method === 'GET') return [200, follower.status()];
   const settings = method === 'PUT' ? await readJson(request) : undefined;
-  if (!isFleetSettings(settings)) return refusal(400, 'the request has no valid settings');
+  if (!isFleetSettings(settings)) return refusal(400, 'the request body does not contain valid settings');
   follower.accept(settings);
   return [200, {}];
 }

@@ -56,11 +56,11 @@ async function applyOn(
   for (const deadlineMs = monotonic() + readyTimeoutMs; ; await pause(pollMs)) {
     const now = await status(machine).catch(() => undefined);
     if (now && (now.settings.revision !== settings.revision || now.settings.changedOn !== settings.changedOn))
-      throw unfinished(`the settings were changed on ${now.settings.changedOn} at the same time`);
+      throw unfinished(`the settings were changed concurrently on ${now.settings.changedOn}`);
     const [failed, pending] = now ? [affected(now.failed), affected(now.pending)] : [];
     if (failed) return `the ${failed[0]} on ${machine} did not start: ${failed[1]}`;
     if (now && !pending) return undefined;
     if (monotonic() > deadlineMs)
-      throw unfinished(pending ? `the ${pending[0]} is not ready (${pending[1]})` : 'no answer');
+      throw unfinished(pending ? `the ${pending[0]} is not ready (${pending[1]})` : 'the node is not responding');
   }
 }

@@ -49,33 +49,30 @@ export async function recoverStore({ fleet: file, yes, address: given }: Recover
   const missing = isViewLost
     ? `The last write to the copy on ${fleet.machine} was at ${copy.lastWrite.toISOString()}: later writes on other nodes are lost`
     : whatIsMissing(copy);
-  progress.say(`${lost.join(' and ')} ${lost.length > 1 ? "don't answer" : "doesn't answer"}.
-${missing}.
-${fleet.machine} would go on alone, with that. ${others.join(' and ')} must never run again as they are: \`${commandLine('reset')}\` there first, whatever is still on their disks.`);
+  progress.say(
+    `${lost.join(' and ')} ${lost.length > 1 ? 'are' : 'is'} not responding.\n${missing}.\n${fleet.machine} will continue with this data as the only control-plane node. ${others.join(' and ')} must never start again with the old data: run \`${commandLine('reset')}\` there first.`,
+  );
   if (!yes) {
-    if (!isAnybodyThere()) throw new Error('nothing was touched: --yes says that this machine shall go on alone');
-    if (!(await agreed(`Does ${fleet.machine} go on alone?`, false))) return progress.say('Nothing was touched.');
+    if (!isAnybodyThere()) throw new Error('no changes were made: pass --yes to confirm the recovery');
+    if (!(await agreed(`Continue with ${fleet.machine} as the only control-plane node?`, false)))
+      return progress.say('No changes were made.');
   }
   await restartMachine(folder, progress, () =>
     goAlone(withOwnAddress(fleet, { address }, interfaceOf(address)), folder),
   );
   const follow = commandLine('change-address', [address, '--node', fleet.machine]);
   const workers = address === ownControl(fleet)!.address ? '' : `On each worker, run:\n\n  ${follow}\n\n`;
-  process.stdout.write(`
-${fleet.machine} has the cluster ${fleet.cluster} alone. Its API is at ${address} now:
-
-  export KUBECONFIG=${folder.kubeconfig}
-
-${workers}For three control machines again, on the next two:
-
-  ${commandLine('machines', ['token', '--control', '--uses', '2'])}
-`);
+  process.stdout.write(
+    `\n${fleet.machine} is now the only control-plane node of cluster ${fleet.cluster}. The API is at ${address}:\n\n  export KUBECONFIG=${folder.kubeconfig}\n\n${workers}To return to three control-plane nodes, join two machines with the command printed by:\n\n  ${commandLine('machines', ['token', '--control', '--uses', '2'])}\n`,
+  );
 }
 
 async function ownCopy(fleet: Fleet, folder: FleetFolder, hasView: boolean) {
   const ask = (...words: readonly string[]) => askStore(folder, '127.0.0.1', words).then((text) => text.trim());
   if (Number(await ask('DBSIZE')) === 0)
-    throw new Error(`the copy of ${fleet.machine} is empty: \`${commandLine('restore', ['FILE'])}\` takes a backup`);
+    throw new Error(
+      `the store on ${fleet.machine} is empty: restore a backup with \`${commandLine('restore', ['FILE'])}\``,
+    );
   const mark = await ask('GET', MARK_KEY);
   const view = hasView ? await registerOf(knownFleet(folder), new SystemClock()).lastKnown() : undefined;
   const files = path.join(fleet.data, 'redis', 'appendonlydir');

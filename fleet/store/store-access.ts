@@ -39,11 +39,10 @@ export function storeAccess(options: StoreOptions): StoreAccess {
   }
   const folder = new FleetFolder(options.fleet);
   if (!folder.exists)
-    throw new Error(
-      'this is no machine of `troupe init`: --store redis://troupe.admin@HOST names the store of a cluster',
-    );
+    throw new Error('this machine is not part of a fleet: specify the store with --store redis://troupe.admin@HOST');
   const fleet = folder.read();
-  if (!ownControl(fleet)) throw new Error(`${fleet.machine} runs pods alone: type this on a control machine`);
+  if (!ownControl(fleet))
+    throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
   return {
     url: `rediss://${hostIn(adminStoreHost(fleet))}:${fleet.ports.redis}`,
     username: 'troupe.admin',

@@ -26,14 +26,14 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
   const mount = missingMount(readMade(folder.folder), data);
   // Otherwise the cluster would start with an empty store on the wrong disk.
   if (mount !== undefined)
-    throw new Error(`the data directory ${data} is empty, because ${mount} is not mounted: mount it`);
+    throw new Error(`the data directory ${data} is empty because ${mount} is not mounted: mount it`);
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
   chmodSync(data, 0o711); // Each subdirectory is private to its process.
   becomeChosen(new KeptPrograms(data));
   const own = path.join(data, 'machine');
   const other = runningCluster(own);
-  if (other) throw new Error(`the programs of this machine run already (process ${other.pid})`);
+  if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);
   return livesUntilSignal('machine', own, async (life) => {
     writeRunFile(own, { url: fleet, runtime: runtime ?? '' });
     life.ends.push(() => removeRunFile(own));
@@ -46,6 +46,6 @@ export function run({ fleet, runtime }: RunOptions): Promise<void> {
     const launcher = new ProcessLauncher(data, say);
     const supervisor = new Supervisor({ launcher, clock: life.clock, say });
     await new FleetMachine(folder, supervisor, runtime, life).start();
-    life.progress.say(`The programs of ${machine} in cluster ${cluster} are started.`);
+    life.progress.say(`Started the processes of ${machine} in cluster ${cluster}.`);
   });
 }

@@ -124,7 +124,7 @@ class KeptProgram {
       this.#running = undefined;
       if (clock.monotonic() - startedMs >= wellMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
-      say(`${this.program.name} ended (${how}), and is started again in ${delayMs / 1000} s`);
+      say(`${this.program.name} exited (${how}); restarting in ${delayMs / 1000} s`);
       this.#again = clock.after(delayMs, () => this.#start());
     });
   }

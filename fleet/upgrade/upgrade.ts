@@ -24,7 +24,9 @@ export interface UpgradeOptions {
 /** Idempotent. Rolls back automatically if the new version does not become ready. */
 export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise<void> {
   if (options.store !== undefined)
-    throw new Error('--store is for `finish` and `status`: where a cluster was set up by hand, restart its processes');
+    throw new Error(
+      '--store applies only to `finish` and `status`: upgrade a manually installed cluster by restarting its processes',
+    );
   const progress = new Progress();
   const folder = new FleetFolder(options.fleet);
   const fleet = folder.read();
@@ -32,16 +34,16 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
   const { chosen } = programs;
   const to = isBack ? chosen?.before : programs.keepOwn();
   if (to === undefined || chosen === undefined)
-    throw new Error(`${fleet.machine} has run no other version: there is no way back`);
+    throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
   const from = chosen.current;
-  if (to === from) return progress.say(`${fleet.machine} runs ${from} already.`);
+  if (to === from) return progress.say(`${fleet.machine} already runs ${from}.`);
   const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
   const unknown = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
     throw new Error(
-      `nothing was touched: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
+      `no changes were made: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
   if (unknown.length > 0) progress.say(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
   if (ownControl(fleet)) await assertKnowsFormat(to, programs.releaseOf(to), options);
@@ -54,10 +56,13 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
     await run(() => programs.choose(to));
   } catch (error) {
     await run(() => programs.chooseAgain(chosen));
-    throw new Error(`${fleet.machine} runs ${from} again, since ${to} did not begin: ${(error as Error).message}`);
+    throw new Error(
+      `rolled ${fleet.machine} back to ${from}, because ${to} failed to start: ${(error as Error).message}`,
+    );
   }
-  progress.say(`${fleet.machine} runs ${to}. Next: the same on another machine, until all have it.
-\`${commandLine('upgrade', ['back'])}\` leads back to ${from}, until \`${commandLine('upgrade', ['finish'])}\` gives the cluster a newer format.`);
+  progress.say(
+    `${fleet.machine} runs ${to}. Repeat this on each remaining machine, one at a time.\n\`${commandLine('upgrade', ['back'])}\` returns to ${from}, until \`${commandLine('upgrade', ['finish'])}\` switches the cluster to a newer storage format.`,
+  );
 }
 
 /**
@@ -69,9 +74,9 @@ async function assertKnowsFormat(name: string, its: Release, options: UpgradeOpt
   if (format === undefined) return;
   const why =
     format > its.format
-      ? `has format ${format}, and version ${name} knows formats up to ${its.format}: only \`${commandLine('restore')}\` of an earlier backup leads back to it`
+      ? `uses storage format ${format}, but version ${name} supports formats only up to ${its.format}: to return to it, use \`${commandLine('restore')}\` with an earlier backup`
       : whyOtherFormat(format, its);
-  if (why !== undefined) throw new Error(`nothing was touched: the cluster ${why}`);
+  if (why !== undefined) throw new Error(`no changes were made: the cluster ${why}`);
 }
 
 /** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */

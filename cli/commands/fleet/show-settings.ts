@@ -78,7 +78,8 @@ export function getSetting(name: string, options: MachinesOptions): void {
   const flag = settingNamed(name);
   const { flags, files } = new FleetFolder(options.fleet).readSettings();
   const values = flags[flag];
-  if (!values) throw new Error(`${flag} is not set on this machine: \`${commandLine('settings')}\` lists what is`);
+  if (!values)
+    throw new Error(`${flag} is not set on this machine: \`${commandLine('settings')}\` lists the current settings`);
   const texts = values.map((value) => (Object.hasOwn(files, value) ? files[value]!.trimEnd() : value));
   print(values.length === 0 ? 'true' : texts.join('\n'));
 }
