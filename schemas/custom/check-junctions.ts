@@ -1,4 +1,4 @@
-/** anyOf, oneOf, allOf and not. If one of several schemas should match and none does, the errors of the one that fits best are reported. */
+/** Validates anyOf, oneOf, allOf and not. If no alternative matches, the errors of the closest one are reported. */
 import { quoted } from '../meta/field-errors.js';
 import type { Report } from './report.js';
 import type { SchemaNode } from './schema-node.js';
@@ -27,7 +27,7 @@ function branchOf(node: SchemaNode, report: Report, check: Check): Report {
   return branch;
 }
 
-/** The first of those with the most matches. */
+/** The first branch with the most matches. */
 const bestOf = (branches: readonly Report[]): Report =>
   branches.reduce((best, branch) => (branch.matches > best.matches ? branch : best));
 

@@ -1,4 +1,4 @@
-/** Checks a value against a schema as Kubernetes' validator does: the same errors, in its order. */
+/** Validates a value against a schema, with the same errors in the same order as Kubernetes' validator. */
 import type { FieldError } from '../errors.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { checkJunctions } from './check-junctions.js';
@@ -9,7 +9,7 @@ import { Place, Report } from './report.js';
 import type { SchemaNode } from './schema-node.js';
 import { wrongTypeText } from './value-types.js';
 
-/** `prefix`: the field that holds the value, if it isn't the whole object. */
+/** `prefix` is the path of the field that holds the value, unless it is the whole object. */
 export function valueErrors(value: unknown, node: SchemaNode, prefix = ''): FieldError[] {
   const place = new Place(prefix);
   const first = new Report(place, true);
@@ -20,16 +20,16 @@ export function valueErrors(value: unknown, node: SchemaNode, prefix = ''): Fiel
   return report.errors;
 }
 
-/** The same without the errors of parts that are as they were. */
+/** Like `validateValue`, but omits errors in parts that are unchanged since `previous` (ratcheting). */
 export function changeErrors(value: unknown, previous: unknown, node: SchemaNode, prefix = ''): FieldError[] {
   const errors = valueErrors(value, node, prefix);
-  if (errors.length === 0) return errors; // Nearly always; only else it matters what was before.
+  if (errors.length === 0) return errors; // The common case needs no comparison with `previous`.
   const report = new Report(new Place(prefix));
   checkPart(value, node, report, previous);
   return report.errors;
 }
 
-/** `previous`: what this part of the object was, NONE if it is new. */
+/** `previous` is the old value of this part, or NONE if the part is new. */
 function checkPart(value: unknown, node: SchemaNode, report: Report, previous: unknown): void {
   if (previous === NONE) return checkValue(value, node, report);
   const own = new Report(report.place);
@@ -48,7 +48,7 @@ function checkValue(value: unknown, node: SchemaNode, report: Report, previous: 
   const kind = kindOf(value);
   checkType(kind, node, report);
   if (node.junctions) checkJunctions(node.junctions, report, (one, branch) => checkValue(value, one, branch));
-  report.matches += 4; // As for junctions and enum, which Kubernetes always looks at.
+  report.matches += 4; // Kubernetes counts junctions and enum as checked for every value.
   if (kind === TEXT) {
     report.matches++;
     checks?.text(value as string, report);

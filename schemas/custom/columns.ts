@@ -1,4 +1,4 @@
-/** The printer columns of a custom type: Name, and those of the definition. */
+/** The printer columns of a custom resource: Name, followed by the CRD's additionalPrinterColumns. */
 import { AGE_COLUMN, NAME_COLUMN } from '../kinds/define-kind.js';
 import type { Cell, Column } from '../kinds/kind.js';
 import { goFloat } from '../meta/go-float.js';
@@ -22,7 +22,9 @@ export interface ColumnPrinter {
   cells(object: KubeObject, nowMs: number): Cell[];
 }
 
-/** Without columns of its own a type has an age. Those from the first on whose path can't be read are left out, as in Kubernetes. */
+/**
+ * A CRD without columns gets Age. As in Kubernetes, a column with an invalid path is dropped along with all later ones.
+ */
 export function columnPrinterOf(own: readonly PrinterColumn[] = []): ColumnPrinter {
   const definitions = own.length > 0 ? own : [AGE];
   const paths = definitions.map(({ jsonPath }) => parseJsonPath(jsonPath));

@@ -1,4 +1,4 @@
-/** How a definition's versions are converted into each other. */
+/** Validates `spec.conversion` of a CRD. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { checkClientConfig } from '../kinds/admission/webhook-client-config.js';
@@ -6,13 +6,13 @@ import { forbidden, invalid, notSupported, pushInvalid, required } from '../meta
 import { dns1035Label } from '../meta/names.js';
 import type { CustomResourceDefinition } from './definition.js';
 
-/** Versions of the ConversionReview. */
+/** The supported versions of ConversionReview. */
 const REVIEWS: readonly string[] = ['v1', 'v1beta1'];
 const STRATEGIES: readonly string[] = ['None', 'Webhook'];
 
 type Conversion = NonNullable<CustomResourceDefinition['spec']['conversion']>;
 
-/** Errors name the fields as Kubernetes' internal form does, which has no `webhook` between. */
+/** Errors use the field paths of Kubernetes' internal type, which has no `webhook` level. */
 export function checkConversion(errors: Errors, { strategy, webhook }: Conversion, path: Path): void {
   const config = path.child('webhookClientConfig');
   const versions = path.child('conversionReviewVersions');

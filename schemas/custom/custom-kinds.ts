@@ -15,13 +15,13 @@ import { resourceValues } from './resource-values.js';
 import { selectableFieldsOf } from './selectable-fields.js';
 import { preparationsOf } from './status-rules.js';
 
-/** A version without a schema knows nothing of its objects, so it keeps them whole. */
+/** A version without a schema preserves all fields of its objects. */
 const ANYTHING: JsonSchema = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
 
 /**
- * One for each served version, in the definition's order, and one for the version that is stored, which alone has no `conversion`. The conversions of the others only
- * change the apiVersion, also where the definition names a webhook. Names are those that the cluster has accepted, if it has. Cheap, as a schema is only compiled when
- * the first object comes.
+ * Returns a kind for each served version and for the storage version, in the CRD's order. Only the storage version has
+ * no `conversion`; for the others it just changes the apiVersion, even if the CRD names a webhook. Uses the accepted
+ * names if there are any. Cheap, because a schema is only compiled for its first object.
  */
 export function customKinds(definition: CustomResourceDefinition): readonly KindDefinition[] {
   const { spec, status } = definition;
@@ -51,7 +51,10 @@ function kindOfVersion(
   const schema = version.schema?.openAPIV3Schema ?? ANYTHING;
   const rules = new CustomTypeRules(schema, namespaced, subresources.scale);
   const preparations = preparationsOf(subresources.status !== undefined);
-  /** An object of another kind gets this one error only. If it was stored as such, it can still be updated, so that it can be deleted. */
+  /**
+   * An object with the wrong kind gets only this error. If it was stored that way, it can still be updated, so that it
+   * can be deleted.
+   */
   const ofKind =
     (errorsOf: (object: KubeObject, previous: KubeObject) => FieldError[]) =>
     (object: KubeObject, previous: KubeObject): FieldError[] =>
@@ -110,7 +113,7 @@ function renaming(stored: Parameters<typeof apiVersionOf>[0], shown: Parameters<
   return { toStored: renamed(apiVersionOf(stored)), fromStored: renamed(apiVersionOf(shown)) };
 }
 
-/** The paths of replicas in those versions that keep them elsewhere than `scale` does. */
+/** The replicas paths of the versions whose path differs from that of `scale`. */
 function replicasElsewhere(
   group: string,
   versions: readonly DefinitionVersion[],
@@ -123,7 +126,7 @@ function replicasElsewhere(
   return paths.length > 0 ? (Object.fromEntries(paths) as ScalePaths['elsewhere']) : undefined;
 }
 
-/** In discovery's order. */
+/** In the order that discovery lists them. */
 function subresourcesOf(
   { status, scale }: NonNullable<DefinitionVersion['subresources']>,
   kind: string,

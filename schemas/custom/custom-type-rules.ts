@@ -1,4 +1,7 @@
-/** What one version of a definition makes of objects. Its schema is compiled when the first one comes, as most of a cluster's custom types are never used. */
+/**
+ * Prunes, defaults and validates the objects of one CRD version. The schema is compiled lazily, since most of a
+ * cluster's custom resource types are never used.
+ */
 import { compileRules, type RulesValidator } from '../cel/rules/compile-rules.js';
 import type { FieldError } from '../errors.js';
 import type { CustomStructure, ScalePaths } from '../kinds/kind.js';
@@ -16,7 +19,7 @@ import { scaleSpecErrors, scaleStatusErrors } from './scale-rules.js';
 import { HAS_RULES } from './schema-marks.js';
 import { SchemaNode } from './schema-node.js';
 
-/** Errors that may make a rule's own errors follow from them. */
+/** Errors after which CEL rules are skipped, because they would only report follow-up errors. */
 const BLOCKING: readonly string[] = [
   'FieldValueNotSupported',
   'FieldValueRequired',
@@ -70,7 +73,7 @@ export class CustomTypeRules {
     }
   }
 
-  /** In place, but for what is inside the object, which others may share. */
+  /** Mutates the top level of the object only. Nested values may be shared, so they are copied. */
   applyDefaults(object: KubeObject): void {
     const filled = withDefaults(object, this.root);
     if (filled !== object) Object.assign(object, filled);
@@ -85,7 +88,7 @@ export class CustomTypeRules {
     return this.#withRuleErrors(errors, object);
   }
 
-  /** But for the rules about metadata. What was wrong before, and is as it was, may stay. */
+  /** Does not validate metadata. Invalid values that are unchanged are accepted (ratcheting). */
   validateUpdate(next: KubeObject, previous: KubeObject): FieldError[] {
     const errors = [...changeErrors(next, previous, this.root), ...this.#scaleErrors(next)];
     resourceErrors(errors, next, this.root, '');
@@ -105,7 +108,7 @@ export class CustomTypeRules {
     return this.scale ? [...scaleSpecErrors(object, this.scale), ...scaleStatusErrors(object, this.scale)] : [];
   }
 
-  /** An object that had such an error before may keep it, and get more. */
+  /** If the old object already had duplicate list items, no such errors are reported, not even new ones. */
   #newListErrors(next: KubeObject, previous: KubeObject): FieldError[] {
     const errors = keyedListErrors(next, this.root);
     return errors.length > 0 && keyedListErrors(previous, this.root).length === 0 ? errors : [];

@@ -1,4 +1,4 @@
-/** Defaults must be what their own schema allows, and nothing that it would prune. */
+/** Validates a schema's defaults: each must satisfy its own schema and contain nothing that would be pruned. */
 import { compileRules } from '../cel/rules/compile-rules.js';
 import type { FieldError } from '../errors.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
@@ -11,14 +11,14 @@ import { MalformedMetadataError, resourceErrors, withKnownMetadata } from './res
 import { HAS_RULES } from './schema-marks.js';
 import type { SchemaNode } from './schema-node.js';
 
-/** The resource around a schema of metadata, in which alone its default can be judged. */
+/** The resource that encloses a metadata schema. A metadata default can only be validated as part of it. */
 interface Resource {
   readonly node: SchemaNode;
-  /** The resource that has the value in the schema's place. */
+  /** Builds a resource that has `value` at the schema's path. */
   holding(value: unknown): unknown;
 }
 
-/** `node` is compiled of the schema, which must be structural. */
+/** `node` is the compiled `schema`, which must be structural. */
 export function checkDefaults(errors: Errors, schema: JsonSchema, node: SchemaNode, path: Path): void {
   checkDefault(errors, schema, node, path, undefined);
 }
@@ -62,7 +62,7 @@ function checkOwnDefault(errors: Errors, value: unknown, schema: JsonSchema, nod
   errors.push(...(isGood && node.has & HAS_RULES ? ruleErrors(value, schema, path) : found));
 }
 
-/** A default must be right in a new object, and in one that had it before. */
+/** A default must pass the CEL rules both on create and on an update that leaves it unchanged. */
 function ruleErrors(value: unknown, schema: JsonSchema, path: Path): readonly FieldError[] {
   const rules = compileRules(schema);
   const again = rules?.validate(value, value);
@@ -84,7 +84,9 @@ function checkMetadataDefault(errors: Errors, value: unknown, node: SchemaNode, 
   }
 }
 
-/** What is wrong with the metadata of resources in the value; answers Go's words if it can't even be read. */
+/**
+ * Adds the metadata errors of embedded resources to `errors`. Returns Go's message if the metadata cannot be decoded.
+ */
 function resourceProblem(errors: Errors, value: unknown, node: SchemaNode, path: string): string | undefined {
   try {
     withKnownMetadata(value, node, path, []);

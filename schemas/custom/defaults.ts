@@ -1,9 +1,11 @@
-/** The defaults of a schema, set where fields are missing, or null where that isn't allowed. */
+/** Applies a schema's defaults to missing fields, and to null fields that are not nullable. */
 import { isJsonObject, type JsonObject, setOwn } from '../patch/json-value.js';
 import { HAS_DEFAULTS } from './schema-marks.js';
 import type { SchemaNode } from './schema-node.js';
 
-/** The value with its defaults, sharing what is unchanged; itself if it has them all. Defaults are shared too, and frozen. */
+/**
+ * Shares unchanged subtrees, and returns the value itself if no default applies. Default values are shared and frozen.
+ */
 export function withDefaults<T>(value: T, node: SchemaNode): T {
   if (!(node.has & HAS_DEFAULTS)) return value;
   if (Array.isArray(value)) return itemsWithDefaults(value, node) as T;

@@ -1,4 +1,4 @@
-/** What must be true of a CustomResourceDefinition, when it is created and when it changes. */
+/** Validates a CustomResourceDefinition on create and update. */
 import type { FieldError } from '../errors.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import { type Path, SPEC, STATUS } from '../kinds/pod/pod-path.js';
@@ -30,7 +30,10 @@ export function newDefinitionErrors(definition: CustomResourceDefinition): Field
   return [...errors, ...approvalErrors(definition)];
 }
 
-/** Objects are stored by group, plural, kind and scope: these stay, the last two from when there can be objects. */
+/**
+ * Objects are stored by group, plural, kind and scope, so these are immutable: the last two once the CRD is
+ * established.
+ */
 export function changedDefinitionErrors(
   next: CustomResourceDefinition,
   previous: CustomResourceDefinition,
@@ -38,7 +41,7 @@ export function changedDefinitionErrors(
   const errors: Errors = [];
   const isEstablished = conditionOf(previous.status?.conditions, 'Established')?.status === 'True';
   checkSpec(errors, next.spec);
-  // Before, it only keeps the type from being established.
+  // Until the CRD is established, a bad bundle only prevents that.
   if (isEstablished && whyNoCaBundle(caBundleOf(previous)) === undefined) checkCaBundle(errors, next);
   const check = (path: Path, after: string, before: string) => {
     if (after !== before) errors.push(invalid(path, after, IMMUTABLE));

@@ -1,4 +1,4 @@
-/** CustomResourceDefinitions (apiextensions.k8s.io/v1) as they are on the wire. */
+/** The wire types of CustomResourceDefinitions (apiextensions.k8s.io/v1). */
 import type { KubeObject } from '../meta/object.js';
 
 export interface ValidationRule {
@@ -10,7 +10,7 @@ export interface ValidationRule {
   readonly optionalOldSelf?: boolean;
 }
 
-/** JSONSchemaProps, without what a stored definition can't have. */
+/** JSONSchemaProps, without the keywords that a stored CRD cannot have. */
 export interface JsonSchema {
   readonly type?: string;
   readonly format?: string;

@@ -1,13 +1,13 @@
-/** Paths by which a definition names fields of its own schema: `.spec.size`. */
+/** Resolves paths such as `.spec.size`, by which a CRD refers to fields of its own schema. */
 import type { JsonSchema } from './definition.js';
 
 export interface FieldReference {
-  /** As errors write the field. */
+  /** The path as it is shown in errors. */
   readonly path: string;
   readonly schema: JsonSchema;
 }
 
-/** What the path leads to, or Kubernetes' words for one that leads nowhere. */
+/** Returns the field, or Kubernetes' error message if the path is invalid. */
 export function referredField(text: string, root: JsonSchema): FieldReference | string {
   let field: FieldReference = { path: '', schema: root };
   const tokens = text.match(/[.[\]]|[^.[\]]+/g) ?? [];

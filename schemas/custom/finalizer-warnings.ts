@@ -1,10 +1,10 @@
-/** Custom objects may have any finalizer; Kubernetes only warns of names that two writers could choose. */
+/** Custom resources may have any finalizer. Kubernetes only warns about unqualified names, which could collide. */
 import { qualifiedName } from '../meta/names.js';
 import type { KubeObject } from '../meta/object.js';
 
 const STANDARD: readonly string[] = ['kubernetes', 'orphan', 'foregroundDeletion'];
 
-/** Warnings about the finalizers that `previous` didn't have. */
+/** Returns warnings for the finalizers that `previous` did not have. */
 export function finalizerWarnings({ metadata }: KubeObject, previous?: KubeObject): string[] {
   const known = previous?.metadata.finalizers ?? [];
   const added = [...new Set(metadata.finalizers ?? [])].filter((name) => !known.includes(name)).sort();

@@ -1,4 +1,4 @@
-/** The formats that Kubernetes checks. A format that isn't among them says nothing. */
+/** The schema formats that Kubernetes validates. Other formats are ignored. */
 import { isMailAddress } from '../go/mail.js';
 import { REGEXP_SPACE } from '../go/strings.js';
 import { requestUriError } from '../go/url.js';
@@ -35,7 +35,7 @@ const MAC = new RegExp(
 );
 const BYTE = `[${REGEXP_SPACE}]*(0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[${REGEXP_SPACE}]*`;
 
-/** By name, without dashes. */
+/** Keyed by the format's name without dashes. */
 const RULES: Readonly<Record<string, FormatRule>> = {
   bsonobjectid: like(/^[0-9a-f]{24}$/i),
   uri: (text) => requestUriError(text) === undefined,
@@ -66,7 +66,7 @@ const RULES: Readonly<Record<string, FormatRule>> = {
     text.length <= 253 && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$/.test(text),
 };
 
-/** The rule for texts of a format; undefined if Kubernetes doesn't know the format. */
+/** Returns the validator for a string format, or undefined if Kubernetes does not know the format. */
 export function formatRuleOf(format: string): FormatRule | undefined {
   const name = format.replaceAll('-', '');
   return Object.hasOwn(RULES, name) ? RULES[name] : undefined;
@@ -77,7 +77,7 @@ const NUMBER_FORMATS: Readonly<Record<string, readonly string[]>> = {
   number: ['float', 'double'],
 };
 
-/** Whether the format means anything for the type ('' if it has none). */
+/** Whether the format applies to the type ('' for an untyped schema). */
 export function isKnownFormat(type: string, format: string): boolean {
   if (type === '' || type === 'string') return formatRuleOf(format) !== undefined;
   return NUMBER_FORMATS[type]?.includes(format) ?? false;

@@ -1,7 +1,7 @@
-/** What JSON values are. */
+/** Classifies JSON values. */
 import { isInt64 } from '../openapi/exact-number.js';
 
-/** Bits, so that a type is one or several of them. */
+/** Bit flags, so that a schema type can accept several kinds. */
 export const TEXT = 1;
 export const WHOLE = 2;
 export const FRACTION = 4;
@@ -24,5 +24,5 @@ export function kindOf(value: unknown): number {
   }
 }
 
-/** What int64 can't hold Go reads as a float. */
+/** Go decodes a number that does not fit an int64 as a float. */
 const numberKind = (value: unknown): number => (isInt64(value) ? WHOLE : FRACTION);

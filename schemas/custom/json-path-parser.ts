@@ -1,9 +1,12 @@
-/** JSONPath as kubectl and Kubernetes' printer columns have it; templates with text and ranges are no part of it. */
+/**
+ * Parses the JSONPath dialect of kubectl and printer columns. Templates with literal text and `range` are not
+ * supported.
+ */
 
 export type PathStep =
   | { readonly kind: 'field'; readonly name: string }
   | { readonly kind: 'wildcard' | 'recursive' }
-  /** Without an `end` it reaches to the last item; negative numbers count from there. */
+  /** Without `end`, the slice extends to the last item. Negative indexes count from the end. */
   | { readonly kind: 'slice'; readonly start: number; readonly end: number | undefined; readonly step: number }
   | { readonly kind: 'union'; readonly paths: readonly JsonPath[] }
   | { readonly kind: 'filter'; readonly left: JsonPath; readonly operator: string; readonly right: JsonPath }
@@ -13,10 +16,10 @@ export type JsonPath = readonly PathStep[];
 
 class PathSyntaxError extends Error {}
 
-/** Filters within filters. */
+/** The maximum nesting of filters. */
 const DEPTH_MAX = 8;
 
-/** Undefined for what Kubernetes can't read either. */
+/** Returns undefined for a path that Kubernetes cannot parse either. */
 export function parseJsonPath(text: string): JsonPath | undefined {
   try {
     return new Parser(text, 0).parse();
@@ -108,7 +111,7 @@ function sliceOf(text: string): PathStep {
   const match = /^(-?\d*)(?::(-?\d*))?(?::(-?\d*))?$/.exec(text);
   if (!match) throw new PathSyntaxError();
   const [, start = '', end, step = ''] = match;
-  const one = end === undefined; // The slice for -1 ends at the end of the list.
+  const one = end === undefined; // The slice for index -1 extends to the end of the list.
   const last = one ? Number(start) + 1 || undefined : end === '' ? undefined : Number(end);
   return { kind: 'slice', start: Number(start), end: last, step: step === '' ? 1 : Number(step) };
 }

@@ -1,14 +1,16 @@
-/** Finds what a JSONPath leads to. */
+/** Evaluates a JSONPath. */
 import { isJsonObject } from '../patch/json-value.js';
 import type { JsonPath, PathStep } from './json-path-parser.js';
 
-/** What a path can't be followed over, or what would take too long. */
+/** The path does not apply to the data, or evaluating it would take too long. */
 class PathError extends Error {}
 
-/** Values that one search looks at: `..` finds everything, and again for each step after it. */
+/** The maximum number of values that one evaluation visits. Each `..` can multiply them. */
 const VISITS_MAX = 10_000;
 
-/** Undefined where Kubernetes finds an error, like an index beyond the end. What isn't there is no error. */
+/**
+ * Returns undefined where Kubernetes reports an error, such as an index out of range. A missing field is not an error.
+ */
 export function valuesAt(data: unknown, path: JsonPath): readonly unknown[] | undefined {
   try {
     return new Search().follow([data], path);
@@ -48,7 +50,7 @@ class Search {
     }
   }
 
-  /** The value and all that is inside it, but for single ones. */
+  /** The value and all its descendants, excluding those without children. */
   #all(value: unknown): readonly unknown[] {
     const parts = partsOf(value);
     if (parts.length === 0) return [];

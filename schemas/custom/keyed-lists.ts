@@ -1,4 +1,4 @@
-/** Lists that are sets or maps hold no item twice. */
+/** Validates that lists of type `set` or `map` have no duplicate items. */
 import type { FieldError } from '../errors.js';
 import { duplicate, invalid } from '../meta/field-errors.js';
 import { sortedJson } from '../apply/go-json.js';
@@ -6,7 +6,7 @@ import { isJsonObject } from '../patch/json-value.js';
 import { HAS_KEYED_LISTS } from './schema-marks.js';
 import type { SchemaNode } from './schema-node.js';
 
-/** All in the value, whose path is '' for the whole object. */
+/** Checks all lists inside the value. `path` is '' for the whole object. */
 export function keyedListErrors(value: unknown, node: SchemaNode, path = ''): FieldError[] {
   const errors: FieldError[] = [];
   checkParts(errors, value, node, path);
@@ -53,7 +53,7 @@ function checkMap(
   );
 }
 
-/** Calls back with the second of equal items, and with none after it. */
+/** Calls `onDuplicate` for the second occurrence of each repeated item, and not for later ones. */
 function eachRepeated(
   list: readonly unknown[],
   keyOf: (item: unknown) => string,
@@ -69,7 +69,7 @@ function eachRepeated(
   }
 }
 
-/** Differs for different values, and is the same for equal objects, whatever the order of their fields. */
+/** A canonical key: equal for equal values, whatever the order of their fields. */
 function textOf(value: unknown): string {
   if (typeof value === 'string') return `"${value}`;
   return typeof value === 'number' ? String(value) : sortedJson(value);

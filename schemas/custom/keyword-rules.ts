@@ -1,4 +1,4 @@
-/** Which keywords a definition's schema may have, and where. */
+/** Validates which keywords a CRD schema uses, and where. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { forbidden, invalid, notSupported } from '../meta/field-errors.js';
@@ -12,13 +12,13 @@ const UNSUPPORTED = ['id', 'additionalItems', 'patternProperties', 'definitions'
 
 interface Place {
   readonly path: Path;
-  /** Whether the schema is of metadata, or inside it. */
+  /** Whether the schema describes resource metadata or something inside it. */
   readonly isMeta: boolean;
-  /** Why there may be no default. */
+  /** Why a default is forbidden here, if it is. */
   readonly whyNoDefault?: string;
 }
 
-/** `root`: whether the schema is of whole objects. */
+/** `root` is true for the schema of the whole object. */
 export function checkKeywords(errors: Errors, schema: RawSchema, path: Path, root = false): void {
   checkSchema(errors, schema, { path, isMeta: false }, root);
 }

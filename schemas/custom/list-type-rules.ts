@@ -1,4 +1,4 @@
-/** x-kubernetes-list-type, x-kubernetes-list-map-keys and x-kubernetes-map-type: what must be true of a schema that has them. */
+/** Validates the use of x-kubernetes-list-type, x-kubernetes-list-map-keys and x-kubernetes-map-type. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { forbidden, invalid, notSupported, required } from '../meta/field-errors.js';
@@ -37,7 +37,7 @@ function checkType(errors: Errors, { type = '' }: JsonSchema, wanted: string, ke
   return false;
 }
 
-/** Items of a set are compared as a whole, so each of them must have one owner as a whole. */
+/** Set items are compared as a whole, so they must be atomic. */
 function checkSetItems(errors: Errors, items: JsonSchema, path: Path): void {
   const why = `must be atomic as item of a list with ${LIST_TYPE}=set`;
   const { [LIST_TYPE]: listType } = items;
@@ -77,7 +77,7 @@ function checkKeys(errors: Errors, { type, properties = {} }: JsonSchema, keys: 
   }
 }
 
-/** An item must be there, and have all its keys. */
+/** Items must not be null, and must always have all their keys. */
 function checkNullable(errors: Errors, schema: JsonSchema, path: Path): void {
   const { items, [LIST_TYPE]: listType, [MAP_KEYS]: keys = [] } = schema;
   if (!items || Array.isArray(items)) return;

@@ -1,11 +1,11 @@
-/** The names of a custom type. */
+/** Validates the names in a CRD. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { invalid, required } from '../meta/field-errors.js';
 import { dns1035Label } from '../meta/names.js';
 import type { DefinitionNames } from './definition.js';
 
-/** In a status they may be missing, and so may they be before the cluster has accepted them. */
+/** Empty names are accepted here, because `status.acceptedNames` may lack them. */
 export function checkNames(errors: Errors, names: Partial<DefinitionNames>, path: Path): void {
   const check = (at: Path, name: string, prefix = '') => {
     const messages = name === '' ? [] : dns1035Label(prefix === '' ? name : name.toLowerCase());

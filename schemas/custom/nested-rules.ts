@@ -1,4 +1,4 @@
-/** What schemas within anyOf, oneOf, allOf and not may say: something of values, nothing of structure. */
+/** Schemas inside anyOf, oneOf, allOf and not may constrain values, but must not define structure. */
 import { whyNoPattern } from '../cel/regex/pattern.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
@@ -6,12 +6,12 @@ import { deepEqual } from '../meta/deep-equal.js';
 import { forbidden, invalid } from '../meta/field-errors.js';
 import type { JsonSchema } from './definition.js';
 
-/** The one use of types that is allowed there. */
+/** The only use of `type` that is allowed in them. */
 const INT_OR_STRING: readonly JsonSchema[] = [{ type: 'integer' }, { type: 'string' }];
 
 const isIntOrString = (anyOf: readonly JsonSchema[] | undefined): boolean => deepEqual(anyOf, INT_OR_STRING);
 
-/** The rules of a schema about its own value. `skipsAnyOf`: whether its anyOf is right already. */
+/** Checks a schema's value validations. `skipsAnyOf` is true if its anyOf is the allowed int-or-string form. */
 export function checkValueRules(
   errors: Errors,
   schema: JsonSchema,
@@ -61,7 +61,7 @@ function checkNested(errors: Errors, schema: JsonSchema, path: Path, skipsAnyOf 
   }
 }
 
-/** What Go takes for empty is not set, but for the fields that it has as pointers. */
+/** A Go zero value counts as unset, except in fields that are pointers in Go. */
 function isSet(schema: JsonSchema, keyword: keyof JsonSchema): boolean {
   const value = schema[keyword];
   if (Array.isArray(value)) return value.length > 0;

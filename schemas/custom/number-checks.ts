@@ -1,4 +1,4 @@
-/** The keywords of a schema that look at numbers. */
+/** Validates numbers against a schema's numeric keywords. */
 import { goFloat } from '../meta/go-float.js';
 import type { JsonSchema } from './definition.js';
 import type { Report } from './report.js';
@@ -9,14 +9,15 @@ const FLOAT32_END = 2 ** 128 - 2 ** 103;
 const ROUNDING_MAX = 1e-9;
 
 /**
- * Also reports limits that don't fit the type themselves, since no value is right for such a schema. Whole numbers are compared with the whole part of a limit, as
- * Kubernetes does, which takes 0 where the minimum is 0.5, and refuses them where the factor is below 1.
+ * Also reports limits that do not fit the type, since no value satisfies such a schema. As in Kubernetes, limits are
+ * truncated for comparison with an integer: 0 satisfies a minimum of 0.5, and a multipleOf below 1 rejects every
+ * integer.
  */
 export function checkNumber(value: number, type: NumberType, keywords: NumberKeywords, report: Report): void {
   checkRange('Checked', value, type, report);
   const { multipleOf, minimum, exclusiveMinimum, maximum, exclusiveMaximum } = keywords;
   const limitOf = (what: string, given: number) => {
-    const limit = Number(given); // A large one is an object, which knows its digits.
+    const limit = Number(given); // A large limit is an ExactNumber object.
     const isRight = checkRange(what, limit, type, report);
     return isRight && Number.isInteger(value) ? Math.trunc(limit) : limit;
   };
@@ -44,7 +45,7 @@ function checkFactor(value: number, factor: number, report: Report): void {
 }
 
 export interface NumberType {
-  /** `integer`, `number`, or whatever else a number may stand for. */
+  /** `integer`, `number`, or another type that accepts numbers. */
   readonly typeText: string;
   readonly format: string;
 }
@@ -74,5 +75,5 @@ function isMultiple(value: number, factor: number): boolean {
   return quotient === whole || Math.abs(quotient - whole) / Math.abs(quotient + whole) < ROUNDING_MAX;
 }
 
-/** Beside a whole number a limit is printed as one. */
+/** The limit is printed as an integer if the value is one. */
 const limitText = (limit: number, value: number): string => (Number.isInteger(value) ? String(limit) : goFloat(limit));

@@ -1,4 +1,7 @@
-/** A definition's schema for OpenAPI documents: with what Kubernetes knows of it beyond its keywords. What all objects have is added where documents are made. */
+/**
+ * Converts a CRD schema for the OpenAPI documents, adding what Kubernetes derives from its extensions. The fields that
+ * all objects have are added when the documents are built.
+ */
 import type { DefinitionVersion, JsonSchema } from './definition.js';
 
 const INT_OR_STRING: readonly JsonSchema[] = [{ type: 'integer' }, { type: 'string' }];
@@ -22,7 +25,7 @@ function documented(schema: JsonSchema): JsonSchema {
   };
 }
 
-/** Adds the two types for clients that don't know x-kubernetes-int-or-string. */
+/** Spells out both types for clients that do not know x-kubernetes-int-or-string. */
 function withBothTypes(schema: JsonSchema): JsonSchema {
   if (!schema['x-kubernetes-int-or-string']) return schema;
   const { anyOf, allOf = [] } = schema;

@@ -1,8 +1,8 @@
-/** What server-side apply must know of custom types: by whom lists and objects may be owned in parts. */
+/** Derives from a CRD schema whether server-side apply treats a list or object as atomic or granular. */
 import type { Ownership, ValueSchema } from '../meta/value-schema.js';
 import type { JsonSchema } from './definition.js';
 
-/** For values that the schema says nothing about. */
+/** The schema of values that the CRD does not describe. */
 export const UNKNOWN_VALUE: ValueSchema = { ownership: 'deduced', fieldOf: () => UNKNOWN_VALUE };
 
 export function ownershipOf(schema: JsonSchema): Ownership {
@@ -24,5 +24,5 @@ const JSON_NAMES = new Map<string, ValueSchema['json']>([
   ['object', 'map'],
 ]);
 
-/** Undefined for values of several types. */
+/** Returns undefined for values that may have several types. */
 export const jsonOf = (type: string): ValueSchema['json'] => JSON_NAMES.get(type);

@@ -1,21 +1,21 @@
-/** Takes out of an object what its schema doesn't know, and nulls that it doesn't allow: what Go's decoder does for built-in types. */
+/** Prunes unknown fields and disallowed nulls from a custom resource, as Go's decoder does for built-in types. */
 import { isJsonObject, type JsonObject, setOwn } from '../patch/json-value.js';
 import type { SchemaNode } from './schema-node.js';
 
-/** Every resource has these fields, also one inside another resource. They have a schema of their own. */
+/** Every resource has these fields, including an embedded one. They have their own schema. */
 export const META_FIELDS: ReadonlySet<string> = new Set(['apiVersion', 'kind', 'metadata']);
 
-/** Kubernetes reports as many for built-in types. */
+/** The same limit that Kubernetes has for built-in types. */
 const UNKNOWN_MAX = 100;
 
 export interface Pruned {
-  /** Itself if nothing had to go, else a new one that shares what is unchanged. */
+  /** The input itself if nothing was pruned, otherwise a copy that shares unchanged subtrees. */
   value: unknown;
   /** Paths of unknown fields, sorted, at most 100. */
   unknown: string[];
 }
 
-/** `isResource`: whether the value has metadata of its own, as whole objects do. */
+/** `isResource` is true if the value has its own metadata, as whole objects do. */
 export function pruned(value: unknown, node: SchemaNode, isResource = node.isResource): Pruned {
   const pruning = new Pruning(isResource);
   const kept = pruning.value(value, node, node.keepsUnknown);
@@ -28,7 +28,7 @@ class Pruning {
 
   constructor(private readonly isRootResource: boolean) {}
 
-  /** `isKept`: whether unknown fields of this value stay; those further down again go where something is said about them. */
+  /** `isKept` preserves this value's unknown fields. Pruning resumes in nested values that have a schema. */
   value(value: unknown, node: SchemaNode | undefined, isKept: boolean): unknown {
     if (isKept && !node) return value;
     if (Array.isArray(value)) return this.#items(value, node, isKept);
@@ -68,7 +68,7 @@ class Pruning {
     return kept;
   }
 
-  /** Undefined for one that goes. */
+  /** Returns undefined if the field is pruned. */
   #field(name: string, value: unknown, node: SchemaNode | undefined, isKept: boolean): unknown {
     const isResource = this.#path.length === 1 ? this.isRootResource : node?.isResource;
     if (isResource && META_FIELDS.has(name)) return value;

@@ -1,12 +1,15 @@
-/** Which part of an object was which part of it before: what has not changed may stay wrong. */
+/**
+ * Validation ratcheting: correlates parts of an object with their old values, so that unchanged invalid parts are
+ * accepted.
+ */
 import { deepEqual } from '../meta/deep-equal.js';
 import { isJsonObject } from '../patch/json-value.js';
 import type { SchemaNode } from './schema-node.js';
 
-/** Stands for the previous value of a part where that can't be known. */
+/** Stands for an old value that does not exist or cannot be correlated. */
 export const NONE = Symbol('none');
 
-/** `depth`: 1 for a field of the object itself, whose type can't have been wrong before. */
+/** `depth` is 1 for a top-level field. The object's apiVersion and kind are never ratcheted. */
 export function previousField(previous: unknown, name: string, depth: number): unknown {
   if (depth === 1 && (name === 'apiVersion' || name === 'kind')) return NONE;
   return isJsonObject(previous) && Object.hasOwn(previous, name) ? previous[name] : NONE;
@@ -14,7 +17,7 @@ export function previousField(previous: unknown, name: string, depth: number): u
 
 const noneBefore = () => NONE;
 
-/** Only items with keys are found again. */
+/** Only the items of `map` lists can be correlated. */
 export function previousItems(previous: unknown, node: SchemaNode): (item: unknown) => unknown {
   const { listType, listMapKeys = [] } = node;
   if (!Array.isArray(previous) || listType !== 'map' || listMapKeys.length === 0) return noneBefore;
@@ -36,7 +39,10 @@ function keyOfItem(item: unknown, keys: readonly string[]): string | undefined {
   return values.some((value) => value === undefined || typeof value === 'object') ? undefined : JSON.stringify(values);
 }
 
-/** Order doesn't matter among items with keys. Fields that the schema doesn't know can't be compared, so an object that has some has always changed. */
+/**
+ * The order of items in a `map` list is ignored. Fields without a schema cannot be compared, so an object that has any
+ * counts as changed.
+ */
 export function isUnchanged(value: unknown, previous: unknown, node: SchemaNode): boolean {
   if (Array.isArray(value)) return Array.isArray(previous) && isSameList(value, previous, node);
   if (!isJsonObject(value)) return deepEqual(value, previous);

@@ -1,7 +1,7 @@
-/** A schema as a client may send it, with what no definition may have. */
+/** A schema as a client may send it, including keywords that CRDs forbid. */
 import type { JsonSchema } from './definition.js';
 
-/** Nested schemas are taken for raw ones too; the types say so where it matters. */
+/** Nested schemas are raw too, although their types only state that where it matters. */
 export interface RawSchema extends JsonSchema {
   readonly id?: string;
   readonly $schema?: string;
@@ -12,17 +12,17 @@ export interface RawSchema extends JsonSchema {
   readonly definitions?: object;
 }
 
-/** Levels of schemas within schemas: more than anybody needs, and few enough for every walk. */
+/** The maximum nesting of schemas: ample for real CRDs, and safe for recursive traversals. */
 export const SCHEMA_DEPTH_MAX = 300;
 
-/** Each schema that is directly in this one, of whatever sort. */
+/** Returns all direct subschemas. */
 export function innerSchemas(schema: RawSchema): readonly RawSchema[] {
   const { items, additionalProperties: additional, not, properties = {}, allOf = [], anyOf = [], oneOf = [] } = schema;
   const one = [items, additional, not].filter((inner) => typeof inner === 'object' && !Array.isArray(inner));
   return [...(one as RawSchema[]), ...Object.values(properties), ...allOf, ...anyOf, ...oneOf];
 }
 
-/** Breadth first, so that it can look at any schema; true for one that is too deep. */
+/** Breadth-first, so that it is safe for a schema of any depth. */
 export function isTooDeep(schema: RawSchema): boolean {
   let level: readonly RawSchema[] = [schema];
   for (let depth = 0; level.length > 0; depth++) {
@@ -32,7 +32,7 @@ export function isTooDeep(schema: RawSchema): boolean {
   return false;
 }
 
-/** The keyword for which Kubernetes can't make a structural schema of it, if there is one. */
+/** Returns the first keyword that prevents Kubernetes from converting the schema to a structural one. */
 export function unsupportedKeyword(schema: RawSchema): string | undefined {
   if (schema.id) return "'id'";
   if (schema.$schema) return "'schema'";

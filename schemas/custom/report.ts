@@ -1,13 +1,13 @@
-/** What a check of a value has found, in Kubernetes' words: each error once, and how well the value fitted. */
+/** Collects the result of validating a value: deduplicated errors with Kubernetes' messages, and a match score. */
 import type { FieldError } from '../errors.js';
 import { invalid, notSupported, quoted, required, tooLong, tooMany, typeInvalid } from '../meta/field-errors.js';
 
-/** A body of a few megabytes could have as many errors as it has bytes. */
+/** Without a limit, a body of a few megabytes could produce millions of errors. */
 const ERRORS_MAX = 1_000;
-/** Where Kubernetes names no field. */
+/** The field of errors that Kubernetes reports without a path. */
 const NOWHERE = '<nil>';
 
-/** Where a check is. Names begin at the value that the schema is of, fields at the object. */
+/** The path being validated. `name` is relative to the schema's root value, and `field` to the whole object. */
 export class Place {
   readonly steps: (string | number)[] = [];
 
@@ -26,13 +26,16 @@ export class Place {
 }
 
 export class Report {
-  /** Grows with each keyword that was looked at and each that was kept: if one of several schemas should match, the errors of the best one are reported. */
+  /**
+   * Counts checked and satisfied keywords. If no alternative of a junction matches, the errors of the one with the
+   * highest score are reported.
+   */
   matches = 0;
   isGood = true;
-  /** By their whole text. */
+  /** Keyed by their full message. */
   readonly #errors = new Map<string, FieldError>();
 
-  /** `isQuiet`: only whether there are errors is wanted; their texts cost more than all the rest. */
+  /** `isQuiet` records only whether there are errors. Building their messages costs more than the validation itself. */
   constructor(
     readonly place: Place,
     private readonly isQuiet = false,
@@ -56,7 +59,7 @@ export class Report {
     });
   }
 
-  /** `found` is a type's name, or a text that lacks the format. */
+  /** `found` is a type name, or a string that does not match the format. */
   wrongType(expected: string, found: string): void {
     this.#add(({ name, field }) => {
       const text = `${name} in body must be of type ${expected}: ${quoted(found)}`;
@@ -102,7 +105,7 @@ export class Report {
     });
   }
 
-  /** For a schema among others, at the same place. */
+  /** Returns a separate report for one alternative of a junction, at the same path. */
   branch(): Report {
     return new Report(this.place, this.isQuiet);
   }

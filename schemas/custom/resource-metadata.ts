@@ -1,4 +1,7 @@
-/** apiVersion, kind and metadata of custom objects, and of the objects within them: every type has these, whatever its schema says. */
+/**
+ * Decodes and validates apiVersion, kind and metadata of custom and embedded resources, which have them whatever their
+ * schema specifies.
+ */
 import type { FieldError } from '../errors.js';
 import { invalid, required } from '../meta/field-errors.js';
 import { validateObjectMeta } from '../meta/metadata-validation.js';
@@ -10,10 +13,13 @@ import type { SchemaNode } from './schema-node.js';
 
 const OBJECT_META = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 
-/** Go's words for a value that can't be read. */
+/** Carries Go's message for metadata that cannot be decoded. */
 export class MalformedMetadataError extends Error {}
 
-/** As Go reads and writes ObjectMeta. Adds the paths of unknown fields. Throws MalformedMetadataError. */
+/**
+ * Normalizes metadata as a round trip through Go's ObjectMeta would, and adds the paths of unknown fields to `unknown`.
+ * Throws MalformedMetadataError.
+ */
 export function knownMetadata(metadata: unknown, path: string, unknown: string[]): unknown {
   const { object, unknown: found, error } = structureOf(metadata ?? {}, OBJECT_META, 'Strict');
   if (error !== undefined) throw new MalformedMetadataError(error);
@@ -21,7 +27,7 @@ export function knownMetadata(metadata: unknown, path: string, unknown: string[]
   return object;
 }
 
-/** The value with the metadata of the resources inside it as Go reads it, sharing what is unchanged. Throws MalformedMetadataError. */
+/** Normalizes the metadata of all embedded resources, sharing unchanged subtrees. Throws MalformedMetadataError. */
 export function withKnownMetadata(value: unknown, node: SchemaNode, path: string, unknown: string[]): unknown {
   if (!(node.has & HAS_RESOURCES)) return value;
   if (Array.isArray(value)) {
@@ -63,7 +69,7 @@ function malformed(path: string, value: unknown, why: string): MalformedMetadata
   return new MalformedMetadataError(`${path}: ${invalid(path, value, why).message}`);
 }
 
-/** What is wrong with the metadata of the resources inside the value. */
+/** Validates the metadata of all resources embedded in the value. */
 export function resourceErrors(errors: FieldError[], value: unknown, node: SchemaNode, path: string): void {
   if (!(node.has & HAS_RESOURCES)) return;
   if (Array.isArray(value)) {
@@ -86,7 +92,7 @@ function checkResource(errors: FieldError[], resource: JsonObject, path: string)
   if (apiVersion !== undefined) checkApiVersion(errors, apiVersion, `${path}.apiVersion`);
   if (kind !== undefined) checkKind(errors, kind, `${path}.kind`);
   if (!isJsonObject(metadata)) return;
-  const named = { ...metadata, name: metadata.name || 'fakename' } as never; // Nothing says that it has been created.
+  const named = { ...metadata, name: metadata.name || 'fakename' } as never; // An embedded resource needs no name.
   const rules = { namespaced: Boolean(metadata.namespace), nameRule: pathSegment, anyFinalizer: true };
   errors.push(...validateObjectMeta(named, rules, `${path}.metadata`));
 }
