@@ -1,6 +1,6 @@
 /**
- * What every node knows of Services: their addresses and ports, and where these lead. The rules for packets (networking/services/fronts.ts) and DNS are made of the same two
- * feeds. Absent fields are those that say nothing, so that most items are short.
+ * Node feeds of Services and their endpoints. Both the packet rules (networking/services/) and DNS are derived from
+ * these two feeds. Fields with default values are omitted to keep items short.
  */
 import type { EndpointSlice } from '../kinds/networking/endpoint-slice.js';
 import { NO_ADDRESS, type ServiceSpec } from '../kinds/networking/service-spec.js';
@@ -10,63 +10,65 @@ import type { NodeFeed } from './node-link-feeds.js';
 
 export type Protocol = 'TCP' | 'UDP' | 'SCTP';
 
-/** Its key in the feed is `namespace/name`. */
+/** A Service. Its key in the feed is `namespace/name`. */
 export interface ServiceItem {
   readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer' | 'ExternalName';
-  /** None for a headless Service, whose name leads to its ends, and for an ExternalName. */
+  /** Empty for an ExternalName Service, and for a headless Service, whose name resolves to its endpoints. */
   readonly clusterIPs: readonly string[];
   readonly ports: readonly ServicePortItem[];
   readonly externalName?: string;
   readonly externalIPs?: readonly string[];
-  /** Those of its load balancer that lead to the nodes with the address still on them. */
+  /** Load balancer IPs whose traffic reaches the nodes with the destination address unchanged. */
   readonly balancerIPs?: readonly string[];
-  /** In their place, the one that it holds for a Gateway: the edge listens there. */
+  /** Replaces `balancerIPs` if the Service holds the IP for a Gateway. The ingress proxy listens on it. */
   readonly gatewayIP?: string;
-  /** Those that are one node's own, where that node serves them: whoever is elsewhere goes there. */
+  /**
+   * Load balancer IPs that are a node's own address. That node serves them, and clients on other nodes connect to it.
+   */
   readonly nodeIPs?: readonly string[];
   readonly sourceRanges?: readonly string[];
-  /** A client stays with its end for so long. */
+  /** The ClientIP session affinity timeout. */
   readonly affinitySeconds?: number;
-  /** internalTrafficPolicy and externalTrafficPolicy, where they are not `Cluster`. */
+  /** internalTrafficPolicy and externalTrafficPolicy; absent for `Cluster`. */
   readonly internalPolicy?: 'Local';
   readonly externalPolicy?: 'Local';
   readonly healthCheckNodePort?: number;
-  /** Who answers for its address on the local network (schemas/addresses/balancer-pool.ts). */
+  /** The node that announces the load balancer IP on the local network (schemas/addresses/balancer-pool.ts). */
   readonly announcer?: string;
 }
 
 export interface ServicePortItem {
-  /** '' where the only port has none. Ends have the same name. */
+  /** Matches the port name in the EndpointSlices. '' if the Service has a single unnamed port. */
   readonly name: string;
   readonly protocol: Protocol;
   readonly port: number;
   readonly nodePort?: number;
-  /** What it speaks, where somebody says it. */
+  /** The application protocol, if specified. */
   readonly appProtocol?: string;
 }
 
-/** An EndpointSlice: a Service may have several, of each family. Its key in the feed is that of the slice. */
+/** An EndpointSlice, keyed by the slice's key. A Service can have several per IP family. */
 export interface EndsItem {
   /** The key of the Service. */
   readonly service: string;
   readonly family: 'IPv4' | 'IPv6';
-  /** Where all ends listen. Without a number: on any port. */
+  /** The ports of all endpoints. A port without a number means all ports. */
   readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port?: number }[];
   readonly ends: readonly EndItem[];
 }
 
 export interface EndItem {
-  /** All but the first are for who asks by name. */
+  /** Only DNS uses the addresses after the first. */
   readonly addresses: readonly string[];
-  /** It gets new connections, and DNS names it. Also true where a Service publishes those that are not ready. */
+  /** The endpoint receives new connections and appears in DNS. Always true with publishNotReadyAddresses. */
   readonly ready: boolean;
-  /** Present where it differs from `ready`: it answers, although it may be terminating. */
+  /** Whether the endpoint can serve traffic, even if it is terminating. Present only if it differs from `ready`. */
   readonly serving?: boolean;
   readonly terminating?: true;
-  /** Its own name below that of the Service. */
+  /** The endpoint's DNS label under the Service's name. */
   readonly hostname?: string;
   readonly node?: string;
-  /** Who should prefer it. */
+  /** Topology hints: the zones and nodes that should prefer this endpoint. */
   readonly forZones?: readonly string[];
   readonly forNodes?: readonly string[];
 }
@@ -115,7 +117,7 @@ function serviceItem(spec: ServiceSpec, status: Service['status'], announcer: st
   };
 }
 
-/** Names of domains lead nowhere: kube-proxy and DNS leave such slices out, too. */
+/** Skips FQDN slices, as kube-proxy and cluster DNS do. */
 function endsItem({ metadata, addressType, ports, endpoints }: KubeObject & EndpointSlice): EndsItem | undefined {
   const service = metadata.labels?.['kubernetes.io/service-name'];
   if (!service || (addressType !== 'IPv4' && addressType !== 'IPv6')) return undefined;
@@ -131,7 +133,7 @@ function endsItem({ metadata, addressType, ports, endpoints }: KubeObject & Endp
   };
 }
 
-/** What isn't said is true of `ready` and `serving`, as the API has it. */
+/** As in the API, `ready` defaults to true and `serving` defaults to `ready`. */
 function endItem(endpoint: NonNullable<EndpointSlice['endpoints']>[number]): EndItem {
   const { addresses, conditions, hostname, nodeName, hints } = endpoint;
   const ready = conditions?.ready ?? true;

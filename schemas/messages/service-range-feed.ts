@@ -1,4 +1,4 @@
-/** The range of IPv6 that Services have addresses of: machines lead it to themselves. */
+/** Node feed of the IPv6 Service CIDR, for which each machine adds a route to itself. */
 import type { ServiceCidr } from '../kinds/networking/service-cidr.js';
 import { DEFAULT_SERVICE_CIDR } from '../addresses/service-ranges.js';
 import type { NodeFeed } from './node-link-feeds.js';

@@ -1,4 +1,4 @@
-/** Which zone each node is in, by its label: ends there are preferred where a Service wants that. */
+/** Node feed of each node's zone label, for Services that prefer endpoints in the same zone. */
 import type { NodeFeed } from './node-link-feeds.js';
 
 export const zoneFeed: NodeFeed<string> = {

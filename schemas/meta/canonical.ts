@@ -1,9 +1,10 @@
 /**
- * The canonical bytes of an object: UTF-8 JSON, keys in the order kind, apiVersion, metadata, …; stored without resourceVersion, which readers splice in as the
- * first field of metadata. Nobody parses or encodes an object again to give it a resourceVersion.
+ * The canonical encoding of an object: UTF-8 JSON with keys in the order kind, apiVersion, metadata, …. Objects are
+ * stored without resourceVersion. Readers splice it in as the first field of metadata, so setting it needs no parsing
+ * or re-encoding.
  *
- * Then come managedFields, if there are any, and the name. So the managers' list, which is often as long as the rest, is sent to whoever asks for the object as it is,
- * and left out where our own code parses it.
+ * In metadata, managedFields (if any) comes next, then the name. This fixed position lets managedFields, which is often
+ * half of the object, be sent to clients unchanged but skipped when Troupe parses the object.
  */
 import { bufferOf } from './buffer-of.js';
 import {
@@ -19,10 +20,10 @@ import {
 } from './json-bytes.js';
 import type { KubeObject, ObjectMeta } from './object.js';
 
-/** The last one made: what comes in a row is often of one kind. */
+/** The most recent prefix, cached because consecutive objects are often of the same kind. */
 let known = { kind: '', apiVersion: '', prefix: '' };
 
-/** What comes before metadata's fields: the same for all objects of a kind. */
+/** Returns the text before the fields of metadata, which is the same for all objects of a kind. */
 function canonicalPrefix(kind: string, apiVersion: string): string {
   if (known.kind === kind && known.apiVersion === apiVersion && known.prefix !== '') return known.prefix;
   const prefix = `{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`;
@@ -30,7 +31,10 @@ function canonicalPrefix(kind: string, apiVersion: string): string {
   return prefix;
 }
 
-/** The bytes to store. The object must have a name in its metadata; its resourceVersion is left out. `managedFields` is the JSON of the list, '' if there is none. */
+/**
+ * Returns the bytes to store. The object must have a name; its resourceVersion is omitted. `managedFields` is the list
+ * as JSON, or '' if there is none.
+ */
 export function encodeCanonical(object: KubeObject, managedFields = ''): Buffer {
   beginJson();
   writeRaw(canonicalPrefix(object.kind, object.apiVersion));
@@ -43,7 +47,7 @@ export function encodeCanonical(object: KubeObject, managedFields = ''): Buffer 
   writeJson(object.metadata.name);
   writeOtherFields(object.metadata as unknown as Fields, writeJson, 'resourceVersion', 'managedFields', 'name');
   writeRaw('}');
-  // Clients written in Go compare the bytes of a revision's data with those that they would write.
+  // Go clients compare a ControllerRevision's data byte for byte with their own encoding of it.
   const write = object.kind === 'ControllerRevision' ? writeAsGo : writeByEngine;
   writeOtherFields(object as unknown as Fields, write, 'kind', 'apiVersion', 'metadata');
   writeRaw('}');
@@ -52,7 +56,7 @@ export function encodeCanonical(object: KubeObject, managedFields = ''): Buffer 
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** After those that are `left` out here. */
+/** Writes all fields except those in `excluded`. */
 function writeOtherFields(fields: Fields, write: (value: unknown) => void, ...left: readonly string[]): void {
   for (const name in fields) {
     const value = fields[name];
@@ -62,14 +66,17 @@ function writeOtherFields(fields: Fields, write: (value: unknown) => void, ...le
   }
 }
 
-/** Where the resourceVersion goes in bytes that `encodeCanonical` made. */
+/** Returns the offset at which the resourceVersion is inserted into the output of `encodeCanonical`. */
 export function spliceOffset(kind: string, apiVersion: string): number {
   return Buffer.byteLength(canonicalPrefix(kind, apiVersion));
 }
 
 const metadataStart = Buffer.from(',"metadata":{');
 
-/** The same, found in the bytes: objects of a custom type may be stored in several of its versions. */
+/**
+ * Like `spliceOffset`, but searches the bytes, because the objects of a custom type can be stored in different
+ * versions.
+ */
 export function spliceOffsetIn(bytes: Uint8Array): number {
   return bufferOf(bytes).indexOf(metadataStart) + metadataStart.length;
 }
@@ -85,7 +92,10 @@ const fieldStart = Buffer.from(FIELD_START);
 const fieldEnd = Buffer.from(FIELD_END);
 const resourceVersionFieldOverhead = fieldStart.length + fieldEnd.length;
 
-/** Writes the object with its resourceVersion to `target` at `offset`; returns the number of bytes written (`splicedLength`). */
+/**
+ * Writes the object with its resourceVersion to `target` at `offset`; returns the number of bytes written
+ * (`splicedLength`).
+ */
 export function spliceInto(
   target: Buffer,
   offset: number,
@@ -94,7 +104,8 @@ export function spliceInto(
   resourceVersion: string,
 ): number {
   const length = splicedLength(bytes, resourceVersion);
-  // One copy of the whole, to where most of it belongs: each further call of the engine's would cost more than these loops.
+  // Copy everything once, so that the suffix lands in its final position. Further native calls would cost more than
+  // these loops.
   target.set(bytes, offset + length - bytes.length);
   let at = offset;
   for (let i = 0; i < prefixLength; i++) target[at++] = bytes[i]!;
@@ -103,7 +114,7 @@ export function spliceInto(
   return length;
 }
 
-/** A new buffer with the object and its resourceVersion. */
+/** Returns a new buffer with the object and its resourceVersion. */
 export function splice(bytes: Uint8Array, prefixLength: number, resourceVersion: string): Buffer {
   const target = Buffer.allocUnsafe(splicedLength(bytes, resourceVersion));
   spliceInto(target, 0, bytes, prefixLength, resourceVersion);
@@ -112,11 +123,11 @@ export function splice(bytes: Uint8Array, prefixLength: number, resourceVersion:
 
 const MANAGED_START = '"managedFields":';
 const managedStart = Buffer.from(`${MANAGED_START}[`);
-/** Can't be inside the list: it has no other lists, and quotes in its texts are escaped. */
+/** This sequence cannot occur inside managedFields, which has no nested lists and escapes quotes in its strings. */
 const managedEnd = Buffer.from('],"name":');
 const QUOTE = 0x22;
 
-/** Where the list is in canonical bytes, with or without resourceVersion; -1 if there is none. */
+/** Returns the offset of managedFields in canonical bytes (with or without resourceVersion), or -1 if there is none. */
 function managedOffset(buffer: Buffer, metadataAt = buffer.indexOf(metadataStart) + metadataStart.length): number {
   let at = metadataAt;
   if (isAt(buffer, fieldStart, at)) at = buffer.indexOf(QUOTE, at + fieldStart.length) + fieldEnd.length;
@@ -128,7 +139,7 @@ function isAt(buffer: Buffer, part: Buffer, at: number): boolean {
   return true;
 }
 
-/** The JSON of an object's managedFields in its canonical bytes; '' if there are none. */
+/** Extracts managedFields as JSON from canonical bytes; '' if there are none. */
 export function managedFieldsIn(bytes: Uint8Array): string {
   const buffer = bufferOf(bytes);
   const start = managedOffset(buffer);
@@ -136,7 +147,7 @@ export function managedFieldsIn(bytes: Uint8Array): string {
   return buffer.toString('utf8', start + MANAGED_START.length, buffer.indexOf(managedEnd, start) + 1);
 }
 
-/** The object that canonical bytes stand for, without its managedFields. Throws SyntaxError for bytes that are damaged. */
+/** Parses canonical bytes, omitting managedFields. Throws SyntaxError if the bytes are corrupt. */
 export function parseCanonical(bytes: Uint8Array): KubeObject {
   const buffer = bufferOf(bytes);
   const start = managedOffset(buffer);
@@ -147,14 +158,14 @@ export function parseCanonical(bytes: Uint8Array): KubeObject {
 
 const BACKSLASH = 0x5c;
 const KIND_START = '{"kind":"';
-/** From the quote that ends the text before. */
+/** These start at the closing quote of the preceding string. */
 const API_VERSION_START = '","apiVersion":"';
 const METADATA_START = '","metadata":{';
 const NAME_KEY_LENGTH = '"name":'.length;
 const OPEN = { object: 0x7b, list: 0x5b } as const;
 const CLOSE = { object: 0x7d, list: 0x5d } as const;
 
-/** The object's metadata, without managedFields; nothing else of the bytes is looked at. Throws SyntaxError for metadata that are damaged. */
+/** Parses only the object's metadata, omitting managedFields. Throws SyntaxError if the metadata is corrupt. */
 export function metadataIn(bytes: Uint8Array): ObjectMeta {
   const buffer = bufferOf(bytes);
   const start = metadataOffset(buffer);
@@ -165,14 +176,14 @@ export function metadataIn(bytes: Uint8Array): ObjectMeta {
   return JSON.parse(`{${before}${text}`) as ObjectMeta;
 }
 
-/** What an object's own are, in the order in which they are made. */
+/** The metadata fields that differ between the objects of one workload, in encoding order. */
 const OWN_TEXTS = ['"name":"', ',"namespace":"', ',"uid":"', ',"creationTimestamp":"'].map((text) => Buffer.from(text));
 
 export type AlikeMetadata = Pick<ObjectMeta, 'labels' | 'ownerReferences' | 'finalizers' | 'deletionTimestamp'>;
 
-/** Reads what objects of one workload have alike in their metadata, once for all that come in a row. */
+/** Reads the metadata that the objects of one workload share, parsing it only once for consecutive objects. */
 export class LikeMetadata {
-  /** Their bytes from there on, to the end of the metadata. */
+  /** The last parsed metadata's bytes, from the first shared field to the end. */
   #bytes = Buffer.alloc(0);
   #metadata: AlikeMetadata | undefined;
 
@@ -189,13 +200,16 @@ export class LikeMetadata {
   }
 }
 
-/** Where metadata's fields begin. Counts the texts of kind and apiVersion instead of searching: this is done for each object at a start. */
+/**
+ * Returns the offset of metadata's fields. It skips the kind and apiVersion strings instead of searching, because it
+ * runs for every object at startup.
+ */
 function metadataOffset(buffer: Buffer): number {
   const kindEnd = endOfText(buffer, KIND_START.length);
   return endOfText(buffer, kindEnd + API_VERSION_START.length) + METADATA_START.length;
 }
 
-/** After the object that `at` is within; 0 if it doesn't end. */
+/** Returns the offset after the end of the JSON object that contains `at`, or 0 if the object is unterminated. */
 function endOfObject(buffer: Buffer, at: number): number {
   for (let depth = 1, i = at; i < buffer.length; i++) {
     const byte = buffer[i]!;
@@ -206,7 +220,7 @@ function endOfObject(buffer: Buffer, at: number): number {
   return 0;
 }
 
-/** Where the quote is that ends a text. */
+/** Returns the offset of a string's closing quote. */
 function endOfText(buffer: Buffer, at: number): number {
   let i = at;
   while (i < buffer.length && buffer[i] !== QUOTE) i += buffer[i] === BACKSLASH ? 2 : 1;

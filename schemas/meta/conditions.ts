@@ -1,4 +1,4 @@
-/** The conditions of a status: reading one, and setting one without moving its transition time for nothing. */
+/** Reads and sets status conditions. The transition time changes only when a condition's status does. */
 import { deepEqual } from './deep-equal.js';
 
 export function conditionOf<C extends { type?: string }>(
@@ -15,8 +15,8 @@ interface Dated {
 }
 
 /**
- * A list with `condition` in it, in its old place or at the end. lastTransitionTime becomes `now` (as on the wire) only when
- * the status changed, unless given. Returns the same array when nothing changes.
+ * Returns the list with `condition` replaced in place or appended. If the status changed, lastTransitionTime becomes
+ * the given one or `now` (an API timestamp). Returns the same array if nothing changes.
  */
 export function setCondition<C extends Dated>(
   conditions: readonly C[] | undefined,

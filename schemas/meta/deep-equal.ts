@@ -1,4 +1,4 @@
-/** Are two JSON values equal, whatever the order of their keys? Absent and undefined are the same. Shared sub-trees cost nothing. */
+/** Compares two JSON values, ignoring key order. Absent and undefined fields are equal. Shared subtrees are skipped. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;

@@ -1,6 +1,6 @@
 /**
- * Keeps a Map bounded that remembers what was of use lately. An eighth goes at once: V8 finds the first entry of a Map by passing all that were deleted before it, so
- * that dropping one for each that comes would cost as much as the Map is long.
+ * Bounds a Map that is used as a cache by deleting its oldest entries. It deletes an eighth at once: V8 finds a Map's
+ * first entry by scanning past all deleted ones, so deleting one entry per insertion would take linear time.
  */
 export function dropOldest(map: Map<unknown, unknown>, sizeMax: number): void {
   if (map.size <= sizeMax) return;

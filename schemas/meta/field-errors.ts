@@ -1,11 +1,11 @@
-/** Constructors of field errors in Kubernetes' words. Messages are without the path, as `FieldError` wants them. */
+/** Constructors for field errors with Kubernetes' messages. As `FieldError` requires, the messages exclude the path. */
 import type { FieldError } from '../errors.js';
 import { goFloat } from './go-float.js';
 
-/** A string, or something cheap that becomes one only when there is an error to report. */
+/** A string, or a cheap object that is converted to a string only when an error is reported. */
 export type FieldPath = string | { toString(): string };
 
-/** What Go's `strconv.IsPrint` denies, and what needs a backslash. */
+/** Characters that Go's `strconv.IsPrint` rejects, and those that need a backslash. */
 const ESCAPED = /["\\]|[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/gu;
 const SHORT_ESCAPES = { characters: '"\\\x07\b\f\n\r\t\v', letters: '"\\abfnrtv' };
 
@@ -17,7 +17,7 @@ function escaped(character: string): string {
   return `\\${prefix}${code.toString(16).padStart(digits, '0')}`;
 }
 
-/** As Go's %q, which makes invisible characters visible. */
+/** Quotes like Go's %q, which escapes invisible characters. */
 export function quoted(text: string): string {
   return `"${text.replace(ESCAPED, escaped)}"`;
 }
@@ -41,12 +41,12 @@ export function invalid(path: FieldPath, value: unknown, detail: string): FieldE
   return fieldError('FieldValueInvalid', path, `Invalid value: ${printed(value)}`, detail);
 }
 
-/** For several fields that are wrong together. The value is not shown. */
+/** For an invalid combination of fields. The value is not shown. */
 export function invalidTogether(path: FieldPath, detail: string): FieldError {
   return fieldError('FieldValueInvalid', path, 'Invalid value', detail);
 }
 
-/** For a value that could not be judged. */
+/** For a value that could not be validated. */
 export function internal(path: FieldPath, detail: string): FieldError {
   return fieldError('InternalError', path, 'Internal error', detail);
 }
@@ -74,7 +74,7 @@ export function forbidden(path: FieldPath, detail: string): FieldError {
   return fieldError('FieldValueForbidden', path, 'Forbidden', detail);
 }
 
-/** `bytesMax` below 0 leaves the number out. */
+/** A negative `bytesMax` omits the limit from the message. */
 export function tooLong(path: FieldPath, _value: unknown, bytesMax: number): FieldError {
   const detail =
     bytesMax >= 0 ? `may not be more than ${bytesMax} ${bytesMax === 1 ? 'byte' : 'bytes'}` : 'value is too long';
@@ -86,7 +86,7 @@ export function tooMany(path: FieldPath, actual: number, itemsMax: number): Fiel
   return fieldError('FieldValueTooMany', path, `Too many: ${actual}`, `must have at most ${itemsMax} ${items}`);
 }
 
-/** One `invalid` for each message; nothing is allocated when there are none. */
+/** Adds one `invalid` error per message. Allocates nothing if there are none. */
 export function pushInvalid(errors: FieldError[], path: FieldPath, value: unknown, messages: readonly string[]): void {
   for (const message of messages) errors.push(invalid(path, value, message));
 }

@@ -7,7 +7,7 @@ export interface FieldRequirement {
   readonly value: string;
 }
 
-/** Splits at commas that are not escaped; sorted, as Kubernetes looks at them. */
+/** Splits at unescaped commas, and sorts the terms as Kubernetes does. */
 function termsOf(text: string): string[] {
   const terms: string[] = [];
   let start = 0;
@@ -44,7 +44,7 @@ function unescaped(value: string): string {
 /** Nothing is escaped before the operator. */
 const TERM = /^(.*?)(!=|==|=)(.*)$/s;
 
-/** Throws BadRequestError for a malformed selector. Knows nothing of what fields there are. */
+/** Throws BadRequestError for a malformed selector. Does not check field names. */
 export function parseFieldSelector(text: string): FieldRequirement[] {
   const requirements = termsOf(text).map((term) => {
     const match = TERM.exec(term);
@@ -55,7 +55,10 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
   return requirements.filter(({ field, value }) => field !== '' || value !== '');
 }
 
-/** Throws BadRequestError unless every field is known. metadata.name and metadata.namespace always are; built-in types that know no others say so. */
+/**
+ * Throws BadRequestError unless every field is selectable. metadata.name and metadata.namespace always are; for
+ * built-in types with no other selectable fields, the message says so.
+ */
 export function checkSelectableFields(
   requirements: readonly FieldRequirement[],
   selectable: Readonly<Record<string, unknown>>,
@@ -70,7 +73,7 @@ export function checkSelectableFields(
   }
 }
 
-/** Whether the fields (absent: the empty string) satisfy all requirements. */
+/** Whether the fields satisfy all requirements. An absent field counts as the empty string. */
 export function matchesFields(
   requirements: readonly FieldRequirement[],
   fields: Readonly<Record<string, string | undefined>>,
@@ -78,7 +81,7 @@ export function matchesFields(
   return requirements.every(({ field, equal, value }) => ((fields[field] ?? '') === value) === equal);
 }
 
-/** The one value that `field` must have, if the selector demands one. */
+/** Returns the value that `field` must equal, if the selector requires one. */
 export function exactFieldValue(requirements: readonly FieldRequirement[], field: string): string | undefined {
   return requirements.find((requirement) => requirement.field === field && requirement.equal)?.value;
 }

@@ -1,4 +1,4 @@
-/** A float as Go prints it (`%v`): with an exponent from a million on, and below a ten thousandth. */
+/** Formats a float like Go's `%v`, with an exponent for magnitudes of at least 1e6 or below 1e-4. */
 export function goFloat(value: number): string {
   const size = Math.abs(value);
   if (value === 0 || !Number.isFinite(value) || (size >= 1e-4 && size < 1e6)) return String(value);

@@ -1,6 +1,6 @@
 /**
- * The fields of one of Kubernetes' internal types, which have no JSON names, in its order, each with its zero value. A pointer to another such type is that
- * type in a list.
+ * Describes one of Kubernetes' internal Go types, which have no JSON names: its fields in order, with their zero
+ * values. A pointer to another struct is written as that struct in a one-element list.
  */
 export interface GoStruct {
   readonly [field: string]: '' | 0 | null | readonly [GoStruct];
@@ -9,7 +9,10 @@ export interface GoStruct {
 /** `SELinuxOptions` → `seLinuxOptions`. */
 const jsonName = (field: string) => field.replace(/^[A-Z]+(?=[A-Z][a-z])|^[A-Z]/, (head) => head.toLowerCase());
 
-/** A value as messages show it that print the whole internal struct: `{"Type":"","LocalhostProfile":"x"}`. */
+/**
+ * Converts a value for messages in which Kubernetes prints the whole internal struct:
+ * `{"Type":"","LocalhostProfile":"x"}`.
+ */
 export function asGoStruct(value: Readonly<Record<string, any>>, type: GoStruct): object {
   const fields = Object.entries(type).map(([field, zero]) => {
     const own: unknown = value[jsonName(field)];

@@ -1,4 +1,4 @@
-/** A group and a version as objects write them. */
+/** Formats a group and version as an object's apiVersion. */
 
 /** `v1` in the core group, `apps/v1` elsewhere. */
 export function apiVersionOf({ group, version }: { readonly group: string; readonly version: string }): string {

@@ -2,7 +2,10 @@
 
 const SECOND_MS = 1_000;
 
-/** At most two units, coarser with age: `5s`, `3m20s`, `45m`, `7h15m`, `2d3h`, `5d`, `1y40d`, `9y`; `<invalid>` before -1 s. */
+/**
+ * At most two units, coarser with age: `5s`, `3m20s`, `45m`, `7h15m`, `2d3h`, `5d`, `1y40d`, `9y`; `<invalid>` before
+ * -1 s.
+ */
 export function humanDuration(ms: number): string {
   const seconds = Math.trunc(ms / SECOND_MS);
   if (seconds < -1) return '<invalid>';
@@ -25,7 +28,7 @@ function pair(first: number, firstUnit: string, second: number, secondUnit: stri
   return second === 0 ? `${first}${firstUnit}` : `${first}${firstUnit}${second}${secondUnit}`;
 }
 
-/** The age of a time as on the wire: `<unknown>` where there is none. */
+/** Formats the age of an API timestamp, or returns `<unknown>` if there is none. */
 export function ageOf(time: string | null | undefined, nowMs: number): string {
   if (!time) return '<unknown>';
   return humanDuration(nowMs - Date.parse(time));

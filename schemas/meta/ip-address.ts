@@ -1,4 +1,4 @@
-/** IP addresses and ranges of them, as numbers and as text. */
+/** Parses, formats and compares IP addresses and CIDR ranges. */
 
 export type IpFamily = 'IPv4' | 'IPv6';
 
@@ -7,7 +7,10 @@ export interface IpAddress {
   /** IPv4 also for an address that was written as IPv6 (`::ffff:10.0.0.1`). */
   readonly family: IpFamily;
   readonly value: bigint;
-  /** How it was written: in one of the two usual ways, with zeros that some read as octal, or IPv4 as IPv6. */
+  /**
+   * How the address was written: normally, with leading zeros (which some parsers read as octal), or as IPv4-mapped
+   * IPv6.
+   */
   readonly notation: 'usual' | 'leading zeros' | 'mapped';
 }
 
@@ -25,7 +28,7 @@ function ipv4Value(text: string): number | undefined {
   return value;
 }
 
-/** The 16-bit groups of one side of `::`. Only the last may be written as IPv4, and only where the address ends. */
+/** Parses the 16-bit groups on one side of `::`. IPv4 notation is allowed only at the very end of the address. */
 function groupsOf(part: string, isEnd: boolean): number[] | undefined {
   if (part === '') return [];
   const groups: number[] = [];
@@ -52,10 +55,10 @@ function ipv6Groups(text: string): number[] | undefined {
   return [...head, ...Array<number>(GROUPS - head.length - tail.length).fill(0), ...tail];
 }
 
-/** In an IPv4 octet, or beyond the four digits of an IPv6 group. */
+/** Leading zeros in an IPv4 octet, or an IPv6 group padded beyond four digits. */
 const hasLeadingZeros = (text: string) => /(^|[.:])0\d+(?=\.)|\.0\d+$|[0-9a-f]{5}/i.test(text);
 
-/** Reads what Kubernetes has ever read. Undefined for anything else. */
+/** Accepts every form that Kubernetes has ever accepted. Returns undefined for anything else. */
 export function parseIp(text: string): IpAddress | undefined {
   if (!text.includes(':')) {
     const value = ipv4Value(text);
@@ -70,7 +73,7 @@ export function parseIp(text: string): IpAddress | undefined {
   return { family: 'IPv4', value: value & 0xffffffffn, notation: notation === 'usual' ? 'mapped' : notation };
 }
 
-/** The longest run of zeros, if it has more than one; the first of equals. */
+/** Finds the first longest run of two or more zero groups. */
 function longestZeros(groups: readonly number[]): { start: number; length: number } {
   let best = { start: -1, length: 1 };
   for (let start = 0; start < groups.length; start++) {
@@ -82,7 +85,7 @@ function longestZeros(groups: readonly number[]): { start: number; length: numbe
   return best;
 }
 
-/** The one text that Kubernetes writes for an address (RFC 5952 for IPv6). */
+/** Returns the canonical text that Kubernetes writes for an address (RFC 5952 for IPv6). */
 export function ipText({ family, value }: Pick<IpAddress, 'family' | 'value'>): string {
   if (family === 'IPv4') return [24n, 16n, 8n, 0n].map((shift) => (value >> shift) & 255n).join('.');
   const groups = Array.from({ length: GROUPS }, (_, i) => Number((value >> BigInt(16 * (GROUPS - 1 - i))) & 0xffffn));
@@ -91,17 +94,17 @@ export function ipText({ family, value }: Pick<IpAddress, 'family' | 'value'>): 
   return start < 0 ? hex.join(':') : `${hex.slice(0, start).join(':')}::${hex.slice(start + length).join(':')}`;
 }
 
-/** The addresses that share a prefix. Immutable. */
+/** A CIDR range. Immutable. */
 export interface IpRange {
   readonly family: IpFamily;
   readonly bits: number;
-  /** With the bits beyond the prefix cleared. */
+  /** The network address, with the host bits cleared. */
   readonly base: bigint;
-  /** As it was written, before the slash. */
+  /** The address as written before the slash. */
   readonly address: IpAddress;
 }
 
-/** Reads `10.96.0.0/12` and the like; undefined for anything else. */
+/** Parses a CIDR such as `10.96.0.0/12`. Returns undefined if it is invalid. */
 export function parseIpRange(text: string): IpRange | undefined {
   const [before = '', bitsText = '', ...rest] = text.split('/');
   const address = parseIp(before);
@@ -118,7 +121,7 @@ export function ipRangeText({ family, bits, base }: IpRange): string {
   return `${ipText({ family, value: base })}/${bits}`;
 }
 
-/** How many addresses there are, the network's own included. */
+/** The number of addresses in the range, including the network address. */
 export function sizeOf({ family, bits }: IpRange): bigint {
   return 1n << BigInt(BITS[family] - bits);
 }

@@ -1,24 +1,24 @@
 /**
- * JSON of plain data, written straight into bytes: what `Buffer.from(JSON.stringify(value))` makes, without the text in between. That is the faster way for a few small
- * fields, and can refuse what JSON doesn't have.
+ * Encodes plain data as JSON directly into bytes, with the same result as `Buffer.from(JSON.stringify(value))`.
+ * Skipping the intermediate string is faster for a few small fields, and allows rejecting non-JSON values.
  *
- * JSON.parse would round numbers like 9223372036854775807. What has such a number in it ends with a space, which JSON allows and `parseWritten` looks for: so it costs
- * nothing where there is none.
+ * JSON.parse would round numbers like 9223372036854775807. Output that contains such a number ends with a space, which
+ * is valid JSON and makes `parseWritten` use an exact parser. Other output has no overhead.
  */
 import { ExactNumber } from '../openapi/exact-number.js';
 import { parseSlowly } from '../encoding/slow-json.js';
 
-/** Results share chunks of this size, so that few allocations serve many objects. Whoever keeps a result for long should copy it. */
+/** Results share chunks of this size to save allocations. Callers that retain a result should copy it. */
 const CHUNK_BYTES = 64 * 1024;
-/** A chunk's end is given up when less than this is left of it. */
+/** A new chunk is started when less than this remains. */
 const ROOM_BYTES_MIN = 8 * 1024;
-/** Below this a loop over the characters beats a call of the engine's. */
+/** Up to this length, a loop over the characters is faster than a native call. */
 const SHORT_LENGTH_MAX = 40;
-/** Keys come from clients too: what is kept of them is bounded. */
+/** Clients control some keys, so the key cache is bounded. */
 const KNOWN_KEYS_MAX = 4_096;
-/** UTF-8 needs at most so many for each of a text's UTF-16 units. */
+/** Maximum UTF-8 bytes per UTF-16 code unit. */
 const BYTES_PER_UNIT_MAX = 3;
-/** Quotes, a comma, a brace; a number's digits. */
+/** Room for quotes, a comma, a brace, or a number's digits. */
 const SLACK_BYTES = 32;
 
 const QUOTE = 0x22;
@@ -34,26 +34,31 @@ const ZERO = 0x30;
 const EXACT_END = ' ';
 
 let chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-/** Where the result that is being written begins, and where it goes on. */
+/** The start of the current result in `chunk`; `at` is the write position. */
 let start = 0;
 let at = 0;
 
-/** How many numbers that a double would round had been written before this result. */
+/** The count of exact numbers written before the current result started. */
 let exactBefore = 0;
 
-/** Whether to refuse what would come back as something else. */
+/** Whether to reject values that would not survive a JSON round trip. */
 let isExact = false;
 
 const knownKeys = new Map<string, Uint8Array>();
 
-/** The bytes are those of `JSON.stringify` for whatever JSON.parse can make, and for fields that are undefined (left out). */
+/**
+ * Produces the same bytes as `JSON.stringify` for any value that JSON.parse can return. Undefined fields are omitted.
+ */
 export function jsonBytes(value: unknown): Buffer {
   beginJson();
   writeJson(value);
   return endJson();
 }
 
-/** The same, or undefined for what JSON would not bring back as it is: bytes, numbers that aren't finite, objects of classes. */
+/**
+ * Like `jsonBytes`, but returns undefined if the value would not survive a round trip: bytes, non-finite numbers, class
+ * instances.
+ */
 export function exactJsonBytes(value: unknown): Buffer | undefined {
   isExact = true;
   try {
@@ -66,7 +71,7 @@ export function exactJsonBytes(value: unknown): Buffer | undefined {
   }
 }
 
-/** The value of a text that was written here, with all digits of its numbers. Throws SyntaxError. */
+/** Parses text that this module encoded, preserving all digits of its numbers. Throws SyntaxError. */
 export const parseWritten = (text: string): unknown =>
   text.endsWith(EXACT_END) ? parseSlowly(text).value : (JSON.parse(text) as unknown);
 
@@ -76,7 +81,7 @@ class NotJsonError extends Error {
 
 const notJson = new NotJsonError('no JSON');
 
-/** Begins a result; one at a time. */
+/** Starts a result. Only one can be in progress at a time. */
 export function beginJson(): void {
   if (chunk.length - at < ROOM_BYTES_MIN) {
     chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
@@ -86,13 +91,13 @@ export function beginJson(): void {
   exactBefore = ExactNumber.written;
 }
 
-/** The result since `beginJson`. */
+/** Returns the bytes written since `beginJson`. */
 export function endJson(): Buffer {
   if (ExactNumber.written !== exactBefore) writeRaw(EXACT_END);
   return chunk.subarray(start, at);
 }
 
-/** Makes room for `bytes` more; a result that outgrows its chunk moves to one of its own. */
+/** Makes room for `bytes` more bytes. A result that outgrows its chunk moves to a new one. */
 function reserve(bytes: number): void {
   if (at + bytes <= chunk.length) return;
   const written = at - start;
@@ -103,7 +108,7 @@ function reserve(bytes: number): void {
   at = written;
 }
 
-/** Text that is JSON already: braces, names of fixed fields. ASCII. */
+/** Writes ASCII text that is already JSON, such as braces and fixed field names. */
 export function writeRaw(text: string): void {
   reserve(text.length);
   const target = chunk;
@@ -112,10 +117,13 @@ export function writeRaw(text: string): void {
   at = end;
 }
 
-/** The last text that `writeRawText` was given. */
+/** The last text passed to `writeRawText`, with its bytes. */
 let known = { text: '', bytes: new Uint8Array(0) };
 
-/** The same for any text. It is usually the same as last time: the managedFields of objects that are written one after the other. */
+/**
+ * Like `writeRaw`, for any text. The last text is cached, because consecutive objects usually have the same
+ * managedFields.
+ */
 export function writeRawText(text: string): void {
   if (known.text !== text) known = { text, bytes: Buffer.from(text) };
   const { bytes } = known;
@@ -174,7 +182,10 @@ function isPlain(object: object): boolean {
   return prototype === Object.prototype || prototype === null;
 }
 
-/** `emptyLength`: the result's length if nothing was written between the braces; a field that follows another begins with a comma. */
+/**
+ * `emptyLength` is the result's length right after the opening brace. It determines whether a field needs a leading
+ * comma.
+ */
 function writeFields(object: Record<string, unknown>, emptyLength: number): void {
   for (const key in object) {
     const value = object[key];
@@ -184,7 +195,7 @@ function writeFields(object: Record<string, unknown>, emptyLength: number): void
   }
 }
 
-/** `"key":`, after a comma if another field came before it. */
+/** Writes `"key":`, preceded by a comma if `follows` is true. */
 export function writeKey(key: string, follows: boolean): void {
   let bytes = knownKeys.get(key);
   if (!bytes) {
@@ -235,16 +246,16 @@ function writeLong(text: string): void {
 
 const GO_ESCAPES = /[<>&\u2028\u2029]/g;
 
-/** The same as Go's encoder writes it, which also escapes what HTML takes for markup. */
+/** Writes JSON like Go's encoder, which also escapes HTML special characters. */
 export function writeAsGo(value: unknown): void {
   const escaped = (sign: string) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
   writeRawText(JSON.stringify(value).replace(GO_ESCAPES, escaped));
 }
 
-/** The engine's encoder knows the escapes, and is the faster one for large parts of objects. */
+/** Writes with JSON.stringify, which handles escapes and is faster for large values. */
 export function writeByEngine(value: unknown): void {
   const text = JSON.stringify(value);
-  // To count the bytes costs as much as to write them, so it is done only where the most that they can be doesn't fit.
+  // Counting the bytes costs as much as writing them, so count only if the worst case doesn't fit.
   if (at + BYTES_PER_UNIT_MAX * text.length > chunk.length) reserve(Buffer.byteLength(text));
   at += chunk.write(text, at);
 }

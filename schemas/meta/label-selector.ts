@@ -58,7 +58,7 @@ function predicateOf({ key, operator, values }: Requirement): LabelPredicate {
   }
 }
 
-/** One closure for all requirements: every one must hold. */
+/** Returns a predicate that is true if all requirements hold. */
 function compileRequirements(requirements: readonly Requirement[]): LabelPredicate {
   if (requirements.length === 0) return everything;
   const predicates = requirements.map(predicateOf);
@@ -204,12 +204,12 @@ function checkValues({ key, operator, values }: Requirement): void {
   if (first !== undefined) throw unparsable(problems.length === 1 ? first : `[${problems.join(', ')}]`);
 }
 
-/** Throws BadRequestError in Kubernetes' words. The requirements are sorted by key. */
+/** Throws BadRequestError with Kubernetes' message. The requirements are sorted by key. */
 export function parseLabelSelector(text: string): Requirement[] {
   return new SelectorParser(text).parse();
 }
 
-/** A predicate for the text of `labelSelector=`. Throws BadRequestError in Kubernetes' words. */
+/** Compiles the value of a `labelSelector=` query parameter. Throws BadRequestError with Kubernetes' message. */
 export function compileLabelSelector(text: string): LabelPredicate {
   return compileRequirements(parseLabelSelector(text));
 }
@@ -228,7 +228,10 @@ function requirementsOf(selector: SelectorInput): Requirement[] {
 
 const compiled = new WeakMap<SelectorInput, LabelPredicate>();
 
-/** A predicate for a LabelSelector object: absent selects nothing, empty everything. Remembered per object, which must not change. */
+/**
+ * Compiles a LabelSelector object. An absent selector matches nothing, and an empty one everything. The result is
+ * cached per object, so the object must not be mutated.
+ */
 export function compileSelector(selector: SelectorInput | undefined | null): LabelPredicate {
   if (!selector) return nothing;
   let predicate = compiled.get(selector);
@@ -243,7 +246,10 @@ export function matchesSelector(selector: SelectorInput | undefined | null, labe
   return compileSelector(selector)(labels);
 }
 
-/** Whether all of `wanted` are among `labels`: the selector of a Service or a ReplicationController. Empty matches everything. */
+/**
+ * Whether all of `wanted` are among `labels`: the selector of a Service or a ReplicationController. Empty matches
+ * everything.
+ */
 export function containsLabels(wanted: Labels | undefined, labels: Labels | undefined): boolean {
   for (const key in wanted) if (labels?.[key] !== wanted[key]) return false;
   return true;

@@ -9,12 +9,12 @@ import type { ObjectMeta, OwnerReference } from './object.js';
 export interface MetadataRules {
   readonly namespaced: boolean;
   readonly nameRule: NameRule;
-  /** Finalizers need no domain: so it is for custom types, and for resources within others. */
+  /** Allows finalizers without a domain prefix, as for custom resources and embedded resources. */
   readonly anyFinalizer?: boolean;
 }
 
 const UPPER = /[A-Z]/;
-/** Those of built-in types that need no domain. */
+/** The finalizers that built-in types accept without a domain prefix. */
 const STANDARD_FINALIZERS: readonly string[] = ['kubernetes', 'orphan', 'foregroundDeletion'];
 
 /** UTF-8 needs at most three bytes per character, so most objects need no exact count. */
@@ -35,7 +35,7 @@ export function validateAnnotations(
 ): void {
   let charactersTotal = 0;
   for (const key in annotations) {
-    // Case doesn't matter in annotations, also not in their prefix.
+    // Annotation keys may contain upper case letters, even in the prefix.
     const messages = qualifiedName(UPPER.test(key) ? key.toLowerCase() : key);
     if (messages.length > 0) pushInvalid(errors, path, key, messages);
     charactersTotal += key.length + (annotations[key] as string).length;
@@ -87,7 +87,7 @@ function validateFinalizers(
   }
 }
 
-/** What holds for create and update alike. `previous` skips the parts that are the same object as before. */
+/** The rules common to create and update. Fields that are identical to those in `previous` are skipped. */
 function validateShared(
   errors: FieldError[],
   meta: ObjectMeta,
@@ -124,7 +124,7 @@ function validateNamespace(
   }
 }
 
-/** For a create, after a name has been generated. A new array: callers may push on to it. */
+/** Validates metadata on create, after the name has been generated. Returns a new array that callers may append to. */
 export function validateObjectMeta(meta: ObjectMeta, rules: MetadataRules, path = 'metadata'): FieldError[] {
   const errors: FieldError[] = [];
   const { name, generateName, namespace, generation } = meta;
@@ -160,7 +160,10 @@ const IMMUTABLE_FIELDS = [
   'deletionGracePeriodSeconds',
 ] as const;
 
-/** For an update, after the server's own fields were carried over. The resourceVersion is the resource actor's to check. */
+/**
+ * Validates metadata on update, after server-managed fields have been copied over. The resource actor checks the
+ * resourceVersion.
+ */
 export function validateObjectMetaUpdate(
   next: ObjectMeta,
   previous: ObjectMeta,

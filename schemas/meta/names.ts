@@ -1,4 +1,4 @@
-/** The rules for names. Each returns Kubernetes' messages; the shared empty list when the name is good. */
+/** Name validation rules. Each returns Kubernetes' error messages, or a shared empty list if the name is valid. */
 
 const GOOD: readonly string[] = Object.freeze([]);
 
@@ -27,7 +27,7 @@ const configKey = anchored(CONFIG_KEY);
 const httpHeader = anchored(HTTP_HEADER);
 const percentText = anchored(PERCENT);
 
-/** The text that goes with a pattern that did not match. */
+/** Builds the error message for a value that does not match a pattern. */
 export function regexMessage(message: string, pattern: string, ...examples: readonly string[]): string {
   if (examples.length === 0) return `${message} (regex used for validation is '${pattern}')`;
   const list = examples.map((example) => `'${example}', `).join(' or '); // The double space is Kubernetes'.
@@ -102,7 +102,7 @@ export function dns1123Subdomain(name: string): readonly string[] {
   return messages;
 }
 
-/** The same where underscores are usual: search domains. */
+/** A DNS name that may contain underscores: search domains. */
 export function underscoredSubdomain(name: string): readonly string[] {
   if (name.length <= 253 && underscored.test(name)) return GOOD;
   const messages = name.length > 253 ? [lengthMessage(253)] : [];
@@ -128,7 +128,7 @@ export function dns1035Label(name: string): readonly string[] {
 
 const SLASH_OR_PERCENT = /[/%]/;
 
-/** What can be one segment of a URL: names of roles and bindings. */
+/** A valid URL path segment: names of roles and bindings. */
 export function pathSegment(name: string): readonly string[] {
   if (name === '.' || name === '..') return [`may not be '${name}'`];
   if (!SLASH_OR_PERCENT.test(name)) return GOOD;
@@ -144,7 +144,7 @@ function keyPart(name: string): readonly string[] {
   return messages;
 }
 
-/** Label keys repeat from object to object, so the good ones are remembered. */
+/** Valid label keys are cached, because they repeat across objects. */
 const goodKeys = new Set<string>();
 const GOOD_KEYS_MAX = 4_096;
 
@@ -232,7 +232,7 @@ export function percent(text: string): readonly string[] {
   return [regexMessage(message, PERCENT, '1%', '93%')];
 }
 
-/** Whether a generateName can lead to a good name: a trailing dash is not its end. */
+/** Adapts a name rule to `generateName` prefixes, which may end in a dash. */
 export function forPrefix(rule: NameRule): NameRule {
   return (prefix) => rule(prefix.endsWith('-') && prefix.length > 1 ? `${prefix.slice(0, -2)}a` : prefix);
 }

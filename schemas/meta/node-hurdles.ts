@@ -1,4 +1,4 @@
-/** All taints and labels that keep a pod off a node, in words that explanations share. Pure. */
+/** Lists the taints and labels that keep a pod off a node, in the form that placement explanations use. Pure. */
 import type { NodeTerm } from '../messages/auction.js';
 import type { Hurdle } from '../messages/placement.js';
 import { type Located, matchesTerm } from './node-terms.js';
@@ -26,7 +26,7 @@ export function labelHurdles({ nodeSelector = {}, requiredTerms }: Wishes, node:
   return hurdles;
 }
 
-/** `disk In [ssd], zone Exists`; alternatives by `or`. */
+/** Formats terms like `disk In [ssd], zone Exists`, joining alternatives with `or`. */
 function termsText(terms: readonly NodeTerm[]): string {
   const texts = terms.map(({ matchExpressions = [], matchFields = [] }) =>
     [...matchExpressions, ...matchFields]
@@ -36,9 +36,9 @@ function termsText(terms: readonly NodeTerm[]): string {
   return texts.join(' or ');
 }
 
-/** The hurdle of a node that isn't the one for which the pod was made. */
+/** The hurdle of every node other than the one that the pod is pinned to. */
 export const otherThan = (node: string): Hurdle => ({ kind: 'label', what: `metadata.name In [${node}]` });
 
-/** Whether no change of the node would help, as the pod is for another one. */
+/** Whether the hurdle is that the pod is pinned to another node, so that no change to this node would help. */
 export const isForOther = ({ kind, what }: Hurdle): boolean =>
   kind === 'label' && /^metadata\.name In \[\S+\]$/.test(what);

@@ -1,15 +1,18 @@
-/** Terms of a node affinity, of pods and of volumes: https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/. Pure. */
+/**
+ * Matches the node affinity terms of pods and volumes. Pure. See
+ * https://kubernetes.io/docs/concepts/scheduling-eviction/assign-pod-node/.
+ */
 import { parseInteger } from '../go/numbers.js';
 import type { NodeExpression, NodeTerm } from '../messages/auction.js';
 import type { Labels } from './label-selector.js';
 
 export interface Located {
   readonly name: string;
-  /** Without a prototype, where names like `constructor` may be asked for. */
+  /** Must have no prototype if keys such as `constructor` can be looked up. */
   readonly labels: Labels;
 }
 
-/** NaN, which is neither greater nor less than anything, for what is no int64. */
+/** Returns NaN, which fails every comparison, if the text is not an int64. */
 const integer = (text = ''): bigint | number => parseInteger(text) ?? Number.NaN;
 
 function holds({ operator, values = [] }: NodeExpression, actual: string | undefined): boolean {
@@ -41,6 +44,9 @@ export function matchesTerm(term: NodeTerm, node: Located): boolean {
   );
 }
 
-/** Whether what has these terms (none: no wishes) can be reached from the node. As in Kubernetes by labels alone: a term that asks for a node's name matches none. */
+/**
+ * Whether a volume with these node affinity terms is accessible from the node; always true without terms. As in
+ * Kubernetes, only labels are matched, so a term that requires a node name matches no node.
+ */
 export const isReachable = (terms: readonly NodeTerm[] | undefined, { labels }: Pick<Located, 'labels'>): boolean =>
   terms === undefined || terms.some((term) => matchesTerm(term, { name: '', labels }));

@@ -1,4 +1,7 @@
-/** What every API object has in common, and the typed kinds that Troupe's own code reads. Times are strings as on the wire. */
+/**
+ * The fields common to all API objects, and types for the kinds that Troupe's own code reads. Timestamps are strings,
+ * as in the API.
+ */
 import type {
   IControllerRevision,
   IDaemonSet,
@@ -48,7 +51,7 @@ export interface OwnerReference {
   blockOwnerDeletion?: boolean;
 }
 
-/** As stored: the fields that the resource actor sets are always there. */
+/** Metadata of a stored object. The fields that the resource actor sets are always present. */
 export interface ObjectMeta {
   name: string;
   generateName?: string;
@@ -66,7 +69,10 @@ export interface ObjectMeta {
   [field: string]: unknown;
 }
 
-/** Any API object, as plain JSON. Treat as immutable once it has been handed to somebody: build a new one that shares the unchanged parts. */
+/**
+ * Any API object as plain JSON. Treat it as immutable once it is shared: to change it, build a new object that reuses
+ * the unchanged parts.
+ */
 export interface KubeObject {
   apiVersion: string;
   kind: string;
@@ -95,7 +101,7 @@ export type Event = Stored<IEvent>;
 export type Lease = Stored<ILease>;
 export type Deployment = Stored<IDeployment>;
 export type ReplicaSet = Stored<Omit<IReplicaSet, 'spec'>> & { spec: IReplicaSetSpec };
-/** `data` is a patch of its owner; anybody may have written it. */
+/** `data` is a patch for the owner. Any client can write it, so its contents are not guaranteed. */
 export type ControllerRevision = Stored<Omit<IControllerRevision, 'data'>> & {
   data: { spec?: { template?: PodTemplateSpec & { $patch?: string } } };
 };
@@ -139,7 +145,7 @@ export function splitKey(key: ObjectKey): { namespace: string | undefined; name:
     : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
 }
 
-/** The identity of an object and its ties to others: all that garbage collection and the end of a namespace look at. */
+/** An object's identity, owners and finalizers: all that garbage collection and namespace deletion need. */
 export interface Ties
   extends Pick<ObjectMeta, 'namespace' | 'uid' | 'ownerReferences' | 'finalizers' | 'deletionTimestamp'> {
   readonly key: ObjectKey;
@@ -150,7 +156,7 @@ export function tiesOf(key: ObjectKey, metadata: ObjectMeta): Ties {
   return { key, namespace, uid, ownerReferences, finalizers, deletionTimestamp };
 }
 
-/** The reference that marks its holder as controlled by `owner`. */
+/** Returns an owner reference that marks `owner` as the controller. */
 export function controllerRef(owner: {
   readonly apiVersion: string;
   readonly kind: string;

@@ -1,6 +1,6 @@
-/** The phases of a pod that it never leaves. */
+/** The terminal phases of a pod. */
 
-/** Whether a pod in this phase has ended for good: it holds no resources, and nothing of it starts again. */
+/** Whether the phase is final. A pod in it holds no resources, and its containers are never restarted. */
 export function isTerminalPhase(phase: string | undefined): boolean {
   return phase === 'Succeeded' || phase === 'Failed';
 }
