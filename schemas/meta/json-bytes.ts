@@ -79,7 +79,7 @@ class NotJsonError extends Error {
   override readonly name = 'NotJsonError';
 }
 
-const notJson = new NotJsonError('no JSON');
+const notJson = new NotJsonError('value is not JSON');
 
 /** Starts a result. Only one can be in progress at a time. */
 export function beginJson(): void {

@@ -243,7 +243,12 @@ real('slots that differ from those recorded, a newer format and foreign data are
     /was founded with slots .*"pods":64.* configured with .*"pods":128/,
   );
   await server.control.hset('{newer/}:cluster', { format: '7', slots: '{}', birth: 'x' });
-  await refused(t, server.url, { cluster: 'newer' }, /has format 7, and this version of Troupe knows formats up to 2/);
+  await refused(
+    t,
+    server.url,
+    { cluster: 'newer' },
+    /has storage format 7, but this version of Troupe supports formats up to 2/,
+  );
   await server.control.set('{other/apps/things}', 'theirs');
   await refused(t, server.url, { cluster: 'other' }, /holds \{other\/apps\/things\}, which Troupe didn't write/);
   await server.control.set('{string/}:cluster', 'theirs');

@@ -13,7 +13,7 @@ test('this release has the version of its package, and works with every earlier 
 
 test('hosts and gateways take part where they can keep to the format, and say the way where they cannot', (t) => {
   for (const format of [6, 7]) t.is(whyOtherFormat(format, seventh), undefined);
-  t.regex(whyOtherFormat(8, seventh)!, /^has format 8, .* up to 7: start the newer version/);
+  t.regex(whyOtherFormat(8, seventh)!, /^has storage format 8, .* up to 7: run the newer version/);
   t.regex(
     whyOtherFormat(5, seventh)!,
     /^has storage format 5, .* format 6 or later: upgrade to an intermediate version first/,
@@ -22,11 +22,11 @@ test('hosts and gateways take part where they can keep to the format, and say th
 
 test('an agent may be three formats behind its host and one ahead', (t) => {
   for (const format of [4, 7, 8]) t.is(whyNoAgent(format, seventh), undefined);
-  t.regex(whyNoAgent(3, seventh)!, /knows format 3, .*0\.7\.0 format 7: upgrade this machine$/);
+  t.regex(whyNoAgent(3, seventh)!, /supports format 3, .*0\.7\.0\) support format 7: upgrade this machine$/);
   t.regex(whyNoAgent(9, seventh)!, /upgrade the control-plane nodes first$/);
 });
 
 test('an agent that says no format has the first one', (t) => {
   t.is(whyNoAgent(undefined), undefined);
-  t.regex(whyNoAgent(undefined, seventh)!, /knows format 1,/);
+  t.regex(whyNoAgent(undefined, seventh)!, /supports format 1,/);
 });

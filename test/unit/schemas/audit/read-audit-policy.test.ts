@@ -51,8 +51,10 @@ for (const [rules, message] of refused)
 
 test("a group with its version is refused, and so is another kind's file", (t) => {
   t.throws(() => policy('[{level: None, resources: [{group: apps/v1}]}]'), { message: /resources\[0\]\.group/ });
-  t.throws(() => auditPolicy({ apiVersion: 'audit.k8s.io/v1beta1', kind: 'Policy' }), { message: /begin it with/ });
-  t.throws(() => auditPolicy(null), { message: /begin it with/ });
+  t.throws(() => auditPolicy({ apiVersion: 'audit.k8s.io/v1beta1', kind: 'Policy' }), {
+    message: /the file must have/,
+  });
+  t.throws(() => auditPolicy(null), { message: /the file must have/ });
 });
 
 test("the example's rules never log what is in secrets and tokens", (t) => {

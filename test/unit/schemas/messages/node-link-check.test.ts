@@ -30,9 +30,13 @@ test('names that would reach other keys, lists without end and wrong types are r
     [
       'report',
       { reports: [{ ...report, status: { containerStatuses: 5 } }] },
-      /^report\.reports\[0\]\.status is odd: /,
+      /^report\.reports\[0\]\.status is invalid: /,
     ],
-    ['heartbeat', { incarnation: 'one', desiredRevision: '3' }, /^heartbeat\.desiredRevision must be a whole number$/],
+    [
+      'heartbeat',
+      { incarnation: 'one', desiredRevision: '3' },
+      /^heartbeat\.desiredRevision must be a non-negative integer$/,
+    ],
     ['register', { node: { metadata: {} }, incarnation: 'one' }, /^register\.node\.metadata\.name /],
   ];
   for (const [method, message, expected] of refusals)
