@@ -1,4 +1,7 @@
-/** Finds the clusters that run on this machine by their processes, so that nobody has to keep a list of them. Sees those whose folders the user may read: root sees all. */
+/**
+ * Finds the clusters running on this machine by scanning processes, so that no registry has to be maintained. Only
+ * clusters whose data directory the user can read are found.
+ */
 import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { type RunFile, runningCluster } from '../process/run-file.js';
@@ -11,7 +14,7 @@ export interface RunningCluster {
 
 const defaultFolder = './.troupe';
 
-/** By folder. Empty where there is no /proc. */
+/** Sorted by data directory. Empty on systems without /proc. */
 export function runningClusters(processes = '/proc'): RunningCluster[] {
   const folders = new Set(pidsIn(processes).flatMap((pid) => foldersOf(path.join(processes, pid))));
   return [...folders].toSorted().flatMap((folder) => {
@@ -20,7 +23,7 @@ export function runningClusters(processes = '/proc'): RunningCluster[] {
   });
 }
 
-/** The processes of Troupe: the directory of each in /proc, and the words of its command line after the program. */
+/** Lists Troupe's processes: the /proc entry of each, and its arguments after the script name. */
 export function troupeProcesses(processes: string): { entry: string; words: readonly string[] }[] {
   return pidsIn(processes).flatMap((pid) => {
     const entry = path.join(processes, pid);
@@ -46,7 +49,10 @@ function pidsIn(processes: string): string[] {
   }
 }
 
-/** None for a process that isn't ours, has just ended, or is somebody else's. */
+/**
+ * Returns the data directory of a `troupe up` process, or nothing if the process is something else, has exited or
+ * belongs to another user.
+ */
 function foldersOf(entry: string): string[] {
   try {
     const data = dataOf(readFileSync(path.join(entry, 'cmdline'), 'utf8').split('\0').slice(0, -1));
@@ -56,7 +62,7 @@ function foldersOf(entry: string): string[] {
   }
 }
 
-/** The data folder that `troupe up` was given; undefined for any other command line. */
+/** Returns the data directory of a `troupe up` command line, or undefined for any other command. */
 export function dataOf(line: readonly string[]): string | undefined {
   const words = wordsOf(line);
   const [command = 'up', ...rest] = words ?? [];

@@ -1,4 +1,4 @@
-/** `troupe doctor`: what a careful administrator checks by hand, each with what mends it. Changes nothing. */
+/** `troupe doctor`: runs read-only security checks and suggests a fix for each problem. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
@@ -18,12 +18,12 @@ export interface DoctorOptions {
   readonly data?: string;
   readonly fleet?: string;
   readonly output?: string;
-  /** For a cluster of several processes. */
+  /** For a multi-process cluster. */
   readonly bus?: string;
   readonly store?: string;
 }
 
-/** The exit code is 1 where something is bad. Throws one line where no cluster runs. */
+/** Sets the exit code to 1 if any check is `bad`. Throws if no cluster is running. */
 export async function doctor(options: DoctorOptions): Promise<void> {
   const { data = defaultData, output, bus, store } = options;
   const fleet = chosenFleet(options);
@@ -59,7 +59,9 @@ export async function doctor(options: DoctorOptions): Promise<void> {
 
 const defaultData = './.troupe';
 
-/** This machine's fleet, unless the options or a cluster that runs from the current directory mean another cluster. */
+/**
+ * Returns this machine's fleet, unless the options or a cluster running in the default data directory select another.
+ */
 function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetFolder | undefined {
   const folder = new FleetFolder(fleet ?? FLEET_FILE);
   if (fleet !== undefined) return folder;
@@ -68,10 +70,10 @@ function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetFolder | 
   return (bus ?? store) !== undefined || runningCluster(defaultData) ? undefined : folder;
 }
 
-/** Kept by the data folder, so no start need say them again. */
+/** These are persisted in the data directory, so a restart need not repeat them. */
 const kept = ['--api', '--runtime', '--nodes'];
 
-/** The command that starts the cluster as it was started, but for other flags. */
+/** Returns a function that formats the cluster's start command with some flags added or replaced. */
 function startWith(folder: string, flags: Flags): (...args: string[]) => string {
   return (...args) => {
     const asBefore = Object.entries(flags).filter(([name]) => !kept.includes(name) && !args.includes(name));
@@ -83,7 +85,7 @@ function startWith(folder: string, flags: Flags): (...args: string[]) => string 
 const elsewhere =
   'Hosts and gateways run by themselves: look at their own --encryption-config and --audit-policy, and name --bus and --store here.\n';
 
-/** A gateway's folder has a kubeconfig and no store. */
+/** Throws if no cluster is running. A gateway's data directory, which has a kubeconfig but no store, is accepted. */
 function refuseStopped(folder: string, runs: boolean): void {
   if (runs) return;
   const isStopped = existsSync(path.join(folder, 'store'));
@@ -91,7 +93,7 @@ function refuseStopped(folder: string, runs: boolean): void {
   throw new Error(`no cluster runs from ${shownPath(folder)}: ${commandLine('up', dataFlag(folder))} starts one`);
 }
 
-/** Looks at the folder and its kubeconfig: whoever can't enter the folder reads nothing in it. */
+/** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
 function fileFindings(folder: string): Finding[] {
   const found = [modeFinding('data folder', folder), modeFinding('kubeconfig', path.join(folder, 'admin.kubeconfig'))];
   return found.filter((finding) => finding !== undefined);

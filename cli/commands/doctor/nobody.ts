@@ -1,4 +1,4 @@
-/** A request to the cluster's own API by somebody without any credentials. */
+/** Sends an unauthenticated request to the cluster's API. */
 import type { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
@@ -12,7 +12,7 @@ export interface AnswerToNobody {
   readonly certificate: X509Certificate | undefined;
 }
 
-/** Rejects where the server isn't the one that the kubeconfig was written for. */
+/** Rejects if the server's certificate is not signed by the kubeconfig's CA. */
 export function askAsNobody(config: KubeConfig, where: string): Promise<AnswerToNobody> {
   const cluster = config.getCurrentCluster();
   const url = new URL((cluster?.server ?? '').replace(/\/$/, '') + where);

@@ -1,4 +1,4 @@
-/** Finds in bindings who may do everything. Pure. */
+/** Checks role bindings for excessive permissions, and namespaces for Pod Security labels. Pure. */
 import { bad, type Finding, look, ok, some } from './finding.js';
 
 interface Named {
@@ -28,9 +28,9 @@ export interface Namespace extends Named {
   readonly metadata: Named['metadata'] & { readonly labels?: Readonly<Record<string, string>> };
 }
 
-/** The cluster's own administrators, who are there from the first start. */
+/** The built-in administrator group. */
 const ownGroup = 'system:masters';
-/** Whoever has a password or token, or nothing at all. */
+/** Subjects that match every authenticated or anonymous user. */
 const everybody = ['system:authenticated', 'system:unauthenticated', 'system:anonymous', 'system:serviceaccounts'];
 
 const textOf = ({ kind, name, namespace }: Subject): string =>
@@ -47,7 +47,7 @@ export function adminFindings(roles: readonly Role[], bindings: readonly Binding
   const given = bindings
     .filter(({ roleRef }) => mighty.has(roleRef.name))
     .flatMap(({ metadata, subjects = [] }) => subjects.map((subject) => ({ binding: metadata.name, subject })))
-    // What begins with `system:` are controllers and the administrators' group.
+    // Bindings named `system:…` belong to controllers and to the administrator group.
     .filter(({ binding, subject }) => subject.name !== ownGroup && !binding.startsWith('system:'));
   if (given.length === 0) return [ok(about, `only the group ${ownGroup}, as in the administrator's kubeconfig`)];
   const names = some(given.map(({ subject }) => textOf(subject)));
@@ -57,7 +57,7 @@ export function adminFindings(roles: readonly Role[], bindings: readonly Binding
     : [look(about, `may do everything: ${names}`, `who need not: ${remove}`)];
 }
 
-/** Pods run as this account where nobody names another, so its rights are everybody's. */
+/** Pods that specify no service account run as `default`, so all of them share its permissions. */
 export function defaultAccountFindings(bindings: readonly Binding[]): Finding[] {
   const about = 'default accounts';
   const found = bindings.filter(({ subjects = [] }) =>

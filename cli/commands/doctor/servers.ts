@@ -1,4 +1,4 @@
-/** How NATS and Redis are reached, as their addresses say. Nobody connects to them. Pure. */
+/** Checks the NATS and Redis URLs for authentication and TLS, without connecting. Pure. */
 import { bad, type Finding, look, ok } from './finding.js';
 
 interface Server {

@@ -1,4 +1,4 @@
-/** What a node tells of its edge, as lines of text. Pure. */
+/** Formats a node's ingress proxy status as text. Pure. */
 import type { EdgeAction, EdgeHost, EdgePath, EdgeServerName } from '../../../networking/proxy/edge-table.js';
 import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
 import { parseTime } from '../../../schemas/meta/time.js';
@@ -32,7 +32,7 @@ export function edgeLines(told: EdgeTold, nowMs: number): string[] {
   ];
 }
 
-/** Each once, though HTTP and HTTPS serve the same. */
+/** Lists each rule once, although the HTTP and HTTPS listeners both have it. */
 function hostRows(told: EdgeTold): string[][] {
   const rows = new Map<string, string[]>();
   for (const { name, rules, otherwise } of hostsOf(told)) {
@@ -83,7 +83,7 @@ function endText(notAfter: string, nowMs: number): string {
   return days < 0 ? `${day}: it has ended` : `${day}, in ${days} day${days === 1 ? '' : 's'}`;
 }
 
-/** Names below localhost lead to this machine without DNS. */
+/** Suggests a URL to open. Names under `localhost` resolve to this machine without DNS. */
 function openLines(told: EdgeTold): string[] {
   const [listener] = told.listeners.filter(({ id, serves }) => serves.protocol === 'HTTP' && told.places[id]?.length);
   const place = listener && told.places[listener.id]![0];

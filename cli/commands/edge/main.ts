@@ -1,4 +1,6 @@
-/** `troupe edge`: what is served from outside, and which rule takes a URL. By way of the API. */
+/**
+ * `troupe edge`: shows the ingress proxy's routes and request log, and traces URLs. It queries nodes through the API.
+ */
 import { text } from 'node:stream/consumers';
 import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
 import type { KubeObject } from '../../../schemas/meta/object.js';
@@ -16,7 +18,7 @@ export interface EdgeOptions extends ConnectOptions {
 
 const NOTHING = 'nothing is served from outside: there is no Ingress, or the edge is off (docs/edge.md)';
 
-/** Throws an Error of one line, which says what to do. */
+/** Throws a one-line Error that includes the fix. */
 export async function edge(options: EdgeOptions): Promise<void> {
   await withClient(options, async (client) => {
     const told = await toldEdge(client, options.node);
@@ -24,7 +26,7 @@ export async function edge(options: EdgeOptions): Promise<void> {
   });
 }
 
-/** Its access log. */
+/** Prints the proxy's access log. */
 export async function edgeLog(options: EdgeOptions & { readonly tail: string }): Promise<void> {
   if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail is a number of lines, not ${options.tail}`);
   await withClient(options, async (client) => {
@@ -36,7 +38,7 @@ export async function edgeLog(options: EdgeOptions & { readonly tail: string }):
   });
 }
 
-/** Ends with an error code where the request leads to no pod. */
+/** Sets the exit code to 1 if the request would not reach a pod. */
 export async function traceEdge(asked: string, options: EdgeOptions & { readonly request: string }): Promise<void> {
   const url = URL.parse(/^https?:\/\//.test(asked) ? asked : `http://${asked}`);
   if (!url) throw new Error(`${asked} is no URL: http://web.example/api is one`);
@@ -50,7 +52,7 @@ export async function traceEdge(asked: string, options: EdgeOptions & { readonly
 const toldEdge = (client: ClusterClient, node: string | undefined): Promise<EdgeTold> =>
   askNodes(client, node, (proxy) => client.get<EdgeTold>(`${proxy}/edge`));
 
-/** All nodes serve the same, so the first that serves is as good as any. */
+/** Queries `node`, or else the first node that runs the proxy: all nodes serve the same routes. */
 async function askNodes<Told>(
   client: ClusterClient,
   node: string | undefined,

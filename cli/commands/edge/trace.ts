@@ -1,4 +1,4 @@
-/** Which rule takes a URL, and why, as its node would decide. Pure. */
+/** Works out which rule matches a URL and why, as the node's proxy would. Pure. */
 import type { EdgeAction, EdgeListener } from '../../../networking/proxy/edge-table.js';
 import type { EdgeTold } from '../../../networking/proxy/edge-told.js';
 import { type EdgeRoute, routeOf } from '../../../networking/proxy/find-route.js';
@@ -7,7 +7,7 @@ import { actionText, pathText } from './edge-view.js';
 interface Step {
   readonly about: 'port' | 'host' | 'path' | 'service' | 'pods';
   readonly says: string;
-  /** The request gets no further, and what changes that. */
+  /** The fix. Set only if the request fails at this step. */
   readonly remedy?: string;
 }
 

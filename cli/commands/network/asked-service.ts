@@ -1,13 +1,16 @@
-/** A Service as people name it: `web`, `svc/web`, `web.shop`, `web.shop.svc.cluster.local`, each with or without `:80` or `:http`. */
+/**
+ * Parses a reference to a Service: `web`, `svc/web`, `web.shop` or `web.shop.svc.cluster.local`, optionally followed by
+ * `:80` or `:http`.
+ */
 
 export interface AskedService {
   readonly name: string;
   readonly namespace: string;
-  /** A number, or a port's name; absent for the only port. */
+  /** A port number or name. Absent means the Service's first port. */
   readonly port?: string | undefined;
 }
 
-/** `namespace`: of who asks. Throws an Error of one line. */
+/** `namespace` is the default namespace. Throws a one-line Error. */
 export function askedService(text: string, namespace: string): AskedService {
   const [, host = '', port] = /^(?:(?:svc|service|services)\/)?([a-z0-9.-]+?)\.?(?::([a-z0-9-]+))?$/i.exec(text) ?? [];
   const [name = '', place = namespace, ...rest] = host.toLowerCase().split('.');

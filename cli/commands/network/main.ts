@@ -1,4 +1,7 @@
-/** `troupe network`: what a node does with addresses of Services, and why a connection goes where it goes. By way of the API. */
+/**
+ * `troupe network`: shows how a node routes Service addresses, and traces connections. It queries nodes through the
+ * API.
+ */
 import type { KubeObject, Pod } from '../../../schemas/meta/object.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { askedService } from './asked-service.js';
@@ -12,7 +15,7 @@ export interface NetworkOptions extends ConnectOptions {
   readonly output?: 'json';
 }
 
-/** Throws an Error of one line, which says what to do. */
+/** Throws a one-line Error that includes the fix. */
 export async function network(options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const node = options.node ?? (await onlyNode(client));
@@ -23,7 +26,7 @@ export async function network(options: NetworkOptions): Promise<void> {
   });
 }
 
-/** Ends with an error code where the connection fails. */
+/** Sets the exit code to 1 if the connection would fail. */
 export async function traceNetwork(podName: string, service: string, options: NetworkOptions): Promise<void> {
   await withClient(options, async (client) => {
     const namespace = options.namespace ?? client.namespace;

@@ -1,4 +1,4 @@
-/** Why a Service leads to nobody, and what changes that. Pure. */
+/** Explains why a Service has no ready endpoints, and how to fix that. Pure. */
 import { containsLabels, formatLabels } from '../../../schemas/meta/label-selector.js';
 import type { Pod, Service } from '../../../schemas/meta/object.js';
 import type { Step } from './trace.js';
@@ -8,7 +8,7 @@ type Port = NonNullable<NonNullable<Service['spec']>['ports']>[number];
 
 const NAMED_MAX = 3;
 
-/** `port`: absent where any will do. Undefined where somebody serves. */
+/** Returns undefined if the Service has a ready endpoint for `port`, or for any port if `port` is absent. */
 export function whyNobodyServes(facts: TraceFacts, port: Port | undefined): Step | undefined {
   const { slices, service, pods, asked } = facts;
   const isServed = slices.some(
@@ -38,7 +38,7 @@ export function whyNobodyServes(facts: TraceFacts, port: Port | undefined): Step
   return { about: 'port', says: `no container has a port that is called ${port?.targetPort}`, remedy };
 }
 
-/** Mostly a word is misspelt: the pod that comes nearest shows it. */
+/** The usual cause is a typo, which the labels of the closest matching pod reveal. */
 function nobodySelected({ pods }: TraceFacts, selector: Readonly<Record<string, string>>): Step {
   const matches = ({ metadata }: Pod) =>
     Object.entries(selector).filter(([key, value]) => containsLabels({ [key]: value }, metadata.labels)).length;

@@ -1,4 +1,4 @@
-/** What a node tells of its network, and the way of a connection, as lines of text. */
+/** Formats a node's network status and connection traces as text. */
 import type { Front } from '../../../networking/services/fronts.js';
 import { frontsToldMax, type NetworkTold } from '../../../networking/services/network-told.js';
 import { columnsOf } from '../../output/table.js';
@@ -61,7 +61,7 @@ const outcomes: Readonly<Record<Trace['outcome'], string>> = {
 
 export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.flatMap(stepLines), outcomes[outcome]];
 
-/** What was found, and where something is wrong, what to do. */
+/** Formats one step: the finding and, if there is a problem, the fix. */
 export const stepLines = ({
   about,
   says,

@@ -1,4 +1,4 @@
-/** The steps of a trace that NetworkPolicies have a say in: what the client may send to each end, and what each end may hear. Pure. */
+/** The NetworkPolicy steps of a trace: egress from the client to each endpoint, and ingress at each endpoint. Pure. */
 import { gatewayOf } from '../../../node-agent/network/pod-range.js';
 import { parseIpRange } from '../../../schemas/meta/ip-address.js';
 import type { Pod } from '../../../schemas/meta/object.js';
@@ -11,13 +11,13 @@ import { endText, podWith, type TraceFacts } from './trace-facts.js';
 
 export interface PolicySteps {
   readonly steps: readonly Step[];
-  /** The ends that policies let the client reach. */
+  /** The endpoints that policies allow the client to reach. */
   readonly open: readonly End[];
-  /** The ends that may not hear the client's node, so that its own try says nothing of them. */
+  /** The endpoints whose policies may block the client's node, so that a failed probe from that node proves nothing. */
   readonly closedToNode: readonly End[];
 }
 
-/** What is said of one end, without its name: ends of which the same is said share a step. */
+/** The result for one endpoint. Endpoints with the same result share a step. */
 type Finding = Omit<Step, 'about' | 'says'> & { readonly way: Way; readonly says: string; readonly end: End };
 
 const NAMED_MAX = 3;
@@ -40,7 +40,7 @@ export function policySteps(facts: TraceFacts, ends: readonly End[], protocol: s
   };
 }
 
-/** Undefined where no policy limits that side. */
+/** Returns undefined if no policy applies in that direction. */
 function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Finding | undefined {
   const { client, policies } = facts;
   const server = podWith(facts, end.address);
@@ -66,7 +66,7 @@ function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Fin
   return { way, end, says: 'no rule lets it pass', rules, remedy };
 }
 
-/** A pod with both families speaks in that of the end. */
+/** A dual-stack pod connects from its address in the endpoint's IP family. */
 const addressFor = ({ status }: Pod, { address }: End): string =>
   status?.podIPs?.find(({ ip }) => ip?.includes(':') === address.includes(':'))?.ip ?? status?.podIP ?? '';
 
@@ -74,7 +74,7 @@ function whyAlwaysOpen(facts: TraceFacts, { from, to }: Connection, server: Pod 
   const { client, node, service } = facts;
   if (from.address === to.address) return 'a pod always reaches itself';
   const pods = node && parseIpRange(node.pods);
-  // The node itself answers at the address of the DNS' Service, and the API at the pods' gateway.
+  // The node itself serves the DNS Service's address, and serves the API at the pod network's gateway address.
   const own = [...(node?.addresses ?? []), client.status?.hostIP, pods && gatewayOf(pods), service?.spec?.clusterIP];
   const isFromMachine = client.spec?.hostNetwork && server?.spec?.nodeName === client.spec.nodeName;
   return isFromMachine || own.includes(to.address) ? 'the way between a pod and its own machine is open' : undefined;

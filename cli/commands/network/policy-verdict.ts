@@ -1,4 +1,7 @@
-/** What NetworkPolicies say of one connection, rule by rule. Each rule is judged by the passages that nodes make of it, so the answer is theirs. Pure. */
+/**
+ * Evaluates NetworkPolicies for one connection, rule by rule. Each rule is compiled exactly as nodes compile it, so the
+ * result matches theirs. Pure.
+ */
 import { parseIp } from '../../../schemas/meta/ip-address.js';
 import { type Labels, matchesSelector } from '../../../schemas/meta/label-selector.js';
 import { type NetworkPolicy, type Passage, passagesOf } from '../../../networking/policies/passages.js';
@@ -7,7 +10,7 @@ import { elementsOf, type PodSet, type PolicyPod } from '../../../networking/pol
 export type Way = 'in' | 'out';
 type Ingress = NonNullable<NonNullable<NetworkPolicy['spec']>['ingress']>[number];
 
-/** A rule of either way: the peers are its `from` or its `to`. */
+/** An ingress or egress rule. `peers` is its `from` or `to`. */
 export interface Rule {
   readonly peers?: Ingress['from'];
   readonly ports?: Ingress['ports'];
@@ -15,7 +18,7 @@ export interface Rule {
 
 export interface Side {
   readonly address: string;
-  /** Absent where policies know only the address. */
+  /** Absent if the address does not belong to a pod that policies can select. */
   readonly pod?: PolicyPod | undefined;
 }
 
@@ -43,7 +46,7 @@ export interface JudgedPolicy {
   readonly rules: readonly JudgedRule[];
 }
 
-/** The policies that limit what the first side sends (`out`) or what the second hears (`in`). */
+/** Evaluates the policies that apply to the source's egress (`out`) or the destination's ingress (`in`). */
 export function judgedPolicies(known: KnownPolicies, way: Way, connection: Connection): readonly JudgedPolicy[] {
   const { pod } = way === 'in' ? connection.to : connection.from;
   const limits = (policy: NetworkPolicy) => {
@@ -62,7 +65,7 @@ export function judgedPolicies(known: KnownPolicies, way: Way, connection: Conne
   });
 }
 
-/** Without a policy everything passes; with some, one rule of any of them is enough. */
+/** Traffic is allowed if no policy applies, or if any rule of any policy matches. */
 export const isLetPass = (judged: readonly JudgedPolicy[]): boolean =>
   judged.length === 0 || judged.some(({ rules }) => rules.some(({ isPeer, isPort }) => isPeer && isPort));
 

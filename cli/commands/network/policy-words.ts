@@ -1,4 +1,4 @@
-/** A judged policy as lines for people: one for each of its rules. Pure. */
+/** Formats an evaluated policy as text, one line per rule. Pure. */
 import { selectorText } from '../../../schemas/meta/label-selector.js';
 import type { JudgedPolicy, JudgedRule, Rule, Way } from './policy-verdict.js';
 
@@ -7,7 +7,7 @@ type Port = NonNullable<Rule['ports']>[number];
 
 export const wayWords = { in: 'ingress', out: 'egress' } as const;
 
-/** `other`: who is at the other side. `port`: such as `8080/TCP`. */
+/** `other` names the peer. `port` is formatted like `8080/TCP`. */
 export function ruleLines({ policy, rules }: JudgedPolicy, way: Way, other: string, port: string): string[] {
   const { namespace = '', name } = policy.metadata;
   if (rules.length === 0) return [`${namespace}/${name} has no ${wayWords[way]} rule, so it lets nothing pass`];

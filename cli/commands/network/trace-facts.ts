@@ -1,4 +1,4 @@
-/** What is read of a cluster to explain one connection. */
+/** Reads from the cluster everything needed to trace one connection. */
 import type { EndpointSlice } from '../../../schemas/kinds/networking/endpoint-slice.js';
 import { containsLabels } from '../../../schemas/meta/label-selector.js';
 import type { KubeObject, Pod, Service } from '../../../schemas/meta/object.js';
@@ -14,23 +14,23 @@ export interface TraceFacts {
   readonly client: Pod;
   readonly asked: AskedService;
   readonly service?: Service | undefined;
-  /** Where a Service of that name is, if it isn't where it was looked for. */
+  /** Other namespaces that have a Service of this name, if it was not found. */
   readonly elsewhere: readonly string[];
   readonly slices: readonly EndpointSlice[];
-  /** Those of the Service's namespace. */
+  /** The pods in the Service's namespace. */
   readonly pods: readonly Pod[];
-  /** What the client's node does; undefined where it leads addresses of Services nowhere. */
+  /** The network status of the client's node. Undefined if that node does not route Service addresses. */
   readonly node?: NetworkTold | undefined;
   readonly policies: TracedPolicies;
 }
 
-/** Those of the client's namespace and of the Service's. */
+/** The policies in the client's and the Service's namespaces. */
 interface TracedPolicies extends KnownPolicies {
-  /** The nodes of the client and of the Service's pods that hold nothing back. */
+  /** Those nodes of the client and the backend pods that do not enforce NetworkPolicies. */
   readonly ignoredAt: readonly string[];
 }
 
-/** Undefined for what isn't there. */
+/** Turns a 404 into undefined. */
 export async function found<T>(asked: Promise<T>): Promise<T | undefined> {
   try {
     return await asked;
@@ -71,7 +71,7 @@ export async function traceFacts(client: ClusterClient, pod: Pod, asked: AskedSe
   };
 }
 
-/** `pods`: those at both sides. Nothing more is read where there are no policies. */
+/** `pods` are the pods on both sides. If there are no policies, nothing more is read. */
 async function tracedPolicies(
   client: ClusterClient,
   policies: readonly NetworkPolicy[],
@@ -92,24 +92,24 @@ async function tracedPolicies(
   };
 }
 
-/** Pods that have ended may have left their address to another. */
+/** Considers only running pods, because a terminated pod's address may have been reused. */
 export const podWith = ({ pods }: TraceFacts, address: string): Pod | undefined =>
   pods.find(
     ({ status }) =>
       status?.phase === 'Running' && (status.podIP === address || status.podIPs?.some(({ ip }) => ip === address)),
   );
 
-/** `db-0 (10.200.0.3:5432)`, or the address alone where it is no pod's. */
+/** Formats `db-0 (10.200.0.3:5432)`, or just the address if no pod has it. */
 export function endText(facts: TraceFacts, { address, port }: End): string {
   const pod = podWith(facts, address);
   return pod ? `${pod.metadata.name} (${address}:${port})` : `${address}:${port}`;
 }
 
-/** A Service without a selector selects nobody. */
+/** A Service without a selector selects no pods. */
 export const isSelected = (service: Service | undefined, labels: Pod['metadata']['labels']): boolean =>
   Object.keys(service?.spec?.selector ?? {}).length > 0 && containsLabels(service?.spec?.selector, labels);
 
-/** What a node says of its own network. */
+/** Fetches a node's network status. */
 export function toldBy(
   client: ClusterClient,
   node: string,

@@ -1,4 +1,4 @@
-/** Follows a connection from a pod to a Service, step by step, up to where it ends. Pure. */
+/** Traces a connection from a pod to a Service step by step, until it succeeds or fails. Pure. */
 import type { Service } from '../../../schemas/meta/object.js';
 import type { End } from '../../../networking/services/chosen-ends.js';
 import type { Front } from '../../../networking/services/fronts.js';
@@ -9,11 +9,11 @@ import { endText, type TraceFacts } from './trace-facts.js';
 export interface Step {
   readonly about: 'name' | 'port' | 'pods' | 'rule' | 'egress' | 'ingress' | 'answer';
   readonly says: string;
-  /** What each rule of the NetworkPolicies that apply says of it. */
+  /** The result of each rule of the NetworkPolicies that apply. */
   readonly rules?: readonly string[];
-  /** The connection gets no further, and what changes that. */
+  /** The fix. Set only if the connection fails at this step. */
   readonly remedy?: string;
-  /** Nobody has looked whether it gets further. */
+  /** This step could not be verified. */
   readonly isOpen?: true;
 }
 
@@ -56,7 +56,7 @@ function missingService({ asked, elsewhere, client }: TraceFacts): Step {
   return { about: 'name', says: `there is no Service ${asked.name} in ${where}`, remedy };
 }
 
-/** Some pods ask their node's DNS, which knows no Services. */
+/** Detects pods that use the node's resolver, which cannot resolve Services. */
 function whyNoName({ client }: TraceFacts): Step | undefined {
   const { dnsPolicy, hostNetwork } = client.spec ?? {};
   if (dnsPolicy !== 'Default' && (dnsPolicy !== 'ClusterFirst' || !hostNetwork)) return undefined;
@@ -65,7 +65,7 @@ function whyNoName({ client }: TraceFacts): Step | undefined {
   return { about: 'name', says, remedy: `dnsPolicy: ${policy} in the pod's spec` };
 }
 
-/** The addresses come from DNS, so no rule has a part in it. */
+/** DNS returns the pods' addresses, so no Service rule is involved. */
 function traceHeadless(facts: TraceFacts): Trace {
   const missing = whyNobodyServes(facts, undefined);
   if (missing) return ended('name not found', missing);
@@ -83,7 +83,7 @@ function traceHeadless(facts: TraceFacts): Trace {
   return ended('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
 }
 
-/** The ready pods at the number that was asked for, or at the one that the name means. Undefined where there is no such port. */
+/** Returns the ready endpoints at the requested port number or name, or undefined if there are none. */
 function headlessTarget({ slices, asked }: TraceFacts) {
   const isNumber = /^\d+$/.test(asked.port ?? '');
   const portOf = ({ ports = [] }: TraceFacts['slices'][number]) =>
@@ -152,7 +152,9 @@ function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step]
   ];
 }
 
-/** What policies drop gets no answer, whatever the pod would say. `next` is given the ends that remain. */
+/**
+ * Traffic that a policy drops gets no response, regardless of the pod's state. `next` receives the remaining endpoints.
+ */
 function tracePolicies(
   facts: TraceFacts,
   { ends, protocol }: { readonly ends: readonly End[]; readonly protocol: string },

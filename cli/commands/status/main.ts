@@ -1,4 +1,4 @@
-/** `troupe status`: the clusters that run on this machine. */
+/** `troupe status`: lists the clusters running on this machine. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -17,12 +17,12 @@ const answerDeadlineMs = 3_000;
 interface ClusterStatus {
   readonly folder: string;
   readonly api: string;
-  /** Absent where the API didn't answer. */
+  /** Absent if the API did not respond. */
   readonly nodes?: number;
   readonly runtime: string;
   readonly since: string;
   readonly process: number;
-  /** This machine's part in a cluster of `troupe init`. */
+  /** This machine's role in a cluster created by `troupe init`. */
   readonly fleet?: {
     readonly cluster: string;
     readonly machine: string;
@@ -34,7 +34,7 @@ interface ClusterStatus {
 
 interface StatusOptions {
   readonly output?: string;
-  /** Only the cluster of this folder. */
+  /** Show only the cluster in this data directory. */
   readonly data?: string;
 }
 
@@ -112,7 +112,7 @@ async function statusOf({ folder, run, since }: RunningCluster): Promise<Cluster
   return { folder, api: url, ...(nodes !== undefined && { nodes }), runtime, since: since.toISOString(), process: pid };
 }
 
-/** Asks for one of them and the number of the others. */
+/** Counts nodes cheaply, by listing one and adding `remainingItemCount`. */
 async function nodesOf(where: ConnectOptions): Promise<number | undefined> {
   try {
     const client = await ClusterClient.connect(where);
@@ -129,7 +129,7 @@ interface NodeCount {
   readonly metadata: { readonly remainingItemCount?: number };
 }
 
-/** `2026-12-22 05:10` where the user is. */
+/** Formats local time as `2026-12-22 05:10`. */
 function localMinute(date: Date): string {
   const shifted = new Date(date.getTime() - date.getTimezoneOffset() * 60_000);
   return shifted.toISOString().slice(0, 16).replace('T', ' ');

@@ -1,4 +1,4 @@
-/** Finds the fleets whose `troupe run` runs on this machine. */
+/** Finds the fleets that have a `troupe run` process on this machine. */
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Fleet } from '../../../schemas/fleet/machines.js';
@@ -10,12 +10,14 @@ export interface RunningFleet {
   readonly folder: FleetFolder;
   readonly fleet: Fleet;
   readonly pid: number;
-  /** Empty where it is unknown. */
+  /** Empty if unknown. */
   readonly runtime: string;
   readonly since: Date;
 }
 
-/** `defaultFile` is what `troupe run` reads without `--fleet`. Users other than root see the process, but not its run file. */
+/**
+ * `defaultFile` is what `troupe run` reads without `--fleet`. Non-root users can see the process but not its run file.
+ */
 export function runningFleets(defaultFile: string, processes = '/proc'): RunningFleet[] {
   const found = troupeProcesses(processes).flatMap(({ entry, words: [command, ...args] }) => {
     if (command !== 'run') return [];
@@ -31,7 +33,7 @@ export function runningFleets(defaultFile: string, processes = '/proc'): Running
       const runtime = run?.runtime || runningCluster(path.join(fleet.data, 'node'))?.runtime || valueOf('--runtime');
       return [{ folder, fleet, pid, runtime: runtime ?? '', since }];
     } catch {
-      return []; // The process has exited, or it runs in a container with files of its own.
+      return []; // The process has exited, or it runs in a container with its own file system.
     }
   });
   return found.toSorted((a, b) => a.fleet.data.localeCompare(b.fleet.data));

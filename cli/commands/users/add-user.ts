@@ -1,4 +1,4 @@
-/** `troupe user add`: a kubeconfig with a certificate of one's own. */
+/** `troupe user add`: writes a kubeconfig with a new client certificate. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { kubeconfig } from '../../../gateway/access/kubeconfig.js';
@@ -17,7 +17,7 @@ export interface AddOptions extends ConnectOptions {
   readonly renew?: boolean;
 }
 
-/** Whoever was removed a moment ago is refused until the next second. */
+/** A certificate issued in the same second as the user's removal counts as revoked, so issuing is retried. */
 const TRIES = 5;
 
 export async function addUser(name: string, options: AddOptions): Promise<void> {
@@ -61,7 +61,7 @@ function clusterOf({ config }: ClusterClient, given: string | undefined) {
   return { name, server: given ?? server, caPem };
 }
 
-/** As where no roles are enforced. */
+/** True if RBAC is not enforced, for example. */
 async function mayDoEverything(client: ClusterClient, { name, groups }: Wanted): Promise<boolean> {
   const resourceAttributes = { verb: '*', group: '*', resource: '*' };
   const spec = { user: name, groups: [...groups, 'system:authenticated'], resourceAttributes };

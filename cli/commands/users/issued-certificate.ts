@@ -1,4 +1,7 @@
-/** Gets a certificate as anybody would: by a CertificateSigningRequest, which the administrator approves at once. */
+/**
+ * Obtains a client certificate in the standard way: creates a CertificateSigningRequest and approves it as the
+ * administrator.
+ */
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CertificateAndKey } from '../../../gateway/access/certificate.js';
@@ -23,7 +26,7 @@ export interface Issued extends CertificateAndKey {
   readonly untilMs: number;
 }
 
-/** Throws the server's refusal, or one line that says what is in the way. */
+/** Throws the server's error, or a one-line Error if signing fails or times out. */
 export async function issueCertificate(client: ClusterClient, { name, groups, days }: Wanted): Promise<Issued> {
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const request = makeSigningRequest({ commonName: name, organizations: groups }, privateKey);

@@ -1,4 +1,4 @@
-/** `troupe user list`: who has a certificate, in which groups, and until when. */
+/** `troupe user list`: lists users with their groups and certificate expiry. */
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import { readPeople } from './people-record.js';

@@ -1,4 +1,7 @@
-/** What simulated nodes are like, from a file (docs/operations.md): sizes, zones, labels, taints, delays and failures. */
+/**
+ * Parses a node shapes file (docs/guides/simulated-nodes.md): the sizes, zones, labels, taints, delays and failure
+ * rates of simulated nodes.
+ */
 import type { Delay } from '../../../node-agent/containers/simulated-chance.js';
 import type { FieldError } from '../../../schemas/errors.js';
 import { validateTaints } from '../../../schemas/kinds/core/taint-rules.js';
@@ -9,19 +12,19 @@ import { durationMs } from '../../process/durations.js';
 import { ShapesError } from './shapes-error.js';
 
 export interface NodeShapes {
-  /** Of delays and failures. */
+  /** Seeds the random delays and failures. */
   readonly seed: number;
   readonly shapes: readonly NodeShape[];
 }
 
 export interface NodeShape {
   readonly name: string;
-  /** So many nodes; absent: a share of the others by weight. */
+  /** The number of nodes. If absent, the shape gets a share of the remaining nodes by weight. */
   readonly count: number | undefined;
   readonly weight: number;
-  /** Resource → quantity; what is missing is as big as a simulated node's. */
+  /** Quantities by resource name. Missing resources have a simulated node's default capacity. */
   readonly capacity: Readonly<Record<string, string>>;
-  /** Nodes take them by turns. */
+  /** Assigned to nodes round-robin. */
   readonly zones: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly taints: readonly { readonly key: string; readonly value?: string; readonly effect: string }[];
@@ -47,10 +50,10 @@ const shapeFields = [
 ];
 const limits = { shapesMax: 100, nodesMax: 10_000, zonesMax: 100, delayMsMax: 60 * 60_000 } as const;
 
-/** Names and labels are texts: `1.10` and `yes` are meant as they are written. */
+/** These fields are read as strings, so that `1.10` and `yes` keep their spelling. */
 const textFields = ['name', 'zones', 'labels', 'taints'];
 
-/** Throws ShapesError: the first thing that is wrong, in one line. */
+/** Throws a one-line ShapesError for the first problem. */
 export function nodeShapesOf(text: Uint8Array | string): NodeShapes {
   const file = mapping(parsed(text), 'the file', ['seed', 'shapes']);
   const given = list(file['shapes'], 'shapes');
@@ -113,7 +116,7 @@ function labelsOf(value: unknown, path: string): Record<string, string> {
   return labels;
 }
 
-/** In JSON, a number may stand where a text belongs. */
+/** Also accepts a number, which a JSON file may have in place of a string. */
 function labelText(value: unknown, path: string): string {
   if (value === undefined || value === null || typeof value === 'object' || value === '')
     throw new ShapesError(`${path} is missing or no text`);

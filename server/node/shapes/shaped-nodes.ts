@@ -1,4 +1,4 @@
-/** Which shape each simulated node has. Pure: the same file and number give the same nodes. */
+/** Assigns a shape to each simulated node. Deterministic: the same file and count give the same nodes. */
 import { readFileSync } from 'node:fs';
 import type { SimulatedShape } from '../../../node-agent/node/simulated-fleet.js';
 import { milliOf, valueOf } from '../../../schemas/meta/quantity.js';
@@ -10,7 +10,7 @@ const ZONE = 'topology.kubernetes.io/zone';
 const SHAPE = 'node.troupe.dev/shape';
 const NODES_MAX = 10_000;
 
-/** Of a file. Throws ShapesError, one line with the file's name. */
+/** Reads the shapes from a file. Throws a one-line ShapesError that names the file. */
 export function shapedNodesOf(file: string, nodes: number | undefined): readonly SimulatedShape[] {
   try {
     return shapedNodes(nodeShapesOf(readFileSync(file)), nodes);
@@ -19,7 +19,7 @@ export function shapedNodesOf(file: string, nodes: number | undefined): readonly
   }
 }
 
-/** One shape per node, mixed as evenly as they go, so that neighbours differ. `nodes` may be left out where every shape has a count. */
+/** Returns one shape per node, interleaved as evenly as possible. `nodes` may be omitted if every shape has a count. */
 export function shapedNodes({ seed, shapes }: NodeShapes, nodes: number | undefined): readonly SimulatedShape[] {
   const counts = countsOf(shapes, nodes);
   const total = counts.reduce((sum, count) => sum + count, 0);
@@ -52,7 +52,7 @@ function countsOf(shapes: readonly NodeShape[], nodes: number | undefined): numb
     count === undefined && weights > 0 ? (rest * weight) / weights : 0,
   );
   const counts = shapes.map(({ count }, i) => count ?? Math.floor(shares[i]!));
-  // What rounding left over goes to those that it took most from.
+  // Nodes left over after rounding down go to the shapes with the largest remainders.
   const byLoss = shares.map((share, i) => ({ i, loss: share % 1 })).sort((a, b) => b.loss - a.loss || a.i - b.i);
   const left = total - counts.reduce((sum, count) => sum + count, 0);
   for (const { i } of byLoss.slice(0, left)) counts[i]!++;

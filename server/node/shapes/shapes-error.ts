@@ -1,4 +1,4 @@
-/** One line that says what is wrong with a file of node shapes. */
+/** An invalid node shapes file. The message is one line. */
 export class ShapesError extends Error {
   override readonly name = 'ShapesError';
 }
