@@ -124,6 +124,9 @@ check('the package has what runs, and says of everything else that it needs a ch
   for (const command of ['test', 'bench', 'simulate']) {
     const { code, output } = await user.runs(command);
     t.is(code, 1);
-    t.regex(output, new RegExp(`^troupe: ${command} is for Troupe's developers and needs a checkout[^\\n]*\\n$`));
+    t.regex(
+      output,
+      new RegExp(`^troupe: ${command} is a development command and requires a source checkout[^\\n]*\\n$`),
+    );
   }
 });

@@ -54,7 +54,7 @@ check('a bad wish is refused with what to do', async (t, { troupe }) => {
   const add = (...words: string[]) =>
     complaint(runTroupe(['user', 'add', ...words, '--kubeconfig', troupe.kubeconfig]));
   t.regex(await add('joe', '--group', 'system:masters'), /clusterrolebinding NAME --clusterrole=cluster-admin/);
-  t.regex(await add('kubernetes-admin'), /own administrator/);
+  t.regex(await add('kubernetes-admin'), /built-in administrator/);
   t.regex(await add('../joe'), /begins with a letter or digit/);
   t.regex(await add('joe', '--days', '0'), /from 1 to 365/);
 });

@@ -42,15 +42,11 @@ export async function doctor(options: DoctorOptions): Promise<void> {
     const findings = [
       ...(await accessFindings(client, nobody.status, start)),
       ...(run?.flags ? flagFindings(run.flags, start) : []),
-      ...certificateFindings(
-        client,
-        nobody.certificate,
-        `stop the cluster and start it again, which makes a new one: ${start()}`,
-      ),
+      ...certificateFindings(client, nobody.certificate, `restart the cluster to renew it: ${start()}`),
       ...fileFindings(folder),
       ...serverFindings(bus ?? run?.flags?.['--bus'], store ?? run?.flags?.['--store']),
     ];
-    report(findings, output, ' For other flags stop the cluster first; its state stays.');
+    report(findings, output, ' To change flags, stop the cluster first; its data is kept.');
     if (!run) process.stderr.write(elsewhere);
   } finally {
     client.close();
@@ -83,14 +79,16 @@ function startWith(folder: string, flags: Flags): (...args: string[]) => string 
 }
 
 const elsewhere =
-  'Hosts and gateways run by themselves: look at their own --encryption-config and --audit-policy, and name --bus and --store here.\n';
+  'Hosts and gateways run as separate processes: check their --encryption-config and --audit-policy yourself, and pass --bus and --store to check NATS and Redis.\n';
 
 /** Throws if no cluster is running. A gateway's data directory, which has a kubeconfig but no store, is accepted. */
 function refuseStopped(folder: string, runs: boolean): void {
   if (runs) return;
   const isStopped = existsSync(path.join(folder, 'store'));
   if (!isStopped && existsSync(path.join(folder, 'admin.kubeconfig'))) return;
-  throw new Error(`no cluster runs from ${shownPath(folder)}: ${commandLine('up', dataFlag(folder))} starts one`);
+  throw new Error(
+    `no cluster is running in ${shownPath(folder)}; start one with: ${commandLine('up', dataFlag(folder))}`,
+  );
 }
 
 /** Checks only the directory and the kubeconfig: a user who cannot enter the directory can read nothing in it. */
@@ -106,7 +104,7 @@ function report(findings: readonly Finding[], output: string | undefined, advice
     return;
   }
   for (const { verdict, about, says, mend } of findings)
-    process.stdout.write(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. To mend it: ${mend}` : ''}\n`);
+    process.stdout.write(`${verdict.padEnd(4)}  ${about}: ${says}${mend ? `. Fix: ${mend}` : ''}\n`);
   const count = (wanted: Verdict) => findings.filter(({ verdict }) => verdict === wanted).length;
-  process.stdout.write(`\n${count('bad')} bad, ${count('look')} to look at, ${count('ok')} ok.${advice}\n`);
+  process.stdout.write(`\n${count('bad')} bad, ${count('look')} to review, ${count('ok')} ok.${advice}\n`);
 }

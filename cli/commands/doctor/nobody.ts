@@ -24,7 +24,7 @@ export function askAsNobody(config: KubeConfig, where: string): Promise<AnswerTo
       response.destroy();
       resolve({ status: statusCode, certificate });
     });
-    request.on('timeout', () => request.destroy(new Error(`${url.host} gives no answer`)));
+    request.on('timeout', () => request.destroy(new Error(`request to ${url.host} timed out`)));
     request.on('error', reject);
   });
 }

@@ -49,12 +49,12 @@ export function adminFindings(roles: readonly Role[], bindings: readonly Binding
     .flatMap(({ metadata, subjects = [] }) => subjects.map((subject) => ({ binding: metadata.name, subject })))
     // Bindings named `system:…` belong to controllers and to the administrator group.
     .filter(({ binding, subject }) => subject.name !== ownGroup && !binding.startsWith('system:'));
-  if (given.length === 0) return [ok(about, `only the group ${ownGroup}, as in the administrator's kubeconfig`)];
+  if (given.length === 0) return [ok(about, `granted only to the group ${ownGroup}, which the admin kubeconfig uses`)];
   const names = some(given.map(({ subject }) => textOf(subject)));
   const remove = `kubectl delete clusterrolebinding ${[...new Set(given.map(({ binding }) => binding))].join(' ')}`;
   return given.some(({ subject }) => everybody.includes(subject.name))
-    ? [bad(about, `everybody may do everything: ${names}`, remove)]
-    : [look(about, `may do everything: ${names}`, `who need not: ${remove}`)];
+    ? [bad(about, `everyone has full access: ${names}`, remove)]
+    : [look(about, `full access is granted to ${names}`, `if that is not needed: ${remove}`)];
 }
 
 /** Pods that specify no service account run as `default`, so all of them share its permissions. */
@@ -63,10 +63,10 @@ export function defaultAccountFindings(bindings: readonly Binding[]): Finding[] 
   const found = bindings.filter(({ subjects = [] }) =>
     subjects.some(({ kind, name }) => kind === 'ServiceAccount' && name === 'default'),
   );
-  if (found.length === 0) return [ok(about, 'pods without an account of their own have no rights')];
+  if (found.length === 0) return [ok(about, 'default service accounts have no permissions')];
   const names = some(found.map(({ metadata }) => [metadata.namespace, metadata.name].filter(Boolean).join('/')));
-  const mend = 'bind an account of the workload instead: kubectl create serviceaccount NAME';
-  return [look(about, `pods that name no account have rights by ${names}`, mend)];
+  const mend = 'bind the role to a dedicated service account instead: kubectl create serviceaccount NAME';
+  return [look(about, `default service accounts are granted permissions by ${names}`, mend)];
 }
 
 const level = 'pod-security.kubernetes.io/enforce';
@@ -80,7 +80,7 @@ export function podSecurityFindings(namespaces: readonly Namespace[]): Finding[]
         !ownNamespace.test(name) && !['baseline', 'restricted'].includes(labels?.[level] ?? ''),
     )
     .map(({ metadata }) => metadata.name);
-  if (open.length === 0) return [ok(about, 'every namespace refuses privileged pods')];
+  if (open.length === 0) return [ok(about, 'every namespace rejects privileged pods')];
   const mend = `kubectl label --overwrite namespace ${open.slice(0, 5).join(' ')} ${level}=baseline`;
-  return [look(about, `privileged pods, which own their machine, may run in ${some(open)}`, mend)];
+  return [look(about, `privileged pods, which have root access to their node, are allowed in ${some(open)}`, mend)];
 }

@@ -32,16 +32,16 @@ function findingsOf(server: Server, urls: string): Finding[] {
 
 function rightsOf({ name, flag }: Server, hasUser: boolean, isFar: boolean): Finding {
   const about = `${name}: rights`;
-  if (hasUser) return ok(about, `the cluster has a user of its own in ${flag}`);
-  const who = isFar ? 'whoever reaches it' : 'every user of this machine';
-  const says = `${flag} names no user, so ${who} may read and change the whole cluster, unless keys are given by files`;
-  return (isFar ? bad : look)(about, says, 'troupe rights --help (docs/operations.md, Users and rights)');
+  if (hasUser) return ok(about, `${flag} specifies a user`);
+  const who = isFar ? 'anyone who can reach the server' : 'every user of this machine';
+  const says = `${flag} specifies no user, so unless key files are used, ${who} can read and modify the whole cluster`;
+  return (isFar ? bad : look)(about, says, 'see troupe rights --help and docs/install/manual.md');
 }
 
 function tlsOf({ name, flag, secure, caFlag }: Server, far: readonly URL[]): Finding {
   const about = `${name}: TLS`;
   const open = far.filter(({ protocol }) => !secure.includes(protocol)).map(({ host }) => host);
   if (open.length > 0)
-    return bad(about, `Secrets travel to ${open.join(', ')} in clear text`, `${flag} ${secure[0]}//… ${caFlag} CA`);
-  return ok(about, far.length > 0 ? 'connections are encrypted' : 'nothing leaves this machine');
+    return bad(about, `Secrets are sent to ${open.join(', ')} unencrypted`, `${flag} ${secure[0]}//… ${caFlag} CA`);
+  return ok(about, far.length > 0 ? 'connections are encrypted' : 'connections stay on this machine');
 }

@@ -11,12 +11,15 @@ export function edgeLines(told: EdgeTold, nowMs: number): string[] {
   const { node, places, taken, refused, notes, problem, changedAt } = told;
   const open = Object.values(places).flat();
   const facts: [string, string][] = [
-    ['Node', `${node}${open.length > 0 ? `, listens at ${open.join(', ')}` : ', listens nowhere'}`],
+    ['Node', `${node}${open.length > 0 ? `, listening on ${open.join(', ')}` : ', not listening'}`],
     ['Last change', changedAt ?? 'none yet'],
     ...(problem === undefined ? [] : [['Problem', problem] as [string, string]]),
     ...taken.map(({ place, why }): [string, string] => ['Port in use', `${place}: ${why}`]),
     ...notes.map(({ kind, key, message }): [string, string] => ['Warning', `${kind} ${key}: ${message}`]),
-    ...refused.map((source): [string, string] => ['Not served', `${source}: HAProxy can't be told so`]),
+    ...refused.map((source): [string, string] => [
+      'Not served',
+      `${source}: cannot be expressed as an HAProxy configuration`,
+    ]),
   ];
   const hosts = hostRows(told);
   const certificates = certificateRows(told, nowMs);
@@ -25,8 +28,8 @@ export function edgeLines(told: EdgeTold, nowMs: number): string[] {
     '',
     ...(hosts.length > 0
       ? columnsOf([['HOST', 'PATH', 'LEADS TO', 'BY'], ...hosts.slice(0, ROWS_MAX)])
-      : ['Nothing is served.']),
-    ...(hosts.length > ROWS_MAX ? [`… and ${hosts.length - ROWS_MAX} more: -o json has all`] : []),
+      : ['No routes are configured.']),
+    ...(hosts.length > ROWS_MAX ? [`… and ${hosts.length - ROWS_MAX} more; use -o json to see all`] : []),
     ...(certificates.length > 0 ? ['', ...columnsOf([['CERTIFICATE FOR', 'FROM', 'ENDS'], ...certificates])] : []),
     ...openLines(told),
   ];
@@ -80,7 +83,7 @@ function certificateRows({ listeners, certificates }: EdgeTold, nowMs: number): 
 function endText(notAfter: string, nowMs: number): string {
   const days = Math.floor((parseTime(notAfter) - nowMs) / DAY_MS);
   const day = notAfter.slice(0, 10);
-  return days < 0 ? `${day}: it has ended` : `${day}, in ${days} day${days === 1 ? '' : 's'}`;
+  return days < 0 ? `${day} (expired)` : `${day}, in ${days} day${days === 1 ? '' : 's'}`;
 }
 
 /** Suggests a URL to open. Names under `localhost` resolve to this machine without DNS. */

@@ -16,7 +16,8 @@ export interface EdgeOptions extends ConnectOptions {
   readonly output?: 'json';
 }
 
-const NOTHING = 'nothing is served from outside: there is no Ingress, or the edge is off (docs/edge.md)';
+const NOTHING =
+  'the ingress proxy is not running: there is no Ingress or Gateway, or --edge is off (see docs/guides/ingress.md)';
 
 /** Throws a one-line Error that includes the fix. */
 export async function edge(options: EdgeOptions): Promise<void> {
@@ -28,20 +29,20 @@ export async function edge(options: EdgeOptions): Promise<void> {
 
 /** Prints the proxy's access log. */
 export async function edgeLog(options: EdgeOptions & { readonly tail: string }): Promise<void> {
-  if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail is a number of lines, not ${options.tail}`);
+  if (!/^\d{1,6}$/.test(options.tail)) throw new Error(`--tail must be a number of lines, not ${options.tail}`);
   await withClient(options, async (client) => {
     const lines = await askNodes(client, options.node, async (proxy) =>
       text(await client.open('GET', `${proxy}/edge/requests`, { query: { tailLines: options.tail } })),
     );
     const requests = lines.split('\n').slice(0, -1);
-    return { told: requests, lines: requests.length > 0 ? requests : ['No request has come yet.'] };
+    return { told: requests, lines: requests.length > 0 ? requests : ['No requests yet.'] };
   });
 }
 
 /** Sets the exit code to 1 if the request would not reach a pod. */
 export async function traceEdge(asked: string, options: EdgeOptions & { readonly request: string }): Promise<void> {
   const url = URL.parse(/^https?:\/\//.test(asked) ? asked : `http://${asked}`);
-  if (!url) throw new Error(`${asked} is no URL: http://web.example/api is one`);
+  if (!url) throw new Error(`${asked} is not a valid URL, such as http://web.example/api`);
   await withClient(options, async (client) => {
     const trace = traceUrl(await toldEdge(client, options.node), url, options.request.toUpperCase());
     if (trace.steps.some(({ remedy }) => remedy)) process.exitCode = 1;
@@ -60,7 +61,7 @@ async function askNodes<Told>(
 ): Promise<Told> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
-  if (node !== undefined && !names.includes(node)) throw new Error(`there is no node ${node}`);
+  if (node !== undefined && !names.includes(node)) throw new Error(`node ${node} not found`);
   for (const name of node === undefined ? names : [node]) {
     const told = await found(ask(`/api/v1/nodes/${encodeURIComponent(name)}/proxy`));
     if (told !== undefined) return told;

@@ -20,7 +20,7 @@ export function traceUrl(told: EdgeTold, url: URL, method: string): UrlTrace {
   const port = Number(url.port) || (url.protocol === 'https:' ? 443 : 80);
   const listener = told.listeners.find(({ id }) => told.places[id]?.some((place) => place.endsWith(`:${port}`)));
   if (!listener) return { steps: [noListener(told, port)], outcome: 'It fails: connection refused.' };
-  const listens: Step = { about: 'port', says: `node ${told.node} listens at ${told.places[listener.id]!.join(', ')}` };
+  const listens: Step = { about: 'port', says: `node ${told.node} listens on ${told.places[listener.id]!.join(', ')}` };
   const route = routeOf(
     { ...told, certificates: {} },
     {
@@ -31,7 +31,7 @@ export function traceUrl(told: EdgeTold, url: URL, method: string): UrlTrace {
       query: Object.fromEntries(url.searchParams),
     },
   );
-  if (!route) return { steps: [listens], outcome: 'It carries bytes, whatever the URL is.' };
+  if (!route) return { steps: [listens], outcome: 'This port forwards raw connections, regardless of the URL.' };
   const steps = [listens, hostStep(route, url), ...ruleSteps(route, url)];
   return withAction(told, listener, route.action, steps);
 }
@@ -41,10 +41,10 @@ function noListener({ node, taken, listeners, places, problem }: EdgeTold, port:
   const open = listeners.flatMap(({ id }) => places[id] ?? []).join(' and ');
   return {
     about: 'port',
-    says: `node ${node} doesn't listen at port ${port}${inUse ? `: ${inUse.why}` : ''}`,
+    says: `node ${node} does not listen on port ${port}${inUse ? `: ${inUse.why}` : ''}`,
     remedy: inUse
-      ? 'take other ports (--edge-ports 8080,8443), or end that program'
-      : (problem ?? `it listens at ${open || 'none'}`),
+      ? 'use other ports (--edge-ports 8080,8443), or stop the process that uses this one'
+      : (problem ?? `it listens on ${open || 'no port'}`),
   };
 }
 
@@ -52,47 +52,47 @@ function hostStep({ host }: EdgeRoute, { hostname }: URL): Step {
   if (!host)
     return {
       about: 'host',
-      says: `no Ingress is for ${hostname}`,
-      remedy: 'troupe edge lists the hosts that are served',
+      says: `no Ingress matches host ${hostname}`,
+      remedy: 'troupe edge lists the configured hosts',
     };
-  if (host.name === hostname) return { about: 'host', says: `${hostname} has rules of its own` };
+  if (host.name === hostname) return { about: 'host', says: `${hostname} has its own rules` };
   return {
     about: 'host',
     says: host.name
-      ? `${hostname} is one of ${host.name}`
-      : `no Ingress names ${hostname}: the rules for any host count`,
+      ? `${hostname} matches ${host.name}`
+      : `no Ingress names ${hostname}, so the rules without a host apply`,
   };
 }
 
 function ruleSteps({ host, rule }: EdgeRoute, { pathname }: URL): Step[] {
   if (!host) return [];
-  if (rule) return [{ about: 'path', says: `${pathname} is taken by ${pathText(rule.path)} of ${rule.source}` }];
-  if (host.otherwise) return [{ about: 'path', says: `no rule is for ${pathname}: the default backend has the rest` }];
+  if (rule) return [{ about: 'path', says: `${pathname} matches ${pathText(rule.path)} in ${rule.source}` }];
+  if (host.otherwise) return [{ about: 'path', says: `no rule matches ${pathname}, so the default backend is used` }];
   const known = host.rules.map(({ path }) => pathText(path)).join(', ');
   return [
     {
       about: 'path',
-      says: `no rule is for ${pathname}`,
+      says: `no rule matches ${pathname}`,
       remedy: known
         ? `there are rules for ${known}`
-        : 'an Ingress without a host, or with this one, adds one, if its class is served here',
+        : 'create an Ingress for this host, or one without a host, with an ingress class that this proxy serves',
     },
   ];
 }
 
 function withAction(told: EdgeTold, { serves }: EdgeListener, action: EdgeAction, steps: readonly Step[]): UrlTrace {
   if (action.kind === 'redirect') {
-    const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', as the host has a certificate' : '';
+    const why = serves.protocol === 'HTTP' && action.scheme === 'https' ? ', because the host has a certificate' : '';
     return {
       steps,
-      outcome: `It is sent on (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${why}.`,
+      outcome: `It is redirected (${action.status}) to ${action.location ?? action.scheme ?? 'the same scheme'}${why}.`,
     };
   }
   if (action.kind === 'answer') return { steps, outcome: `It fails: ${action.status}.` };
   const target = action.targets.find(({ weight }) => weight > 0);
   if (!target || 'answer' in target) {
     const says = actionText(told, action);
-    const remedy = 'kubectl describe ingress says what is missing';
+    const remedy = 'kubectl describe ingress shows what is missing';
     return {
       steps: [...steps, { about: 'service', says, remedy }],
       outcome: `It fails: ${target?.answer.status ?? 500}.`,
@@ -103,10 +103,10 @@ function withAction(told: EdgeTold, { serves }: EdgeListener, action: EdgeAction
   const source = pool?.source ?? target.pool;
   if (ends.length > 0)
     return {
-      steps: [...steps, { about: 'pods', says: `${source} is ${ends.join(', ')}` }],
+      steps: [...steps, { about: 'pods', says: `${source} routes to ${ends.join(', ')}` }],
       outcome: 'A pod answers it.',
     };
-  const remedy = `kubectl get endpointslices -n ${source.split('/')[0]} shows who is behind it`;
+  const remedy = `kubectl get endpointslices -n ${source.split('/')[0]} shows its endpoints`;
   return {
     steps: [...steps, { about: 'pods', says: `no pod of ${source} is ready`, remedy }],
     outcome: 'It fails: 503.',

@@ -17,6 +17,8 @@ export function askedService(text: string, namespace: string): AskedService {
   const isOfCluster =
     rest.length === 0 || (rest[0] === 'svc' && ['', 'cluster.local'].includes(rest.slice(1).join('.')));
   if (!name || !place || !isOfCluster || /^\d+$/.test(place))
-    throw new Error(`${JSON.stringify(text)} is no Service: write NAME, NAME.NAMESPACE, or either with :PORT`);
+    throw new Error(
+      `${JSON.stringify(text)} is not a valid Service name: use NAME or NAME.NAMESPACE, optionally with :PORT`,
+    );
   return { name, namespace: place, port };
 }

@@ -21,7 +21,9 @@ export async function network(options: NetworkOptions): Promise<void> {
     const node = options.node ?? (await onlyNode(client));
     const told = await toldBy(client, node, { namespace: options.namespace });
     if (!told)
-      throw new Error(`node ${node} leads addresses of Services nowhere: its conditions say so (docs/network.md)`);
+      throw new Error(
+        `node ${node} does not route Service addresses; its conditions show why (see docs/troubleshooting.md)`,
+      );
     return { told, lines: networkLines(told) };
   });
 }
@@ -35,8 +37,8 @@ export async function traceNetwork(podName: string, service: string, options: Ne
     const pod = await found(
       client.get<Pod>(`/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}`),
     );
-    if (!pod) throw new Error(`there is no pod ${name} in namespace ${namespace}: -n names another one`);
-    if (!pod.spec?.nodeName) throw new Error(`pod ${name} has no node yet: troupe explain-placement says why`);
+    if (!pod) throw new Error(`pod ${name} not found in namespace ${namespace}; use -n to select another namespace`);
+    if (!pod.spec?.nodeName) throw new Error(`pod ${name} is not scheduled yet; troupe explain-placement shows why`);
     const trace = traceConnection(await traceFacts(client, pod, asked));
     if (/not found|refused|no answer/.test(trace.outcome)) process.exitCode = 1;
     return { told: trace, lines: traceLines(trace) };
@@ -60,6 +62,8 @@ async function onlyNode(client: ClusterClient): Promise<string> {
   const { items } = await client.get<{ readonly items: readonly KubeObject[] }>('/api/v1/nodes');
   const names = items.map(({ metadata }) => metadata.name);
   if (names.length === 1) return names[0]!;
-  if (names.length === 0) throw new Error('the cluster has no node');
-  throw new Error(`which node? --node is one of ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' …' : ''}`);
+  if (names.length === 0) throw new Error('the cluster has no nodes');
+  throw new Error(
+    `the cluster has several nodes; select one with --node: ${names.slice(0, 5).join(', ')}${names.length > 5 ? ' …' : ''}`,
+  );
 }

@@ -19,23 +19,26 @@ export function whyNobodyServes(facts: TraceFacts, port: Port | undefined): Step
   if (isServed) return undefined;
   const selector = service?.spec?.selector ?? {};
   if (Object.keys(selector).length === 0) {
-    const remedy = 'give it one, or make an EndpointSlice with its name in the label kubernetes.io/service-name';
-    return { about: 'pods', says: 'the Service has no selector, and nobody has said where it leads', remedy };
+    const remedy =
+      "add a selector, or create an EndpointSlice whose kubernetes.io/service-name label is the Service's name";
+    return { about: 'pods', says: 'the Service has no selector and no ready endpoints', remedy };
   }
   const selected = pods.filter(({ metadata }) => isSelected(service, metadata.labels));
   if (selected.length === 0) return nobodySelected(facts, selector);
   const ready = selected.filter(isReady);
   if (ready.length === 0) {
     const states = selected.slice(0, NAMED_MAX).map((pod) => `${pod.metadata.name}: ${stateOf(pod)}`);
-    const says = `none of ${selected.length} pods is ready (${states.join('; ')})`;
+    const says = `none of the ${selected.length} selected pods is ready (${states.join('; ')})`;
     return { about: 'pods', says, remedy: `kubectl describe pod ${selected[0]!.metadata.name} -n ${asked.namespace}` };
   }
   const names = ready.flatMap(({ spec }) =>
     spec?.containers.flatMap(({ ports = [] }) => ports.map(({ name }) => name)),
   );
   const known = [...new Set(names.filter(Boolean))].join(', ');
-  const remedy = known ? `its ports are called ${known}` : 'name a port of the container so, or write its number';
-  return { about: 'port', says: `no container has a port that is called ${port?.targetPort}`, remedy };
+  const remedy = known
+    ? `the containers' ports are named ${known}`
+    : 'give a container port that name, or use a port number as targetPort';
+  return { about: 'port', says: `no container has a port named ${port?.targetPort}`, remedy };
 }
 
 /** The usual cause is a typo, which the labels of the closest matching pod reveal. */
@@ -45,8 +48,8 @@ function nobodySelected({ pods }: TraceFacts, selector: Readonly<Record<string, 
   const hasKey = ({ metadata }: Pod) => Object.keys(selector).some((key) => metadata.labels?.[key] !== undefined);
   const nearest = pods.filter(hasKey).toSorted((a, b) => matches(b) - matches(a))[0];
   const remedy = nearest
-    ? `pod ${nearest.metadata.name} has ${formatLabels(nearest.metadata.labels)}: the selector or these labels must change`
-    : `no pod there has such a label: is it running, and in this namespace?`;
+    ? `pod ${nearest.metadata.name} has ${formatLabels(nearest.metadata.labels)}: fix the selector or these labels`
+    : `no pod in this namespace has any of these label keys: check that the pod exists, and in which namespace`;
   return { about: 'pods', says: `the selector ${formatLabels(selector)} matches no pod`, remedy };
 }
 
@@ -54,10 +57,7 @@ const isReady = ({ status }: Pod): boolean =>
   (status?.conditions ?? []).some(({ type, status: state }) => type === 'Ready' && state === 'True');
 
 function stateOf({ status, metadata }: Pod): string {
-  if (metadata.deletionTimestamp) return 'is ending';
+  if (metadata.deletionTimestamp) return 'terminating';
   const waiting = status?.containerStatuses?.find(({ state }) => state?.waiting?.reason)?.state?.waiting?.reason;
-  return (
-    waiting ??
-    (status?.phase === 'Running' ? 'its readiness probe fails, or has not passed yet' : (status?.phase ?? 'Pending'))
-  );
+  return waiting ?? (status?.phase === 'Running' ? 'readiness probe has not passed' : (status?.phase ?? 'Pending'));
 }

@@ -9,13 +9,16 @@ const endsShownMax = 3;
 export function networkLines(told: NetworkTold): string[] {
   const { node, driver, rules, zone, addresses, pods, services, routes, joinedPods, problem, changedAt, taken } = told;
   const facts: [string, string | undefined][] = [
-    ['Node', `${node}${zone ? ` in zone ${zone}` : ''}${addresses.length > 0 ? `, at ${addresses.join(', ')}` : ''}`],
+    [
+      'Node',
+      `${node}${zone ? ` in zone ${zone}` : ''}${addresses.length > 0 ? `, addresses ${addresses.join(', ')}` : ''}`,
+    ],
     ['Driver', `${driver} (${rules})`],
-    ['Pods', `${pods}, ${joinedPods} joined`],
+    ['Pods', `${pods}, ${joinedPods} attached`],
     ['Services', services],
-    ['Routes', routes.map(({ to, device }) => `${to} to ${device}`).join(', ') || 'none'],
+    ['Routes', routes.map(({ to, device }) => `${to} via ${device}`).join(', ') || 'none'],
     ['Last change', changedAt ?? 'none yet'],
-    ['Ports in use', taken.length > 0 ? `${taken.join(', ')}: programs of the machine keep them` : undefined],
+    ['Ports in use', taken.length > 0 ? `${taken.join(', ')}: used by other processes on this machine` : undefined],
     ['Problem', problem],
   ];
   const shown = facts.flatMap(([name, text]) => (text === undefined ? [] : `${`${name}:`.padEnd(14)}${text}`));
@@ -23,7 +26,7 @@ export function networkLines(told: NetworkTold): string[] {
 }
 
 function frontLines({ fronts, frontsInAll }: NetworkTold): string[] {
-  if (fronts.length === 0) return ['No Service has an address here.'];
+  if (fronts.length === 0) return ['No Service addresses on this node.'];
   const rows = fronts
     .map(({ service, front }) => [
       service,
@@ -35,28 +38,28 @@ function frontLines({ fronts, frontsInAll }: NetworkTold): string[] {
   const left = fronts.length < frontsToldMax ? 0 : frontsInAll - fronts.length;
   return [
     ...columnsOf([['SERVICE', 'KIND', 'ADDRESS', 'LEADS TO'], ...rows]),
-    ...(left > 0 ? [`… and ${left} more: -n chooses a namespace`] : []),
+    ...(left > 0 ? [`… and ${left} more; use -n to select a namespace`] : []),
   ];
 }
 
 function endsText({ ends, whenEmpty, affinitySeconds, sources }: Front): string {
-  if (ends.length === 0) return whenEmpty === 'refuse' ? 'nobody: refuses' : 'nobody on this node: silent';
+  if (ends.length === 0) return whenEmpty === 'refuse' ? 'no endpoints: rejected' : 'no local endpoints: dropped';
   const shown = ends.slice(0, endsShownMax).map(({ address, port }) => `${address}:${port}`);
   const more = ends.length > endsShownMax ? [`${ends.length - endsShownMax} more`] : [];
   const notes = [
-    ...(affinitySeconds ? [`a client stays ${affinitySeconds} s`] : []),
+    ...(affinitySeconds ? [`session affinity ${affinitySeconds} s`] : []),
     ...(sources ? [`only from ${sources.join(', ')}`] : []),
   ];
   return `${[...shown, ...more].join(', ')}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
 const outcomes: Readonly<Record<Trace['outcome'], string>> = {
-  connects: 'It connects.',
-  'may connect': 'It may connect.',
-  'name not found': 'It fails: the name is not found.',
-  refused: 'It fails: connection refused.',
-  'no answer': 'It fails: no answer.',
-  'leaves the cluster': 'It leaves the cluster.',
+  connects: 'The connection succeeds.',
+  'may connect': 'The connection may succeed.',
+  'name not found': 'The connection fails: name not found.',
+  refused: 'The connection fails: refused.',
+  'no answer': 'The connection fails: no response.',
+  'leaves the cluster': 'The connection leaves the cluster.',
 };
 
 export const traceLines = ({ steps, outcome }: Trace): string[] => [...steps.flatMap(stepLines), outcomes[outcome]];

@@ -55,15 +55,15 @@ function findingOf(facts: TraceFacts, way: Way, end: End, protocol: string): Fin
   const always = whyAlwaysOpen(facts, connection, server);
   if (always) return { way, end, says: always };
   const port = `${end.port}/${protocol}`;
-  const other = way === 'in' ? client.metadata.name : 'the end';
+  const other = way === 'in' ? client.metadata.name : 'the endpoint';
   const rules = judged.flatMap((policy) => ruleLines(policy, way, other, port));
-  if (isLetPass(judged)) return { way, end, says: 'a rule lets it pass', rules };
+  if (isLetPass(judged)) return { way, end, says: 'allowed by a rule', rules };
   const node = (way === 'in' ? server : client)?.spec?.nodeName ?? '';
   if (policies.ignoredAt.includes(node))
-    return { way, end, says: `no rule lets it pass, but policies hold nothing back at node ${node}`, rules };
-  const whom = way === 'in' ? `from ${client.metadata.name}` : "to the pods, not to the Service's address,";
+    return { way, end, says: `not allowed by any rule, but node ${node} does not enforce NetworkPolicies`, rules };
+  const whom = way === 'in' ? `from ${client.metadata.name}` : "to the pods (not to the Service's address)";
   const remedy = `one of these policies, or a new one, needs an ${wayWords[way]} rule ${whom} for port ${port}`;
-  return { way, end, says: 'no rule lets it pass', rules, remedy };
+  return { way, end, says: 'not allowed by any rule', rules, remedy };
 }
 
 /** A dual-stack pod connects from its address in the endpoint's IP family. */
@@ -72,10 +72,12 @@ const addressFor = ({ status }: Pod, { address }: End): string =>
 
 function whyAlwaysOpen(facts: TraceFacts, { from, to }: Connection, server: Pod | undefined): string | undefined {
   const { client, node, service } = facts;
-  if (from.address === to.address) return 'a pod always reaches itself';
+  if (from.address === to.address) return 'a pod can always reach itself';
   const pods = node && parseIpRange(node.pods);
   // The node itself serves the DNS Service's address, and serves the API at the pod network's gateway address.
   const own = [...(node?.addresses ?? []), client.status?.hostIP, pods && gatewayOf(pods), service?.spec?.clusterIP];
   const isFromMachine = client.spec?.hostNetwork && server?.spec?.nodeName === client.spec.nodeName;
-  return isFromMachine || own.includes(to.address) ? 'the way between a pod and its own machine is open' : undefined;
+  return isFromMachine || own.includes(to.address)
+    ? 'traffic between a pod and its own node is always allowed'
+    : undefined;
 }

@@ -10,14 +10,14 @@ export const wayWords = { in: 'ingress', out: 'egress' } as const;
 /** `other` names the peer. `port` is formatted like `8080/TCP`. */
 export function ruleLines({ policy, rules }: JudgedPolicy, way: Way, other: string, port: string): string[] {
   const { namespace = '', name } = policy.metadata;
-  if (rules.length === 0) return [`${namespace}/${name} has no ${wayWords[way]} rule, so it lets nothing pass`];
+  if (rules.length === 0) return [`${namespace}/${name} has no ${wayWords[way]} rule, so it allows nothing`];
   const why = ({ peers = [], ports = [], isPeer, isPort }: JudgedRule) => {
-    const whom = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'anybody';
+    const whom = peers.map((peer) => peerText(peer, namespace)).join(' or ') || 'any peer';
     const where = ports.map(portText).join(', ') || 'any port';
-    if (isPeer && isPort) return `lets it pass (${whom}; ${where})`;
+    if (isPeer && isPort) return `allows it (${whom}; ${where})`;
     const reasons = [
-      ...(isPeer ? [] : [`${other} is not among ${whom}`]),
-      ...(isPort ? [] : [`it is for ${where}, not for ${port}`]),
+      ...(isPeer ? [] : [`${other} does not match ${whom}`]),
+      ...(isPort ? [] : [`applies to ${where}, not to ${port}`]),
     ];
     return reasons.join('; ');
   };
@@ -28,8 +28,8 @@ function peerText({ ipBlock, podSelector, namespaceSelector }: Peer, namespace: 
   if (ipBlock) return `${ipBlock.cidr}${ipBlock.except?.length ? ` except ${ipBlock.except.join(', ')}` : ''}`;
   const [pods, namespaces] = [selectorText(podSelector), selectorText(namespaceSelector)];
   const selected = namespaces ? `namespaces with ${namespaces}` : 'any namespace';
-  return `pods${pods && ` with ${pods}`} of ${namespaceSelector ? selected : `namespace ${namespace}`}`;
+  return `pods${pods && ` with ${pods}`} in ${namespaceSelector ? selected : `namespace ${namespace}`}`;
 }
 
 const portText = ({ port, endPort, protocol = 'TCP' }: Port): string =>
-  port === undefined ? `any port of ${protocol}` : `${port}${endPort ? `-${endPort}` : ''}/${protocol}`;
+  port === undefined ? `any ${protocol} port` : `${port}${endPort ? `-${endPort}` : ''}/${protocol}`;

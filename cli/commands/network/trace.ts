@@ -35,13 +35,13 @@ export function traceConnection(facts: TraceFacts): Trace {
   if (!service) return ended('name not found', missingService(facts));
   const { type, externalName, clusterIPs = [] } = service.spec ?? {};
   if (type === 'ExternalName')
-    return ended('leaves the cluster', { about: 'name', says: `${name} is another name for ${externalName}` });
+    return ended('leaves the cluster', { about: 'name', says: `${name} is an alias for ${externalName}` });
   const dns = whyNoName(facts);
   if (dns) return ended('name not found', dns);
   const isHeadless = clusterIPs[0] === 'None' || clusterIPs.length === 0;
   const step: Step = {
     about: 'name',
-    says: `${name} is ${isHeadless ? 'each of its pods (headless)' : clusterIPs[0]}`,
+    says: `${name} resolves to ${isHeadless ? "its pods' addresses (headless)" : clusterIPs[0]}`,
   };
   return left([step], isHeadless ? traceHeadless(facts) : tracePort(facts, service));
 }
@@ -49,11 +49,11 @@ export function traceConnection(facts: TraceFacts): Trace {
 function missingService({ asked, elsewhere, client }: TraceFacts): Step {
   const there = elsewhere[0];
   const remedy = there
-    ? `it is in namespace ${there}: ask for ${asked.name}.${there}`
-    : `kubectl get services -n ${asked.namespace} lists those that are there`;
+    ? `it exists in namespace ${there}: use ${asked.name}.${there}`
+    : `kubectl get services -n ${asked.namespace} lists the existing Services`;
   const isOwn = asked.namespace === client.metadata.namespace;
-  const where = `namespace ${asked.namespace}${isOwn ? ', where the pod is' : ''}`;
-  return { about: 'name', says: `there is no Service ${asked.name} in ${where}`, remedy };
+  const where = `namespace ${asked.namespace}${isOwn ? " (the pod's namespace)" : ''}`;
+  return { about: 'name', says: `Service ${asked.name} not found in ${where}`, remedy };
 }
 
 /** Detects pods that use the node's resolver, which cannot resolve Services. */
@@ -61,8 +61,8 @@ function whyNoName({ client }: TraceFacts): Step | undefined {
   const { dnsPolicy, hostNetwork } = client.spec ?? {};
   if (dnsPolicy !== 'Default' && (dnsPolicy !== 'ClusterFirst' || !hostNetwork)) return undefined;
   const policy = hostNetwork ? 'ClusterFirstWithHostNet' : 'ClusterFirst';
-  const says = "the pod asks its node's DNS, which knows no Services";
-  return { about: 'name', says, remedy: `dnsPolicy: ${policy} in the pod's spec` };
+  const says = "the pod uses its node's DNS resolver, which cannot resolve Services";
+  return { about: 'name', says, remedy: `set dnsPolicy: ${policy} in the pod's spec` };
 }
 
 /** DNS returns the pods' addresses, so no Service rule is involved. */
@@ -71,7 +71,7 @@ function traceHeadless(facts: TraceFacts): Trace {
   if (missing) return ended('name not found', missing);
   const step: Step = {
     about: 'pods',
-    says: 'a client goes to the port of the pod that it asks for, not to one of the Service',
+    says: "clients connect directly to a pod's port; Service ports are not translated",
   };
   const target = headlessTarget(facts);
   if (target)
@@ -79,7 +79,11 @@ function traceHeadless(facts: TraceFacts): Trace {
       [step],
       tracePolicies(facts, target, () => ended('may connect')),
     );
-  const open: Step = { about: 'port', says: 'NetworkPolicies are judged for a port: write NAME:NUMBER', isOpen: true };
+  const open: Step = {
+    about: 'port',
+    says: 'NetworkPolicies can only be checked for a specific port: use NAME:NUMBER',
+    isOpen: true,
+  };
   return ended('may connect', step, ...(facts.policies.policies.length > 0 ? [open] : []));
 }
 
@@ -106,9 +110,9 @@ function tracePort(facts: TraceFacts, service: Service): Trace {
   if (!port) {
     const known = ports.map(({ name, port: number }) => (name ? `${number} (${name})` : String(number))).join(', ');
     const says = `the Service has no port ${asked.port}`;
-    return ended('refused', { about: 'port', says, remedy: `it has ${known || 'none'}` });
+    return ended('refused', { about: 'port', says, remedy: `its ports: ${known || 'none'}` });
   }
-  const step: Step = { about: 'port', says: `${port.port}/${port.protocol} is ${port.targetPort} of its pods` };
+  const step: Step = { about: 'port', says: `${port.port}/${port.protocol} maps to targetPort ${port.targetPort}` };
   const missing = whyNobodyServes(facts, port);
   if (missing && service.metadata.name !== 'kubernetes') return ended('refused', step, missing);
   return left([step], traceRule(facts, service, port));
@@ -118,24 +122,25 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
   const { node, client } = facts;
   const where = `node ${client.spec?.nodeName}`;
   if (!node) {
-    const remedy = 'its condition NetworkUnavailable and the output of its start say why (docs/network.md)';
-    return ended('no answer', { about: 'rule', says: `${where} leads addresses of Services nowhere`, remedy });
+    const remedy =
+      "the node's NetworkUnavailable condition and its startup output show why (see docs/troubleshooting.md)";
+    return ended('no answer', { about: 'rule', says: `${where} does not route Service addresses`, remedy });
   }
   const address = service.spec?.clusterIP;
   const isMeant = ({ front }: { front: Front }) =>
     front.address === address && front.port === port && front.protocol === protocol;
   const front = node.fronts.find(isMeant)?.front;
   if (!front || node.problem) {
-    const says = `${where} has ${front ? 'an old' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
+    const says = `${where} has ${front ? 'an outdated' : 'no'} rule for ${address}:${port}${node.problem ? `: ${node.problem}` : ''}`;
     return ended('no answer', {
       about: 'rule',
       says,
-      remedy: 'it is tried again within half a minute; its log says more',
+      remedy: 'the node retries within 30 seconds; see its log for details',
     });
   }
   if (front.ends.length === 0) return ended(...unserved(front, where));
   const ends = front.ends.map((end) => endText(facts, end));
-  const says = `${where} leads ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
+  const says = `${where} routes ${address}:${port} to ${ends.length === 1 ? '' : 'one of '}${ends.join(', ')}`;
   return left(
     [{ about: 'rule', says }],
     tracePolicies(facts, front, (judged) => traceAnswers(facts, front, judged)),
@@ -144,11 +149,14 @@ function traceRule(facts: TraceFacts, service: Service, { port, protocol }: Port
 
 function unserved({ whenEmpty }: Front, where: string): [Trace['outcome'], Step] {
   if (whenEmpty === 'refuse')
-    return ['refused', { about: 'rule', says: `${where} knows no ready pod yet`, remedy: 'ask again in a moment' }];
-  const remedy = 'internalTrafficPolicy: Cluster, or a pod on every node (a DaemonSet)';
+    return [
+      'refused',
+      { about: 'rule', says: `${where} has not seen a ready endpoint yet`, remedy: 'try again in a moment' },
+    ];
+  const remedy = 'set internalTrafficPolicy: Cluster, or run a pod on every node with a DaemonSet';
   return [
     'no answer',
-    { about: 'rule', says: `the Service is for pods of the same node, and ${where} has none`, remedy },
+    { about: 'rule', says: `the Service routes only to pods on the client's node, and ${where} has none`, remedy },
   ];
 }
 
@@ -174,19 +182,18 @@ function traceAnswers(facts: TraceFacts, { protocol }: Front, { open, closedToNo
   const tried = (facts.node?.tried ?? []).filter((one) => isAmong(open, one));
   const own = tried.filter((one) => one.outcome !== 'is silent' || !isAmong(closedToNode, one));
   const bad = own.filter(({ outcome }) => outcome !== 'answers');
-  if (tried.length === 0)
-    return ended('may connect', { about: 'answer', says: `nobody can tell whether ${protocol} is heard` });
+  if (tried.length === 0) return ended('may connect', { about: 'answer', says: `${protocol} ports cannot be probed` });
   if (bad.length === 0 && own.length < tried.length) {
-    const says = 'pods of other nodes are silent to this node, which their policies may not let in';
+    const says = "pods on other nodes do not respond to this node's probe, which their policies may block";
     return ended('may connect', { about: 'answer', says, isOpen: true });
   }
-  if (bad.length === 0) return ended('connects', { about: 'answer', says: 'every pod answers its own node' });
+  if (bad.length === 0) return ended('connects', { about: 'answer', says: "every pod responds to the node's probe" });
   const isRefused = bad.every(({ outcome }) => outcome === 'refuses');
   const names = bad.map((end) => endText(facts, end)).join(', ');
-  const says = `${names}: ${isRefused ? 'no program listens there' : 'no answer'}`;
+  const says = `${names}: ${isRefused ? 'nothing listens on that port' : 'no response'}`;
   const remedy = isRefused
-    ? 'targetPort must be the port where the container listens, on all addresses and not on 127.0.0.1 alone'
-    : 'the container may hang, or a firewall of the machine drops it';
+    ? 'targetPort must be the port that the container listens on, and it must listen on all addresses, not only 127.0.0.1'
+    : 'the container may be hanging, or a firewall on the node may be dropping the traffic';
   const outcome = bad.length < tried.length ? 'may connect' : isRefused ? 'refused' : 'no answer';
   return ended(outcome, { about: 'answer', says, remedy });
 }

@@ -53,7 +53,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
   const rows = clusters.map(({ folder, api, nodes, runtime, since, process: pid, fleet }) => [
     shownPath(folder),
     api,
-    nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'no answer'),
+    nodes?.toString() ?? (fleet && (fleet.role === 'pods' || !isRoot()) ? '-' : 'unreachable'),
     runtime || '-',
     localMinute(new Date(since)),
     String(pid),
@@ -63,7 +63,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
     const role = fleet.role === 'control' ? 'a control-plane node' : 'a worker';
     return [
       '',
-      `${fleet.machine} is ${role} of the cluster ${fleet.cluster}.`,
+      `${fleet.machine} is ${role} in cluster ${fleet.cluster}.`,
       ...fleet.problems.map((one) => `  - ${one}`),
     ];
   });
@@ -100,10 +100,10 @@ const nodesInTime = (where: ConnectOptions): Promise<number | undefined> =>
 
 function noneRuns(wanted: string | undefined): string {
   const folder = wanted ?? path.resolve('.troupe');
-  const where = wanted === undefined ? 'on this machine' : `from ${shownPath(wanted)}`;
+  const where = wanted === undefined ? 'on this machine' : `in ${shownPath(wanted)}`;
   const isStopped = existsSync(path.join(folder, 'store'));
   const start = commandLine('up', dataFlag(folder));
-  return `No cluster runs ${where}.${isStopped ? ` The one of ${shownPath(folder)} is stopped: ${start} starts it.` : ''}`;
+  return `No cluster is running ${where}.${isStopped ? ` The cluster in ${shownPath(folder)} is stopped; start it with: ${start}` : ''}`;
 }
 
 async function statusOf({ folder, run, since }: RunningCluster): Promise<ClusterStatus> {

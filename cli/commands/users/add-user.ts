@@ -22,7 +22,7 @@ const TRIES = 5;
 
 export async function addUser(name: string, options: AddOptions): Promise<void> {
   const file = options.out ?? `${name}.kubeconfig`;
-  if (existsSync(file)) throw new Error(`${file} is there already: remove it, or name another with --out FILE`);
+  if (existsSync(file)) throw new Error(`${file} already exists: remove it, or choose another path with --out FILE`);
   const client = await ClusterClient.connect(options);
   try {
     const known = (await readPeople(client)).get(personKey(name));
@@ -42,7 +42,7 @@ export async function addUser(name: string, options: AddOptions): Promise<void> 
 }
 
 const whyKnown = ({ name, until = '' }: Person, place: ConnectOptions): string =>
-  `there is a user ${name} already, whose certificate ends on ${until.slice(0, 10)}. ${userLine(['add', name, '--renew'], place)} makes another one for the same person, ${userLine(['remove', name], place)} ends the old one`;
+  `user ${name} already exists, with a certificate that expires on ${until.slice(0, 10)}. To issue another certificate, run ${userLine(['add', name, '--renew'], place)}. To revoke the existing one, run ${userLine(['remove', name], place)}`;
 
 async function acceptedCertificate(client: ClusterClient, wanted: Wanted, known: Person | undefined): Promise<Issued> {
   const refusedBeforeMs = Date.parse(known?.refusedBefore ?? '') || 0;
@@ -51,13 +51,15 @@ async function acceptedCertificate(client: ClusterClient, wanted: Wanted, known:
     if (issued.sinceMs >= refusedBeforeMs) return issued;
     await pause(1000);
   }
-  throw new Error(`${wanted.name} was removed just now, and the clocks of the cluster differ: try again in a minute`);
+  throw new Error(
+    `failed to issue a certificate: ${wanted.name} was just removed and the cluster's clocks are out of sync; try again in a minute`,
+  );
 }
 
 function clusterOf({ config }: ClusterClient, given: string | undefined) {
   const { name, server, caData, caFile } = config.getCurrentCluster()!;
   const caPem = caData ? Buffer.from(caData, 'base64').toString() : caFile && readFileSync(caFile, 'utf8');
-  if (!caPem) throw new Error(`the kubeconfig has no certificate-authority for its cluster ${name}`);
+  if (!caPem) throw new Error(`the kubeconfig has no certificate-authority for cluster ${name}`);
   return { name, server: given ?? server, caPem };
 }
 
@@ -76,16 +78,18 @@ function report(file: string, server: string, { name, groups }: Wanted, until: s
   const binding = shellWord((group ?? name).toLowerCase().replaceAll(/[^a-z0-9.-]+/g, '-'));
   const isNear = /^https:\/\/(127\.|localhost|\[::1\])/.test(server);
   return [
-    `${shownPath(file)} is the kubeconfig of ${name}${groups.length > 0 ? ` (${groups.join(', ')})` : ''}, good until ${until.slice(0, 10)}.`,
-    'It holds the key: hand it over as you would a password.',
-    ...(isNear ? [`It leads to ${server}, which is this machine alone; --server URL names another address.`] : []),
+    `Wrote ${shownPath(file)} for ${name}${groups.length > 0 ? ` (${groups.join(', ')})` : ''}, valid until ${until.slice(0, 10)}.`,
+    'It contains the private key: treat it like a password.',
+    ...(isNear
+      ? [`It points to ${server}, which works only on this machine; use --server URL to set another address.`]
+      : []),
     '',
     ...(mayAll
       ? [
-          `${name} may do everything, as roles don't count in this cluster. \`${commandLine('access', ['enforce'])}\` changes that, or a start with --authorization-mode=RBAC.`,
+          `${name} has full access, because this cluster does not enforce RBAC. To change that, run \`${commandLine('access', ['enforce'])}\` or restart with --authorization-mode=RBAC.`,
         ]
       : [
-          `Next, say what ${group === undefined ? name : `the group ${group}`} may do, for instance in the namespace default:`,
+          `Next, grant ${group === undefined ? name : `the group ${group}`} a role, for example in the default namespace:`,
           `  kubectl create rolebinding ${binding}-edit --clusterrole=edit ${subject} --namespace=default`,
         ]),
   ];

@@ -40,7 +40,7 @@ export async function issueCertificate(client: ClusterClient, { name, groups, da
     body: { metadata: { generateName: 'troupe-user-' }, spec },
   });
   const place = `${REQUESTS}/${asked.metadata.name}`;
-  const message = 'This person was added by `troupe user add`.';
+  const message = 'Approved by `troupe user add`.';
   const conditions = [{ type: 'Approved', status: 'True', reason: 'TroupeUserAdd', message }];
   const approval = { body: { status: { conditions } }, contentType: 'application/merge-patch+json' };
   await client.json('PATCH', `${place}/approval`, approval);
@@ -59,9 +59,9 @@ async function signed(client: ClusterClient, place: string): Promise<string> {
     const { status = {} } = await client.get<ApiObject>(place);
     if (status.certificate) return Buffer.from(status.certificate, 'base64').toString();
     const failed = status.conditions?.find(({ type }: { type: string }) => type === 'Failed');
-    if (failed) throw new Error(`the cluster doesn't sign the certificate: ${failed.message}`);
+    if (failed) throw new Error(`the cluster failed to sign the certificate: ${failed.message}`);
   }
   throw new Error(
-    `nobody has signed the certificate within ${SIGNED_WITHIN_MS / 1000} s: is a host of the cluster running? \`kubectl describe csr ${place.slice(REQUESTS.length + 1)}\` shows the request`,
+    `the certificate was not signed within ${SIGNED_WITHIN_MS / 1000} s: check that a host is running, and see \`kubectl describe csr ${place.slice(REQUESTS.length + 1)}\``,
   );
 }

@@ -26,10 +26,10 @@ interface Listed {
 
 function linesOf(people: readonly Listed[], nowMs: number, place: ConnectOptions): string[] {
   if (people.length === 0)
-    return [`Nobody has a certificate but the administrator: ${userLine(['add', 'jane'], place)} makes one.`];
+    return [`No users besides the administrator. Add one with: ${userLine(['add', 'jane'], place)}`];
   const rows = people.map(({ name, groups, until }) => {
     const hasEnded = Date.parse(until) <= nowMs;
-    return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (has ended)' : ''}`];
+    return [name, groups.join(',') || '<none>', `${until.slice(0, 10)}${hasEnded ? ' (expired)' : ''}`];
   });
   return columnsOf([['NAME', 'GROUPS', 'UNTIL'], ...rows]);
 }

@@ -57,18 +57,18 @@ const textFields = ['name', 'zones', 'labels', 'taints'];
 export function nodeShapesOf(text: Uint8Array | string): NodeShapes {
   const file = mapping(parsed(text), 'the file', ['seed', 'shapes']);
   const given = list(file['shapes'], 'shapes');
-  if (given.length === 0) throw new ShapesError('shapes is empty: write at least one');
-  if (given.length > limits.shapesMax) throw new ShapesError(`shapes has at most ${limits.shapesMax}`);
+  if (given.length === 0) throw new ShapesError('shapes must have at least one item');
+  if (given.length > limits.shapesMax) throw new ShapesError(`shapes must have at most ${limits.shapesMax} items`);
   const shapes = given.map((shape, i) => shapeOf(shape, `shapes[${i}]`));
   const twice = shapes.find(({ name }, i) => shapes.findIndex((other) => other.name === name) < i);
-  if (twice) throw new ShapesError(`shapes has two of the name ${twice.name}`);
+  if (twice) throw new ShapesError(`shapes has a duplicate name: ${twice.name}`);
   return { seed: whole(file['seed'] ?? 0, 'seed', Number.MAX_SAFE_INTEGER), shapes };
 }
 
 function shapeOf(value: unknown, at: string): NodeShape {
   const shape = mapping(value, at, shapeFields);
   if (shape['count'] !== undefined && shape['weight'] !== undefined)
-    throw new ShapesError(`${at} has a count or a weight, not both`);
+    throw new ShapesError(`${at} must not have both count and weight`);
   return {
     name: labelText(shape['name'], `${at}.name`),
     count: shape['count'] === undefined ? undefined : whole(shape['count'], `${at}.count`, limits.nodesMax),
@@ -92,7 +92,7 @@ function capacityOf(shape: Readonly<Record<string, unknown>>, at: string): Recor
   const more = mapping(shape['resources'] ?? {}, `${at}.resources`);
   for (const resource in more) {
     const path = `${at}.resources[${resource}]`;
-    if (Object.hasOwn(capacity, resource)) throw new ShapesError(`${path} is given twice`);
+    if (Object.hasOwn(capacity, resource)) throw new ShapesError(`${path} is specified twice`);
     mustBe(path, qualifiedName(resource));
     set(resource, more[resource], path);
   }
@@ -100,10 +100,10 @@ function capacityOf(shape: Readonly<Record<string, unknown>>, at: string): Recor
 }
 
 function quantity(value: unknown, path: string): string {
-  if (typeof value !== 'string' && typeof value !== 'number') throw new ShapesError(`${path} is no quantity`);
+  if (typeof value !== 'string' && typeof value !== 'number') throw new ShapesError(`${path} must be a quantity`);
   const why = whyNoQuantity(value);
   if (why !== undefined) throw new ShapesError(`${path}: ${why}`);
-  if (compareQuantities(value, '0') < 0) throw new ShapesError(`${path} is negative`);
+  if (compareQuantities(value, '0') < 0) throw new ShapesError(`${path} must not be negative`);
   return String(value);
 }
 
@@ -119,7 +119,7 @@ function labelsOf(value: unknown, path: string): Record<string, string> {
 /** Also accepts a number, which a JSON file may have in place of a string. */
 function labelText(value: unknown, path: string): string {
   if (value === undefined || value === null || typeof value === 'object' || value === '')
-    throw new ShapesError(`${path} is missing or no text`);
+    throw new ShapesError(`${path} must be a non-empty string`);
   const text = String(value as string | number | boolean);
   mustBe(path, labelValue(text));
   return text;
@@ -147,43 +147,45 @@ function delay(value: unknown, path: string): Delay {
   const [from, to, ...more] = String(value as string)
     .split('-')
     .map((text) => oneDelay(text, path));
-  if (more.length > 0 || from === undefined) throw new ShapesError(`${path} is a duration or a range: 200ms-2s`);
+  if (more.length > 0 || from === undefined)
+    throw new ShapesError(`${path} must be a duration or a range, such as 200ms-2s`);
   if (to === undefined) return from;
-  if (to < from) throw new ShapesError(`${path} ends before it begins`);
+  if (to < from) throw new ShapesError(`${path} must list the shorter duration first`);
   return { minMs: from, maxMs: to };
 }
 
 function oneDelay(text: string, path: string): number {
   const ms = within(path, () => durationMs(text));
-  if (ms > limits.delayMsMax) throw new ShapesError(`${path} is at most ${limits.delayMsMax / 60_000} minutes`);
+  if (ms > limits.delayMsMax) throw new ShapesError(`${path} must be at most ${limits.delayMsMax / 60_000} minutes`);
   return ms;
 }
 
 function number(value: unknown, path: string, most: number): number {
   if (typeof value === 'string' && /^\d+(\.\d+)?$/.test(value))
-    throw new ShapesError(`${path} is a number, which is written without quotes: ${value}`);
+    throw new ShapesError(`${path} must be a number without quotes: ${value}`);
   if (typeof value !== 'number' || !(value >= 0 && value <= most))
-    throw new ShapesError(`${path} is a number from 0 to ${most}`);
+    throw new ShapesError(`${path} must be a number from 0 to ${most}`);
   return value;
 }
 
 function whole(value: unknown, path: string, most: number): number {
-  if (!Number.isInteger(value)) throw new ShapesError(`${path} is a whole number`);
+  if (!Number.isInteger(value)) throw new ShapesError(`${path} must be an integer`);
   return number(value, path, most);
 }
 
 function mapping(value: unknown, path: string, fields?: readonly string[]): Readonly<Record<string, unknown>> {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new ShapesError(`${path} must have fields${fields ? `: ${fields.join(', ')}` : ''}`);
+    throw new ShapesError(`${path} must be a mapping${fields ? ` with the fields ${fields.join(', ')}` : ''}`);
   const unknown = Object.keys(value).find((field) => fields && !fields.includes(field));
-  if (unknown !== undefined) throw new ShapesError(`${path} has no field ${unknown}: it has ${fields!.join(', ')}`);
+  if (unknown !== undefined)
+    throw new ShapesError(`${path} has an unknown field ${unknown}; valid fields are ${fields!.join(', ')}`);
   return value as Record<string, unknown>;
 }
 
 function list(value: unknown, path: string, most: number = Number.POSITIVE_INFINITY): readonly unknown[] {
   if (value === undefined || value === null) return [];
   if (!Array.isArray(value)) throw new ShapesError(`${path} must be a list`);
-  if (value.length > most) throw new ShapesError(`${path} has at most ${most}`);
+  if (value.length > most) throw new ShapesError(`${path} must have at most ${most} items`);
   return value;
 }
 
@@ -192,7 +194,7 @@ function mustBe(path: string, messages: readonly string[]): void {
 }
 
 function parsed(text: Uint8Array | string): unknown {
-  return within('no YAML', () => readSettings(text, textFields));
+  return within('invalid YAML', () => readSettings(text, textFields));
 }
 
 function within<T>(path: string, work: () => T): T {

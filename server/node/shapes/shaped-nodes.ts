@@ -42,12 +42,13 @@ function countsOf(shapes: readonly NodeShape[], nodes: number | undefined): numb
   const counted = shapes.reduce((sum, { count = 0 }) => sum + count, 0);
   const weights = shapes.reduce((sum, { count, weight }) => sum + (count === undefined ? weight : 0), 0);
   const isShared = shapes.some(({ count }) => count === undefined);
-  if (nodes === undefined && isShared) throw new ShapesError('--nodes is missing: not every shape has a count');
+  if (nodes === undefined && isShared) throw new ShapesError('--nodes is required because not every shape has a count');
   const total = nodes ?? counted;
-  if (total < 1 || total > NODES_MAX) throw new ShapesError(`the shapes make ${total} nodes: it is 1 to ${NODES_MAX}`);
+  if (total < 1 || total > NODES_MAX)
+    throw new ShapesError(`the shapes add up to ${total} nodes, but the total must be from 1 to ${NODES_MAX}`);
   const rest = total - counted;
   if (rest < 0 || (rest > 0 && weights === 0))
-    throw new ShapesError(`--nodes is ${total}, but the shapes count ${counted}`);
+    throw new ShapesError(`--nodes is ${total}, but the shapes' counts add up to ${counted}`);
   const shares = shapes.map(({ count, weight }) =>
     count === undefined && weights > 0 ? (rest * weight) / weights : 0,
   );

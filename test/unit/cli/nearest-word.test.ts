@@ -26,18 +26,18 @@ test('the nearest command is found, and none for a word that is like none of the
 });
 
 test('an unknown command is one line that says what may have been meant', (t) => {
-  t.regex(whyUnknown('stauts', commands), /^there is no command "stauts"; did you mean .*status\?$/);
+  t.regex(whyUnknown('stauts', commands), /^unknown command "stauts"; did you mean .*status\?$/);
   t.regex(whyUnknown('stop', commands), /did you mean .*down\?$/);
-  t.regex(whyUnknown('constructor', commands), /--help lists them$/);
-  t.regex(whyUnknown('frobnicate', commands), /^there is no command "frobnicate"; .*--help lists them$/);
-  t.regex(whyUnknown('get', commands), /^get is a command of the small client: .* get …$/);
-  t.regex(whyUnknown('top', commands, 'pods'), /^top is a command of kubectl: https:/);
-  t.regex(whyUnknown('delete', commands, 'cluster'), /^a cluster is deleted by .*down .*--purge$/);
-  t.regex(whyUnknown('delete', commands, 'pod'), /^delete is a command of the small client/);
-  t.regex(whyUnknown('get', commands, 'clusters'), /^clusters are listed by .*status$/);
+  t.regex(whyUnknown('constructor', commands), /--help lists all commands$/);
+  t.regex(whyUnknown('frobnicate', commands), /^unknown command "frobnicate"; .*--help lists all commands$/);
+  t.regex(whyUnknown('get', commands), /^get is a command of the built-in client: .* get …$/);
+  t.regex(whyUnknown('top', commands, 'pods'), /^top is a kubectl command; .* https:/);
+  t.regex(whyUnknown('delete', commands, 'cluster'), /^to delete a cluster, run .*down .*--purge$/);
+  t.regex(whyUnknown('delete', commands, 'pod'), /^delete is a command of the built-in client/);
+  t.regex(whyUnknown('get', commands, 'clusters'), /^to list clusters, run .*status$/);
   for (const [word, next] of [['kubeconfig'], ['get', 'kubeconfig']] as const)
-    t.regex(whyUnknown(word, commands, next), /^the kubeconfig is admin\.kubeconfig in the data folder/);
-  t.regex(whyUnknown('load', commands, 'docker-image'), /need no loading$/);
-  t.regex(whyUnknown('bench', commands), /^bench is for Troupe's developers and needs a checkout/);
+    t.regex(whyUnknown(word, commands, next), /^the kubeconfig is admin\.kubeconfig in the data directory/);
+  t.regex(whyUnknown('load', commands, 'docker-image'), /^images do not need to be loaded/);
+  t.regex(whyUnknown('bench', commands), /^bench is a development command and requires a source checkout/);
   t.notRegex(whyUnknown('a\nb'.repeat(1_000), commands), /\n/);
 });
