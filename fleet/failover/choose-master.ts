@@ -1,28 +1,36 @@
-/** Chooses, among those that have answered, a machine that has every write that was ever confirmed. */
+/**
+ * Chooses the next Redis primary: one of the nodes that have responded to the election and has every acknowledged
+ * write.
+ */
 import type { Answer, Election } from './view.js';
 
-/** Any two of three machines have what the master and one other have confirmed. */
+/** A write is acknowledged by the primary and one replica, so any two of the three nodes include one that has it. */
 const ANSWERS_MIN = 2;
 
 export interface Chosen {
   readonly name: string;
-  /** The term of its data. */
+  /** The term of the node's data. */
   readonly term: number;
 }
 
 type Answers = readonly (readonly [string, Answer])[];
 
-/** Undefined while nobody is known to have everything. The last master is chosen only with `isPatient`, since it has just failed, and the others might have to copy all from it. */
+/**
+ * Returns undefined while no node is known to have every write. The previous primary is eligible only with `isPatient`,
+ * because it has just failed and the replicas might need a full resync from it.
+ */
 export function chooseMaster(election: Election, isPatient: boolean): Chosen | undefined {
   const all = Object.entries(election.answers).toSorted(([a], [b]) => (a < b ? -1 : 1));
   const others = all.filter(([name]) => name !== election.deposed);
   return furthest(others) ?? (isPatient ? (furthest(all) ?? lastMaster(election)) : undefined);
 }
 
-/** Newer data wins before more data: what an old master wrote last, and nobody confirmed, may be longer than the truth. */
+/**
+ * A newer term beats a higher offset: an old primary may have more data, but its last writes were never acknowledged.
+ */
 function furthest(answers: Answers): Chosen | undefined {
   const term = Math.max(...answers.map(([, answer]) => answer.term));
-  // Whoever can't tell how far it has followed, or has an old or empty disk, may have confirmed what it has no more.
+  // A node with an unknown offset, or with an old or empty disk, may have lost writes that it acknowledged.
   const known = answers.flatMap(([name, answer]) =>
     answer.term === term && answer.offset !== undefined ? [{ name, offset: answer.offset }] : [],
   );
@@ -31,7 +39,10 @@ function furthest(answers: Answers): Chosen | undefined {
   return { name, term };
 }
 
-/** After restarts offsets say nothing, but the last master has all that was confirmed: its reign's data, or those it began with if nothing was written in it. */
+/**
+ * After restarts, offsets are meaningless, but the previous primary has every acknowledged write. Its data must be from
+ * its own term, or from the term that it started with if it wrote nothing.
+ */
 function lastMaster({ answers, deposed, last, basis }: Election): Chosen | undefined {
   const own = answers[deposed];
   return own && (own.term === last || own.term === basis) ? { name: deposed, term: own.term } : undefined;

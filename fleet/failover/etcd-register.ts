@@ -1,4 +1,4 @@
-/** The view in etcd, as one key that is compared and swapped. It speaks etcd's JSON, which every server of it answers. */
+/** Stores the fleet view in a single etcd key, updated by compare-and-swap through etcd's JSON gateway. */
 import { type Agent, request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { FleetView } from './view.js';
@@ -6,11 +6,14 @@ import type { Clock } from '../../runtime/process/clock.js';
 import type { ReadView, ViewRegister } from './view-register.js';
 
 export interface EtcdOptions {
-  /** `http://10.0.0.1:2379`, this machine's own first: the next ones are asked while it doesn't answer. */
+  /**
+   * URLs such as `http://10.0.0.1:2379`. The local member comes first, and the others are tried while it does not
+   * respond.
+   */
   readonly servers: readonly string[];
-  /** Keeps connections, and has the certificates. */
+  /** Pools connections and holds the TLS certificates. */
   readonly agent: Agent;
-  /** Keeps clusters apart. */
+  /** The cluster name, which is part of the key. */
   readonly cluster: string;
   readonly clock: Clock;
 }
@@ -26,7 +29,7 @@ interface Found {
 
 interface Voter {
   readonly ID: string;
-  /** Absent until it has begun. */
+  /** Absent until the member has started. */
   readonly name?: string;
   readonly peerURLs?: readonly string[];
 }
@@ -34,16 +37,22 @@ interface Voter {
 const viewIn = (found: KeyValue | undefined): FleetView | undefined =>
   found && (JSON.parse(Buffer.from(found.value, 'base64').toString()) as FleetView);
 
-/** While its leader is gone no server answers, and what was asked then is answered never: whoever asks soon again hears soon of the next one. A vote that takes longer renews no address. */
+/**
+ * Requests sent while etcd has no leader are never answered, so a short timeout and a retry find the new leader sooner.
+ * A slower write would be too late to renew an address anyway.
+ */
 const ANSWER_MAX_MS = 400;
 const ANSWER_BYTES_MAX = 1_048_576;
 
-/** The server answers, but can do nothing: the others know no better. */
+/** The server responded with an error. Another server would do no better. */
 class RefusedError extends Error {}
 
 export class EtcdRegister implements ViewRegister {
   readonly #key: string;
-  /** How often a server did not answer. The own one is asked twice before each of the others, since a dead machine's costs as long again. */
+  /**
+   * The number of requests without a response. The local member is tried twice before each of the others, because
+   * trying a dead machine costs another timeout.
+   */
   #failures = 0;
 
   constructor(private readonly options: EtcdOptions) {
@@ -63,17 +72,20 @@ export class EtcdRegister implements ViewRegister {
     return succeeded === true;
   }
 
-  /** The view as this machine's own voter has it on its disk: also where most of the others are gone. */
+  /** Reads the view from the local member's disk, which works without a quorum. */
   async lastKnown(): Promise<FleetView | undefined> {
     const { kvs } = (await this.#ask('/v3/kv/range', { key: this.#key, serializable: true })) as Found;
     return viewIn(kvs?.[0]);
   }
 
-  /** Those that listen there are the voters from now on. `beginner` starts with an empty disk after this. Repeatable, and to be repeated where it throws. */
+  /**
+   * Makes the `voters` peer URLs the members of the etcd cluster. `newMember` can then start with an empty disk.
+   * Idempotent; retry it if it throws.
+   */
   async letIn(beginner: string, voters: readonly string[]): Promise<void> {
     const { members = [] } = (await this.#ask('/v3/cluster/member/list', {})) as { members?: readonly Voter[] };
     const isAt = (voter: Voter, url: string) => voter.peerURLs?.includes(url) === true;
-    // One with a name has lived already: its disk is gone.
+    // A member with a name at the new member's URL has run before, and its disk is gone.
     const gone = members.find((one) => !voters.some((url) => isAt(one, url)) || (isAt(one, beginner) && one.name));
     if (gone) {
       await this.#ask('/v3/cluster/member/remove', { ID: gone.ID });
@@ -83,7 +95,7 @@ export class EtcdRegister implements ViewRegister {
       await this.#ask('/v3/cluster/member/add', { peerURLs: [beginner] });
   }
 
-  /** Changes the peer URL of the member with that name. Can be repeated, and should be if it throws. */
+  /** Changes the peer URL of the named member. Idempotent; retry it if it throws. */
   async moveMember(name: string, peerUrl: string): Promise<void> {
     const { members = [] } = (await this.#ask('/v3/cluster/member/list', {})) as { members?: readonly Voter[] };
     const member = members.find((one) => one.name === name);
@@ -124,7 +136,7 @@ export class EtcdRegister implements ViewRegister {
       request.on('error', reject);
       request.on('close', () => {
         timer.cancel();
-        reject(new Error(`${url.host} went away`)); // Also in the middle of its answer. It means nothing once that is whole.
+        reject(new Error(`${url.host} went away`)); // Covers a partial response. No effect after a complete one.
       });
       request.end(body);
     });

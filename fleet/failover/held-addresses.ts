@@ -1,10 +1,16 @@
-/** The port to addresses with an owner and an end: the kernel takes them back by itself from a machine whose keeper is gone, frozen or cut off. */
+/**
+ * The port for leased virtual IPs. The kernel removes an address when its lease expires, so a machine whose failover
+ * manager is dead, frozen or partitioned loses it automatically.
+ */
 
 export type AddressName = 'store' | 'api';
 
 export interface HeldAddresses {
-  /** This machine has the address for another `keeperTimes.addressLifeMs`. Does nothing where that would begin after `untilMs` of the clock's monotonic time, and says whether it was done. */
+  /**
+   * Holds the address for another `failoverTimings.addressLifeMs`. Does nothing if the lease would start after
+   * `untilMs` (monotonic time). Resolves with whether it was renewed.
+   */
   renew(name: AddressName, untilMs: number): Promise<boolean>;
-  /** Resolves when this machine doesn't have it. */
+  /** Resolves when this machine no longer has the address. */
   giveBack(name: AddressName): Promise<void>;
 }

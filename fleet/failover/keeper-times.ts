@@ -1,29 +1,41 @@
-/** How long a keeper waits for what. They belong together: the next master may answer only when the address of the last one has surely ended. */
+/**
+ * The failover manager's intervals and timeouts. They depend on each other: a new primary may serve only after the
+ * previous primary's address lease has certainly expired.
+ */
 
 export const keeperTimes = {
-  /** Between two beats of an owner. */
+  /** The interval between an owner's heartbeats. */
   beatEveryMs: 250,
-  /** Between two looks while somebody is elected, or has just been. */
+  /** The polling interval during and just after an election. */
   hurryMs: 20,
-  /** Whole seconds, as the kernel counts. Three beats may be late before a living owner's address goes. */
+  /**
+   * The address lease, in whole seconds as the kernel counts. Three heartbeats can be late before a live owner loses
+   * it.
+   */
   addressLifeMs: 1_000,
-  /** An address is renewed at most so long after the vote for it was asked. */
+  /** A lease is renewed only within this time after its etcd write was started. */
   renewWithinMs: 300,
-  /** The kernel looks for addresses that have ended at most once a second. */
+  /** The kernel checks for expired addresses at most once a second. */
   kernelLateMs: 1_050,
-  /** An owner whose beat has not changed for so long is about to lose its address: the next one is elected while that runs out. */
+  /**
+   * An owner whose heartbeat has not changed for this long is about to lose its address. Its successor is elected while
+   * the lease runs out.
+   */
   suspectMs: 1_000,
-  /** The store's server answers nothing for so long, though it runs: its keeper gives up. */
+  /** The primary steps down if its Redis has not responded for this long. */
   silentMaxMs: 1_500,
-  /** The API's server answers nothing for so long: another machine may have the address. */
+  /** The API's virtual IP is released if the local gateway has not responded for this long. */
   apiSilentMaxMs: 3_000,
-  /** On a machine that leaves it has ended: so long it may take to answer what it had begun. */
+  /** The same on a draining node, whose gateway has been stopped: the time for requests in flight to finish. */
   apiLeavesMs: 1_000,
-  /** While the voter itself was away, nobody could beat: so long it must have answered before a silent owner is given up. */
+  /**
+   * No owner can send heartbeats while etcd is unavailable, so etcd must be back for this long before a silent owner is
+   * replaced.
+   */
   voterBackMs: 600,
-  /** So long an election prefers others to the last master, who would have to be copied from anew. */
+  /** How long an election prefers other nodes to the previous primary, from which replicas would need a full resync. */
   patienceMs: 1_500,
 } as const;
 
-/** An owner whose beat has not changed for so long has lost its address. */
+/** An owner whose heartbeat has not changed for this long has lost its address. */
 export const ownerEndsMs = keeperTimes.renewWithinMs + keeperTimes.addressLifeMs + keeperTimes.kernelLateMs;

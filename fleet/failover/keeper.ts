@@ -1,4 +1,7 @@
-/** Keeps a control machine's part in the store and the addresses: it looks, decides by next-step.ts, does that one step, and looks again. */
+/**
+ * The failover loop of one control-plane node. It observes Redis and the fleet view, decides with next-step.ts,
+ * performs that one step, and repeats.
+ */
 import type { FleetView } from './view.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { sleep } from '../../runtime/process/clock.js';
@@ -12,14 +15,14 @@ import type { ReadView, ViewRegister } from './view-register.js';
 
 export interface KeeperParts {
   readonly me: string;
-  /** Names of all control machines, as they are now; the first begins the fleet. */
+  /** The current names of all control-plane nodes. The first one creates the initial view. */
   readonly machines: () => readonly string[];
-  /** This one is about to be switched off. */
+  /** Whether this node is being drained. */
   readonly isLeaving?: () => boolean;
   readonly register: ViewRegister;
   readonly server: StoreServer;
   readonly addresses: HeldAddresses;
-  /** Whether this machine's gateway answers. */
+  /** Whether this node's gateway responds. */
   readonly isApiThere: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -29,7 +32,7 @@ const NAMES: readonly AddressName[] = ['store', 'api'];
 
 export class Keeper {
   readonly #since: Since;
-  /** At a start nobody knows what the last life has left. */
+  /** Initially all addresses, because a previous run may have left any of them behind. */
   readonly #held = new Set<AddressName>(NAMES);
   #isEnding = false;
 
@@ -38,7 +41,7 @@ export class Keeper {
     this.#since.renew('server');
   }
 
-  /** Until `end`. */
+  /** Runs until `stop` is called. */
   async run(): Promise<void> {
     while (!this.#isEnding) {
       let pauseMs: number = keeperTimes.hurryMs;
@@ -57,7 +60,7 @@ export class Keeper {
     this.#isEnding = true;
   }
 
-  /** Returns how long to wait before the next one. */
+  /** Returns the delay before the next iteration. */
   async #turn(): Promise<number> {
     const server = await this.#look();
     const read = await this.parts.register.read();
@@ -96,7 +99,7 @@ export class Keeper {
       apiSilentMs: isApiThere() ? 0 : since.last('api server'),
       storeStaleMs: since.changed('store', `${view?.number} ${ofStore}`),
       apiStaleMs: since.changed('api', `${api?.owner} ${api?.beat}`),
-      // A reign has the next number after its election.
+      // A term's view number is one higher than that of its election.
       fenceAgeMs: since.changed('fence', String((view?.number ?? 0) - (store?.kind === 'reign' ? 1 : 0))),
       viewAgeMs: since.changed('view', String(view?.number)),
       voterBackMs: since.changed('voter', ''),
@@ -109,7 +112,7 @@ export class Keeper {
     this.#held.delete(name);
   }
 
-  /** What fails is seen at the next look. */
+  /** A failure shows up in the next observation. */
   async #act(deed: Deed): Promise<void> {
     const { server, logger } = this.parts;
     try {
@@ -120,7 +123,7 @@ export class Keeper {
     }
   }
 
-  /** An address is renewed by a vote that was begun a moment ago, and by nothing else. */
+  /** An address lease is renewed only after a successful etcd write that started moments ago. */
   async #vote({ version, view: before }: ReadView, view: FleetView, { holds }: Step): Promise<void> {
     const { clock, register, addresses, logger } = this.parts;
     const untilMs = clock.monotonic() + keeperTimes.renewWithinMs;

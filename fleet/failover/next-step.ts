@@ -1,4 +1,7 @@
-/** What a keeper does next, by the view, what it sees, and the time. Nothing here waits or asks: the keeper looks again after each step. */
+/**
+ * Decides the failover manager's next step from the fleet view, its observations and elapsed times. Pure: the manager
+ * observes again after each step.
+ */
 import type { Answer, Election, FleetView, Holding, Mark, Reign } from './view.js';
 import { chooseMaster } from './choose-master.js';
 import { keeperTimes, ownerEndsMs } from './keeper-times.js';
@@ -8,45 +11,45 @@ const MEMBERS_MAX = 3;
 
 export interface Sight {
   readonly me: string;
-  /** All control machines; the first begins the fleet. */
+  /** All control-plane nodes. The first one creates the initial view. */
   readonly machines: readonly string[];
-  /** This machine is about to be switched off. */
+  /** This node is being drained. */
   readonly isLeaving?: boolean;
-  /** This machine has the store's address. */
+  /** This node holds the store's virtual IP. */
   readonly isServing: boolean;
-  /** This machine's Redis; undefined while it doesn't answer. */
+  /** The state of the local Redis. Undefined while it does not respond. */
   readonly server: StoreServerSight | undefined;
-  /** For how long it has not answered; `Infinity` if it is known to be gone. */
+  /** How long Redis has not responded; `Infinity` if it is known to be down. */
   readonly serverSilentMs: number;
   readonly apiSilentMs: number;
-  /** For how long this keeper has known the beat that the view has. */
+  /** How long ago this manager first saw the view's current heartbeat. */
   readonly storeStaleMs: number;
   readonly apiStaleMs: number;
-  /** For how long the view's number has been what it is. */
+  /** How long the view's number has been unchanged. */
   readonly viewAgeMs: number;
-  /** For how long this keeper has known the last election, or what came of it. */
+  /** How long ago this manager first saw the latest election, or its result. */
   readonly fenceAgeMs: number;
-  /** For how long the voter has answered without a break. */
+  /** How long etcd has responded without interruption. */
   readonly voterBackMs: number;
-  /** Since this keeper has beaten. */
+  /** The time since this manager's last heartbeat. */
   readonly beatAgeMs: number;
 }
 
-/** What is done to this machine's Redis. */
+/** A change to the local Redis. */
 export type Deed =
-  /** It follows nobody, and takes no writes. */
+  /** Stop replicating, and accept no writes. */
   | { readonly kind: 'detach' }
   | { readonly kind: 'follow'; readonly master: string }
   | { readonly kind: 'promote' }
   | { readonly kind: 'mark'; readonly mark: Mark }
-  /** Whether it refuses writes while nobody copies from it. */
+  /** Set whether Redis rejects writes while it has no replica. */
   | { readonly kind: 'guard'; readonly isOn: boolean };
 
 export interface Step {
   readonly deed?: Deed | undefined;
-  /** What to vote for. */
+  /** The view to write to etcd. */
   readonly view?: FleetView | undefined;
-  /** Addresses that this machine may have if the vote succeeds. All others are given back before the vote. */
+  /** The addresses that this node may hold if the write succeeds. All others are released before the write. */
   readonly holds: readonly ('store' | 'api')[];
 }
 
@@ -64,7 +67,10 @@ export function nextStep(view: FleetView | undefined, sight: Sight): Step {
   };
 }
 
-/** Data that belongs to a fleet whose view is gone is for a person to judge. */
+/**
+ * Creates the first view. If Redis has a mark but the view is gone, an operator must decide whether the data is
+ * current.
+ */
 function founded({ me, machines, server }: Sight): FleetView | undefined {
   if (me !== machines[0] || !server || server.mark) return undefined;
   return {
@@ -87,7 +93,7 @@ function storeStep(view: FleetView, sight: Sight): StoreStep {
   return handsOver(view, sight) ? { store: electionAfter(view, store) } : reign(view, store, sight);
 }
 
-/** Whoever leaves gives up as soon as another one has all that it has. */
+/** A draining primary steps down once a replica has caught up. */
 const handsOver = ({ number, members }: FleetView, { isLeaving, server }: Sight): boolean =>
   isLeaving === true &&
   server?.role === 'master' &&
@@ -108,15 +114,16 @@ function reign(view: FleetView, store: Reign, sight: Sight): StoreStep {
   const guard = isOn === server.isGuarded ? undefined : ({ kind: 'guard', isOn } as const);
   const mark = { kind: 'mark', mark: { term: view.number, stream: server.stream } } as const;
   if (server.role === 'master' && term === view.number) {
-    // Redis names its stream anew when the first other one copies from it.
+    // Redis changes its replication ID when the first replica attaches.
     const isNamed = server.mark?.stream === server.stream;
     const next = isFenceOver ? { ...beat, fenceMs: 0 } : beat;
-    // Whoever may have the address now doesn't wait with it for the next beat.
+    // A primary that may now take the address does not wait for the next heartbeat.
     const isVoting = isDue || (isFenceOver && !sight.isServing);
     const deed = guard ?? (isNamed ? undefined : mark);
     return { deed, store: isVoting ? next : undefined, mayServe: isFenceOver };
   }
-  // Other data than was elected, or the same after a restart, from which all others would have to copy anew.
+  // Redis has other data than was elected, or the same data after a restart, which would force a full resync of all
+  // replicas.
   if (term !== store.basis) return { store: electionAfter(view, store) };
   if (guard) return { deed: guard };
   if (server.role !== 'master') return { deed: { kind: 'promote' } };
@@ -129,7 +136,7 @@ function follow(view: FleetView, store: Reign, sight: Sight): StoreStep {
   const { server, storeStaleMs, voterBackMs } = sight;
   if (storeStaleMs >= keeperTimes.suspectMs && voterBackMs >= keeperTimes.voterBackMs)
     return { store: electionAfter(view, store, Math.max(0, ownerEndsMs - storeStaleMs)) };
-  // It may be the next master, and has no time for that then.
+  // Enable the guard in advance: this replica may become the primary, and that would delay the failover.
   if (server?.follows === store.owner && !server.isGuarded && view.members.length === MEMBERS_MAX)
     return { deed: { kind: 'guard', isOn: true } };
   if (!server || server.follows === store.owner) return {};
@@ -141,7 +148,7 @@ function elect(view: FleetView, store: Election, sight: Sight): StoreStep {
   const { me, server } = sight;
   if (server && !isDetached(server)) return { deed: { kind: 'detach' } };
   const isPatient = sight.viewAgeMs >= keeperTimes.patienceMs;
-  // What it has copied, and may have confirmed, would be gone after a crash.
+  // Replicated data that is not yet on disk, and may have been acknowledged, would be lost in a crash.
   const mayAnswer = server && (server.isOnDisk || isPatient) && view.members.includes(me);
   const answers = mayAnswer && !store.answers[me] ? { ...store.answers, [me]: answerOf(server) } : store.answers;
   const isComplete = Object.keys(answers).length === view.members.length;
@@ -160,7 +167,7 @@ const answerOf = ({ mark, offset }: StoreServerSight): Answer => ({
 
 const isDetached = ({ role, follows }: StoreServerSight): boolean => role === 'follower' && follows === undefined;
 
-/** An owner that gives up has given its address back before. */
+/** An owner that steps down has already released its address. */
 const electionAfter = ({ number }: FleetView, { basis, owner, fenceMs }: Reign, endsMs = fenceMs): Election => ({
   kind: 'election',
   last: number,
@@ -170,7 +177,7 @@ const electionAfter = ({ number }: FleetView, { basis, owner, fenceMs }: Reign, 
   answers: {},
 });
 
-/** Whoever has a gateway that answers may have the API's address, once nobody else has it. */
+/** Any node with a responding gateway may take the API's virtual IP once no other node holds it. */
 function nextApi(api: Holding | undefined, sight: Sight): Holding | undefined {
   const { me, isLeaving, apiSilentMs, apiStaleMs, voterBackMs, beatAgeMs } = sight;
   if (api?.owner === me) {
@@ -181,7 +188,10 @@ function nextApi(api: Holding | undefined, sight: Sight): Holding | undefined {
   return isFree && !isLeaving && apiSilentMs === 0 ? { owner: me, beat: 0 } : api;
 }
 
-/** One at a time, and only who has a copy, so that the data of any two members always has what was confirmed. */
+/**
+ * Changes one member at a time and adds only up-to-date replicas, so that any two members together have every
+ * acknowledged write.
+ */
 function nextMembers(members: readonly string[], sight: Sight): readonly string[] {
   const gone = members.find((name) => !sight.machines.includes(name));
   if (gone !== undefined) return members.filter((name) => name !== gone);
@@ -191,8 +201,9 @@ function nextMembers(members: readonly string[], sight: Sight): readonly string[
 }
 
 /**
- * With two machines the death of one would stop all writes; with three, a write that nobody else has would be lost with its master. Hosts of three start only on a guarded store, so the
- * guard doesn't wait for a third machine that may never come up.
+ * With two nodes, the guard would stop all writes when one fails. With three, an unreplicated write would be lost with
+ * its primary. Hosts of a three-node cluster start only on a guarded store, so the guard does not wait for a third
+ * member that may never come up.
  */
 const needsGuard = (members: readonly string[], { machines }: Sight): boolean =>
   members.length === MEMBERS_MAX || (members.length + 1 === MEMBERS_MAX && machines.length >= MEMBERS_MAX);

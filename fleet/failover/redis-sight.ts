@@ -1,14 +1,14 @@
-/** What a Redis server's report and its mark say to a keeper. */
+/** Parses a Redis server's INFO output and its mark into the state that the failover manager observes. */
 import type { Mark } from './view.js';
 import { NOWHERE } from './nowhere.js';
 import type { StoreServerSight } from './store-server.js';
 
-/** Where the mark is in the store's data. */
+/** The Redis key that holds the mark. */
 export const MARK_KEY = 'troupe:mark';
 
 type Places = ReadonlyMap<string, { readonly host: string; readonly port: number }>;
 
-/** A copy is up to date if it has confirmed something so many seconds ago. */
+/** A replica is up to date if its last acknowledgement is at most this many seconds old. */
 const LAG_MAX_S = 1;
 
 export function sightOf(info: string, markText: string | null, machines: Places): StoreServerSight {
@@ -20,7 +20,7 @@ export function sightOf(info: string, markText: string | null, machines: Places)
   );
   const mark = markText === null ? undefined : (JSON.parse(markText) as Mark);
   const stream = fields.get('master_replid') ?? '';
-  // A copy of a master that was just promoted has the old name as the second one.
+  // A replica of a newly promoted primary has the old replication ID as its secondary ID.
   const isInStream = mark !== undefined && [stream, fields.get('master_replid2')].includes(mark.stream);
   const host = fields.get('master_host');
   return {

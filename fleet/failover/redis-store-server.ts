@@ -1,4 +1,4 @@
-/** This machine's Redis, led over one connection: what was sent first is done first, also if it is done late. */
+/** Controls the local Redis over a single connection, so that commands run in order even when they run late. */
 import { Redis } from 'ioredis';
 import type { Mark } from './view.js';
 import type { Clock } from '../../runtime/process/clock.js';
@@ -11,9 +11,9 @@ export interface RedisStoreServerOptions {
   readonly port: number;
   readonly username?: string | undefined;
   readonly password?: string | undefined;
-  /** PEM; with it the server is asked by TLS. */
+  /** The CA certificate in PEM. If set, the connection uses TLS. */
   readonly ca?: string | undefined;
-  /** Name → where its Redis listens, as the machines are now. */
+  /** The current Redis endpoint of each control-plane node, by name. */
   readonly machines: () => ReadonlyMap<string, { readonly host: string; readonly port: number }>;
   readonly clock: Clock;
 }
@@ -53,7 +53,7 @@ export class RedisStoreServer implements StoreServer {
     });
   }
 
-  /** What an earlier connection has left to be done is not done any more. */
+  /** Kills earlier connections of the failover manager, so that their pending commands never run. */
   async #takeOver(): Promise<void> {
     const redis = this.#redis;
     const [id, list] = (await Promise.all([
@@ -114,7 +114,7 @@ export class RedisStoreServer implements StoreServer {
     await this.#inTime(this.#redis.call(command, ...args));
   }
 
-  /** The connection stays, since what is late is done all the same, and before anything that is sent later. */
+  /** A timeout keeps the connection open: a late command still runs, and must do so before any later one. */
   #inTime<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const late = () => reject(new Error(`Redis does not answer within ${ANSWER_MAX_MS} ms`));

@@ -1,4 +1,4 @@
-/** For how long things have been as they are, by the monotonic clock of who looks. */
+/** Tracks how long named values have been unchanged, by the observer's monotonic clock. */
 import type { Clock } from '../../runtime/process/clock.js';
 
 export class Since {
@@ -6,7 +6,7 @@ export class Since {
 
   constructor(private readonly clock: Clock) {}
 
-  /** ms since this value was first seen, without another one in between. */
+  /** Milliseconds since this value was first seen without another value in between. */
   changed(name: string, value: string): number {
     const seen = this.#seen.get(name);
     if (seen?.value === value) return this.clock.monotonic() - seen.atMs;
@@ -22,7 +22,7 @@ export class Since {
     this.#seen.delete(name);
   }
 
-  /** ms since `renew`; Infinity if there was none, or it was forgotten. */
+  /** Milliseconds since `renew`; Infinity if it was never called, or after `forget`. */
   last(name: string): number {
     return this.clock.monotonic() - (this.#seen.get(name)?.atMs ?? Number.NEGATIVE_INFINITY);
   }

@@ -1,26 +1,26 @@
-/** The port to this machine's Redis, as its keeper sees and leads it. */
+/** The port through which the failover manager observes and controls the local Redis. */
 import type { Mark } from './view.js';
 
 export interface StoreServerSight {
   readonly role: 'master' | 'follower';
-  /** Whom it copies from, by the machine's name; undefined: nobody. */
+  /** The name of the node that it replicates from, if any. */
   readonly follows?: string | undefined;
-  /** The name of its writes, if it is a master. */
+  /** Its replication ID, if it is a primary. */
   readonly stream: string;
-  /** Names of the machines that copy from it and are up to date. */
+  /** The names of its up-to-date replicas. */
   readonly followers: readonly string[];
-  /** It refuses writes while nobody copies from it. */
+  /** It rejects writes while it has no replica. */
   readonly isGuarded: boolean;
-  /** Its file holds all of its data. After a full copy that takes a while. */
+  /** Its append-only file contains all of its data. This takes a while after a full resync. */
   readonly isOnDisk: boolean;
-  /** The mark in its data. */
+  /** The mark stored in its data. */
   readonly mark?: Mark | undefined;
-  /** How far it has followed the master of its mark; absent where it was restarted since. */
+  /** Its replication offset in the stream that its mark names. Absent if it has restarted since. */
   readonly offset?: number | undefined;
 }
 
 export interface StoreServer {
-  /** One moment of it. Throws ServerGoneError if nothing listens there, another error if it doesn't answer in time. */
+  /** Returns its current state. Throws ServerGoneError if nothing is listening, and another error on timeout. */
   look(): Promise<StoreServerSight>;
   detach(): Promise<void>;
   follow(master: string): Promise<void>;
@@ -29,7 +29,7 @@ export interface StoreServer {
   guard(isOn: boolean): Promise<void>;
 }
 
-/** Its process has ended. */
+/** The Redis process is not running. */
 export class ServerGoneError extends Error {
   override readonly name = 'ServerGoneError';
 }

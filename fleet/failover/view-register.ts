@@ -1,4 +1,4 @@
-/** The port to the vote: one value that most control machines agree on. */
+/** The port for consensus: a single value that a majority of the control-plane nodes agrees on. */
 import type { FleetView } from './view.js';
 
 export interface ReadView {
@@ -8,8 +8,11 @@ export interface ReadView {
 }
 
 export interface ViewRegister {
-  /** What is true at a moment while it is asked for. Throws where no majority answers in time. */
+  /** A linearizable read. Throws if no majority responds in time. */
   read(): Promise<ReadView>;
-  /** Writes if nobody has since that version, and says whether it has. Throws where that is unknown. */
+  /**
+   * Writes `view` if the value is still at `version`, and resolves with whether it did. Throws if the outcome is
+   * unknown.
+   */
   swap(version: string, view: FleetView): Promise<boolean>;
 }

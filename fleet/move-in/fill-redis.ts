@@ -1,4 +1,7 @@
-/** Writes an embedded store into the files of a Redis that has never run. A server of its own does that, which only this process can reach. */
+/**
+ * Copies an embedded store into the data files of a new Redis, using a temporary server that only this process can
+ * access.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -11,21 +14,22 @@ import { Progress } from '../../server/process/progress.js';
 
 export interface NewRedis {
   readonly program: string;
-  /** It is there, and empty. */
+  /** An existing, empty directory. */
   readonly folder: string;
-  /** A free one. */
+  /** A free port. */
   readonly port: number;
   readonly cluster: string;
 }
 
 const triesMax = 300;
 const tryEveryMs = 100;
-/** Each gateway makes its own, for the addresses of its machine. */
+/** Not copied: each gateway issues its own server certificate for its machine's addresses. */
 const serverRecord = 'certificates/server';
 
-/** Resolves with the number of objects, when they are on the disk. */
+/** Resolves with the number of objects once they are on disk. */
 export async function fillRedis(redis: NewRedis, from: LmdbStore, rewrite: Rewrite): Promise<number> {
-  // Types begin with a later generation only on another server process than the one that the cluster was founded on.
+  // Initialize the store in a separate server run: types can start at a later generation only on a Redis process other
+  // than the one that the cluster was created on.
   await withServer(redis, async () => {});
   return withServer(redis, async (to) => {
     for (const name of from.recordNames()) {
@@ -55,12 +59,12 @@ async function withServer<T>(redis: NewRedis, work: (store: RedisStore) => Promi
   let said = '';
   server.stdout.on('data', (text) => (said = String(text)));
   const ended = once(server, 'close');
-  server.stdin.on('error', () => {}); // It may have ended already, which is said below.
+  server.stdin.on('error', () => {}); // The server may have exited already, which is reported below.
   server.stdin.end(
     `bind 127.0.0.1\nport ${port}\nrequirepass ${password}\nappendonly yes\nappendfsync always\nsave ""\n`,
   );
   const access = { url: `redis://127.0.0.1:${port}`, password, cluster, incarnation: 'move-in' };
-  // Nobody will follow the log from before the move, and it would hold each object a second time.
+  // No client will read the change log from before the migration, and the log would store every object a second time.
   const open = () =>
     RedisStore.open({ ...ports, ...access, durability: { level: 'fsync' }, limits: { logEntriesMax: 1 } });
   try {

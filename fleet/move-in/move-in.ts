@@ -1,4 +1,7 @@
-/** `troupe init --from DIR`: the cluster of a data folder becomes that of the new fleet. The folder keeps its own, which is the way back. */
+/**
+ * `troupe init --from DIR`: migrates the cluster in a data directory to a new fleet. The directory keeps its data, so
+ * the old cluster can still be started.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
@@ -21,7 +24,10 @@ import { movedTo } from './moved-objects.js';
 import { type OldCluster, type OldFacts, withOldCluster } from './old-cluster.js';
 
 const run = promisify(execFile);
-/** The package's unit starts the cluster of this folder, which would take the API's port from the fleet at the next boot. */
+/**
+ * The package's systemd unit starts the cluster in this directory, which would take the fleet's API port at the next
+ * boot.
+ */
 const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
 
 export function moveIn(from: string, options: InitOptions): Promise<void> {
@@ -30,7 +36,7 @@ export function moveIn(from: string, options: InitOptions): Promise<void> {
     if (!old.facts.isEncrypted) await keptServiceRange(old.store, askedRange);
     const { node, apiPort, authorizationMode } = old.facts;
     const fresh = fleetOf({ ...options, name: options.name ?? (node && isMachineName(node) ? node : undefined) });
-    // Kubeconfigs name the port.
+    // Keep the API port, because existing kubeconfigs contain it.
     const fleet = {
       ...fresh,
       ports: { ...fresh.ports, api: options.api?.port ?? apiPort ?? fresh.ports.api },
@@ -57,7 +63,7 @@ function noticeOf({ folder, isOpen }: OldFacts): string {
 async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
   const { data, cluster, ports } = fleet;
   const { folder } = old.facts;
-  // Containers outlive a Ctrl-C, and would go on writing to their volumes.
+  // Containers outlive a Ctrl-C, and would keep writing to their volumes.
   await down({ data: folder, purge: false, yes: false });
   const [volumesThen, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
   const volumes = new Set(existsSync(volumesThen) ? readdirSync(volumesThen) : []);

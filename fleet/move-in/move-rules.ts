@@ -1,9 +1,11 @@
-/** Which cluster of `npm start` can become the one of a fleet as it is. Pure. */
+/** Checks whether a single-process cluster (`npm start`) can be migrated to a fleet. Pure. */
 import { isMachineName } from '../../schemas/fleet/machine-record.js';
 import { commandLine, dataFlag } from '../../server/process/command-line.js';
 import type { OldFacts } from './old-cluster.js';
 
-/** Each is one line with its remedy. `nodes` are those that the fleet's first machine will have. */
+/**
+ * Returns one line per problem, including the fix. `nodes` lists the nodes that the fleet's first machine will have.
+ */
 export function inTheWayOfMoving(old: OldFacts, nodes: readonly string[]): readonly string[] {
   const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.folder), ...flags]);
   return [

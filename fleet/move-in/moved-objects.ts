@@ -1,4 +1,4 @@
-/** What becomes of objects when their cluster moves into a fleet. Nearly all keep their bytes. Pure. */
+/** Rewrites objects when their cluster is migrated to a fleet. Almost all are copied unchanged. Pure. */
 import path from 'node:path';
 import type { Rewrite } from '../../runtime/snapshots/copy-store.js';
 import { folderOfVolume } from '../../schemas/kinds/storage/folder-volumes.js';
@@ -7,7 +7,7 @@ import type { KubeObject, PersistentVolume } from '../../schemas/meta/object.js'
 export interface NewPlace {
   /** The nodes that the first machine will have. */
   readonly nodes: readonly string[];
-  /** Where its agent keeps volumes of claims, and the names of those that are copied there. */
+  /** The directory in which the node agent stores persistent volumes. `volumes` names those that are copied there. */
   readonly volumesFolder: string;
   readonly volumes: ReadonlySet<string>;
 }
@@ -15,7 +15,7 @@ export interface NewPlace {
 export const isSimulated = ({ metadata }: Pick<KubeObject, 'metadata'>): boolean =>
   metadata.labels?.['node.troupe.dev/simulated'] === 'true';
 
-/** Simulated nodes end with their process, and volumes are found where their folders are now. */
+/** Drops the old process's simulated nodes, and points local PersistentVolumes at their new directories. */
 export const movedTo =
   ({ nodes, volumesFolder, volumes }: NewPlace): Rewrite =>
   (type, { key, bytes }) => {

@@ -1,4 +1,7 @@
-/** A stopped cluster of `npm start`, as a fleet that takes it over sees it. It is read from a copy of its store, since opening a store writes to it. */
+/**
+ * Inspects a stopped single-process cluster before it is migrated. Reads a copy of its store, because opening a store
+ * writes to it.
+ */
 import { constants, copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -17,12 +20,12 @@ import { isSimulated } from './moved-objects.js';
 
 export interface OldFacts extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {
   readonly folder: string;
-  /** The node that ran its containers; absent where all were simulated. */
+  /** The node that ran its containers. Absent if all nodes were simulated. */
   readonly node?: string | undefined;
   readonly isEncrypted: boolean;
-  /** Network policies that were only stored, and would begin to cut. */
+  /** It has network policies that are stored but not enforced, and would start to block traffic. */
   readonly hasIdlePolicies: boolean;
-  /** Whoever is authenticated may do everything. */
+  /** Authorization is off: every authenticated client has full access. */
   readonly isOpen: boolean;
 }
 
@@ -31,7 +34,7 @@ export interface OldCluster {
   readonly store: LmdbStore;
 }
 
-/** Changes nothing in the folder. Throws one line where it has no stopped cluster. */
+/** Does not modify the directory. Throws one line if it does not contain a stopped cluster. */
 export async function withOldCluster<T>(folder: string, work: (old: OldCluster) => Promise<T>): Promise<T> {
   const file = path.join(folder, 'store', 'data.mdb');
   if (!existsSync(file))

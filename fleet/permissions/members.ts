@@ -1,9 +1,9 @@
-/** Who takes part in a cluster, as far as the rights on NATS and Redis go. */
+/** The members of a cluster for the purpose of NATS and Redis permissions. */
 import type { BusIdentity, BusRole } from '../../bus/nats/wire-subjects.js';
 
-/** One process with rights of its own. */
+/** A process with its own credentials. */
 export interface Member extends BusIdentity {
-  /** An agent of simulated nodes, which are called after it: how many. */
+  /** For an agent that runs simulated nodes, their number. They are named after the agent. */
   readonly simulated?: number;
 }
 
@@ -12,7 +12,7 @@ export interface Members {
   readonly allowChaos: boolean;
 }
 
-/** One line that says what to write instead. */
+/** The message is one line that includes the fix. */
 export class RightsError extends Error {
   override readonly name = 'RightsError';
 }
@@ -20,7 +20,10 @@ export class RightsError extends Error {
 const processNames = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
 const membersMax = 10_000;
 
-/** `3` makes host-1 to host-3; otherwise names by commas, where `sim:50` is an agent of 50 simulated nodes. Throws RightsError. */
+/**
+ * Parses a count (`3` gives host-1 to host-3) or a comma-separated list of names, in which `sim:50` is an agent with 50
+ * simulated nodes. Throws PermissionsError.
+ */
 export function membersOf(role: BusRole, text: string, flag: string): Member[] {
   const count = /^\d+$/.test(text) ? Number(text) : undefined;
   if (count !== undefined && count > membersMax)
@@ -43,10 +46,10 @@ function memberOf(role: BusRole, text: string, flag: string): Member {
   return simulated === undefined ? { role, name } : { role, name, simulated: Number(simulated) };
 }
 
-/** Of one cluster: as its folder and its users in Redis are called. */
+/** Unique within a cluster. Used to name the member's directory and its Redis user. */
 export const memberId = ({ role, name }: BusIdentity): string => `${role === 'agent' ? 'node' : role}.${name}`;
 
-/** What is named again takes the place of what was. Throws RightsError for one to be removed that isn't there. */
+/** An added member replaces one with the same ID. Throws PermissionsError if a member to remove does not exist. */
 export function merged(before: readonly Member[], added: readonly Member[], removed: readonly string[]): Member[] {
   const all = new Map([...before, ...added].map((member) => [memberId(member), member]));
   for (const id of removed) {

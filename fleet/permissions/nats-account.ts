@@ -1,9 +1,15 @@
-/** A cluster's account on NATS: its members' public keys, and what each may say and hear. It holds no secret. */
+/**
+ * Generates a cluster's NATS account: its members' public keys and their publish and subscribe permissions. It contains
+ * no secrets.
+ */
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { type BusRights, rightsOf } from '../../bus/rights.js';
 import { type Member, memberId, type Members } from './members.js';
 
-/** For `accounts { include "…" }`. Clusters of accounts of their own hear nothing of each other, whatever their prefix. */
+/**
+ * For use in `accounts { include "…" }`. Clusters in separate accounts are isolated, regardless of their subject
+ * prefixes.
+ */
 export function natsAccount(
   cluster: string,
   { members, allowChaos }: Members,

@@ -1,4 +1,4 @@
-/** Redis' users, as lines of its ACL file. It holds hashes of random passwords, which can't be guessed. */
+/** Generates the lines of Redis' ACL file. It contains only hashes of random passwords, which cannot be guessed. */
 import { createHash } from 'node:crypto';
 import { type StoreRole, storeRights } from '../../runtime/snapshots/redis/redis-rights.js';
 
@@ -14,8 +14,9 @@ export const hashedUserLine = (cluster: string, id: string, role: StoreRole, has
   lineOf(storeUser(cluster, id), hash, storeRights(cluster, role));
 
 /**
- * Of the server rather than of a cluster: nobody without a name, an operator who may do all, and replicas. Nobody can be the user `default`, but as that Redis reads its
- * append-only file at a start: whatever it may not do is dropped then, without an error.
+ * The users that belong to the server rather than to a cluster: the disabled `default` user, an admin and the replicas.
+ * No client can log in as `default`, but it needs all permissions: Redis replays its append-only file as that user at
+ * startup, and silently drops commands that it may not run.
  */
 export const serverUserLines = ({ admin, replica }: { admin: string; replica: string }): string[] => [
   'user default off resetpass allkeys allchannels +@all',

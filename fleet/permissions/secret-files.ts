@@ -1,4 +1,4 @@
-/** Secrets of processes in files that only their owner may read; what is there is kept. */
+/** Stores process secrets in files with mode 0600. Existing secrets are never replaced. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -7,18 +7,18 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
 import { RightsError } from './members.js';
 
-/** Private to its owner: what is below is secret. */
+/** Creates a directory with mode 0700 for secrets. */
 export function privateFolder(folder: string): string {
   makeFolder(folder, 0o700);
   return folder;
 }
 
-/** 256 bits, in characters that need no quotes. */
+/** A new password has 256 bits, in characters that need no quoting. */
 export function keptPassword(file: string): string {
   return kept(file, () => randomBytes(32).toString('base64url'));
 }
 
-/** Throws RightsError where the file holds something else. */
+/** Throws PermissionsError if the file does not contain a NATS user seed. */
 export function keptUserKey(file: string): UserKey {
   const seed = kept(file, () => newUserKey().seed);
   try {
@@ -35,7 +35,7 @@ function kept(file: string, make: () => string): string {
   return text;
 }
 
-/** Secrets of those who are no longer members. */
+/** Deletes the secrets of former members. */
 export function removeOthers(folder: string, names: ReadonlySet<string>): void {
   for (const entry of readdirSync(folder, { withFileTypes: true }))
     if (entry.isDirectory() && !names.has(entry.name)) rmSync(path.join(folder, entry.name), { recursive: true });

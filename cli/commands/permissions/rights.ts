@@ -1,11 +1,12 @@
 /**
- * `troupe rights`: users and rights on NATS and Redis for the processes of a cluster. The folder keeps who there is, so that a later run adds and removes:
+ * `troupe rights`: generates NATS and Redis users and permissions for a cluster's processes. The directory records the
+ * members, so later runs can add and remove some:
  *
- *     DIR/nats.d/accounts.conf    every cluster of the folder: nats-server includes it
- *     DIR/redis.d/users.acl       every cluster of the folder: redis-server's aclfile
- *     DIR/redis-admin.password    of the user troupe.admin; redis-replica.password of troupe.replica
- *     DIR/<cluster>/members.json  who there is
- *     DIR/<cluster>/<role>.<name>/bus.nkey, store.password    what that process is given
+ *     DIR/nats.d/accounts.conf    accounts of all clusters, included by nats-server
+ *     DIR/redis.d/users.acl       users of all clusters, redis-server's aclfile
+ *     DIR/redis-admin.password    for troupe.admin; redis-replica.password is for troupe.replica
+ *     DIR/<cluster>/members.json  the members
+ *     DIR/<cluster>/<role>.<name>/bus.nkey, store.password    one process's credentials
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -23,7 +24,7 @@ import { natsAccount } from '../../../fleet/permissions/nats-account.js';
 import { serverUserLines, storeUserLine } from '../../../fleet/permissions/redis-users.js';
 import { keptPassword, keptUserKey, privateFolder, removeOthers } from '../../../fleet/permissions/secret-files.js';
 
-/** As commander gives them. */
+/** The options as parsed by commander. */
 export interface RightsOptions {
   readonly cluster: string;
   readonly out: string;
@@ -32,16 +33,17 @@ export interface RightsOptions {
   readonly nodes?: string;
   readonly operators?: string;
   readonly remove?: string;
-  /** Kept as it was where absent. */
+  /** Unchanged if absent. */
   readonly allowChaos?: boolean;
 }
 
-// Folders of their own, so that one can be handed to its server whole: a single file would stay the old one. No cluster's name has a dot.
+// Each file has its own directory, so that the directory can be mounted for its server: a mount of a single file would
+// keep showing the old file after it is replaced. The dot avoids a clash with cluster names.
 const accountsFile = path.join('nats.d', 'accounts.conf');
 const usersFile = path.join('redis.d', 'users.acl');
 const nobodyYet: Members = { members: [{ role: 'operator', name: 'admin' }], allowChaos: false };
 
-/** Repeatable: secrets that exist are kept. Throws RightsError, SettingsError. */
+/** Idempotent: existing secrets are kept. Throws PermissionsError or SettingsError. */
 export function rights(options: RightsOptions): void {
   const { cluster, out } = options;
   const { members } = makeRights(options);
@@ -55,7 +57,7 @@ export function rights(options: RightsOptions): void {
   );
 }
 
-/** Throws RightsError, SettingsError. */
+/** Throws PermissionsError or SettingsError. */
 export function makeRights(options: RightsOptions): Members {
   const { cluster, out } = options;
   assertClusterName(cluster);
@@ -65,7 +67,7 @@ export function makeRights(options: RightsOptions): Members {
   const after = { members, allowChaos: options.allowChaos ?? before.allowChaos };
   privateFolder(out);
   privateFolder(folder);
-  const keys = new Map<string, string>(); // Each costs 13 ms to derive.
+  const keys = new Map<string, string>(); // Cached, because each takes 13 ms to derive.
   for (const member of members) keys.set(`${cluster}/${memberId(member)}`, makeSecrets(folder, member));
   writeFileAtomicSync(path.join(folder, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
   writeServerFiles(out, keys);
@@ -100,7 +102,7 @@ function storePassword(folder: string, member: Member): string {
   return keptPassword(path.join(folder, memberId(member), 'store.password'));
 }
 
-/** Its public key on NATS. */
+/** Creates the member's missing secrets and returns its NATS public key. */
 function makeSecrets(folder: string, member: Member): string {
   privateFolder(path.join(folder, memberId(member)));
   if (reachesStore(member)) storePassword(folder, member);
@@ -110,7 +112,10 @@ function makeSecrets(folder: string, member: Member): string {
 const reachesStore = (member: Member): member is Member & { role: 'host' | 'gateway' } =>
   member.role === 'host' || member.role === 'gateway';
 
-/** What the servers read, of all clusters of the folder. Nothing in them is secret, and the servers run as users of their own. */
+/**
+ * Writes the server files for all clusters in the directory. They are world-readable, because they contain no secrets
+ * and the servers run as separate users.
+ */
 function writeServerFiles(out: string, keys: ReadonlyMap<string, string>): void {
   const clusters = readdirSync(out, { withFileTypes: true })
     .filter((entry) => existsSync(path.join(out, entry.name, 'members.json')))
