@@ -17,7 +17,7 @@ export class MalformedMessageError extends Error {
 const disallowedExtensions = [0x42, 0x62, 0x65, 0x69, 0x70, 0x73, 0x74, 0x78];
 for (const type of disallowedExtensions) {
   const refuse = () => {
-    throw new MalformedMessageError(`the message holds what is no plain data (extension ${type})`);
+    throw new MalformedMessageError(`the message contains a value that is not plain data (extension ${type})`);
   };
   addExtension({ type, unpack: refuse } as unknown as Parameters<typeof addExtension>[0]);
 }
@@ -33,7 +33,7 @@ const packr = new Packr({
   skipValues: [undefined],
   useToJSON: false,
   writeFunction: () => {
-    throw new TypeError('a function is no data');
+    throw new TypeError('cannot encode a function');
   },
 } as ConstructorParameters<typeof Packr>[0]);
 // msgpackr honours record definitions in a message regardless of its options. It would store them in this array, so
@@ -57,6 +57,6 @@ export function decode(bytes: Uint8Array): unknown {
     return unpackr.unpack(source) as unknown;
   } catch (error) {
     if (error instanceof MalformedMessageError) throw error;
-    throw new MalformedMessageError(`the message can't be decoded: ${(error as Error).message}`);
+    throw new MalformedMessageError(`failed to decode the message: ${(error as Error).message}`);
   }
 }

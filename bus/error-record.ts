@@ -75,10 +75,10 @@ export function encodeError(error: unknown): ErrorRecord {
 
 /** Rebuilds an error from its record. Throws MalformedMessageError. */
 export function decodeError(record: unknown): Error {
-  if (!Array.isArray(record)) throw new MalformedMessageError('an error is no list');
+  if (!Array.isArray(record)) throw new MalformedMessageError('the error record is not an array');
   const [tag, message, code, reason, details] = record as unknown[];
   if (typeof tag !== 'string' || typeof message !== 'string')
-    throw new MalformedMessageError('an error has no class or no message');
+    throw new MalformedMessageError('the error record has no class or no message');
   const statusClass = statusClasses.get(tag);
   if (statusClass) return restoreStatusError(statusClass.prototype, message, code, reason, details);
   const BusError = busClasses.get(tag);
@@ -93,7 +93,7 @@ function restoreStatusError(
   details: unknown,
 ): StatusError {
   if (typeof code !== 'number' || typeof reason !== 'string' || !isDetails(details))
-    throw new MalformedMessageError('a Status has no code, no reason or odd details');
+    throw new MalformedMessageError('the Status record has no code, no reason or invalid details');
   // Bypass the subclass constructor: it would format a new message, and this one is already complete.
   const error = Object.setPrototypeOf(
     new StatusError(code, reason, message, details ?? undefined),

@@ -99,4 +99,4 @@ export class LateBus implements Bus {
   }
 }
 
-const rejectDisconnected = () => Promise.reject(new NoResponderError('the bus has not been reached yet'));
+const rejectDisconnected = () => Promise.reject(new NoResponderError('not connected to the bus yet'));

@@ -29,7 +29,7 @@ export class MemoryBus implements Bus {
 
   ask(subject: string, ask: Ask, options?: AskOptions): Promise<unknown> {
     const handler = this.#servers.get(subject);
-    if (!handler) return Promise.reject(new NoResponderError(`nobody serves ${subject}`));
+    if (!handler) return Promise.reject(new NoResponderError(`no responder for ${subject}`));
     const answer = handler(ask);
     return this.clock ? this.#withTimeout(this.clock, answer, ask, options?.waitMs) : answer;
   }
@@ -74,7 +74,7 @@ export class MemoryBus implements Bus {
 
   openStream(subject: string, open: unknown): Promise<BusStream> {
     const handler = this.#streamServers.get(subject);
-    if (!handler) return Promise.reject(new NoResponderError(`nobody serves ${subject}`));
+    if (!handler) return Promise.reject(new NoResponderError(`no responder for ${subject}`));
     const [near, far] = streamPair();
     handler(open, far);
     return Promise.resolve(near);
@@ -106,7 +106,7 @@ export class MemoryBus implements Bus {
 
   #withTimeout(clock: BusClock, answer: Promise<unknown>, ask: Ask, waitMs = ask.budgetMs): Promise<unknown> {
     return new Promise((resolve, reject) => {
-      const onTimeout = () => reject(new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`));
+      const onTimeout = () => reject(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`));
       const timer = clock.after(Math.min(waitMs, ask.budgetMs), onTimeout);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });

@@ -125,18 +125,24 @@ export class EtcdRegister implements ViewRegister {
         response.setEncoding('utf8');
         response.on('data', (piece: string) => {
           text += piece;
-          if (text.length > ANSWER_BYTES_MAX) request.destroy(new Error(`${url.host} answers without end`));
+          if (text.length > ANSWER_BYTES_MAX)
+            request.destroy(new Error(`the response from etcd at ${url.host} is too large`));
         });
         response.on('end', () => {
           if (response.statusCode === 200) resolve(JSON.parse(text));
-          else reject(new RefusedError(`${url.host} answers ${response.statusCode}: ${text.slice(0, 200)}`));
+          else
+            reject(
+              new RefusedError(`etcd at ${url.host} responded with ${response.statusCode}: ${text.slice(0, 200)}`),
+            );
         });
       });
-      const timer = clock.after(ANSWER_MAX_MS, () => request.destroy(new Error(`${url.host} does not answer`)));
+      const timer = clock.after(ANSWER_MAX_MS, () =>
+        request.destroy(new Error(`request to etcd at ${url.host} timed out`)),
+      );
       request.on('error', reject);
       request.on('close', () => {
         timer.cancel();
-        reject(new Error(`${url.host} went away`)); // Covers a partial response. No effect after a complete one.
+        reject(new Error(`etcd at ${url.host} closed the connection`)); // Covers a partial response. No effect after a complete one.
       });
       request.end(body);
     });

@@ -49,7 +49,7 @@ export class Keeper {
         pauseMs = await this.#turn();
       } catch (error) {
         this.#since.forget('voter');
-        this.parts.logger.warn({ error: (error as Error).message }, 'a turn of the keeper failed');
+        this.parts.logger.warn({ error: (error as Error).message }, 'failover step failed');
       }
       await sleep(this.parts.clock, pauseMs);
     }
@@ -117,9 +117,9 @@ export class Keeper {
     const { server, logger } = this.parts;
     try {
       await doneBy(server, deed);
-      logger.info({ deed }, 'the store of this machine was told');
+      logger.info({ deed }, 'reconfigured the local Redis');
     } catch (error) {
-      logger.debug({ deed, error: (error as Error).message }, 'the store of this machine did not do it');
+      logger.debug({ deed, error: (error as Error).message }, 'failed to reconfigure the local Redis');
     }
   }
 
@@ -129,11 +129,11 @@ export class Keeper {
     const untilMs = clock.monotonic() + keeperTimes.renewWithinMs;
     if (!(await register.swap(version, view))) return;
     this.#since.renew('beat');
-    if (view.number !== before?.number) logger.info({ view }, 'the fleet has a new view');
+    if (view.number !== before?.number) logger.info({ view }, 'fleet view changed');
     for (const name of holds) {
       this.#held.add(name);
       const isInTime = await addresses.renew(name, untilMs);
-      if (!isInTime) logger.debug({ name }, 'the vote took too long for an address to be renewed');
+      if (!isInTime) logger.debug({ name }, 'the etcd write took too long to renew the address lease');
     }
   }
 }

@@ -67,7 +67,7 @@ export class RedisStoreServer implements StoreServer {
 
   async look(): Promise<StoreServerSight> {
     if (this.#redis.status !== 'ready') {
-      if (this.#lastError === 'ECONNREFUSED') throw new ServerGoneError('no Redis listens here');
+      if (this.#lastError === 'ECONNREFUSED') throw new ServerGoneError('Redis refused the connection');
       throw new Error(`Redis is not connected: ${this.#lastError}`);
     }
     this.#looking ??= this.#look().finally(() => {
@@ -90,7 +90,7 @@ export class RedisStoreServer implements StoreServer {
 
   follow(master: string): Promise<void> {
     const place = this.options.machines().get(master);
-    if (!place) return Promise.reject(new Error(`${master} is no machine of this fleet`));
+    if (!place) return Promise.reject(new Error(`${master} is not a control-plane node of this fleet`));
     return this.#do('REPLICAOF', place.host, place.port);
   }
 
@@ -117,7 +117,7 @@ export class RedisStoreServer implements StoreServer {
   /** A timeout keeps the connection open: a late command still runs, and must do so before any later one. */
   #inTime<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error(`Redis does not answer within ${ANSWER_MAX_MS} ms`));
+      const late = () => reject(new Error(`Redis did not respond within ${ANSWER_MAX_MS} ms`));
       const timer = this.options.clock.after(ANSWER_MAX_MS, late);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });

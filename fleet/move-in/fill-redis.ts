@@ -71,7 +71,7 @@ async function withServer<T>(redis: NewRedis, work: (store: RedisStore) => Promi
     for (let tries = 1; ; tries++, await pause(tryEveryMs)) {
       const store = await open().catch((error: Error) => error);
       if (!(store instanceof Error)) return await closedAfter(store, work);
-      if (server.exitCode !== null) throw new Error(`Redis doesn't start: ${said.trim().split('\n').at(-1)}`);
+      if (server.exitCode !== null) throw new Error(`failed to start Redis: ${said.trim().split('\n').at(-1)}`);
       if (tries === triesMax) throw store;
     }
   } finally {

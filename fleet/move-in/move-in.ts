@@ -47,7 +47,9 @@ export function moveIn(from: string, options: InitOptions): Promise<void> {
     return beginFleet(fleet, options, {
       problems: [
         ...inTheWayOfMoving(old.facts, nodes).map((problem) => `${shownPath(from)}: ${problem}`),
-        ...(isStarted ? [`${from} would start beside it at the next boot: systemctl disable troupe`] : []),
+        ...(isStarted
+          ? [`the cluster in ${from} would also start at the next boot: run \`systemctl disable troupe\``]
+          : []),
       ],
       notice: noticeOf(old.facts),
       write: (progress) => write(old, fleet, nodes, progress),
@@ -56,8 +58,8 @@ export function moveIn(from: string, options: InitOptions): Promise<void> {
 }
 
 function noticeOf({ folder, isOpen }: OldFacts): string {
-  const open = `\nWhoever is authenticated may do everything in it, and so may each pod: docs/access.md says what ends that.`;
-  return `It gets the objects, keys and volumes of ${shownPath(folder)}, whose pods begin again.${isOpen ? open : ''}`;
+  const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/rbac.md to enable RBAC.`;
+  return `The objects, keys and volumes in ${shownPath(folder)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
 }
 
 async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
@@ -79,10 +81,12 @@ async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], pr
     const rewrite = movedTo({ nodes, volumesFolder, volumes });
     const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
     await run('chown', ['-R', `${programUsers.redis}:`, redis.folder]);
-    progress.say(`${count} objects have moved in.`);
+    progress.say(`Migrated ${count} objects.`);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.
     const why = error instanceof Error ? error.message.trim().split('\n').at(-1) : String(error);
-    throw new Error(`nothing has moved (${why}): mend that and try again, or \`${commandLine('reset')}\``);
+    throw new Error(
+      `failed to migrate the cluster (${why}): fix the cause and try again, or run \`${commandLine('reset')}\``,
+    );
   }
 }

@@ -10,10 +10,10 @@ export function inTheWayOfMoving(old: OldFacts, nodes: readonly string[]): reado
   const start = (...flags: readonly string[]) => commandLine('up', [...dataFlag(old.folder), ...flags]);
   return [
     old.isEncrypted
-      ? 'its store is encrypted and cannot be copied: write it in clear text first (docs/access.md), and give --encryption-config to `init`'
+      ? 'its store is encrypted and cannot be copied: decrypt it first (docs/security/encryption-at-rest.md), and pass --encryption-config to `init`'
       : undefined,
     old.hasIdlePolicies
-      ? `its network policies hold nothing back, and would in a fleet: try them first, by \`${start('--network', 'on')}\``
+      ? `its network policies are not enforced now, but would be in a fleet: test them first with \`${start('--network', 'on')}\``
       : undefined,
     old.node === undefined || nodes.includes(old.node) ? undefined : whyOtherNode(old.node),
   ].flatMap((problem) => problem ?? []);
@@ -21,5 +21,5 @@ export function inTheWayOfMoving(old: OldFacts, nodes: readonly string[]): reado
 
 const whyOtherNode = (node: string): string =>
   isMachineName(node)
-    ? `its pods and volumes are on the node ${node}, which this machine has to be: leave out --name and --runtime`
-    : `its pods and volumes are on the node ${node}, and a machine's name has no dots: \`kubectl delete node ${node}\` there gives them up`;
+    ? `its pods and volumes are on the node ${node}, so this machine must become that node: omit --name and --runtime`
+    : `its pods and volumes are on the node ${node}, which is not a valid machine name (no dots are allowed): to abandon them, run \`kubectl delete node ${node}\` in that cluster`;

@@ -39,10 +39,12 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
   const file = path.join(folder, 'store', 'data.mdb');
   if (!existsSync(file))
     throw new Error(
-      `${shownPath(folder)} has no store that this user can read: --from names the data folder of \`${commandLine('up')}\``,
+      `${shownPath(folder)} has no store that this user can read: --from must be the data directory of \`${commandLine('up')}\``,
     );
   if (runningCluster(folder))
-    throw new Error(`the cluster in ${shownPath(folder)} runs: \`${commandLine('down', dataFlag(folder))}\` stops it`);
+    throw new Error(
+      `the cluster in ${shownPath(folder)} is running: stop it with \`${commandLine('down', dataFlag(folder))}\``,
+    );
   const directory = mkdtempSync(path.join(tmpdir(), 'troupe-move-'));
   try {
     copyFileSync(file, path.join(directory, 'data.mdb'), constants.COPYFILE_FICLONE);

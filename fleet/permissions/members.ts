@@ -14,7 +14,7 @@ export interface Members {
 
 /** The message is one line that includes the fix. */
 export class RightsError extends Error {
-  override readonly name = 'RightsError';
+  override readonly name = 'PermissionsError';
 }
 
 const processNames = /^[a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?$/;
@@ -26,8 +26,7 @@ const membersMax = 10_000;
  */
 export function membersOf(role: BusRole, text: string, flag: string): Member[] {
   const count = /^\d+$/.test(text) ? Number(text) : undefined;
-  if (count !== undefined && count > membersMax)
-    throw new RightsError(`${flag} ${text}: a cluster has at most ${membersMax} of them`);
+  if (count !== undefined && count > membersMax) throw new RightsError(`${flag} ${text}: the maximum is ${membersMax}`);
   if (count !== undefined) {
     const stem = role === 'agent' ? 'node' : role;
     return Array.from({ length: count }, (_, i) => ({ role, name: `${stem}-${i + 1}` }));
@@ -41,7 +40,7 @@ function memberOf(role: BusRole, text: string, flag: string): Member {
   const isCount = simulated === undefined || (role === 'agent' && /^[1-9]\d{0,3}$/.test(simulated));
   if (!processNames.test(name) || !isCount || rest.length > 0)
     throw new RightsError(
-      `${flag} ${JSON.stringify(text)} is no name: use lower-case letters, digits, dashes and dots${role === 'agent' ? ', for simulated nodes with their number: sim:50' : ''}`,
+      `${flag} ${JSON.stringify(text)} is not a valid name: use lowercase letters, digits, dashes and dots${role === 'agent' ? '; for simulated nodes, append their number, as in sim:50' : ''}`,
     );
   return simulated === undefined ? { role, name } : { role, name, simulated: Number(simulated) };
 }
@@ -54,7 +53,7 @@ export function merged(before: readonly Member[], added: readonly Member[], remo
   const all = new Map([...before, ...added].map((member) => [memberId(member), member]));
   for (const id of removed) {
     if (all.delete(id)) continue;
-    throw new RightsError(`--remove ${id}: there is no such member; there are ${[...all.keys()].join(', ') || 'none'}`);
+    throw new RightsError(`--remove ${id}: no such member; the members are: ${[...all.keys()].join(', ') || 'none'}`);
   }
   return [...all.values()].sort((a, b) => (memberId(a) < memberId(b) ? -1 : 1));
 }

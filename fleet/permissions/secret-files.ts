@@ -24,14 +24,14 @@ export function keptUserKey(file: string): UserKey {
   try {
     return userKeyOf(seed);
   } catch {
-    throw new RightsError(`${file} holds no seed of a NATS user (SU…): remove it for a new one`);
+    throw new RightsError(`${file} does not contain a NATS user seed (SU…): delete it to generate a new one`);
   }
 }
 
 function kept(file: string, make: () => string): string {
   if (!existsSync(file)) writeFileAtomicSync(file, `${make()}\n`, 0o600);
   const text = readFileSync(file, 'utf8').trim();
-  if (!text) throw new RightsError(`${file} is empty: remove it for a new secret`);
+  if (!text) throw new RightsError(`${file} is empty: delete it to generate a new secret`);
   return text;
 }
 

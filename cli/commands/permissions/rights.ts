@@ -49,11 +49,7 @@ export function rights(options: RightsOptions): void {
   const { members } = makeRights(options);
   const count = (role: Member['role']) => members.filter((member) => member.role === role).length;
   process.stdout.write(
-    `Rights of cluster ${cluster}: ${count('host')} hosts, ${count('gateway')} gateways, ${count('agent')} nodes, ${count('operator')} operators.
-  NATS    ${path.join(out, accountsFile)}: its configuration says accounts { include … }; then nats-server --signal reload
-  Redis   ${path.join(out, usersFile)}: its configuration says aclfile …; then ACL LOAD
-  Keys    ${path.join(out, cluster, '<role>.<name>')}: bus.nkey and store.password, for that process alone
-`,
+    `Permissions for cluster ${cluster}: ${count('host')} hosts, ${count('gateway')} gateways, ${count('agent')} nodes, ${count('operator')} operators.\n  NATS    ${path.join(out, accountsFile)}: add it with accounts { include … }, then run nats-server --signal reload\n  Redis   ${path.join(out, usersFile)}: set it as aclfile, then run ACL LOAD\n  Keys    ${path.join(out, cluster, '<role>.<name>')}: give bus.nkey and store.password only to that process\n`,
   );
 }
 
@@ -90,7 +86,7 @@ function membersIn(folder: string): Members {
   try {
     return JSON.parse(readFileSync(file, 'utf8')) as Members;
   } catch (error) {
-    throw new RightsError(`${file} can't be read: ${(error as Error).message}`);
+    throw new RightsError(`failed to read ${file}: ${(error as Error).message}`);
   }
 }
 
