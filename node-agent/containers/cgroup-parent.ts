@@ -1,10 +1,10 @@
-/** Where a pod's containers live in the machine's cgroups: each driver has its own spelling. Pure. */
+/** Computes cgroup paths and settings for pods. Each cgroup driver has its own path syntax. Pure. */
 import type { QosClass } from '../../schemas/kinds/pod/pod-qos.js';
 import type { RuntimeInfo } from './container-runtime.js';
 
 /**
- * The CgroupParent of a pod's sandbox and containers; undefined where there are no cgroups. With systemd, dashes in a slice's name nest, so the uid's
- * become underscores.
+ * Returns the CgroupParent of a pod's sandbox and containers, or undefined without cgroups. In systemd slice names a
+ * dash denotes nesting, so the UID's dashes become underscores.
  */
 export function podCgroupParent(
   driver: RuntimeInfo['cgroupDriver'],
@@ -17,17 +17,20 @@ export function podCgroupParent(
   return `${['troupe', ...qos, `pod${podUid.replaceAll('-', '_')}`].join('-')}.slice`;
 }
 
-/** Kubernetes' cpu.shares of a request: 1024 a core, at least 2. */
+/** Converts a CPU request to cpu.shares as Kubernetes does: 1024 per core, at least 2. */
 export function cpuSharesOf(requestMillis: number): number {
   return Math.min(262_144, Math.max(2, Math.floor((requestMillis * 1024) / 1000)));
 }
 
-/** The CFS quota of a limit over a period of 100 ms; undefined for no limit. */
+/** Converts a CPU limit to a CFS quota for a period of 100 ms. Undefined for no limit. */
 export function cpuQuotaOf(limitMillis: number): number | undefined {
   return limitMillis > 0 ? Math.max(1000, limitMillis * 100) : undefined;
 }
 
-/** oom_score_adj: -997 guaranteed, 1000 best effort, between them by the share of the machine's memory that is requested. */
+/**
+ * Returns oom_score_adj: -997 for Guaranteed, 1000 for BestEffort, and otherwise a value that falls with the requested
+ * share of the machine's memory.
+ */
 export function oomScoreAdjOf(qosClass: QosClass, requestBytes: number, machineBytes: number): number {
   if (qosClass === 'Guaranteed') return -997;
   if (qosClass === 'BestEffort') return 1000;

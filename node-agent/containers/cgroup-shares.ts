@@ -1,4 +1,7 @@
-/** The kernel's settings for what a pod's containers share. Docker makes a pod's cgroup without any, so that a request would protect nobody. */
+/**
+ * Writes pod-level cgroup settings. Docker creates a pod's cgroup without any, so requests would otherwise have no
+ * effect between pods.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -6,7 +9,7 @@ import type { PodShare } from '../../schemas/kinds/pod/pod-share.js';
 import { podFolder } from '../kubelet-api/cgroup-paths.js';
 import { cpuQuotaOf, cpuSharesOf } from './cgroup-parent.js';
 
-/** `parent`: the CgroupParent of its containers. */
+/** `parent` is the CgroupParent of the pod's containers. */
 export interface PodCgroup {
   readonly parent: string;
   readonly share: PodShare;
@@ -14,13 +17,13 @@ export interface PodCgroup {
 
 const MOUNT = '/sys/fs/cgroup';
 const PERIOD_MICROS = 100_000;
-/** Version 1 shows the limit of memory that was written as -1 as the greatest number of whole pages. */
+/** cgroup v1 reads back a memory limit of -1 as the largest whole number of pages. */
 const UNBOUNDED_BYTES_MIN = 2 ** 62;
 
-/** File below the mount → its content. */
+/** Maps file paths below the cgroup mount to their contents. */
 type Settings = Readonly<Record<string, string>>;
 
-/** cgroup v1 has a folder for each of its controllers. */
+/** cgroup v1 has a separate hierarchy for each controller. */
 function legacySettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesMax }: PodShare): Settings {
   return {
     [`cpu${folder}/cpu.shares`]: String(cpuSharesOf(cpuMillis)),
@@ -37,7 +40,7 @@ function unifiedSettings(folder: string, { cpuMillis, cpuMillisMax, memoryBytesM
   };
 }
 
-/** The weight that cgroup v2 has for shares, as container runtimes work it out: 2 is 1, 1024 is 100, 262144 is 10000. */
+/** Converts CPU shares to a cgroup v2 weight as container runtimes do: 2 is 1, 1024 is 100, 262144 is 10000. */
 export function cpuWeightOf(shares: number): number {
   if (shares <= 2) return 1;
   if (shares >= 262_144) return 10_000;
@@ -45,15 +48,16 @@ export function cpuWeightOf(shares: number): number {
   return Math.ceil(10 ** ((power * power + 125 * power) / 612 - 7 / 34));
 }
 
-/** The way back, as near as whole weights allow. */
+/** The inverse of `cpuWeightOf`, up to rounding. */
 function sharesOfWeight(weight: number): number {
   const power = (-125 + Math.sqrt(125 ** 2 + 4 * 612 * (Math.log10(weight) + 7 / 34))) / 2;
   return 2 ** power;
 }
 
 /**
- * Gives each pod what it may use, and each tier of pods the weight of all in it. Repeatable. What isn't there is left out: a pod may be going, or its machine be another. So is what the
- * kernel refuses, such as less memory than is in use; each container has its own bounds, too.
+ * Applies each pod's settings and gives each QoS class the combined weight of its pods. Idempotent. Missing cgroups are
+ * skipped, because the pod may be terminating or on another machine. So are values that the kernel rejects, such as
+ * less memory than is in use; each container also has its own limits.
  */
 export async function shareOut(pods: readonly PodCgroup[], mount = MOUNT): Promise<void> {
   const isUnified = existsSync(join(mount, 'cgroup.controllers'));
@@ -78,15 +82,20 @@ async function write(mount: string, settings: Settings): Promise<void> {
   }
 }
 
-/** Where one process is killed for want of memory, its whole container goes: half a program serves nobody. */
+/**
+ * Makes the OOM killer kill a whole container rather than one process, since a partly killed application is of no use.
+ */
 async function killTogether(folder: string): Promise<void> {
   for (const name of foldersIn(folder)) await write(folder, { [`${name}/memory.oom.group`]: '1' });
 }
 
-/** Other agents may have pods in the same tier, so the kernel is asked for all of them. */
+/**
+ * Sets a QoS class's weight from all pod cgroups that the kernel has in it, because other agents may have pods there
+ * too.
+ */
 async function weigh(mount: string, tier: string, isUnified: boolean): Promise<void> {
   const name = /(burstable|besteffort)(?:\.slice)?$/.exec(tier)?.[1];
-  if (!name) return; // Guaranteed pods are in none.
+  if (!name) return; // Guaranteed pods have no QoS cgroup.
   const [root, file] = isUnified ? [tier, 'cpu.weight'] : [`cpu${tier}`, 'cpu.shares'];
   let shares = 0;
   for (const pod of name === 'burstable' ? foldersIn(join(mount, root)) : []) {
@@ -97,7 +106,10 @@ async function weigh(mount: string, tier: string, isUnified: boolean): Promise<v
   await write(mount, { [`${root}/${file}`]: String(isUnified ? cpuWeightOf(whole) : whole) });
 }
 
-/** These files are in the kernel's memory, and reading one by a thread costs ten times as much. Writing may wait until memory is given back. */
+/**
+ * Reads synchronously: these files are in kernel memory, and the thread pool would cost ten times as much. Writes are
+ * asynchronous, because they can block until memory is reclaimed.
+ */
 function textOf(file: string): string | undefined {
   try {
     return readFileSync(file, 'utf8').trim();

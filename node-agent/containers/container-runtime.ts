@@ -1,6 +1,7 @@
 /**
- * The port to whatever runs containers. One contract suite (test/contract/container-runtime.ts) is passed by DockerRuntime and SimulatedRuntime.
- * Names follow the CRI: a sandbox holds a pod's network and IPC, containers join it. Everything that must survive the agent is in labels.
+ * The port to the container runtime. DockerRuntime and SimulatedRuntime pass the same contract suite
+ * (test/contract/container-runtime.ts). Names follow the CRI: a sandbox holds a pod's network and IPC namespaces, and
+ * containers join it. All state that must survive an agent restart is in labels.
  */
 import type { Readable } from 'node:stream';
 import type { BusStream } from '../../bus/stream.js';
@@ -19,15 +20,15 @@ export interface RuntimeInfo {
   readonly memoryBytes: number;
   readonly cgroupDriver: 'cgroupfs' | 'systemd' | 'none';
   readonly cgroupVersion: 1 | 2;
-  /** The machine's kernel can keep containers to AppArmor profiles. */
+  /** The kernel can enforce AppArmor profiles. */
   readonly hasAppArmor: boolean;
-  /** What is mounted below a read-only volume can be made read-only, too. */
+  /** Submounts of a read-only volume can be made read-only too. */
   readonly hasRecursiveReadOnly?: boolean;
-  /** On the disk that its images fill. Absent where that is another machine's. */
+  /** A directory on the filesystem that holds images. Absent if the runtime is on another machine. */
   readonly imageFolder?: string;
 }
 
-/** Which pod and container a runtime object belongs to: kept in its labels. */
+/** The pod that a sandbox or container belongs to. Stored in its labels. */
 export interface PodIdentity {
   readonly namespace: string;
   readonly name: string;
@@ -43,13 +44,13 @@ export interface PortMapping {
 
 export interface SandboxSpec {
   readonly pod: PodIdentity;
-  /** Grows with each new sandbox of the pod. */
+  /** Incremented for each new sandbox of the pod. */
   readonly attempt: number;
   readonly hostname: string;
   readonly hostNetwork: boolean;
   readonly hostPID: boolean;
   readonly hostIPC: boolean;
-  /** Root in the pod is to be nobody on the machine. */
+  /** The pod requests its own user namespace (`hostUsers: false`). */
   readonly ownUsers?: boolean;
   readonly shareProcessNamespace: boolean;
   readonly dns?: {
@@ -60,7 +61,7 @@ export interface SandboxSpec {
   readonly ports: readonly PortMapping[];
   readonly sysctls: Readonly<Record<string, string>>;
   readonly cgroupParent?: string;
-  /** What runs the containers, by the name that the machine has given it; the runtime's own choice if absent. */
+  /** The name of the low-level runtime, as configured on the machine. The runtime's default if absent. */
   readonly runtimeHandler?: string | undefined;
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -72,9 +73,9 @@ export interface Sandbox {
   readonly running: boolean;
   readonly ips: readonly string[];
   readonly createdAtMs: number;
-  /** As its spec had it. */
+  /** As in the sandbox's spec. */
   readonly runtimeHandler?: string;
-  /** With those of its spec. */
+  /** Includes the labels of the sandbox's spec. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -82,16 +83,16 @@ export interface Mount {
   readonly hostPath: string;
   readonly containerPath: string;
   readonly readOnly: boolean;
-  /** What is mounted below a read-only one is read-only, too; it stays writable unless this is said. */
+  /** Makes submounts of a read-only mount read-only too. They stay writable by default. */
   readonly recursiveReadOnly?: boolean;
   readonly propagation?: 'None' | 'HostToContainer' | 'Bidirectional';
 }
 
-/** A device of the machine that a container may use. */
+/** A host device that a container may use. */
 export interface Device {
   readonly hostPath: string;
   readonly containerPath: string;
-  /** The letters of `rwm` allow to read, to write and to make the device. */
+  /** A subset of `rwm`: read, write and mknod. */
   readonly permissions: string;
 }
 
@@ -108,9 +109,9 @@ export interface ContainerSpec {
   readonly pod: PodIdentity;
   readonly name: string;
   readonly kind: 'init' | 'main' | 'ephemeral';
-  /** Grows with each restart: restartCount = attempt of the newest. */
+  /** Incremented for each restart. The newest container's attempt is the restartCount. */
   readonly attempt: number;
-  /** Resolved image id or reference that is present. */
+  /** The ID or reference of an image that is present. */
   readonly image: string;
   readonly command?: readonly string[];
   readonly args?: readonly string[];
@@ -118,7 +119,7 @@ export interface ContainerSpec {
   readonly env: readonly { readonly name: string; readonly value: string }[];
   readonly mounts: readonly Mount[];
   readonly devices?: readonly Device[];
-  /** By their names in the Container Device Interface, which the runtime looks up. */
+  /** Container Device Interface (CDI) names, which the runtime resolves. */
   readonly cdiDevices?: readonly string[];
   readonly stdin: boolean;
   readonly stdinOnce: boolean;
@@ -133,14 +134,13 @@ export interface ContainerSpec {
     readonly readOnlyRootFilesystem: boolean;
     readonly noNewPrivileges: boolean;
     readonly seccomp?: 'unconfined' | 'default' | { readonly localhostPath: string };
-    /** By name, or `unconfined`; the runtime's own where there is none. */
+    /** A profile name or `unconfined`. The runtime's default if absent. */
     readonly appArmorProfile?: string;
     readonly maskedPathsDefault: boolean;
   };
   readonly cgroupParent?: string;
-  /** The container whose processes it sees. */
+  /** The container whose PID namespace to join. */
   readonly targetId?: string | undefined;
-  /** File on the host bind-mounted at terminationMessagePath; read by the agent at exit. */
   readonly labels: Readonly<Record<string, string>>;
 }
 
@@ -154,7 +154,7 @@ export interface ContainerState {
   readonly exitCode?: number;
   readonly signal?: number;
   readonly oomKilled?: boolean;
-  /** The runtime's own words when it could not start. */
+  /** The runtime's error message if the container could not start. */
   readonly error?: string;
   readonly createdAtMs: number;
   readonly startedAtMs?: number;
@@ -188,7 +188,10 @@ export interface RuntimeEvent {
   readonly pod: PodIdentity;
 }
 
-/** Errors that the agent turns into reasons: `notFound` image → ErrImagePull, `unauthorized`, `unavailable` runtime, `invalid` spec → CreateContainerError. */
+/**
+ * An error that the agent maps to a reason by its kind, such as `image-not-found` to ErrImagePull and `invalid` to
+ * CreateContainerError.
+ */
 export class RuntimeError extends Error {
   override readonly name = 'RuntimeError';
   constructor(
@@ -208,13 +211,19 @@ export class RuntimeError extends Error {
   }
 }
 
-/** All methods are repeatable: a create with an identity (pod uid, name, attempt) that exists returns it; removing what is gone succeeds. */
+/**
+ * All methods are idempotent. Creating an object whose identity (pod UID, name, attempt) exists returns the existing
+ * one, and removing a missing object succeeds.
+ */
 export interface ContainerRuntime {
   info(): Promise<RuntimeInfo>;
-  /** Everything of Troupe's on this machine for this node, for adoption after a restart. */
+  /** Lists all sandboxes and containers of this node, for adoption after a restart. */
   list(): Promise<{ sandboxes: readonly Sandbox[]; containers: readonly ContainerState[] }>;
 
-  /** Many may wait for the engine: `isWanted` is asked when its turn comes. Throws RuntimeError `unwanted`, and nothing was made, where it no longer is. */
+  /**
+   * Requests may queue for the engine, so `isWanted` is checked when this one's turn comes. If it returns false,
+   * nothing is created and RuntimeError `unwanted` is thrown.
+   */
   createSandbox(spec: SandboxSpec, isWanted?: () => boolean): Promise<Sandbox>;
   sandbox(id: string): Promise<Sandbox | undefined>;
   stopSandbox(id: string): Promise<void>;
@@ -223,29 +232,50 @@ export interface ContainerRuntime {
   createContainer(sandboxId: string, spec: ContainerSpec): Promise<string>;
   startContainer(id: string): Promise<void>;
   container(id: string): Promise<ContainerState | undefined>;
-  /** Changes what a container may use while it runs; limits that aren't named, and its oomScoreAdj, stay. Throws `invalid` where the machine refuses, e.g. less memory than is in use. */
+  /**
+   * Changes a running container's resources. Unspecified limits and oomScoreAdj stay unchanged. Throws `invalid` if the
+   * kernel rejects them, for example less memory than is in use.
+   */
   updateResources(id: string, resources: ContainerResources): Promise<void>;
-  /** What each pod may use as a whole, of all that run here. Absent where nothing can be done about it. Repeatable. Throws RuntimeError. */
+  /** Applies pod-level cgroup settings. Absent if the runtime cannot. Idempotent. Throws RuntimeError. */
   shareOut?(pods: readonly PodCgroup[]): Promise<void>;
-  /** What a container has written beside its volumes, and as its log; undefined for one that is gone. Costs a look at each of its files. Absent where nothing is written. */
+  /**
+   * Measures a container's writable layer and log, or returns undefined if the container is gone. This visits every
+   * file. Absent if the runtime writes nothing to disk.
+   */
   written?(id: string): Promise<{ readonly layerBytes: number; readonly logBytes: number } | undefined>;
-  /** TERM (or the image's stop signal), then KILL after the grace. Resolves when it has exited. */
+  /**
+   * Sends SIGTERM (or the image's stop signal), then SIGKILL after the grace period. Resolves when the container has
+   * exited.
+   */
   stopContainer(id: string, graceSeconds: number): Promise<void>;
   removeContainer(id: string): Promise<void>;
 
   image(reference: string): Promise<ImageInfo | undefined>;
   pullImage(reference: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void): Promise<ImageInfo>;
-  /** Docker configurations of the machine, as pull secrets hold them: what somebody has logged in to there, and what its providers say for the image. */
+  /**
+   * Returns the node's own registry credentials for an image, in the format of pull secrets: those from `docker login`
+   * and those from credential providers.
+   */
   logins?(reference: string): Promise<readonly string[]>;
-  /** Hands over the files of an image that is present, as a tar archive. */
+  /** Streams the files of a local image as a tar archive. */
   unpackImage(id: string, into: (archive: Readable) => Promise<void>): Promise<void>;
   listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]>;
-  /** Takes a name from its image, which goes with its last. Repeatable. Throws `invalid` where a container has the image. */
+  /**
+   * Removes one name of an image; the image is deleted with its last name. Idempotent. Throws `invalid` if a container
+   * uses the image.
+   */
   removeImage(name: string): Promise<void>;
 
-  /** For probes and hooks: output bounded at 16 KiB. Throws RuntimeError `timeout`, and `start-failed` for a command that isn't there. */
+  /**
+   * Runs a command for a probe or hook, with at most 16 KiB of output. Throws RuntimeError `timeout`, or `start-failed`
+   * if the command does not exist.
+   */
   execSync(id: string, command: readonly string[], timeoutMs: number): Promise<{ exitCode: number; output: string }>;
-  /** Interactive: stdin, stdout, stderr, resize on the stream's channels (schemas/messages/node-link.ts). Resolves with the exit code; does not close the stream. */
+  /**
+   * Runs an interactive command, with stdin, stdout, stderr and resize on the stream's channels
+   * (schemas/messages/node-link.ts). Resolves with the exit code and does not close the stream.
+   */
   exec(
     id: string,
     options: { command: readonly string[]; stdin: boolean; stdout: boolean; stderr: boolean; tty: boolean },
@@ -256,14 +286,23 @@ export interface ContainerRuntime {
     options: { stdin: boolean; stdout: boolean; stderr: boolean; tty: boolean },
     stream: BusStream,
   ): Promise<void>;
-  /** Where this machine has a container's log, as the runtime writes it; of an empty id, the folder of all. Undefined where it has none. */
+  /**
+   * Returns the local path of a container's log file, or the directory of all logs for an empty ID. Undefined if logs
+   * are not on this machine.
+   */
   logFile?(id: string): string | undefined;
-  /** Writes lines to the stream's data channel until the end (follow: until the container ends or the stream closes). */
+  /**
+   * Writes log lines to the stream's data channel. With `follow`, continues until the container exits or the stream
+   * closes.
+   */
   logs(id: string, options: LogOptions, stream: BusStream): Promise<void>;
-  /** Connects to a port inside the sandbox's network namespace and pumps the data channel both ways. */
+  /** Connects to a port in the sandbox's network namespace and copies data in both directions. */
   portForward(sandboxId: string, port: number, stream: BusStream): Promise<void>;
 
-  /** Changes as they happen, from now on; resumes by itself after the runtime was away. `resync` asks the agent to list again. */
+  /**
+   * Reports changes from now on, and reconnects after the runtime was unavailable. `resync` tells the agent to list
+   * everything again.
+   */
   watch(onEvent: (event: RuntimeEvent) => void, resync: () => void): { close(): void };
   close(): Promise<void>;
 }

@@ -1,5 +1,5 @@
-/** What the machine's care keeps in the agent's data folder. */
+/** The files that housekeeping stores in the agent's data directory. */
 export const pulledImagesFile = 'pulled-images.json';
 
-/** Links to logs, where `/var/log` isn't ours. */
+/** Holds the links to container logs when `/var/log` cannot be used. */
 export const logsFolder = 'container-logs';

@@ -1,4 +1,4 @@
-/** Which pod goes first when a machine runs out of something, and what is told of it: the kubelet's order and words. Pure. */
+/** Ranks pods for eviction when a node runs out of a resource, with the kubelet's order and messages. Pure. */
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { Container } from '../../schemas/meta/object.js';
 import { canonicalQuantity, quantityOfBytes, valueOf } from '../../schemas/meta/quantity.js';
@@ -13,7 +13,10 @@ import {
 } from './pod-use.js';
 import type { Shortage } from './thresholds.js';
 
-/** Pods that use more than they have asked for go first, then those that matter least, then those that exceed their request most. Critical pods stay. */
+/**
+ * Orders pods by whether they exceed their request, then by ascending priority, then by how far they exceed the
+ * request. Critical pods are never evicted.
+ */
 export function evictionOrder<T extends UsingPod>(
   pods: readonly T[],
   { resource, signal }: Pick<Shortage, 'resource' | 'signal'>,
@@ -24,7 +27,7 @@ export function evictionOrder<T extends UsingPod>(
     .filter(({ pod }) => !isCritical(pod))
     .map((one) => {
       const used = one.use ? usedOf(one.use, resource, part) : Number.POSITIVE_INFINITY;
-      // A kubelet takes the request of bytes from a number of inodes, too.
+      // Like the kubelet, subtract the request in bytes even from a number of inodes.
       const request =
         resource === 'pids' ? 0 : requestOf(one.pod, resource === 'inodes' ? 'ephemeral-storage' : resource);
       const exceeds = resource !== 'pids' && used > requestOf(one.pod, resource);
@@ -53,7 +56,7 @@ function usedOf(use: PodUse, resource: Shortage['resource'], part: DiskPart): nu
   return part === 'images' ? 0 : sumOf(use.volumes, ({ inodes }) => inodes);
 }
 
-/** Names the containers that use more than they have asked for. */
+/** Returns the eviction message, which names the containers that exceed their requests. */
 export function evictionMessage(
   { pod, use }: UsingPod,
   { resource, text }: Pick<Shortage, 'resource' | 'text'>,
@@ -78,7 +81,7 @@ export function evictionMessage(
   return start + ofPod + ofContainers.join('');
 }
 
-/** Undefined for one that can't request anything, such as a debugger. */
+/** Returns undefined for a container that cannot have requests, such as an ephemeral one. */
 function requestIn(container: Container | undefined, resource: 'memory' | 'ephemeral-storage'): string | undefined {
   return container && String(container.resources?.requests?.[resource] ?? '0');
 }

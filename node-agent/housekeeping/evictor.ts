@@ -1,4 +1,7 @@
-/** Ends pods that use more of the machine's disk than they may, or because the machine is short of something: one at a time, after all that costs nobody anything is gone. */
+/**
+ * Evicts pods that exceed their ephemeral storage limits, and pods on a node that is short of a resource. In a shortage
+ * it first frees what nothing uses and then evicts one pod at a time.
+ */
 import type { CaredAgent } from '../node/late-care.js';
 import type { PodActor } from '../pod/pod-actor.js';
 import { evictionMessage, evictionOrder } from './eviction-order.js';
@@ -13,11 +16,11 @@ export interface EvictorParts {
   readonly images: Pick<ImageCleaner, 'removeUnused'>;
   readonly gauge: Pick<MachineGauge, 'sizesOf'>;
   readonly hasImageDisk: () => boolean;
-  /** What the machine is short of now. */
+  /** Returns the node's current shortages. */
   readonly shortages: () => Promise<readonly Shortage[]>;
 }
 
-/** As a kubelet's for thresholds that must not be crossed. */
+/** The grace period for hard eviction thresholds, as in the kubelet. */
 const GRACE_SECONDS = 1;
 
 export class Evictor {
@@ -25,7 +28,7 @@ export class Evictor {
 
   constructor(private readonly parts: EvictorParts) {}
 
-  /** Answers those who wrote more than they may. */
+  /** Evicts the pods that exceed their storage limits and returns them. */
   async holdLimits(): Promise<PodActor[]> {
     const evicted: PodActor[] = [];
     for (const actor of this.parts.agent.pods()) {
@@ -39,7 +42,7 @@ export class Evictor {
     return evicted;
   }
 
-  /** Answers who had to go, if that was necessary. */
+  /** Reclaims a resource and returns the pods that had to be evicted for it. */
   async relieve(shortage: Shortage): Promise<PodActor[]> {
     const { agent, hasImageDisk } = this.parts;
     const { resource } = shortage;
@@ -58,7 +61,7 @@ export class Evictor {
     return [first.actor];
   }
 
-  /** What ended pods have left, and images that nobody uses. Answers whether that was enough. */
+  /** Removes the containers of terminated pods and unused images. Returns whether that resolved all shortages. */
   async #freeWithoutHarm({ resource, signal }: Shortage): Promise<boolean> {
     const { agent, images, hasImageDisk, shortages } = this.parts;
     const isDisk = resource === 'ephemeral-storage' || resource === 'inodes';

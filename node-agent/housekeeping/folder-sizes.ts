@@ -1,9 +1,12 @@
-/** How much is in folders. That takes a look at every file, so it is asked only where somebody has to know. */
+/** Measures directory sizes. This visits every file, so it is done only on demand. */
 import { execFile } from 'node:child_process';
 
 const LOOK_MS_MAX = 60_000;
 
-/** Path → bytes, or files and folders with `countsInodes`. What can't be read is left out, or counts for nothing. */
+/**
+ * Returns each path's size in bytes, or its number of inodes with `countsInodes`. Unreadable paths are omitted or count
+ * as zero.
+ */
 export function folderSizes(paths: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>> {
   const flags = countsInodes ? ['-sx', '--inodes'] : ['-skx'];
   return new Promise((resolve) => {

@@ -1,4 +1,7 @@
-/** Ends a machine's pods before it goes down, the critical ones last: the kubelet's graceful node shutdown, in its words. */
+/**
+ * Terminates a node's pods before the machine shuts down, critical pods last. Mirrors the kubelet's graceful node
+ * shutdown and its messages.
+ */
 import { sleep } from '../../runtime/process/clock.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { CaredAgent } from '../node/late-care.js';
@@ -9,7 +12,7 @@ import type { ShutdownLock, ShutdownLocks } from './logind.js';
 export interface GracefulShutdownParts {
   readonly agent: CaredAgent;
   readonly locks: ShutdownLocks;
-  /** What it may take in all. */
+  /** The total time allowed for the shutdown. */
   readonly seconds: number;
 }
 
@@ -19,10 +22,10 @@ const TERMINATED = {
   isDisruption: true,
 } as const;
 
-/** A shutdown may be called off; and a lock is had again once systemd has been restarted. */
+/** The delay before taking the lock again. A shutdown can be cancelled, and the lock is lost when systemd restarts. */
 const AGAIN_MS = 5_000;
 const LOOK_MS = 100;
-/** For the last statuses to reach the control plane. */
+/** Time for the final statuses to reach the control plane. */
 const TELLING_MS = 1_000;
 
 export class GracefulShutdown {
@@ -31,13 +34,13 @@ export class GracefulShutdown {
 
   constructor(private readonly parts: GracefulShutdownParts) {}
 
-  /** Throws where the machine can't be held back. */
+  /** Throws if the shutdown cannot be delayed. */
   async start(): Promise<void> {
     await this.parts.locks.allow(this.parts.seconds);
     void this.#watch();
   }
 
-  /** Pods run on, and nothing holds the machine back any more. */
+  /** Releases the inhibitor lock and leaves pods running. */
   stop(): void {
     this.#isStopped = true;
     this.#lock?.release();
@@ -47,7 +50,7 @@ export class GracefulShutdown {
     const { agent, locks } = this.parts;
     while (!this.#isStopped) {
       const lock = (this.#lock = locks.take());
-      // One that is kept for a while was had, which nobody can while the machine goes down.
+      // The lock cannot be acquired during a shutdown, so holding it for a while means that the shutdown was cancelled.
       const had = agent.clock.after(AGAIN_MS, () => this.#setShuttingDown(false));
       const begins = await lock.begins.then(
         () => true,
@@ -67,7 +70,7 @@ export class GracefulShutdown {
     event('Normal', 'NodeShutdown', `Shutdown manager detected shutdown ${isShuttingDown ? 'event' : 'cancellation'}`);
   }
 
-  /** Never rejects. What doesn't end in time is killed with the machine. */
+  /** Never rejects. Pods that do not stop in time are killed with the machine. */
   async #endPods(): Promise<void> {
     const { agent, seconds } = this.parts;
     this.#setShuttingDown(true);

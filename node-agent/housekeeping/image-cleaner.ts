@@ -1,4 +1,7 @@
-/** Deletes images that this agent pulled and that nobody uses, when their disk fills up. What a container has, the engine keeps whatever is asked of it. */
+/**
+ * Deletes unused images that this agent pulled when the image filesystem fills up. The engine refuses to delete an
+ * image that a container uses.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -11,7 +14,7 @@ import { bytesToFree, type ImageRoom, type StoredImage, unusedImages, usedPercen
 /** A pod whose images are in use. */
 export interface ImageUser {
   readonly pod: Pod;
-  /** Nothing of it will start again. */
+  /** None of the pod's containers will start again. */
   readonly stopped: boolean;
 }
 
@@ -21,7 +24,7 @@ export interface ImageCleanerParts {
   readonly room: ImageRoom;
   readonly clock: Pick<Clock, 'now'>;
   readonly logger: Logger;
-  /** Tells how full the disk of images is; undefined where that is another machine's. */
+  /** Returns the usage of the image filesystem, or undefined if it is on another machine. */
   readonly disk: () => Promise<Observed | undefined>;
   readonly pods: () => Iterable<ImageUser>;
 }
@@ -29,9 +32,12 @@ export interface ImageCleanerParts {
 export class ImageCleaner {
   constructor(private readonly parts: ImageCleanerParts) {}
 
-  /** Where the disk is too full, makes as much room as it is to have. Answers why that failed, if it did. Throws RuntimeError. */
+  /**
+   * Frees space down to the low threshold if usage exceeds the high one. Returns a message if it could not free enough.
+   * Throws RuntimeError.
+   */
   async keepRoom(): Promise<string | undefined> {
-    const unused = await this.#unused(); // Also sees which ones are in use now.
+    const unused = await this.#unused(); // Also records which images are in use now.
     const disk = await this.parts.disk();
     const wanted = disk ? bytesToFree(disk, this.parts.room) : 0;
     if (!disk || wanted <= 0) return undefined;
@@ -39,7 +45,7 @@ export class ImageCleaner {
     return freed < wanted ? notEnough(disk, freed) : undefined;
   }
 
-  /** All that nobody uses, however much there is. Throws RuntimeError. */
+  /** Deletes all unused images. Throws RuntimeError. */
   async removeUnused(): Promise<void> {
     await this.#remove(await this.#unused(), 0, Number.POSITIVE_INFINITY);
   }
@@ -47,14 +53,14 @@ export class ImageCleaner {
   async #unused() {
     const { runtime, pulled, clock, pods } = this.parts;
     const images = await runtime.listImages();
-    // The engine is asked, since an agent that has just started doesn't know the pods of all its containers yet.
+    // Query the engine, because a freshly started agent does not know the pods of all its containers yet.
     const { containers } = await runtime.list();
     const inUse = idsInUse(images, containers, pods());
     await pulled.used(inUse);
     return unusedImages(images, await pulled.all(), inUse, clock.now());
   }
 
-  /** Answers how much there is more than before. Images share layers, so only the disk can tell what one of them has freed. */
+  /** Returns the number of bytes freed. Images share layers, so this is measured on the filesystem. */
   async #remove(unused: ReturnType<typeof unusedImages>, beforeBytes: number, wantedBytes: number): Promise<number> {
     const { runtime, pulled, logger, disk } = this.parts;
     let freed = 0;
@@ -65,7 +71,8 @@ export class ImageCleaner {
         await pulled.forget(names);
         logger.info({ image: names[0] }, 'an image that no pod uses was deleted');
       } catch (error) {
-        if (!(error instanceof RuntimeError) || error.kind !== 'invalid') throw error; // Somebody else's container has it.
+        // A container that Troupe does not manage uses the image.
+        if (!(error instanceof RuntimeError) || error.kind !== 'invalid') throw error;
       }
       freed = ((await disk())?.available ?? 0) - beforeBytes;
     }
@@ -73,7 +80,7 @@ export class ImageCleaner {
   }
 }
 
-/** Also what a pod that runs here may start again with. */
+/** Returns the IDs of images that containers use or that a running pod may need for a restart. */
 function idsInUse(
   images: readonly StoredImage[],
   containers: readonly ContainerState[],
@@ -90,7 +97,7 @@ function idsInUse(
   return ids;
 }
 
-/** The kubelet's words. */
+/** The kubelet's message. */
 function notEnough(disk: Observed, freedBytes: number): string {
   const used = `${usedPercent(disk)}% of ${sizeText(disk.capacity)} used`;
   return [

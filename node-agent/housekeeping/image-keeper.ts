@@ -1,4 +1,4 @@
-/** Knows the images that this agent pulled, and now and then looks whether some have to go. */
+/** Tracks the images that this agent pulled and periodically runs image garbage collection. */
 import type { CaredAgent } from '../node/late-care.js';
 import { ImageCleaner } from './image-cleaner.js';
 import type { KeptText } from './kept-text.js';
@@ -8,21 +8,21 @@ import type { ImageRoom } from './unused-images.js';
 
 export interface ImageKeeperParts {
   readonly agent: CaredAgent;
-  /** Where they are kept in mind. */
+  /** Persists the list of pulled images. */
   readonly list: KeptText;
   readonly room: ImageRoom;
-  /** Undefined where the images are on another machine. */
+  /** Returns undefined if the images are on another machine. */
   readonly disk: () => Promise<Observed | undefined>;
 }
 
-/** As a kubelet's. */
+/** The same interval as the kubelet's. */
 const CLEANED_EVERY_MS = 300_000;
 
 export class ImageKeeper {
   readonly cleaner: ImageCleaner;
   readonly #pulled: PulledImages;
   #cleanedMs = Number.NEGATIVE_INFINITY;
-  /** A first failure may be one of a machine that is just starting. */
+  /** The first failure gets no Event, since the machine may still be starting. */
   #hasFailed = false;
 
   constructor(private readonly parts: ImageKeeperParts) {
@@ -39,7 +39,7 @@ export class ImageKeeper {
     return this.#pulled.neededFor(name, id);
   }
 
-  /** Does nothing until it is time again. */
+  /** Runs garbage collection if it is due. */
   async keepRoom(): Promise<void> {
     const { clock, event, logger } = this.parts.agent;
     const nowMs = clock.monotonic();

@@ -1,4 +1,4 @@
-/** A small text that outlives the agent. */
+/** A small text that persists across agent restarts. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -7,9 +7,9 @@ import { makeFolder } from '../../runtime/process/make-folder.js';
 
 export interface KeptText {
   isThere(): boolean;
-  /** Rejects where nothing is kept. */
+  /** Rejects if nothing is stored. */
   read(): Promise<string>;
-  /** Replaces it whole. One write after the other. */
+  /** Replaces the whole text. Callers must not overlap writes. */
   write(text: string): Promise<void>;
 }
 

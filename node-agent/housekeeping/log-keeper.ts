@@ -1,13 +1,13 @@
-/** Links the logs of this agent's containers, as they come and go. */
+/** Maintains the links to the logs of this agent's containers as they are created and removed. */
 import type { CaredAgent } from '../node/late-care.js';
 import { namesOfContainers } from '../pod/pod-facts.js';
 import { isKubelets, type LoggedContainer, LogLinks, removeDeadLinks } from './log-links.js';
 
 export interface LogKeeperParts {
   readonly agent: CaredAgent;
-  /** Where collectors look, `/var/log`; then where the links go if that is another kubelet's. */
+  /** The directory that log collectors read (`/var/log`), and the fallback if another kubelet uses it. */
   readonly roots: readonly [wanted: string, spare: string];
-  /** A line for the user. */
+  /** Prints a line for the user. */
   readonly say: (line: string) => void;
 }
 
@@ -16,7 +16,7 @@ export class LogKeeper {
 
   constructor(private readonly parts: LogKeeperParts) {}
 
-  /** Throws where no link can be made. */
+  /** Throws if the links cannot be created. */
   async follow(): Promise<void> {
     const { pods, runtime } = this.parts.agent;
     const containers: LoggedContainer[] = [];

@@ -1,4 +1,4 @@
-/** Containers' logs where collectors look for them: links to the engine's own files, in the kubelet's places. */
+/** Creates symlinks to the engine's log files at the kubelet's paths, where log collectors expect them. */
 import { lstat, mkdir, readdir, readlink, rmdir, symlink, unlink } from 'node:fs/promises';
 import path from 'node:path';
 
@@ -7,22 +7,22 @@ export interface LoggedContainer {
   readonly name: string;
   readonly attempt: number;
   readonly pod: { readonly namespace: string; readonly name: string; readonly uid: string };
-  /** The engine's. */
+  /** The engine's log file. */
   readonly file: string;
 }
 
-/** A file's name has no more. */
+/** The maximum length of a file name. */
 const NAME_MAX = 255;
 const SUFFIX = '.log';
 
-/** Below `/var/log`, or where that is somebody else's, below a folder like it. */
+/** Manages the links below `/var/log`, or below a fallback directory with the same layout. */
 export class LogLinks {
-  /** By the container's id: its two links. */
+  /** The two links of each container, by container ID. */
   readonly #made = new Map<string, readonly [byPod: string, byContainer: string]>();
 
   constructor(private readonly root: string) {}
 
-  /** Makes what is missing, and removes what was made for containers that are gone. */
+  /** Creates missing links and removes those of containers that are gone. */
   async follow(containers: readonly LoggedContainer[]): Promise<void> {
     const ids = new Set(containers.map(({ id }) => id));
     for (const [id, links] of this.#made) {
@@ -48,7 +48,7 @@ export function linksOf({ id, name, attempt, pod }: LoggedContainer): readonly [
   return [path.join('pods', folder, name, `${attempt}${SUFFIX}`), path.join('containers', flat + SUFFIX)];
 }
 
-/** One that leads elsewhere is from an earlier container. */
+/** Replaces a link with another target, which is left over from an earlier container. */
 async function link(target: string, place: string): Promise<void> {
   const known = await readlink(place).catch(() => undefined);
   if (known === target) return;
@@ -57,14 +57,14 @@ async function link(target: string, place: string): Promise<void> {
   await symlink(target, place);
 }
 
-/** With the folders that are empty then. */
+/** Also removes the directories that become empty. */
 async function removeLinks([byPod, byContainer]: readonly [string, string]): Promise<void> {
   for (const place of [byContainer, byPod]) await unlink(place).catch(() => {});
   const folder = path.dirname(byPod);
   for (const each of [folder, path.dirname(folder)]) await rmdir(each).catch(() => {});
 }
 
-/** What an agent that was killed, or a cluster that went down, has left: links to files of this engine that are there no more. Never rejects. */
+/** Removes links to deleted log files of this engine, left by a killed agent or a stopped cluster. Never rejects. */
 export async function removeDeadLinks(root: string, engineFolder: string): Promise<void> {
   const containers = path.join(root, 'containers');
   for (const name of await namesIn(containers)) {
@@ -76,7 +76,7 @@ export async function removeDeadLinks(root: string, engineFolder: string): Promi
   }
 }
 
-/** Whether another kubelet keeps its logs there: it has files where there are only links of ours. */
+/** Whether another kubelet writes its logs here. A kubelet creates regular files, whereas Troupe creates only links. */
 export async function isKubelets(root: string): Promise<boolean> {
   for (const pod of (await namesIn(path.join(root, 'pods'))).slice(0, LOOKED_AT_MAX)) {
     for (const container of await namesIn(path.join(root, 'pods', pod))) {

@@ -1,4 +1,4 @@
-/** Holds a machine's shutdown back, as systemd lets programs do for a while: its inhibitor locks. */
+/** Delays a machine's shutdown with a systemd inhibitor lock. */
 import { execFile, spawn } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -8,14 +8,14 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 
 export interface ShutdownLock {
-  /** Resolves when the machine begins to go down. Rejects where the lock is lost, or could not be had. */
+  /** Resolves when the shutdown begins. Rejects if the lock is lost or cannot be acquired. */
   readonly begins: Promise<void>;
-  /** The machine goes on with it. Repeatable. */
+  /** Lets the shutdown proceed. Idempotent. */
   release(): void;
 }
 
 export interface ShutdownLocks {
-  /** Lets a lock hold for so long. Throws where systemd doesn't answer. */
+  /** Configures logind to honor a lock for this long. Throws if systemd does not respond. */
   allow(seconds: number): Promise<void>;
   take(): ShutdownLock;
 }
@@ -23,7 +23,10 @@ export interface ShutdownLocks {
 const MANAGER = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager'] as const;
 const SIGNAL = `type='signal',interface='${MANAGER[2]}',member='PrepareForShutdown'`;
 
-/** The lock is held as long as the shell lives, which is until its input closes: at the latest when this process ends, however that happens. */
+/**
+ * The lock is held while the shell runs. The shell exits when its stdin closes, which happens at the latest when this
+ * process dies.
+ */
 const HOLDING = 'busctl monitor --match "$0" & read -r _; kill $!';
 
 export class Logind implements ShutdownLocks {
@@ -51,7 +54,7 @@ export class Logind implements ShutdownLocks {
       });
       shell.on('error', reject).on('close', () => reject(new Error(said.trim() || 'the lock was lost')));
     });
-    begins.catch(() => {}); // Nobody waits for a lock that was released.
+    begins.catch(() => {}); // Nothing waits for a released lock.
     shell.stdin.on('error', () => {});
     return { begins, release: () => void shell.stdin.end() };
   }

@@ -1,22 +1,22 @@
-/** How much is left of what a machine can run out of. */
+/** Measures the remaining memory, disk space, inodes and PIDs of a machine. */
 import { readFileSync, statSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { freemem, totalmem } from 'node:os';
 import type { Observations } from './thresholds.js';
 
 export interface MachineGauge {
-  /** `imageFolder`: undefined where images are on another machine. Rejects where the first is missing. */
+  /** `imageDirectory` is undefined if images are on another machine. Rejects if the data directory is missing. */
   observe(dataFolder: string, imageFolder: string | undefined): Promise<Observations>;
-  /** Whether images have a disk of their own. */
+  /** Whether images are on a separate filesystem. */
   hasImageDisk(dataFolder: string, imageFolder: string | undefined): boolean;
-  /** What folders hold, by their paths: bytes, or files and folders with `countsInodes`. */
+  /** Returns each directory's size in bytes, or its number of inodes with `countsInodes`. */
   sizesOf(folders: readonly string[], countsInodes: boolean): Promise<ReadonlyMap<string, number>>;
 }
 
 export class LinuxGauge implements MachineGauge {
   async observe(dataFolder: string, imageFolder: string | undefined): Promise<Observations> {
     const pods = await statfs(dataFolder);
-    // An agent that isn't root may not get there.
+    // An agent that is not root may lack access.
     const images = imageFolder === undefined ? undefined : await statfs(imageFolder).catch(() => undefined);
     const bytes = ({ bsize, blocks, bavail }: typeof pods) => ({ capacity: blocks * bsize, available: bavail * bsize });
     const inodes = ({ files, ffree }: typeof pods) => ({ capacity: files, available: ffree });
@@ -43,7 +43,7 @@ export class LinuxGauge implements MachineGauge {
   }
 }
 
-/** `0.10 0.20 0.30 2/345 6789`: the number before the last is that of all processes and threads. */
+/** Parses /proc/loadavg. In `0.10 0.20 0.30 2/345 6789`, 345 is the number of processes and threads. */
 function processes(): Observations {
   try {
     const running = Number(/\/(\d+) /.exec(readFileSync('/proc/loadavg', 'utf8'))?.[1]);
@@ -51,6 +51,6 @@ function processes(): Observations {
     const capacity = Math.min(...limits);
     return { 'pid.available': { capacity, available: capacity - running } };
   } catch {
-    return {}; // No Linux.
+    return {}; // Not Linux.
   }
 }

@@ -1,4 +1,7 @@
-/** Keeps a machine from running out of what its pods need. What acts is loaded when there is something to do: most machines have enough of everything. */
+/**
+ * Prevents a node from running out of the resources that its pods need. The components that act are loaded lazily,
+ * because most nodes never run short.
+ */
 import path from 'node:path';
 import type { CaredAgent, MachineCare } from '../node/late-care.js';
 import type { PodActor } from '../pod/pod-actor.js';
@@ -15,23 +18,26 @@ import { type Shortage, shortagesOf, type Threshold } from './thresholds.js';
 import type { ImageRoom } from './unused-images.js';
 
 export interface UpkeepOptions {
-  /** The agent's own. */
+  /** The agent's data directory. */
   readonly dataFolder: string;
   readonly images: ImageRoom;
   readonly thresholds: readonly Threshold[];
-  /** Where collectors look for logs, and how that is told. */
+  /** Where to link container logs, and how to print notices. */
   readonly logs: Pick<LogKeeperParts, 'roots' | 'say'>;
-  /** How long the machine's shutdown waits for its pods; undefined where it doesn't. */
+  /** How long a shutdown waits for pods. Undefined disables graceful node shutdown. */
   readonly shutdownSeconds?: number | undefined;
   readonly gauge?: MachineGauge;
-  /** The images that the agent has pulled; default a file in its folder. */
+  /** Persists the list of pulled images. Defaults to a file in the data directory. */
   readonly imageList?: KeptText;
-  /** How long a pressure is told after its end, or pods would go to and fro: a kubelet's evictionPressureTransitionPeriod. */
+  /**
+   * How long a pressure condition stays set after the shortage is over, to prevent flapping. The kubelet's
+   * evictionPressureTransitionPeriod.
+   */
   readonly toldMs?: number;
 }
 
 const LOOK_MS = 10_000;
-/** While somebody who was evicted still leaves. */
+/** The interval while an evicted pod is still terminating. */
 const LEAVING_LOOK_MS = 1_000;
 const LEAVING_MS_MAX = 30_000;
 const TOLD_MS = 300_000;
@@ -39,14 +45,14 @@ const TOLD_MS = 300_000;
 export class MachineUpkeep implements MachineCare {
   readonly #gauge: MachineGauge;
   readonly #imageList: KeptText;
-  /** When each was seen last. */
+  /** When each pressure was last observed. */
   readonly #pressures = new Map<Pressure, number>();
   #images: Promise<ImageKeeper> | undefined;
   #evictor: Promise<Evictor> | undefined;
   #logs: Promise<LogKeeper> | undefined;
   #shutdown: GracefulShutdown | undefined;
   #following: Promise<void> = Promise.resolve();
-  /** What was said last of links that can't be made. */
+  /** The last logged error about log links, to avoid repeating it. */
   #logsFailure: string | undefined;
   #leaving: { readonly actors: readonly PodActor[]; readonly untilMs: number } | undefined;
 
@@ -66,7 +72,7 @@ export class MachineUpkeep implements MachineCare {
     return this.#hasImages ? (await this.#keeper()).neededFor(name, id) : undefined;
   }
 
-  /** One after the other. */
+  /** Calls are serialized. */
   follow(): Promise<void> {
     this.#following = this.#following
       .then(async () => (await this.#logKeeper()).follow())
@@ -107,7 +113,7 @@ export class MachineUpkeep implements MachineCare {
     return evicted.length > 0 || !shortage ? evicted : evictor.relieve(shortage);
   }
 
-  /** Tells others of them, too. */
+  /** Also updates the node's pressure conditions. */
   async #shortages(): Promise<readonly Shortage[]> {
     const { machine, clock } = this.agent;
     const { dataFolder, thresholds, toldMs = TOLD_MS } = this.options;
@@ -119,7 +125,7 @@ export class MachineUpkeep implements MachineCare {
     return shortages;
   }
 
-  /** What frees room needs a moment. */
+  /** An evicted pod needs a moment to release its resources. */
   #isSomebodyLeaving(): boolean {
     const { actors, untilMs } = this.#leaving ?? { actors: [], untilMs: 0 };
     const isLeaving =
@@ -173,7 +179,7 @@ export class MachineUpkeep implements MachineCare {
       ({ Evictor: Loaded }) =>
         new Loaded({
           agent: this.agent,
-          // The list of images is read from the disk only where that is short of room.
+          // The list of images is read from disk only under disk pressure.
           images: { removeUnused: async () => (await this.#keeper()).cleaner.removeUnused() },
           gauge: this.#gauge,
           hasImageDisk: () => this.#gauge.hasImageDisk(this.options.dataFolder, this.agent.machine.imageFolder),

@@ -1,4 +1,7 @@
-/** Measures what pods use: memory and processes as the machine counts them, disks by looking at every file, so only where somebody has to know. */
+/**
+ * Measures what pods use. Memory and processes come from cgroups. Disk usage requires visiting every file, so it is
+ * measured only on demand.
+ */
 import type { PodActor } from '../pod/pod-actor.js';
 import type { ContainerRuntime } from '../containers/container-runtime.js';
 import { type MachineFacts, runningOf } from '../kubelet-api/node-sample.js';
@@ -13,13 +16,13 @@ export interface PodMeterParts {
   readonly gauge: Pick<MachineGauge, 'sizesOf'>;
 }
 
-/** What it costs to know: `disk` asks the engine to look at all layers, one container after the other. */
+/** What to measure. `disk` is expensive: the engine scans the layers of one container after another. */
 export type Measured = 'memory' | 'disk' | 'inodes';
 
 export class PodMeter {
   constructor(private readonly parts: PodMeterParts) {}
 
-  /** Undefined where that can't be told. */
+  /** Returns undefined if the usage cannot be measured. */
   async useOf(actor: PodActor, measured: Measured): Promise<PodUse | undefined> {
     const running = runningOf(actor, this.parts.machine);
     try {
@@ -41,7 +44,7 @@ export class PodMeter {
     }
   }
 
-  /** Those that are on the machine's disk for this pod alone. */
+  /** Measures the volumes that are on the node's disk and belong to this pod alone. */
   async #volumesOf({ pod, volumePaths }: PodActor, countsInodes: boolean): Promise<VolumeUse[]> {
     const own = (pod.spec.volumes ?? []).filter(
       ({ configMap, emptyDir }) => configMap || (emptyDir && emptyDir.medium !== 'Memory'),

@@ -1,4 +1,4 @@
-/** What a pod uses of what its machine may run out of. Pure. */
+/** A pod's usage of the resources that a node can run out of. Pure. */
 import type { Pod } from '../../schemas/meta/object.js';
 import { amountsOf, podNeeds } from '../../schemas/kinds/pod/pod-needs.js';
 import type { Scarce } from './thresholds.js';
@@ -6,7 +6,7 @@ import type { Scarce } from './thresholds.js';
 export interface ContainerUse {
   readonly name: string;
   readonly memoryBytes: number;
-  /** What it has written beside its volumes. */
+  /** The size of the container's writable layer. */
   readonly layerBytes: number;
   readonly logBytes: number;
 }
@@ -21,17 +21,19 @@ export interface PodUse {
   readonly memoryBytes: number;
   readonly processes: number;
   readonly containers: readonly ContainerUse[];
-  /** Those on the machine's own disk. */
+  /** The volumes on the node's own disk. */
   readonly volumes: readonly VolumeUse[];
 }
 
 export interface UsingPod {
   readonly pod: Pod;
-  /** Undefined where it couldn't be measured. */
+  /** Undefined if the usage could not be measured. */
   readonly use: PodUse | undefined;
 }
 
-/** What is on a disk of a pod: all where there is one for everything; else either what images' disk has of it, or the rest. */
+/**
+ * Which part of a pod's disk usage to count: `all` on a single filesystem, otherwise the image filesystem or the rest.
+ */
 export type DiskPart = 'all' | 'images' | 'others';
 
 export const sumOf = <T>(all: readonly T[], one: (each: T) => number): number =>
@@ -43,7 +45,7 @@ export function diskBytesOf({ containers, volumes }: PodUse, part: DiskPart): nu
   return layers + sumOf(containers, ({ logBytes }) => logBytes) + sumOf(volumes, ({ bytes }) => bytes);
 }
 
-/** Where a pod requests something as a whole, its containers' requests don't count. */
+/** Pod-level requests, if present, replace those of the containers. */
 export function requestOf({ spec }: Pod, resource: Scarce): number {
   const { overhead, ...without } = spec;
   const whole = { ...spec.resources?.requests, ...spec.resources?.limits };

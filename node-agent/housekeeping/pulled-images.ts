@@ -1,22 +1,22 @@
 /**
- * Which of the machine's images this agent has pulled, by their full names. Nothing else is its to delete: a machine with Docker has images that its user built or loaded.
- * The list is kept, because images outlive agents; where it is lost, they stay.
+ * Records which images this agent has pulled, by full name. Only those may be deleted, because a machine with Docker
+ * also has images that its user built or loaded. The list is persisted across restarts. If it is lost, the images stay.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import { formatImageReference, parseImageReference } from '../containers/image-reference.js';
 import type { KeptText } from './kept-text.js';
 
 export interface PulledImage {
-  /** What the name meant then. It may be another image by now, which somebody has built. */
+  /** The image ID at the time of the pull. The name may since have been reassigned to a locally built image. */
   readonly id: string;
   readonly pulledAtMs: number;
-  /** 0 where it was never seen in use. */
+  /** 0 if the image was never seen in use. */
   readonly usedAtMs: number;
-  /** Hashes of the credentials that the registry let have it; absent where anybody may. */
+  /** Hashes of the credentials with which the image was pulled. Absent if any pod may use it. */
   readonly by?: readonly string[];
 }
 
-/** Those that are remembered of one image. */
+/** The maximum number of credentials recorded per image. */
 const CREDENTIALS_MAX = 100;
 
 export class PulledImages {
@@ -28,12 +28,15 @@ export class PulledImages {
     private readonly clock: Pick<Clock, 'now'>,
   ) {}
 
-  /** By full names. */
+  /** Returns the pulled images by full name. */
   all(): Promise<ReadonlyMap<string, PulledImage>> {
     return this.#all();
   }
 
-  /** `isNew`: no image had this name before the pull. One that had it belongs to whoever brought it here. `by`: undefined where it takes none of a pod's own credentials. */
+  /**
+   * Records a pull. `isNew` means that no image had this name before; an image that existed already is not ours to
+   * delete. `by` is undefined if none of the pod's credentials were needed.
+   */
   async pulled(name: string, id: string, isNew: boolean, by?: string): Promise<void> {
     const images = await this.#all();
     const full = fullName(name);
@@ -47,13 +50,13 @@ export class PulledImages {
     await this.#save(images);
   }
 
-  /** Hashes of credentials of which a pod must have one; undefined where it needs none. */
+  /** Returns the hashes of credentials, one of which a pod needs, or undefined if it needs none. */
   async neededFor(name: string, id: string): Promise<readonly string[] | undefined> {
     const known = (await this.#all()).get(fullName(name));
     return known?.id === id ? known.by : undefined;
   }
 
-  /** `inUse`: ids. */
+  /** Updates the last-used time of the images whose IDs are in `inUse`. */
   async used(inUse: ReadonlySet<string>): Promise<void> {
     const images = await this.#all();
     const usedAtMs = this.clock.now();
@@ -76,7 +79,7 @@ export class PulledImages {
       .catch(() => new Map()));
   }
 
-  /** One after the other. What a full disk refuses is written with the next change. */
+  /** Writes are serialized. One that fails, for example on a full disk, is repeated with the next change. */
   #save(images: ReadonlyMap<string, PulledImage>): Promise<void> {
     this.#saving = this.#saving
       .then(() => this.list.write(JSON.stringify(Object.fromEntries(images))))

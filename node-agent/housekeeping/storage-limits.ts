@@ -1,4 +1,7 @@
-/** Limits of what a pod may write on its machine's disk. Nothing keeps it from writing more, but it is evicted then: the kubelet's local storage eviction. Pure. */
+/**
+ * Checks a pod's ephemeral storage limits. As with the kubelet, nothing prevents a pod from writing more, but it is
+ * then evicted. Pure.
+ */
 import { podLimits } from '../../schemas/kinds/pod/pod-needs.js';
 import { isCritical } from '../../schemas/kinds/pod/pod-priority.js';
 import type { Pod } from '../../schemas/meta/object.js';
@@ -7,19 +10,19 @@ import { diskBytesOf, type PodUse } from './pod-use.js';
 
 const DISK = 'ephemeral-storage';
 
-/** Whether it has to be measured at all. */
+/** Whether the pod's disk usage needs to be measured. */
 export function hasStorageLimit(pod: Pod): boolean {
   return sizedFolders(pod).length > 0 || Boolean(podLimits(pod.spec)[DISK]);
 }
 
-/** Those in memory have a border of their own. */
+/** Returns the disk-backed emptyDir volumes with a size limit. Memory-backed ones enforce their own. */
 const sizedFolders = ({ spec }: Pod) =>
   (spec.volumes ?? []).flatMap(({ name, emptyDir }) => {
     const { sizeLimit, medium } = emptyDir ?? {};
     return sizeLimit && medium !== 'Memory' && valueOf(sizeLimit) > 0 ? [{ name, sizeLimit }] : [];
   });
 
-/** Why it has to go; undefined while it keeps to its limits. */
+/** Returns the eviction message, or undefined while the pod is within its limits. */
 export function whyOverLimit(pod: Pod, use: PodUse, hasImageDisk: boolean): string | undefined {
   if (isCritical(pod)) return undefined;
   const folder = sizedFolders(pod).find(
@@ -36,7 +39,8 @@ function whyPodIsOver({ spec }: Pod, use: PodUse): string | undefined {
   const sidecars = (spec.initContainers ?? []).filter(({ restartPolicy }) => restartPolicy === 'Always');
   const limits = [...spec.containers, ...sidecars].flatMap(({ resources }) => resources?.limits?.[DISK] ?? []);
   const sum = sumQuantities(limits);
-  const text = valueOf(sum) === limit ? sum : quantityOfBytes(limit); // An init container may have more than they.
+  // An init container may have a higher limit than their sum.
+  const text = valueOf(sum) === limit ? sum : quantityOfBytes(limit);
   return `Pod ephemeral local storage usage exceeds the total limit of containers ${text}. `;
 }
 

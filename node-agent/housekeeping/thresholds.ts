@@ -1,4 +1,4 @@
-/** When a machine is short of something: the kubelet's hard eviction thresholds. Pure. */
+/** Detects resource shortages with the kubelet's hard eviction thresholds. Pure. */
 import {
   canonicalQuantity,
   quantityOfBytes,
@@ -8,7 +8,7 @@ import {
 } from '../../schemas/meta/quantity.js';
 import type { Pressure } from '../node/pressure.js';
 
-/** What pods use up. */
+/** A resource that pods can exhaust. */
 export type Scarce = 'memory' | 'ephemeral-storage' | 'inodes' | 'pids';
 
 interface Meaning {
@@ -27,10 +27,10 @@ const SIGNALS = {
 
 export type Signal = keyof typeof SIGNALS;
 
-/** Below this much, pods have to go. */
+/** Pods are evicted when less than this amount is available. */
 export interface Threshold {
   readonly signal: Signal;
-  /** A quantity, or a part of what there is in all, such as `10%`. */
+  /** A quantity, or a percentage of the capacity such as `10%`. */
   readonly least: string;
 }
 
@@ -39,15 +39,18 @@ export interface Observed {
   readonly available: number;
 }
 
-/** Without what this machine can't tell. */
+/** Signals that this machine cannot measure are absent. */
 export type Observations = Partial<Readonly<Record<Signal, Observed>>>;
 
 export interface Shortage extends Meaning, Threshold {
-  /** As it is told. */
+  /** The text for the eviction message. */
   readonly text: string;
 }
 
-/** `memory.available<100Mi,nodefs.available<10%`, as `--eviction-hard` of a kubelet. Nothing is watched that isn't named. Throws Error for what is no such list. */
+/**
+ * Parses a list such as `memory.available<100Mi,nodefs.available<10%`, like the kubelet's `--eviction-hard`. Signals
+ * that are not listed are not monitored. Throws Error for invalid input.
+ */
 export function thresholdsIn(text: string): readonly Threshold[] {
   const statements = text.split(',').filter((part) => part.trim() !== '');
   const thresholds = statements.map((statement): Threshold => {
@@ -68,13 +71,13 @@ function whyNoAmount(text: string): string | undefined {
   return whyNoQuantity(text) ?? (valueOf(text) > 0 ? undefined : 'it must be more than 0');
 }
 
-/** What a threshold means where there is so much in all. Percentages are as exact as the kubelet's. */
+/** Returns a threshold's absolute value for a capacity. Percentages use the kubelet's float32 precision. */
 export function leastOf({ least }: Threshold, capacity: number): number {
   if (!least.endsWith('%')) return valueOf(least);
   return Math.trunc(capacity * Math.fround(Math.fround(Number(least.slice(0, -1))) / 100));
 }
 
-/** Memory before all others: a machine without it stands still. */
+/** Returns the thresholds that are met. Memory comes first, because a machine without it freezes. */
 export function shortagesOf(thresholds: readonly Threshold[], observations: Observations): Shortage[] {
   const shortages = thresholds.flatMap((threshold): Shortage[] => {
     const { signal, least } = threshold;

@@ -1,8 +1,11 @@
-/** Which images may go, in which order, and how much room they are to make: the kubelet's image garbage collection. Pure. */
+/**
+ * Decides which images to delete, in what order, and how much space to free, like the kubelet's image garbage
+ * collection. Pure.
+ */
 import { fullName, type PulledImage } from './pulled-images.js';
 import type { Observed } from './thresholds.js';
 
-/** An image in the machine's store. */
+/** An image in the runtime's store. */
 export interface StoredImage {
   readonly id: string;
   /** Tags, and digests as `name@sha256:…`. */
@@ -11,15 +14,15 @@ export interface StoredImage {
 
 export interface UnusedImage {
   readonly id: string;
-  /** Full ones, all of them pulled by this agent. */
+  /** Full names, all of which this agent pulled. */
   readonly names: readonly string[];
 }
 
-/** How full the disk of images may become, and how far images are deleted then. */
+/** The disk usage at which image garbage collection starts, and the usage at which it stops. */
 export interface ImageRoom {
   readonly highPercent: number;
   readonly lowPercent: number;
-  /** A larger disk may become fuller: this much free is enough to leave images alone, and that much to stop deleting them. */
+  /** Absolute limits for large disks: collection starts only below `least` free bytes and stops at `enough`. */
   readonly freeBytes?: { readonly least: number; readonly enough: number };
 }
 
@@ -28,10 +31,10 @@ interface Candidate extends UnusedImage {
   readonly pulledAtMs: number;
 }
 
-/** One that was just pulled is about to be used. */
+/** A freshly pulled image is probably about to be used. */
 const AGE_MS_MIN = 120_000;
 
-/** The least recently used first, then those that came first. `inUse`: ids. */
+/** Returns deletable images, least recently used first, then oldest pull first. `inUse` holds image IDs. */
 export function unusedImages(
   stored: readonly StoredImage[],
   pulled: ReadonlyMap<string, PulledImage>,
@@ -47,12 +50,12 @@ export function unusedImages(
   return candidates.map(({ id, names }) => ({ id, names }));
 }
 
-/** Undefined where somebody else has a name for it, too. */
+/** Returns undefined if the image also has a tag that this agent did not pull. */
 function candidateOf({ id, names }: StoredImage, pulled: ReadonlyMap<string, PulledImage>): Candidate | undefined {
   const full = names.map(fullName);
   const tags = full.filter((name) => !name.includes('@'));
   const own = full.filter((name) => pulled.get(name)?.id === id);
-  // A pulled tag brings its digest along.
+  // Pulling a tag also adds its digest, so digests are ignored.
   if (own.length === 0 || tags.some((tag) => !own.includes(tag))) return undefined;
   const images = own.map((name) => pulled.get(name)!);
   return {
@@ -63,7 +66,7 @@ function candidateOf({ id, names }: StoredImage, pulled: ReadonlyMap<string, Pul
   };
 }
 
-/** 0 while there is enough room. */
+/** Returns 0 while there is enough free space. */
 export function bytesToFree(disk: Observed, room: ImageRoom): number {
   const { highPercent, lowPercent, freeBytes = { least: Infinity, enough: Infinity } } = room;
   const { capacity, available } = disk;

@@ -1,4 +1,4 @@
-/** Any number of simulated nodes in one process: they share one heartbeat timer, one network, and nothing waits. */
+/** Runs any number of simulated nodes in one process. They share one heartbeat timer and one network. */
 import type { Bus } from '../../bus/bus.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -23,20 +23,20 @@ export interface SimulatedFleetParts {
   readonly random: Random;
   readonly turn: Turn;
   readonly logger: Logger;
-  /** For all nodes. */
+  /** Options for all nodes. */
   readonly options?: NodeAgentOptions;
-  /** Likewise; simulated machines never run out of anything by themselves. */
+  /** Housekeeping for all nodes. Simulated nodes never run out of resources by themselves. */
   readonly care?: OpenCare | undefined;
   readonly machine?: MachineOptions;
 }
 
-/** In what one node differs from the others of its fleet. */
+/** The settings in which one node differs from the rest of its fleet. */
 export interface SimulatedShape {
   readonly node?: NodeOptions;
   readonly machine?: MachineOptions;
 }
 
-/** A simulated machine: it outlives its agent. */
+/** A simulated machine, which outlives its agent. */
 export interface SimulatedMachine {
   readonly name: string;
   readonly runtime: SimulatedRuntime;
@@ -46,17 +46,19 @@ export interface SimulatedMachine {
   agent: NodeAgent;
 }
 
-/** A simulated node is roomy: what limits it is the scheduler's ledger, not the machine. */
+/** Generous, so that the scheduler's resource accounting is what limits a simulated node. */
 const PODS_MAX = 1_000;
 
-/** Agents that register at the same time: thousands at once would wait for each other's commits longer than an ask lasts. */
+/**
+ * Limits concurrent registrations. Thousands at once would wait for each other's commits until their requests time out.
+ */
 const REGISTERING_MAX = 256;
 
 export class SimulatedFleet {
   readonly machines = new Map<string, SimulatedMachine>();
   readonly #network = new SimulatedNetwork();
   readonly #heartbeats: SharedHeartbeat;
-  /** Simulated machines are new ones at each start. */
+  /** Simulated machines get a new ID at every start. */
   readonly #machineId: string;
 
   constructor(private readonly parts: SimulatedFleetParts) {
@@ -64,7 +66,7 @@ export class SimulatedFleet {
     this.#machineId = `simulated-${parts.clock.now()}`;
   }
 
-  /** Makes the machines and starts their agents; resolves when all have registered. */
+  /** Creates the machines and starts their agents. Resolves when all have registered. */
   async start(names: readonly string[], shapeOf?: (index: number) => SimulatedShape): Promise<void> {
     let next = 0;
     const addNext = async (): Promise<void> => {
@@ -76,7 +78,7 @@ export class SimulatedFleet {
     await Promise.all(Array.from({ length: Math.min(REGISTERING_MAX, names.length) }, addNext));
   }
 
-  /** One more machine. */
+  /** Adds one machine and starts its agent. */
   async add(name: string, shape: SimulatedShape = {}): Promise<SimulatedMachine> {
     const { clock, random, machine } = this.parts;
     const runtime = new SimulatedRuntime({ ...machine, ...shape.machine, clock, random, network: this.#network });
@@ -89,7 +91,7 @@ export class SimulatedFleet {
     return made;
   }
 
-  /** The agent dies and comes again; what runs on the machine runs on. */
+  /** Restarts a machine's agent. Its containers keep running. */
   async restartAgent(name: string): Promise<void> {
     const machine = this.machines.get(name);
     if (!machine) return;
@@ -98,7 +100,7 @@ export class SimulatedFleet {
     await machine.agent.start();
   }
 
-  /** Repeatable. */
+  /** Idempotent. */
   async stop(): Promise<void> {
     await Promise.all([...this.machines.values()].map(({ agent }) => agent.stop()));
   }

@@ -1,11 +1,14 @@
-/** Saves the pods that the agent was sent, at most a few times a second: what a crash loses is sent again at the next register. */
+/**
+ * Persists the desired pods at most a few times per second. Whatever a crash loses is sent again at the next
+ * registration.
+ */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { AgentState } from './agent-state.js';
 import type { DesiredState } from './desired-state.js';
 
 const SAVE_DELAY_MS = 200;
-/** For what changes often, and is only of use to know how a pod was before a restart. */
+/** The delay for statuses, which change often and matter only after a restart. */
 const STATUS_SAVE_DELAY_MS = 5_000;
 
 export interface StateSaverParts {
@@ -33,13 +36,13 @@ export class StateSaver {
     this.#saveWithin(STATUS_SAVE_DELAY_MS);
   }
 
-  /** Resolves once all that the agent has been sent is saved. Where that fails, it is logged and nobody is held up. */
+  /** Resolves once everything received so far is saved. A failure is logged and does not block the caller. */
   saved(): Promise<void> {
     if (this.#timer) this.#save();
     return this.#saving;
   }
 
-  /** Saves now, for the last time. */
+  /** Saves one last time. */
   async stop(): Promise<void> {
     this.#timer?.cancel();
     await this.parts.dataStore.save(this.desired.snapshot()).catch(() => undefined);

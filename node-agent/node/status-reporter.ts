@@ -1,4 +1,7 @@
-/** Reports of pods' statuses: computed once per turn, sent in batches, one batch under way at a time, so that none overtakes another. */
+/**
+ * Reports pod statuses. They are computed once per event loop turn and sent in batches, with one batch in flight at a
+ * time to preserve their order.
+ */
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Turn } from '../../runtime/process/turn.js';
@@ -15,7 +18,7 @@ export interface StatusReporterOptions {
   readonly turn: Turn;
   readonly logger: Logger;
   report(message: Parameters<NodeUpProtocol['report']>[0]): Promise<{ outcomes: ReportOutcome[] }>;
-  /** The ask failed: the reports are kept for when `resume` is called. */
+  /** Called when a request has failed. The reports are retried after `resume`. */
   onLost(error: Error): void;
 }
 
@@ -27,15 +30,15 @@ interface Reported {
 export class StatusReporter {
   readonly #dirty = new Set<PodActor>();
   readonly #told = new WeakMap<PodActor, PodStatus>();
-  /** Those that are told again in a while. */
+  /** Pods whose report was rejected and will be retried after a delay. */
   readonly #refused = new SparseSet<PodActor>();
   #whenQuiet: ((allTold: boolean) => void)[] = [];
   #scheduled = false;
   #underWay = false;
   #connected = false;
-  /** Something was refused that may be taken later. */
+  /** A report was rejected with a retryable error. */
   #isDelayed = false;
-  /** Grows when all is to be told again: what was sent before that is not told yet, whatever the answer. */
+  /** Incremented by `reportAll`. Responses to batches sent before that do not count as acknowledgments. */
   #telling = 0;
 
   constructor(private readonly options: StatusReporterOptions) {}
@@ -49,7 +52,10 @@ export class StatusReporter {
     this.#dirty.delete(actor);
   }
 
-  /** What the control plane has of the pod. Where somebody else has changed its readiness (its node was thought lost), what holds is told again. */
+  /**
+   * Compares with the status that the control plane has stored. If something else changed the pod's readiness, because
+   * its node was considered lost, the actual status is reported again.
+   */
   stored(actor: PodActor, status: PodStatus | undefined): void {
     const told = this.#told.get(actor);
     if (told === undefined || readinessOf(told) === readinessOf(status)) return;
@@ -57,7 +63,7 @@ export class StatusReporter {
     this.changed(actor);
   }
 
-  /** After a register: what waits is sent. */
+  /** Sends the pending reports after the agent has registered. */
   resume(): void {
     this.#connected = true;
     this.#schedule();
@@ -67,7 +73,10 @@ export class StatusReporter {
     this.#connected = false;
   }
 
-  /** Everything again, whatever was told before: after the store may have lost its tail. Resolves false if the connection was lost on the way, or the control plane couldn't take it. */
+  /**
+   * Reports all pods again, after the store may have lost its latest commits. Resolves to false if the connection was
+   * lost or the control plane could not accept the reports.
+   */
   reportAll(actors: Iterable<PodActor>): Promise<boolean> {
     for (const actor of actors) {
       this.#told.delete(actor);

@@ -1,4 +1,7 @@
-/** The agent's only way to the control plane: asks to its own node-link. Nothing dials in. */
+/**
+ * The agent's only channel to the control plane: requests to its own node-link actor. The agent accepts no inbound
+ * connections for this.
+ */
 import { type Bus, NoResponderError } from '../../bus/bus.js';
 import { nodeHelloSubject, nodeUpSubject } from '../../bus/subjects.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -20,7 +23,10 @@ export class UpLink {
     this.#subject = nodeUpSubject(nodeName);
   }
 
-  /** Throws StatusError, NoResponderError, AskTimeoutError. Where nobody serves this node yet, says hello, so that the next try finds somebody. */
+  /**
+   * Throws StatusError, NoResponderError or AskTimeoutError. If no host serves this node yet, publishes a hello so that
+   * the next attempt finds one.
+   */
   async ask<M extends keyof NodeUpProtocol>(
     method: M,
     message: Message<M>,

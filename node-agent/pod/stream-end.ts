@@ -1,4 +1,4 @@
-/** A BusStream that keeps what is written to it, the newest bytes where it is more than allowed. */
+/** Creates a BusStream that buffers the last `bytesMax` bytes written to it. */
 import type { BusStream } from '../../bus/stream.js';
 
 export function streamEnd(bytesMax: number): BusStream & { text(): string } {

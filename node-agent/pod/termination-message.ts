@@ -1,4 +1,6 @@
-/** What a container left as its last words: the termination file, or the end of its log after an error. */
+/**
+ * Reads a container's termination message from its termination log file, or from the tail of its log after an error.
+ */
 import { streamEnd } from './stream-end.js';
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import type { ContainerState } from '../containers/container-runtime.js';
@@ -7,14 +9,14 @@ import { terminationFile } from './container-mounts.js';
 import { namesOfContainers } from './pod-facts.js';
 import type { PodServices } from './pod-services.js';
 
-/** Never rejects. At most 4 KiB, and all of a pod's together at most 12 KiB. */
+/** Never rejects. Returns at most 4 KiB per container and 12 KiB per pod. */
 export async function terminationMessage(
   services: PodServices,
   pod: Pod,
   container: Container,
   state: ContainerState,
 ): Promise<string> {
-  if (state.startedAtMs === undefined) return ''; // It has said nothing.
+  if (state.startedAtMs === undefined) return ''; // The container never started.
   const share = Math.floor(agentLimits.terminationMessagesBytesMax / Math.max(1, namesOfContainers(pod).length));
   const bytesMax = Math.min(agentLimits.terminationMessageBytesMax, share);
   try {

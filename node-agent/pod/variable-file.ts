@@ -1,6 +1,12 @@
-/** Files in which containers leave variables for those after them, as `NAME='value'`: https://kubernetes.io/docs/tasks/inject-data-application/define-environment-variable-via-file/ */
+/**
+ * Parses env files, in which a container leaves `NAME='value'` variables for later containers:
+ * https://kubernetes.io/docs/tasks/inject-data-application/define-environment-variable-via-file/
+ */
 
-/** Of one variable; empty where the file doesn't have it. Throws Error for what no such file has before it. */
+/**
+ * Returns one variable's value, or an empty string if the file does not define it. Throws Error for a syntax error
+ * before the variable.
+ */
 export function variableIn(text: string, wanted: string): string {
   const lines = text.split(/\r?\n/);
   lines.push(lines.pop()!.replace(/\r$/, ''));
@@ -11,7 +17,7 @@ export function variableIn(text: string, wanted: string): string {
     if (name === '' || /[ \t]$/.test(name)) throw new Error(`line ${next} names no variable`);
     const isWanted = name === wanted;
     if (/^[ \t]/.test(rest)) {
-      if (isWanted) return ''; // A shell takes what follows for a command.
+      if (isWanted) return ''; // A shell would treat the rest of the line as a command.
       continue;
     }
     if (!rest.startsWith("'")) throw new Error(`line ${next} has no single quote after its name`);

@@ -1,4 +1,4 @@
-/** What the volumes of one pod may read of the API. */
+/** Gives one pod's volumes access to the API objects that they reference. */
 import type { Pod } from '../../schemas/meta/object.js';
 import type { VolumeSources } from '../volumes/pod-volumes.js';
 import type { PodServices } from './pod-services.js';
