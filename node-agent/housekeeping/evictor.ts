@@ -56,7 +56,7 @@ export class Evictor {
     const [first] = evictionOrder(using, shortage, hasImageDisk());
     if (!first) return [];
     const message = evictionMessage(first, shortage);
-    agent.logger.warn({ pod: first.actor.key, resource }, 'a pod is evicted');
+    agent.logger.warn({ pod: first.actor.key, resource }, 'evicting pod');
     first.actor.evict({ reason: 'Evicted', message, isDisruption: true }, GRACE_SECONDS);
     return [first.actor];
   }
@@ -68,7 +68,7 @@ export class Evictor {
     if (!isDisk || (hasImageDisk() && signal.startsWith('nodefs'))) return false;
     const ended = [...agent.pods()].filter(({ stopped }) => stopped);
     const free = async (what: Promise<void>) =>
-      what.catch((error: Error) => agent.logger.warn({ error: error.message }, 'no room could be made so'));
+      what.catch((error: Error) => agent.logger.warn({ error: error.message }, 'failed to reclaim disk space'));
     for (const actor of ended) await free(actor.removeRemains());
     await free(images.removeUnused());
     return (await shortages()).length === 0;
@@ -81,7 +81,7 @@ export class Evictor {
   async #load(): Promise<PodMeter> {
     const { agent, gauge } = this.parts;
     const { runtime, machine, host } = agent;
-    if (!host) throw new Error('nobody can tell what pods use here');
+    if (!host) throw new Error('cannot measure pod resource usage on a simulated node');
     return new PodMeter({ runtime, machine, gauge, reader: await host.usage() });
   }
 }

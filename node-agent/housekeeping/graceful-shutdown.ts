@@ -54,7 +54,8 @@ export class GracefulShutdown {
       const had = agent.clock.after(AGAIN_MS, () => this.#setShuttingDown(false));
       const begins = await lock.begins.then(
         () => true,
-        (error: Error) => agent.logger.warn({ error: error.message }, 'nothing holds a shutdown back'),
+        (error: Error) =>
+          agent.logger.warn({ error: error.message }, 'failed to hold the shutdown inhibitor lock; will retry'),
       );
       had.cancel();
       if (begins && !this.#isStopped) await this.#endPods();

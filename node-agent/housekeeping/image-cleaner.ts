@@ -69,7 +69,7 @@ export class ImageCleaner {
       try {
         for (const name of names) await runtime.removeImage(name);
         await pulled.forget(names);
-        logger.info({ image: names[0] }, 'an image that no pod uses was deleted');
+        logger.info({ image: names[0] }, 'deleted unused image');
       } catch (error) {
         // A container that Troupe does not manage uses the image.
         if (!(error instanceof RuntimeError) || error.kind !== 'invalid') throw error;

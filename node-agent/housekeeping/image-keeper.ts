@@ -48,7 +48,7 @@ export class ImageKeeper {
     const why = await this.cleaner.keepRoom().catch((error: Error) => error);
     if (typeof why === 'string') event('Warning', 'FreeDiskSpaceFailed', why);
     const failure = typeof why === 'string' ? why : why?.message;
-    if (failure !== undefined) logger.warn({ error: failure }, 'images could not be cleaned up');
+    if (failure !== undefined) logger.warn({ error: failure }, 'image garbage collection failed');
     if (failure !== undefined && this.#hasFailed) event('Warning', 'ImageGCFailed', failure);
     this.#hasFailed = failure !== undefined;
   }

@@ -41,7 +41,9 @@ export class LogKeeper {
     const [wanted, spare] = roots;
     const isTaken = wanted !== spare && (await isKubelets(wanted));
     if (isTaken)
-      say(`Another kubelet keeps its logs in ${wanted}/pods: links to those of Troupe's pods are in ${spare}.`);
+      say(
+        `Another kubelet writes its logs to ${wanted}/pods, so the links to Troupe's container logs are in ${spare}.`,
+      );
     const root = isTaken ? spare : wanted;
     const engineFolder = agent.runtime.logFile?.('');
     if (engineFolder) await removeDeadLinks(root, engineFolder);

@@ -42,7 +42,7 @@ export class Logind implements ShutdownLocks {
   }
 
   take(): ShutdownLock {
-    const about = ['--what=shutdown', '--mode=delay', '--who=Troupe', '--why=Its pods have to end first'];
+    const about = ['--what=shutdown', '--mode=delay', '--who=Troupe', '--why=Pods must be terminated first'];
     const shell = spawn('systemd-inhibit', [...about, 'sh', '-c', HOLDING, SIGNAL], {
       stdio: ['pipe', 'pipe', 'pipe'],
     });
@@ -52,7 +52,7 @@ export class Logind implements ShutdownLocks {
       createInterface({ input: shell.stdout }).on('line', (line) => {
         if (/\bBOOLEAN true\b/.test(line)) resolve();
       });
-      shell.on('error', reject).on('close', () => reject(new Error(said.trim() || 'the lock was lost')));
+      shell.on('error', reject).on('close', () => reject(new Error(said.trim() || 'the inhibitor lock was lost')));
     });
     begins.catch(() => {}); // Nothing waits for a released lock.
     shell.stdin.on('error', () => {});

@@ -79,7 +79,7 @@ export class MachineUpkeep implements MachineCare {
       .catch(({ message }: Error) => {
         if (message === this.#logsFailure) return;
         this.#logsFailure = message;
-        this.agent.logger.warn({ error: message }, "containers' logs are not linked where collectors look");
+        this.agent.logger.warn({ error: message }, 'failed to link container logs for log collectors');
       });
     return this.#following;
   }
@@ -98,7 +98,7 @@ export class MachineUpkeep implements MachineCare {
       this.#leaving = { actors: evicted, untilMs: clock.monotonic() + LEAVING_MS_MAX };
       return LEAVING_LOOK_MS;
     } catch (error) {
-      logger.warn({ error: (error as Error).message }, 'what the machine is short of can not be told');
+      logger.warn({ error: (error as Error).message }, 'failed to check the node for resource pressure');
       return LOOK_MS;
     }
   }
@@ -146,7 +146,7 @@ export class MachineUpkeep implements MachineCare {
     this.#shutdown = new Shutdown({ agent: this.agent, locks: new Logind(), seconds });
     await this.#shutdown.start().catch(({ message }: Error) => {
       this.options.logs.say(
-        `Pods don't end before this machine goes down: systemd can't be asked for time (${message.trim()})`,
+        `Graceful node shutdown is disabled: failed to configure the shutdown delay in systemd (${message.trim()})`,
       );
     });
   }

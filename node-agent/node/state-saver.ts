@@ -62,7 +62,7 @@ export class StateSaver {
     this.#timer?.cancel();
     this.#timer = undefined;
     this.#saving = dataStore.save(this.desired.snapshot()).catch((error: Error) => {
-      logger.warn({ node: nodeName, error: error.message }, 'the desired state could not be saved');
+      logger.warn({ node: nodeName, error: error.message }, 'failed to save the desired pods to disk');
     });
   }
 }

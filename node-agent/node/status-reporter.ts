@@ -144,7 +144,10 @@ export class StatusReporter {
     if (outcome?.kind === 'refused') {
       const { code, reason, message } = outcome;
       this.#isDelayed ||= code >= 429;
-      this.options.logger.warn({ pod: actor.key, code, reason, message }, 'a status was refused');
+      this.options.logger.warn(
+        { pod: actor.key, code, reason, message },
+        'the control plane rejected a pod status; will retry',
+      );
       if (this.#refused.has(actor)) return;
       this.#refused.add(actor);
       this.options.clock.after(agentLimits.reconnectMaxMs, () => {

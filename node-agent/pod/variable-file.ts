@@ -14,21 +14,21 @@ export function variableIn(text: string, wanted: string): string {
     const line = lines[next++]!.replace(/^[ \t]+/, '');
     if (line === '' || line.startsWith('#')) continue;
     const [, name = '', rest = ''] = /^([^=]+)=(.*)$/.exec(line) ?? [];
-    if (name === '' || /[ \t]$/.test(name)) throw new Error(`line ${next} names no variable`);
+    if (name === '' || /[ \t]$/.test(name)) throw new Error(`line ${next}: expected NAME='value'`);
     const isWanted = name === wanted;
     if (/^[ \t]/.test(rest)) {
       if (isWanted) return ''; // A shell would treat the rest of the line as a command.
       continue;
     }
-    if (!rest.startsWith("'")) throw new Error(`line ${next} has no single quote after its name`);
+    if (!rest.startsWith("'")) throw new Error(`line ${next}: the value must be enclosed in single quotes`);
     const value: string[] = [];
     let part = rest.slice(1);
     for (; !part.includes("'"); part = lines[next++]!) {
       value.push(part);
-      if (next === lines.length) throw new Error('a single quote is not closed');
+      if (next === lines.length) throw new Error('unclosed single quote');
     }
     const [last = '', ...after] = part.split("'");
-    if (!/^[ \t]*(#|$)/.test(after.join("'"))) throw new Error(`line ${next} goes on after its value`);
+    if (!/^[ \t]*(#|$)/.test(after.join("'"))) throw new Error(`line ${next}: unexpected text after the closing quote`);
     if (isWanted) return [...value, last].join('\n');
   }
   return '';
