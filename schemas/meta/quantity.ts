@@ -1,4 +1,7 @@
-/** Resource quantities (`500m`, `1.5Gi`, `1e3`), exactly as k8s.io/apimachinery's resource.Quantity reads and prints them. */
+/**
+ * Resource quantities (`500m`, `1.5Gi`, `1e3`), exactly as k8s.io/apimachinery's resource.Quantity reads and prints
+ * them.
+ */
 
 type Format = 'decimal' | 'binary' | 'exponent';
 
@@ -18,7 +21,7 @@ const EXPONENT = /^[eE][+-]?\d{1,9}$/;
 const DECIMAL_EXPONENTS: Record<string, number> = { n: -9, u: -6, m: -3, '': 0, k: 3, M: 6, G: 9, T: 12, P: 15, E: 18 };
 const DECIMAL_SUFFIXES = new Map(Object.entries(DECIMAL_EXPONENTS).map(([suffix, exponent]) => [exponent, suffix]));
 const BINARY_SUFFIXES = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
-const EXPONENT_MAX = 30; // Beyond it Kubernetes caps too; it also bounds the work for `1e999999999`.
+const EXPONENT_MAX = 30; // Kubernetes also caps larger values. This bounds the work for `1e999999999`.
 const LARGEST = (2n ** 63n - 1n) * NANOS;
 
 const MALFORMED = "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
@@ -79,7 +82,7 @@ function canonicalBinary(value: bigint): string {
   return `${mantissa}${BINARY_SUFFIXES[power]}`;
 }
 
-/** What a text that is no quantity is refused with. */
+/** Returns the quantity, or Kubernetes' error message. */
 function parse(text: string): Quantity | string {
   const match = text === '' || text.length > TEXT_MAX ? null : SYNTAX.exec(text);
   if (!match) return MALFORMED;
@@ -103,7 +106,7 @@ function parse(text: string): Quantity | string {
 
 const capped = (nanos: bigint) => (nanos > LARGEST ? LARGEST : nanos < -LARGEST ? -LARGEST : nanos);
 
-/** Where Go takes a text for canonical it keeps it, also one that isn't quite (`+5`, `1.500`, `07`). */
+/** Go preserves any text that it considers canonical, even if it is not quite (`+5`, `1.500`, `07`). */
 function looksCanonical(whole: string, fraction: string, { format, exponent }: Suffix, ending: string): boolean {
   const digits = whole + fraction;
   if (format === 'binary') {
@@ -114,7 +117,7 @@ function looksCanonical(whole: string, fraction: string, { format, exponent }: S
   return digits.length <= 18 && scale >= -9 && scale % 3 === 0 && !digits.endsWith('000') && !digits.startsWith('0');
 }
 
-/** The quantity, or the reason why it is none. */
+/** Like `parse`, with a cache. */
 function quantityOf(text: string | number): Quantity | string {
   const key = typeof text === 'number' ? String(text) : text;
   const known = parsed.get(key);
@@ -131,7 +134,7 @@ function mustParse(text: string | number): Quantity {
   return quantity;
 }
 
-/** Kubernetes' message for text that is no quantity; undefined for one that is. */
+/** Returns Kubernetes' error message for an invalid quantity, or undefined for a valid one. */
 export function whyNoQuantity(text: string | number): string | undefined {
   const quantity = quantityOf(text);
   return typeof quantity === 'string' ? quantity : undefined;
@@ -141,41 +144,44 @@ export function isQuantity(text: string | number): boolean {
   return typeof quantityOf(text) !== 'string';
 }
 
-/** Thousandths, rounded up: CPU. Throws RangeError for what is no quantity. */
+/** Returns thousandths, rounded up, as used for CPU. Throws RangeError for an invalid quantity. */
 export function milliOf(text: string | number): number {
   return mustParse(text).milli;
 }
 
-/** Whole units, rounded up: bytes, counts. Throws RangeError for what is no quantity. */
+/** Returns whole units, rounded up, as used for bytes and counts. Throws RangeError for an invalid quantity. */
 export function valueOf(text: string | number): number {
   return mustParse(text).value;
 }
 
-/** The exact value in billionths. Throws RangeError for what is no quantity. */
+/** Returns the exact value in billionths. Throws RangeError for an invalid quantity. */
 export function nanosOfQuantity(text: string | number): bigint {
   return mustParse(text).nanos;
 }
 
-/** As Go prints it: the largest suffix without a fraction, in the format it was written in. Undefined for what is no quantity. */
+/**
+ * Formats a quantity as Go does: in its original format, with the largest suffix that needs no fraction. Returns
+ * undefined for an invalid quantity.
+ */
 export function canonicalQuantity(text: string | number): string | undefined {
   const quantity = quantityOf(text);
   return typeof quantity === 'string' ? undefined : quantity.canonical;
 }
 
-/** Below 0, 0, above 0. Throws RangeError for what is no quantity. */
+/** Returns -1, 0 or 1. Throws RangeError for an invalid quantity. */
 export function compareQuantities(a: string | number, b: string | number): number {
   const left = mustParse(a).nanos;
   const right = mustParse(b).nanos;
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** The canonical sum, in the format of the first (of the second if the first is zero). Throws RangeError. */
+/** Returns the canonical sum in the format of `a`, or of `b` if `a` is zero. Throws RangeError. */
 export function addQuantities(a: string | number, b: string | number): string {
   const [left, right] = [mustParse(a), mustParse(b)];
   return canonicalOf(left.nanos + right.nanos, left.nanos === 0n ? right.format : left.format);
 }
 
-/** The canonical sum, in the format of the first that isn't zero; `0` of none. Throws RangeError. */
+/** Returns the canonical sum in the format of the first non-zero quantity; `0` for an empty list. Throws RangeError. */
 export function sumQuantities(list: Iterable<string | number>): string {
   let nanos = 0n;
   let format: Format = 'decimal';
@@ -187,19 +193,19 @@ export function sumQuantities(list: Iterable<string | number>): string {
   return canonicalOf(nanos, format);
 }
 
-/** How much more `a` is than `b`, canonical and in the format of `a`; `0` where it isn't more. Throws RangeError. */
+/** Returns `a - b` in the canonical format of `a`, or `0` if `a` does not exceed `b`. Throws RangeError. */
 export function excessOf(a: string | number, b: string | number): string {
   const { nanos, format } = mustParse(a);
   const excess = nanos - mustParse(b).nanos;
   return excess > 0n ? canonicalOf(excess, format) : '0';
 }
 
-/** `milli` thousandths as Go prints them: 500 → `500m`, 2000 → `2`. */
+/** Formats thousandths as Go does: 500 → `500m`, 2000 → `2`. */
 export function quantityOfMilli(milli: number): string {
   return canonicalOf(BigInt(Math.ceil(milli)) * 1_000_000n, 'decimal');
 }
 
-/** Whole units in binary suffixes: 1073741824 → `1Gi`. */
+/** Formats whole units with a binary suffix: 1073741824 → `1Gi`. */
 export function quantityOfBytes(bytes: number): string {
   return canonicalOf(BigInt(Math.ceil(bytes)) * NANOS, 'binary');
 }

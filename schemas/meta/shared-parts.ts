@@ -1,7 +1,12 @@
-/** One object made of another: whoever compares the two afterwards sees at a glance what is equal. */
+/**
+ * Structural sharing between two versions of an object, so that later comparisons can detect equal parts by identity.
+ */
 type Fields = Record<string, unknown>;
 
-/** `next`, with those parts of `previous` in it that are equal (absent and undefined are the same); `previous` itself if all of it is. Changes neither. */
+/**
+ * Returns `next` with every part that equals its counterpart in `previous` replaced by that counterpart; `previous`
+ * itself if they are entirely equal. Absent and undefined fields are equal. Mutates neither argument.
+ */
 export function withSharedParts(next: unknown, previous: unknown): unknown {
   if (next === previous || typeof next !== 'object' || typeof previous !== 'object') return next;
   if (next === null || previous === null || Array.isArray(next) !== Array.isArray(previous)) return next;
@@ -38,7 +43,7 @@ function sharedFields(next: Fields, previous: Fields): Fields {
   return count === 0 ? previous : withEqual(undefined, next, previous);
 }
 
-/** `next` with the fields of `previous` before `end`, which are equal. */
+/** Returns `next` with the fields before `end`, which are known to be equal, taken from `previous`. */
 function withEqual(end: string | undefined, next: Fields, previous: Fields): Fields {
   let made = next;
   for (const name in next) {
@@ -48,7 +53,7 @@ function withEqual(end: string | undefined, next: Fields, previous: Fields): Fie
   return made;
 }
 
-/** Copied at the first field that is another one. */
+/** Sets a field, copying `next` on the first change. */
 function withField(name: string, value: unknown, made: Fields, next: Fields): Fields {
   if (value === next[name] || name === '__proto__') return made;
   const copy = made === next ? { ...next } : made;

@@ -1,6 +1,7 @@
 /**
- * A Map and a Set for what is empty nearly always and exists once for each pod or node. An empty Map of V8 takes about 180 bytes, which every collection goes through,
- * and these take 32. One difference: an iteration that has seen the collection become empty does not see what is added afterwards.
+ * A Map and a Set for collections that exist per pod or node and are nearly always empty. An empty V8 Map takes about
+ * 180 bytes, which every garbage collection traverses; these take 32. They differ in one way: once the collection
+ * becomes empty, a running iteration does not see later additions.
  */
 const NOTHING: ReadonlyMap<never, never> = new Map<never, never>();
 

@@ -1,8 +1,11 @@
-/** An API object as committed: its bytes, and the parsed form on demand. */
+/** A committed API object: its bytes, parsed lazily. */
 import { parseCanonical } from './canonical.js';
 import type { KubeObject } from './object.js';
 
-/** Immutable. `bytes` are the UTF-8 JSON with the resourceVersion in it; `object` parses once, on first use, and is without managedFields. */
+/**
+ * Immutable. `bytes` is the UTF-8 JSON including the resourceVersion. `object` is parsed on first use and omits
+ * managedFields.
+ */
 export class StoredObject {
   #object: KubeObject | (() => KubeObject) | undefined;
 
@@ -14,7 +17,7 @@ export class StoredObject {
     this.#object = object;
   }
 
-  /** What came over a bus that encodes is only the fields of one. */
+  /** Restores an instance after a serializing bus has reduced it to its fields. */
   static revived(sent: Pick<StoredObject, 'bytes' | 'resourceVersion'>): StoredObject {
     return sent instanceof StoredObject ? sent : new StoredObject(sent.bytes, sent.resourceVersion);
   }

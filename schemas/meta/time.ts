@@ -1,7 +1,10 @@
-/** The two time formats of the API. Nothing else in Troupe writes a time into an object. */
+/** The API's two timestamp formats. All timestamps in objects are written by this file. */
 import { parseRfc3339 } from '../go/time.js';
 
-/** What was asked for last, by what differs most between times: the objects of a moment have a few seconds among them. A power of two. */
+/**
+ * Slots in the caches below, which are indexed by second because the objects handled at one time share a few
+ * timestamps. Must be a power of two.
+ */
 const KEPT = 64;
 
 const written = Array.from({ length: KEPT }, () => ({ second: Number.NaN, text: '' }));
@@ -17,16 +20,16 @@ export function formatTime(epochMs: number): string {
   return text;
 }
 
-/** metav1.MicroTime: exactly six digits of fraction. */
+/** metav1.MicroTime: exactly six fractional digits. */
 export function formatMicroTime(epochMs: number): string {
   return `${new Date(epochMs).toISOString().slice(0, 23)}000Z`;
 }
 
 const parsed = Array.from({ length: KEPT }, () => ({ text: '', epochMs: Number.NaN }));
-/** Where a time of the API has the last digit of its minute, and its seconds. */
+/** Offsets in an API timestamp of the minute's last digit and the two digits of the seconds. */
 const [minuteAt, tensAt, onesAt] = [15, 17, 18] as const;
 
-/** Milliseconds since the epoch; NaN for what is not RFC 3339. */
+/** Returns milliseconds since the epoch, or NaN if the text is not RFC 3339. */
 export function parseTime(text: string): number {
   const seconds = text.charCodeAt(minuteAt) * 60 + text.charCodeAt(tensAt) * 10 + text.charCodeAt(onesAt);
   const slot = seconds & (KEPT - 1);

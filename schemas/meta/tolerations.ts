@@ -1,8 +1,8 @@
-/** Which taints a toleration tolerates: the scheduler, the eviction of pods and the agent ask the same rule. */
+/** Matches tolerations against taints. The scheduler, taint eviction and the node agent share this rule. */
 import { parseInteger } from '../go/numbers.js';
 import type { Taint, Toleration } from './object.js';
 
-/** Whatever the toleration's seconds. An empty key tolerates all keys, an empty effect all effects. */
+/** Ignores tolerationSeconds. An empty key matches all keys, and an empty effect matches all effects. */
 export function tolerates(toleration: Toleration, taint: Taint): boolean {
   if (toleration.effect && toleration.effect !== taint.effect) return false;
   if (toleration.key && toleration.key !== taint.key) return false;

@@ -1,23 +1,38 @@
-/** How values merge and who can own them: what server-side apply must know of a type, whichever way the type was defined (the type table, a custom resource's schema). */
+/**
+ * What server-side apply needs to know about a type: how values merge and how their ownership is tracked. It applies to
+ * both built-in types and custom resource schemas.
+ */
 
 /**
- * `atomic`: one owner for the whole, as for scalars. `granular`: an object or a map with an owner per field. `set`: a list with an owner per value. `map`: a list with
- * an owner per item and per field of it. `deduced`: nothing is known, so objects are granular and lists atomic, all the way down.
+ * How the ownership of a value is tracked.
+ * - `atomic`: one owner for the whole value, as for scalars.
+ * - `granular`: an object or map with an owner per field.
+ * - `set`: a list with an owner per value.
+ * - `map`: a list with an owner per item and per item field.
+ * - `deduced`: there is no schema, so at every depth objects are granular and lists are atomic.
  */
 export type Ownership = 'atomic' | 'granular' | 'set' | 'map' | 'deduced';
 
 export interface ValueSchema {
   readonly ownership: Ownership;
-  /** For granular values: the schema of a field; undefined if the type doesn't have it. A map answers the same for all keys. */
+  /**
+   * For granular values: returns a field's schema, or undefined if the type has no such field. A map returns the same
+   * schema for every key.
+   */
   fieldOf(name: string): ValueSchema | undefined;
-  /** For granular values: the keys are data, as in labels, so that each has an owner. Otherwise they are fields that the type names. */
+  /**
+   * For granular values: true if the keys are data, as in labels, so that each has an owner. Otherwise they are fields
+   * declared by the type.
+   */
   readonly isMap?: boolean;
-  /** Objects have this field even if nobody has set it (Go's structs by value, and required fields), so that it never comes or goes as a whole. */
+  /**
+   * The field exists even if unset (Go struct values and required fields), so it is never added or removed as a whole.
+   */
   readonly isAlwaysThere?: boolean;
-  /** For atomic values: what the value must be in JSON, if the type says so. */
+  /** For atomic values: the required JSON type, if the schema specifies one. */
   readonly json?: 'string' | 'number' | 'boolean' | 'list' | 'map';
-  /** The schema of a list's items, if anything is known of them. */
+  /** The schema of a list's items, if known. */
   readonly items?: ValueSchema;
-  /** For lists with the ownership `map`: the fields that identify an item, with the defaults of those that may be left out. */
+  /** For `map` lists: the fields that identify an item, with defaults for the optional ones. */
   readonly keys?: readonly { readonly name: string; readonly default?: unknown }[];
 }

@@ -1,4 +1,7 @@
-/** authorization.k8s.io/v1: what somebody may do. Never stored, and without a table form. */
+/**
+ * The authorization.k8s.io/v1 reviews, which query a user's permissions. They are never stored and have no table
+ * format.
+ */
 import type {
   IResourceAttributes,
   ISelfSubjectAccessReviewSpec,
@@ -47,7 +50,7 @@ function checkSelectors(errors: Errors, { resourceAttributes }: Partial<ISelfSub
   checkSelector(errors, RESOURCE.child('labelSelector'), resourceAttributes?.labelSelector as never);
 }
 
-/** A review has no name: what it says of itself is a mistake. */
+/** A review must not have a name or other metadata. */
 function checkMetadata(errors: Errors, metadata: Review<unknown>['metadata'] = {}, allowed = '', hint = ''): void {
   const given = Object.keys(metadata).filter((field) => field !== 'managedFields' && field !== allowed);
   if (given.length > 0) errors.push(invalid(METADATA, metadata, `must be empty${hint}`));

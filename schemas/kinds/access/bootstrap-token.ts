@@ -1,4 +1,7 @@
-/** Secrets by which machines join a cluster before they have a certificate: https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/. Pure. */
+/**
+ * Parses bootstrap token Secrets, which authenticate machines that have no certificate yet. Pure. See
+ * https://kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens/.
+ */
 import { parseRfc3339 } from '../../go/time.js';
 import type { KubeObject, ObjectKey } from '../../meta/object.js';
 
@@ -11,17 +14,17 @@ const TOKEN = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 export interface BootstrapToken {
   readonly id: string;
   readonly secret: string;
-  /** Infinite for one that never ends. One whose end can't be read has ended. */
+  /** Expiry time: Infinity if the token never expires, and 0 if its expiration cannot be parsed. */
   readonly endMs: number;
-  /** It says who somebody is. */
+  /** Whether the token can be used for authentication. */
   readonly authenticates: boolean;
-  /** It signs the ConfigMap `cluster-info`. */
+  /** Whether the token signs the `cluster-info` ConfigMap. */
   readonly signs: boolean;
-  /** Undefined where one of them is none that such a token may give. */
+  /** Undefined if any extra group is not a valid bootstrap group. */
   readonly groups: readonly string[] | undefined;
 }
 
-/** `id.secret`, or undefined for a token of another kind. */
+/** Splits `id.secret`. Returns undefined if the text is not a bootstrap token. */
 export function splitBootstrapToken(token: string): { id: string; secret: string; key: ObjectKey } | undefined {
   const [, id, secret] = TOKEN.exec(token) ?? [];
   return id && secret ? { id, secret, key: `${PREFIX}${id}` } : undefined;
@@ -38,7 +41,7 @@ function groupsOf(text: string): readonly string[] | undefined {
   return [...new Set([DEFAULT_GROUP, ...extra])].toSorted();
 }
 
-/** Undefined for another Secret, and for one whose name isn't that of its token. */
+/** Returns undefined if the Secret is not a bootstrap token, or if its name does not match the token's id. */
 export function bootstrapTokenOf(key: ObjectKey, object: KubeObject): BootstrapToken | undefined {
   const { metadata, type, data = {} } = object;
   const text = (field: string) => Buffer.from(data[field] ?? '', 'base64').toString();

@@ -1,4 +1,4 @@
-/** PKCS#10 requests for certificates, and certificates, as PEM: whether they are what they should be. */
+/** Validates PEM-encoded certificates and PKCS#10 certificate requests. */
 import { constants, createPublicKey, verify, X509Certificate } from 'node:crypto';
 
 interface PemBlock {
@@ -10,7 +10,7 @@ interface PemBlock {
 const BEGIN = '-----BEGIN ';
 const DASHES = '-----';
 
-/** The blocks up to the first that has no end. */
+/** Returns the PEM blocks, stopping at the first unterminated one. */
 export function pemBlocks(text: string): PemBlock[] {
   const blocks: PemBlock[] = [];
   for (let at = text.indexOf(BEGIN); at >= 0; ) {
@@ -25,7 +25,7 @@ export function pemBlocks(text: string): PemBlock[] {
   return blocks;
 }
 
-/** An element of DER: `whole` has its tag and length too. */
+/** A DER element. `whole` includes its tag and length. */
 interface Element {
   readonly whole: Buffer;
   readonly content: Buffer;
@@ -33,7 +33,7 @@ interface Element {
 
 const malformed = () => new Error('asn1: structure error: truncated or malformed data');
 
-/** Those that follow each other in `bytes`; not what is in them. Throws. */
+/** Splits `bytes` into consecutive DER elements, without descending into them. Throws if they are malformed. */
 export function elementsOf(bytes: Buffer): Element[] {
   const elements: Element[] = [];
   for (let at = 0; at < bytes.length; ) {
@@ -53,7 +53,7 @@ export function elementsOf(bytes: Buffer): Element[] {
   return elements;
 }
 
-/** Object identifiers of signature algorithms in hexadecimal, and the digest that each signs. */
+/** Maps the OIDs of signature algorithms, in hex, to their digests. */
 const DIGESTS: Readonly<Record<string, string | null>> = {
   '2a864886f70d010105': 'sha1',
   '2a864886f70d01010b': 'sha256',
@@ -63,7 +63,7 @@ const DIGESTS: Readonly<Record<string, string | null>> = {
   '2a8648ce3d040302': 'sha256',
   '2a8648ce3d040303': 'sha384',
   '2a8648ce3d040304': 'sha512',
-  '2b6570': null, // Ed25519 has its own.
+  '2b6570': null, // Ed25519 has a built-in digest.
 };
 const RSA_PSS = '2a864886f70d01010a';
 const PSS_DIGEST = /60864801650304020([123])/;
@@ -77,7 +77,7 @@ function signedWith(algorithm: Element): { digest: string | null; isPss: boolean
   return { digest, isPss };
 }
 
-/** Throws an error that says what is wrong, also when the request isn't signed with the key that it asks to be certified. */
+/** Throws if the request is malformed, or is not signed with the key that it asks to certify. */
 function checkRequest(der: Buffer): void {
   const [request, ...more] = elementsOf(der);
   const [info, algorithm, signature] = request ? elementsOf(request.content) : [];
@@ -95,7 +95,7 @@ function checkRequest(der: Buffer): void {
   }
 }
 
-/** `request` is base64 of PEM, as in `spec.request`. Undefined for a good one. */
+/** `request` is base64-encoded PEM, as in `spec.request`. Returns the error message, or undefined if it is valid. */
 export function whyNoRequest(request: string): string | undefined {
   const [block] = pemBlocks(Buffer.from(request, 'base64').toString('latin1'));
   if (block?.type !== 'CERTIFICATE REQUEST') return 'PEM block type must be CERTIFICATE REQUEST';
@@ -107,7 +107,9 @@ export function whyNoRequest(request: string): string | undefined {
   }
 }
 
-/** `chain` is base64 of PEM, as in `status.certificate`. Undefined for a good one. */
+/**
+ * `chain` is base64-encoded PEM, as in `status.certificate`. Returns the error message, or undefined if it is valid.
+ */
 export function whyNoCertificates(chain: string): string | undefined {
   const blocks = pemBlocks(Buffer.from(chain, 'base64').toString('latin1'));
   if (blocks.length === 0) return 'must contain at least one CERTIFICATE PEM block';

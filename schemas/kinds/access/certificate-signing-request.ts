@@ -23,7 +23,7 @@ type Request = KubeObject & {
   status?: ICertificateSigningRequestStatus;
 };
 
-/** Any name will do. */
+/** Any name is valid. */
 const RULES = { namespaced: false, nameRule: () => [] };
 const CONDITIONS = STATUS.child('conditions');
 const DECISIONS: readonly string[] = ['Approved', 'Denied'];
@@ -103,7 +103,9 @@ function checkConditions(errors: Errors, conditions: readonly Condition[]): void
   });
 }
 
-/** What was decided stays, and only through `approval` is anything decided. */
+/**
+ * Approved, Denied and Failed conditions cannot be removed, and only the `approval` subresource can approve or deny.
+ */
 function checkDecisions(errors: Errors, next: Request, previous: Request, mayDecide: boolean): void {
   const has = (request: Request, wanted: string) => conditionsOf(request).some(({ type }) => type === wanted);
   for (const type of LASTING) {
@@ -130,7 +132,7 @@ function validateStatus(next: Request, previous: Request, mayDecide: boolean): F
   return errors;
 }
 
-/** Clients leave it to the server to say when. */
+/** Fills in the timestamps that the client omitted. */
 function withTimes(condition: Condition, previous: Request, nowMs: number): Condition {
   if (condition.lastUpdateTime && condition.lastTransitionTime) return condition;
   const now = formatTime(nowMs);

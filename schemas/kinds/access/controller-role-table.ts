@@ -1,4 +1,7 @@
-/** The roles of Kubernetes' own controllers, in the form of default-role-table.ts; each is bound to the service account of its name in kube-system. */
+/**
+ * The roles of Kubernetes' controllers, in the format of default-role-table.ts. Each is bound to the service account of
+ * the same name in kube-system.
+ */
 export const CONTROLLER_ROLES = `
 attachdetach-controller
   list,watch :persistentvolumeclaims,persistentvolumes

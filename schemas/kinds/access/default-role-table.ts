@@ -1,9 +1,10 @@
 /**
- * The roles that Kubernetes 1.36 has from its first start, and who gets them: facts, which default-roles.ts reads.
+ * The default RBAC roles and bindings of Kubernetes 1.36, as tables that default-roles.ts parses.
  *
- * A role is a line, and below it its rules: verbs, then resources after their groups and a colon (none before it: the core group), names in brackets, or paths.
- * Those of Troupe's own begin with `troupe:`.
- * `read`, `write` and `manage` stand for several verbs. `+view` after a role: it is part of the aggregated role `view`; `<view`: it is that role.
+ * Each role is a line with its name, followed by indented rules. A rule is `VERBS GROUPS:RESOURCES[NAMES]`, where an
+ * empty group is the core group, or `VERBS PATHS`. `read`, `write` and `manage` are shorthands for several verbs. After
+ * a role's name, `+view` aggregates the role into `view`, and `<view` makes it the aggregated role `view`. Troupe's own
+ * roles start with `troupe:`.
  */
 export const CLUSTER_ROLES = `
 admin <admin
@@ -176,7 +177,7 @@ troupe:metrics-reader +view
   read metrics.k8s.io:nodes,pods
 `;
 
-/** After the namespace and a slash. */
+/** Namespaced roles, named `namespace/name`. */
 export const NAMESPACE_ROLES = `
 kube-public/system:controller:bootstrap-signer
   read :configmaps
@@ -199,7 +200,10 @@ kube-system/system:controller:token-cleaner
   record events
 `;
 
-/** Role (and so the binding's name), then subjects: a group, a user, or a service account of kube-system. */
+/**
+ * Each line has a role, which also names the binding, and its subjects: groups, users, or service accounts in
+ * kube-system.
+ */
 export const CLUSTER_BINDINGS = `
 cluster-admin group:system:masters
 system:basic-user group:system:authenticated
@@ -215,7 +219,7 @@ system:service-account-issuer-discovery group:system:serviceaccounts
 system:volume-scheduler user:system:kube-scheduler
 `;
 
-/** The binding's own name stands in brackets where it differs from its role's. */
+/** A binding's name follows in brackets if it differs from the role's. */
 export const NAMESPACE_BINDINGS = `
 kube-public/system:controller:bootstrap-signer account:bootstrap-signer
 kube-system/extension-apiserver-authentication-reader[system::extension-apiserver-authentication-reader] user:system:kube-controller-manager user:system:kube-scheduler

@@ -1,4 +1,4 @@
-/** The roles and bindings of RBAC that every cluster has from its first start. */
+/** Builds the default RBAC roles and bindings of every cluster. */
 import type { IPolicyRule, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { NewObject } from '../core/bootstrap-objects.js';
@@ -9,9 +9,9 @@ import { RBAC_GROUP } from './role.js';
 
 interface RoleEntry {
   readonly name: string;
-  /** Aggregated roles that it is part of. */
+  /** The aggregated roles that this role contributes to. */
   readonly parts: readonly string[];
-  /** The aggregated role that it is. */
+  /** If this is an aggregated role, the name by which it selects its members. */
   readonly whole: string | undefined;
   readonly rules: readonly IPolicyRule[];
 }
@@ -49,7 +49,7 @@ function rolesOf(table: string): RoleEntry[] {
 
 const apiVersion = `${RBAC_GROUP}/v1`;
 
-/** "false" on a default role or binding: hands off. */
+/** Setting this annotation to "false" stops a default role or binding from being updated. */
 export const AUTO_UPDATE = 'rbac.authorization.kubernetes.io/autoupdate';
 
 const metadataOf = (name: string, parts: readonly string[] = []) => ({
@@ -61,7 +61,7 @@ const metadataOf = (name: string, parts: readonly string[] = []) => ({
   },
 });
 
-/** The rules of all its parts, each once. */
+/** Collects the rules of an aggregated role's members, without duplicates. */
 function aggregated(whole: string, roles: readonly RoleEntry[]): IPolicyRule[] {
   const rules: IPolicyRule[] = [];
   for (const role of roles.filter(({ parts }) => parts.includes(whole))) {
@@ -98,11 +98,11 @@ function bindingOf(kind: 'Role' | 'ClusterRole', line: string): NewObject {
   };
 }
 
-/** The rules of a role for all namespaces that isn't made of others. */
+/** Returns the rules of a default ClusterRole that is not aggregated. */
 export const rulesOfRole = (wanted: string): readonly IPolicyRule[] =>
   rolesOf(CLUSTER_ROLES).find(({ name }) => name === wanted)?.rules ?? [];
 
-/** To be created after their namespaces. */
+/** The namespaces of the returned objects must be created first. */
 export function defaultRoles(): readonly NewObject[] {
   const roles = rolesOf(CLUSTER_ROLES);
   const controllers = [CONTROLLER_ROLES, OWN_CONTROLLER_ROLES]

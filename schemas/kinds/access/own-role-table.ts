@@ -1,6 +1,8 @@
-/** What Troupe's controllers do that Kubernetes' don't, in the form of default-role-table.ts. */
+/**
+ * Permissions that Troupe's controllers need beyond Kubernetes' default roles, in the format of default-role-table.ts.
+ */
 
-/** Of controllers that Kubernetes doesn't have. */
+/** Roles of controllers that Kubernetes doesn't have. */
 export const OWN_CONTROLLER_ROLES = `
 default-storage-class-controller
   create,list,watch storage.k8s.io:storageclasses
@@ -25,13 +27,13 @@ ingress-controller
   record events
 `;
 
-/** An account's age tells since when CronJobs run. */
+/** The CronJob controller uses its service account's creation time to determine since when CronJobs have been run. */
 export const OWN_NAMESPACE_ROLES = `
 kube-system/system:controller:cronjob-controller
   create,get :serviceaccounts
 `;
 
-/** One controller signs by bootstrap tokens and deletes those that have ended. */
+/** A single controller both signs with bootstrap tokens and deletes expired ones. */
 export const OWN_NAMESPACE_BINDINGS = `
 kube-system/system:controller:cronjob-controller account:cronjob-controller
 kube-system/system:controller:token-cleaner[system:controller:bootstrap-signer:token-cleaner] account:bootstrap-signer

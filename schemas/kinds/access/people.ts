@@ -1,31 +1,31 @@
 /**
- * The people who got a certificate of their own, and those whose certificates count no more: a ConfigMap with a value for each. A certificate can't be called back, so whoever
- * serves the API looks here.
+ * The registry of users who were issued a client certificate, and of users whose certificates are revoked: a ConfigMap
+ * with one entry per user. Issued certificates cannot be withdrawn, so gateways check this registry.
  */
 import { keyOf } from '../../meta/object.js';
 
 const PLACE = { namespace: 'kube-system', name: 'people' };
 export const PEOPLE = { type: 'configmaps', ...PLACE, key: keyOf(PLACE.namespace, PLACE.name) };
-/** All of them fit into one ConfigMap. */
+/** The limit ensures that all entries fit into one ConfigMap. */
 export const PEOPLE_MAX = 2_000;
 
-/** Times are RFC 3339. */
+/** Times are in RFC 3339 format. */
 export interface Person {
   readonly name: string;
   readonly groups: readonly string[];
-  /** When the last certificate was signed, and when it ends. Absent for who has been removed. */
+  /** When the latest certificate was issued, and when it expires. Absent for a removed user. */
   readonly since?: string;
   readonly until?: string;
-  /** Certificates that were signed before are refused. */
+  /** Certificates issued before this time are rejected. */
   readonly refusedBefore?: string;
 }
 
-/** Certificates of the cluster's signers begin that much before they are signed, as in Kubernetes. */
+/** The cluster's signers backdate certificates by this much, as in Kubernetes. */
 export const BACKDATED_MS = 5 * 60_000;
-/** No certificate of a person lasts longer, so nobody needs to be refused for longer. */
+/** The maximum lifetime of a user certificate, and therefore how long a revocation must be retained. */
 export const CERTIFICATE_LIFE_MAX_MS = 365 * 24 * 3_600_000;
 
-/** As a ConfigMap takes it, and different for different names. */
+/** Encodes a user name as a valid, unique ConfigMap key. */
 export function personKey(name: string): string {
   const escaped = (sign: string) => `_${Buffer.from(sign).toString('hex')}_`;
   return name.replaceAll(/[^a-zA-Z0-9.-]/gu, escaped);
@@ -44,7 +44,7 @@ function personOf(text: string): Person | undefined {
   }
 }
 
-/** By their keys. What somebody has written there by hand and is no person is left out. */
+/** Returns the users by key. Invalid entries, such as manual edits, are skipped. */
 export function peopleIn(configMap: Readonly<Record<string, unknown>> | undefined): ReadonlyMap<string, Person> {
   const people = new Map<string, Person>();
   for (const [key, text] of Object.entries((configMap?.['data'] ?? {}) as Readonly<Record<string, string>>)) {
@@ -54,7 +54,7 @@ export function peopleIn(configMap: Readonly<Record<string, unknown>> | undefine
   return people;
 }
 
-/** Has been removed, and so long ago that every certificate from before has ended. */
+/** Whether the user was removed so long ago that all of their certificates have expired. */
 export function isForgotten({ until, refusedBefore }: Person, nowMs: number): boolean {
   return until === undefined && !(Date.parse(refusedBefore ?? '') + CERTIFICATE_LIFE_MAX_MS > nowMs);
 }

@@ -1,4 +1,4 @@
-/** Default roles and bindings of an older version, as this one wants them. What people have added stays. */
+/** Updates the default roles and bindings of an older version to those of this version, preserving users' additions. */
 import type { IPolicyRule, ISubject } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
@@ -8,8 +8,9 @@ import { RBAC_GROUP } from './role.js';
 import { hasRight, singleRights } from './single-right.js';
 
 /**
- * `existing` with the labels, annotations, rules, selectors and subjects of `expected` that it lacks; itself if it lacks none, is protected (`autoupdate: "false"`) or no
- * object of RBAC. `expected` itself where a binding is to another role: that can't be changed, so it must be made anew.
+ * Returns `existing` plus the labels, annotations, rules, selectors and subjects of `expected` that it lacks. Returns
+ * `existing` itself if it lacks none, is protected by `autoupdate: "false"`, or is not an RBAC object. Returns
+ * `expected` itself if the binding refers to another role: roleRef is immutable, so the binding must be recreated.
  */
 export function reconciledRole(existing: KubeObject, expected: NewObject): KubeObject | NewObject {
   const { metadata } = existing;
@@ -46,7 +47,7 @@ const union = <T extends object>(own: readonly T[], more: readonly T[]): readonl
   ...more.filter((one) => !own.some((other) => deepEqual(one, other))),
 ];
 
-/** Whether each single thing that a rule allows is allowed by one of the others. Nearly always one is the same. */
+/** Whether every permission of the rule is granted by one of the others. Nearly always, one of them is identical. */
 const isCovered = (rule: IPolicyRule, others: readonly IPolicyRule[]): boolean =>
   others.some((other) => deepEqual(rule, other)) ||
   singleRights(rule).every((right) => others.some((other) => hasRight(other, right)));

@@ -1,8 +1,11 @@
-/** What a PKCS#10 request wants to be certified. Whether it is signed by its own key has been checked when it was stored. Pure. */
+/**
+ * Extracts the subject, names and public key from a PKCS#10 request. Its signature was verified when it was stored.
+ * Pure.
+ */
 import { elementsOf, pemBlocks } from './certificate-request.js';
 
 export interface SubjectPart {
-  /** The last number of its type: 3 of 2.5.4.3. */
+  /** The last number of the attribute's OID: 3 for 2.5.4.3. */
   readonly type: number;
   readonly text: string;
 }
@@ -13,9 +16,11 @@ export interface AlternativeName {
 }
 
 export interface RequestedCertificate {
-  /** What is known of Kubernetes, in the request's order. Other parts are not certified. */
+  /**
+   * The subject attributes that Kubernetes supports, in the request's order. Others are left out of the certificate.
+   */
   readonly subject: readonly SubjectPart[];
-  /** '' without one. */
+  /** '' if there is none. */
   readonly commonName: string;
   readonly organizations: readonly string[];
   readonly names: readonly AlternativeName[];
@@ -23,7 +28,10 @@ export interface RequestedCertificate {
   readonly publicKey: Uint8Array;
 }
 
-/** Of 2.5.4: common name, serial number, country, locality, province, street, organization, unit, postal code. */
+/**
+ * Attribute types under OID 2.5.4: common name, serial number, country, locality, province, street, organization, unit,
+ * postal code.
+ */
 const COMMON_NAME = 3;
 const ORGANIZATION = 10;
 const PARTS: readonly number[] = [COMMON_NAME, 5, 6, 7, 8, 9, ORGANIZATION, 11, 17];
@@ -54,7 +62,7 @@ function subjectPart(attribute: Element): SubjectPart[] {
   return value && PARTS.includes(type) ? [{ type, text: textOf(value) }] : [];
 }
 
-/** The content of the first pair whose identifier this is: its last element. */
+/** Returns the value (the last element) of the first pair with this OID. */
 function valueIn(pairs: readonly Element[], id: string): Element | undefined {
   const parts = pairs.map((pair) => elementsOf(pair.content));
   return parts.find(([first]) => first?.content.toString('hex') === id)?.at(-1);
@@ -71,7 +79,7 @@ function namesIn(attributes: Element | undefined): AlternativeName[] {
   });
 }
 
-/** `request` is base64 of PEM, as in `spec.request`. Throws for what is malformed. */
+/** `request` is base64-encoded PEM, as in `spec.request`. Throws if it is malformed. */
 export function requestedCertificate(request: string): RequestedCertificate {
   const [block] = pemBlocks(Buffer.from(request, 'base64').toString('latin1'));
   const [whole] = elementsOf(block?.der ?? Buffer.alloc(0));
@@ -81,7 +89,7 @@ export function requestedCertificate(request: string): RequestedCertificate {
   const sets = elementsOf(subjectName.content).flatMap(({ content }) => elementsOf(content));
   const parts = sets.flatMap(subjectPart);
   const called = parts.findLast(({ type }) => type === COMMON_NAME);
-  // Of several common names the last one counts. Whoever reads the certificate might take another, which nobody has checked.
+  // The last common name applies. Drop the others, because a verifier might otherwise pick one that was never checked.
   const subject = parts.filter((part) => part.type !== COMMON_NAME || part === called);
   return {
     subject,

@@ -58,7 +58,7 @@ function validateBinding(binding: RoleBinding, namespaced: boolean): FieldError[
 
 function validateUpdate({ roleRef: next }: RoleBinding, { roleRef: previous }: RoleBinding): FieldError[] {
   if (next.apiGroup === previous.apiGroup && next.kind === previous.kind && next.name === previous.name) return [];
-  // Shown with the names that the fields have inside Kubernetes.
+  // Kubernetes prints this value with its internal field names.
   const shown = { APIGroup: next.apiGroup, Kind: next.kind ?? '', Name: next.name ?? '' };
   return [invalid(ROLE_REF, shown, 'cannot change roleRef')];
 }

@@ -64,7 +64,7 @@ const of = (namespaced: boolean) =>
     namespaced,
     createOnUpdate: true,
     validate: (role: ClusterRole) => validateRole(role, namespaced),
-    // No printer of their own: kubectl shows when they were made.
+    // Kubernetes has no table printer for roles, so kubectl shows only the creation time.
     columns: [NAME_COLUMN, column('Created At', 'Time of creation.', 'date')],
     cells: ({ metadata }: ClusterRole) => [metadata.name, metadata.creationTimestamp],
   }) as const;

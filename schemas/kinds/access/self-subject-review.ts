@@ -1,4 +1,4 @@
-/** authentication.k8s.io/v1 SelfSubjectReview: answers callers with their own name and groups. Never stored. */
+/** authentication.k8s.io/v1 SelfSubjectReview: returns the caller's user name and groups. Never stored. */
 import type { ISelfSubjectReview } from 'kubernetes-models/authentication.k8s.io/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';

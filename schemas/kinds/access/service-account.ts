@@ -6,7 +6,7 @@ import { AGE_COLUMN, ageCell, column, defineKind, NAME_COLUMN } from '../define-
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 
-/** Drops everything but the names from references to secrets: nothing else in them has a meaning. */
+/** Reduces secret references to their names; their other fields have no meaning. */
 function keepSecretNames(account: ServiceAccount): void {
   if (account.secrets) account.secrets = account.secrets.map(({ name }) => (name ? { name } : {}));
 }
