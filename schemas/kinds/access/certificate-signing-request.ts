@@ -206,10 +206,10 @@ export const certificateSigningRequest = defineKind<Request>({
   columns: [
     NAME_COLUMN,
     AGE_COLUMN,
-    column('SignerName', 'Who is asked to sign.'),
-    column('Requestor', 'Who asked.'),
+    column('SignerName', 'The requested signer.'),
+    column('Requestor', 'The user who created the request.'),
     column('RequestedDuration', 'How long the certificate should be valid.'),
-    column('Condition', 'Whether it was approved, denied, signed.'),
+    column('Condition', 'Whether the request is pending, approved, denied or issued.'),
   ],
   cells(request: Request, nowMs) {
     const { signerName, username = '', expirationSeconds: seconds } = request.spec ?? {};

@@ -53,7 +53,7 @@ function textOf({ whole, content }: Element): string {
   const tag = whole[0]!;
   if (PLAIN_TEXTS.includes(tag)) return content.toString('utf8');
   if (tag === WIDE_TEXT && content.length % 2 === 0) return Buffer.from(content).swap16().toString('utf16le');
-  throw new Error('x509: the subject has a text of an unknown type');
+  throw new Error('x509: unsupported string type in subject');
 }
 
 function subjectPart(attribute: Element): SubjectPart[] {
@@ -85,7 +85,7 @@ export function requestedCertificate(request: string): RequestedCertificate {
   const [whole] = elementsOf(block?.der ?? Buffer.alloc(0));
   const [info] = elementsOf(whole?.content ?? Buffer.alloc(0));
   const [, subjectName, publicKey, attributes] = elementsOf(info?.content ?? Buffer.alloc(0));
-  if (!subjectName || !publicKey) throw new Error('asn1: structure error: this is no request');
+  if (!subjectName || !publicKey) throw new Error('asn1: structure error: not a certificate request');
   const sets = elementsOf(subjectName.content).flatMap(({ content }) => elementsOf(content));
   const parts = sets.flatMap(subjectPart);
   const called = parts.findLast(({ type }) => type === COMMON_NAME);

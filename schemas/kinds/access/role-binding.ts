@@ -81,11 +81,11 @@ const of = (namespaced: boolean) =>
     validateUpdate,
     columns: [
       NAME_COLUMN,
-      column('Role', 'The role that the subjects get.'),
+      column('Role', 'The role granted to the subjects.'),
       AGE_COLUMN,
-      wideColumn('Users', 'Users that get the role.'),
-      wideColumn('Groups', 'Groups that get the role.'),
-      wideColumn('ServiceAccounts', 'Service accounts that get the role.'),
+      wideColumn('Users', 'Users that are granted the role.'),
+      wideColumn('Groups', 'Groups that are granted the role.'),
+      wideColumn('ServiceAccounts', 'Service accounts that are granted the role.'),
     ],
     cells: (binding: RoleBinding, nowMs: number) => [
       binding.metadata.name,
