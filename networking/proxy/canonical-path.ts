@@ -1,15 +1,15 @@
-/**
- * The one spelling of a path that routing compares. The proxy computes the same for each request in `paths.lua`. Pure.
- */
+/** Normalizes paths for route matching. HAProxy applies the same normalization to each request, in `paths.lua`. */
 import type { EdgePath } from './edge-table.js';
 
-/** Bytes that stay percent-encoded: all but the characters that RFC 3986 allows in a path. */
+/** Bytes that stay percent-encoded: all except the characters that RFC 3986 allows in a path. */
 const ENCODED = /[^\w!$&'()*+,./:;=@~-]/g;
 
 const percentEncode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
 const utf8Bytes = (text: string): string => Buffer.from(text).toString('latin1');
 
-/** Decodes every escape, merges slashes, resolves dot segments and encodes what a path cannot hold. Idempotent. */
+/**
+ * Decodes all escapes, merges slashes, resolves dot segments, and encodes characters not allowed in a path. Idempotent.
+ */
 export function canonicalPath(path: string): string {
   const decoded = utf8Bytes(path).replaceAll(/%[\da-f]{2}/gi, (hex) =>
     String.fromCharCode(Number.parseInt(hex.slice(1), 16)),
@@ -23,7 +23,7 @@ export function canonicalPath(path: string): string {
   return `/${segments.join('/')}`.replaceAll(ENCODED, percentEncode);
 }
 
-/** The path of a rule in the form that matches canonical paths. In a regular expression, `\x20` becomes `%20`. */
+/** Converts a rule's path so that it matches canonical paths. In a regular expression, `\x20` becomes `%20`. */
 export function routedPath(path: EdgePath): EdgePath {
   if (path.kind !== 'regex') return { ...path, value: canonicalPath(path.value) };
   const value = path.value.replaceAll(/\\x(20|[89a-f][\da-f])/gi, (_, hex: string) => `%${hex.toUpperCase()}`);

@@ -1,6 +1,6 @@
 /**
- * What a rule does to requests and responses besides routing them. edge-table.ts defines Token and Line, and
- * edge-template.ts defines Template.
+ * What a rule does to requests and responses besides routing them. routing-table.ts defines Token and Line, and
+ * template.ts defines Template.
  */
 
 /** The checks are listed in the order in which they run. */
@@ -28,9 +28,11 @@ export interface EdgeFilters {
   readonly path?: EdgePathRewrite;
 }
 
-/** The host's server name requests the certificate (`EdgeServerName.requested`); this checks the result. */
+/** Checks the client certificate that the host's server name requests (`ServerName.requested`). */
 export interface EdgeClientCertificate {
-  /** `required`: 400 without a valid one. `optional`: 400 only for an invalid one. `unverified`: any or none. */
+  /**
+   * `required`: 400 without a valid certificate. `optional`: 400 only for an invalid one. `unverified`: any or none.
+   */
   readonly mode: 'required' | 'optional' | 'unverified';
   /** Line: a PCRE that the subject (RFC 2253) must match, else 403. */
   readonly subject?: string;
@@ -40,7 +42,7 @@ export interface EdgeClientCertificate {
   readonly isForwarded?: true;
 }
 
-/** A leaky bucket for each client address. Refused requests do not count. */
+/** A leaky bucket for each client address. Rejected requests do not count. */
 export interface EdgeRateLimit {
   readonly requestsMax: number;
   readonly perSeconds: 1 | 60;
@@ -49,13 +51,13 @@ export interface EdgeRateLimit {
 }
 
 export interface EdgeRate extends EdgeRateLimit {
-  /** A second limit that holds at the same time. */
+  /** A second limit that applies at the same time. */
   readonly also?: EdgeRateLimit;
   /** Token. Rules of one zone share their buckets. Absent: the rule has its own. */
   readonly zone?: string;
   /** CIDRs of clients that are not limited. */
   readonly exemptSources?: readonly string[];
-  /** Of refusals; 503 by default. */
+  /** The status of rejected requests; 503 by default. */
   readonly status?: number;
 }
 
@@ -96,7 +98,7 @@ export interface EdgeCors {
   readonly origins: readonly string[];
   /** How many labels the `*` in an origin stands for; any number by default. */
   readonly labels?: 'one';
-  /** Tokens. `*` allows what the preflight asks for. */
+  /** Tokens. `*` allows whatever the preflight requests. */
   readonly methods: readonly string[];
   readonly headers: readonly string[];
   readonly exposed?: readonly string[];

@@ -1,6 +1,7 @@
 /**
- * An edge table without its ends. It changes when people change something; ends come and go all the time, and are put in apart. Beside it stands what people should hear, so that
- * whoever serves and whoever tells go by the same decisions. Pure.
+ * A routing plan is a routing table without endpoints. It changes only when users edit objects, whereas endpoints
+ * change constantly and are filled in separately. The plan also carries warnings, so that the routes served and the
+ * events reported follow from the same decisions.
  */
 import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -15,11 +16,11 @@ export interface EdgePlan extends Omit<EdgeTable, 'pools'> {
 
 export interface PlannedPool extends Omit<EdgePool, 'ends'> {
   readonly service: ObjectKey;
-  /** As the Service names it: its ends have the same name. */
+  /** The name of the Service port, which its EndpointSlices use too. */
   readonly port: string;
 }
 
-/** A warning: what of an object isn't served, and why. */
+/** A warning about a part of an object that is not served, with the reason. */
 export interface EdgeNote {
   readonly kind: 'Ingress';
   readonly key: ObjectKey;
@@ -28,8 +29,9 @@ export interface EdgeNote {
 }
 
 /**
- * `slicesOf`: all slices of a Service. `place`: of the node that serves, since some Services prefer near ends. `keptOf`: a pool of an earlier table whose ends are still the same, if
- * there is one.
+ * Fills a plan's pools with endpoints. `slicesOf` returns all EndpointSlices of a Service. `location` is that of the
+ * serving node, for topology-aware Services. `cachedPoolOf` returns the pool of an earlier table if its endpoints are
+ * unchanged.
  */
 export function tableOf(
   { listeners, certificates, pools }: EdgePlan,
@@ -47,14 +49,14 @@ export function tableOf(
   return { listeners, certificates, pools: Object.fromEntries(filled) };
 }
 
-/** A pod has an address of each, and is one end. */
+/** A dual-stack pod has an address in each family, but must count as one endpoint. */
 function ofOneFamily(slices: readonly EndsItem[], service: ServiceItem | undefined): readonly EndsItem[] {
   const [first] = service?.clusterIPs ?? [];
   const isFour = first ? !first.includes(':') : slices.some(({ family, ends }) => family === 'IPv4' && ends.length > 0);
   return slices.filter(({ family }) => family === (isFour ? 'IPv4' : 'IPv6'));
 }
 
-/** Those that leave keep the clients that they have. They get new ones only while there is nobody else. */
+/** Terminating endpoints keep their existing clients. They get new ones only if there is no other endpoint. */
 function poolEnds(slices: readonly EndsItem[], name: string, place: Place): EdgeEnd[] {
   const candidates = slices.flatMap(({ ports, ends }) => {
     const port = ports.find((one) => one.name === name && one.protocol === 'TCP')?.port;
@@ -72,7 +74,7 @@ function poolEnds(slices: readonly EndsItem[], name: string, place: Place): Edge
 
 const nameOf = ({ address, port }: EdgeEnd): string => `${address} ${port}`;
 
-/** Whether new clients are sent to this address in the belief that its pod stays. */
+/** Whether the table sends new clients to this address as a regular, non-terminating endpoint. */
 export const countsOn = ({ pools }: EdgeTable, address: string): boolean =>
   Object.values(pools).some(({ ends }) =>
     ends.some((end) => end.address === address && !end.isLeaving && !end.isLastResort),

@@ -1,62 +1,62 @@
-/** Ends that do the same, and how the edge speaks to them. */
+/** A backend pool: interchangeable endpoints, and how the ingress proxy connects to them. */
 
 export interface EdgePool {
-  /** `default/web:http`: for people. */
+  /** A description for users, such as `default/web:http`. */
   readonly source: string;
   /**
-   * `http` is HTTP/1.1, `h2c` HTTP/2 without TLS (also for gRPC), `https` either of them with TLS, as they agree. `tcp` carries bytes for TCP targets.
-   * WebSockets pass through `http` and `https`.
+   * `http` is HTTP/1.1, `h2c` is HTTP/2 without TLS (also for gRPC), and `https` negotiates either over TLS. `tcp`
+   * forwards raw bytes for TCP targets. WebSockets work over `http` and `https`.
    */
   readonly protocol: 'http' | 'h2c' | 'https' | 'tcp';
-  /** Empty: 503. */
+  /** The endpoints. If there are none, requests get 503. */
   readonly ends: readonly EdgeEnd[];
   readonly timeouts?: EdgeTimeouts;
   readonly affinity?: EdgeAffinity;
-  /** Response headers of at least this size have to be accepted. */
+  /** The proxy must accept response headers of up to this size. */
   readonly headerBytesMax?: number;
-  /** How the certificate of ends with TLS is checked. Absent: it isn't. */
+  /** How the certificates of TLS endpoints are verified. Absent: they are not. */
   readonly trust?: EdgeTrust;
 }
 
 export interface EdgeEnd {
   readonly address: string;
   readonly port: number;
-  /** It answers, but is about to go: it gets no new clients, and keeps those that it has. */
+  /** The endpoint is terminating but still serving. It keeps its existing clients and gets no new ones. */
   readonly isLeaving?: true;
-  /** Its pod was deleted, and it gets new clients all the same, as where there is nobody else. */
+  /** The pod is terminating but still gets new clients, for example because there is no other endpoint. */
   readonly isLastResort?: true;
 }
 
 /** 0 means no timeout; absent means the proxy's default. */
 export interface EdgeTimeouts {
   readonly connectMs?: number;
-  /** The longest silence of an end: 504. */
+  /** The longest time that an endpoint may send nothing. Then the client gets 504. */
   readonly readMs?: number;
   /** How long an endpoint may stall while it receives a request. */
   readonly sendMs?: number;
-  /** From the whole request to the whole answer: 504. */
+  /** The longest time from the complete request to the complete response. Then the client gets 504. */
   readonly requestMs?: number;
 }
 
-/** A client with the cookie goes to the end that it had, while that is there. */
+/** Cookie-based session affinity: a client stays with its endpoint as long as that exists. */
 export interface EdgeAffinity {
   /** Tokens. */
   readonly cookie: string;
   readonly path?: string;
   readonly domain?: string;
-  /** Absent: until the browser is closed. */
+  /** Absent: a session cookie. */
   readonly maxAgeSeconds?: number;
   readonly isSecure?: true;
   readonly sameSite?: 'None' | 'Lax' | 'Strict';
 }
 
 export interface EdgeTrust {
-  /** The name that the certificate must have, and that is asked for. Token. */
+  /** Token. The name that is sent in SNI and that the certificate must have. */
   readonly name: string;
-  /** PEM, written anew from what was read. Absent: the authorities that the machine trusts. */
+  /** The CA certificates, re-encoded as PEM after parsing. Absent: the system's root CAs. */
   readonly authorities?: string;
-  /** It must have one of these, too. Lines. */
+  /** Lines. The certificate must also have one of these subject alternative names. */
   readonly names?: readonly { readonly kind: 'host' | 'uri'; readonly value: string }[];
-  /** The id of the one that is shown to ends that ask for one. */
+  /** The id of the client certificate for endpoints that request one. */
   readonly certificate?: string;
 }

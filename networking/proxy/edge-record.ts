@@ -1,4 +1,4 @@
-/** Whether the cluster serves HTTP from outside: a record of its store says so. */
+/** Whether the cluster's ingress proxy is enabled. The setting is a record in the store. */
 export type EdgeSwitch = 'on' | 'off';
 
 export const EDGE_RECORD = 'cluster/edge';
@@ -7,7 +7,7 @@ interface Records {
   getRecord(name: string): Promise<Uint8Array | undefined>;
 }
 
-/** Undefined in a cluster that an earlier version founded, where Ingresses were only stored. */
+/** Returns undefined for a cluster created by an earlier version, which stored Ingresses but did not serve them. */
 export async function edgeSwitchIn(records: Records): Promise<EdgeSwitch | undefined> {
   const record = await records.getRecord(EDGE_RECORD);
   if (!record) return undefined;

@@ -1,4 +1,6 @@
-/** What server-side apply must know of apiVersion, kind and metadata, which every type has, whatever its schema says. */
+/**
+ * The server-side apply schema of apiVersion, kind and metadata, which every custom resource has regardless of its CRD.
+ */
 import type { ValueSchema } from '../meta/value-schema.js';
 
 const whole = (json: ValueSchema['json']): ValueSchema => ({ ownership: 'atomic', json, fieldOf: () => undefined });
@@ -30,12 +32,12 @@ const METADATA = named({
   managedFields: whole('list'),
 });
 
-/** Undefined for fields that only the type's own schema describes. */
+/** Returns undefined for all other fields, which the CRD's schema describes. */
 export function resourceField(name: string): ValueSchema | undefined {
   return name === 'metadata' ? METADATA : name === 'apiVersion' || name === 'kind' ? TEXT : undefined;
 }
 
-/** The root of a type's schema. */
+/** Adds the common fields to the root of a CRD's schema. */
 export const resourceValues = (root: ValueSchema): ValueSchema => ({
   ownership: root.ownership,
   fieldOf: (name) => resourceField(name) ?? root.fieldOf(name),

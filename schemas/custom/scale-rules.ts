@@ -1,4 +1,4 @@
-/** What a custom object's fields must be for its Scale to be made of them. */
+/** Validates the fields of a custom resource from which its Scale subresource is built. */
 import type { FieldError } from '../errors.js';
 import type { ScalePaths } from '../kinds/kind.js';
 import { invalid } from '../meta/field-errors.js';
@@ -37,7 +37,7 @@ function replicasErrors(object: KubeObject, path: string): FieldError[] {
   return replicas > REPLICAS_MAX ? [invalid(path, replicas, `should be less than or equal to ${REPLICAS_MAX}`)] : [];
 }
 
-/** What isn't there is no error. */
+/** A missing field is not an error. */
 function valueAt(object: KubeObject, path: string, kind: number, goType: string): { value: unknown } | { why: string } {
   let value: unknown = object;
   const steps = path.replace(/^\./, '').split('.');
@@ -54,7 +54,7 @@ function valueAt(object: KubeObject, path: string, kind: number, goType: string)
   return value !== null && kindOf(value) === kind ? { value } : wrong(steps.length, goType);
 }
 
-/** As Go prints any value (`%v`). */
+/** Formats a value like Go's `%v`. */
 function goText(value: unknown): string {
   if (value === null) return '<nil>';
   if (Array.isArray(value)) return `[${value.map(goText).join(' ')}]`;

@@ -1,4 +1,4 @@
-/** What is somewhere in a schema or below it, as bits: a walk for one of these leaves out the rest. */
+/** Bit flags for features that occur in a schema or its descendants, so that traversals can skip other subtrees. */
 export const HAS_DEFAULTS = 1;
 export const HAS_RESOURCES = 2;
 export const HAS_KEYED_LISTS = 4;

@@ -1,4 +1,6 @@
-/** A structural schema as the walks over objects want it: small, without what only people read, and with all that can be known beforehand. */
+/**
+ * A structural schema compiled for traversing objects: without documentation fields, and with everything precomputed.
+ */
 import type { ValueSchema } from '../meta/value-schema.js';
 import type { Junctions } from './check-junctions.js';
 import { withDefaults } from './defaults.js';
@@ -11,17 +13,17 @@ import { acceptedKinds, formatOf, typeTextOf } from './value-types.js';
 
 export class SchemaNode implements ValueSchema {
   readonly typeText: string;
-  /** '' where it means nothing. */
+  /** '' if the format does not apply to the type. */
   readonly format: string;
-  /** Bits of json-kind.ts; undefined: all. */
+  /** The accepted kinds, as flags from json-kind.ts. Undefined accepts all. */
   readonly accepts: number | undefined;
   readonly nullable: boolean;
   /** x-kubernetes-preserve-unknown-fields */
   readonly keepsUnknown: boolean;
-  /** x-kubernetes-embedded-resource: an object of the API within the object. */
+  /** x-kubernetes-embedded-resource: an API object nested in the object. */
   readonly isResource: boolean;
   readonly properties: ReadonlyMap<string, SchemaNode> | undefined;
-  /** The schema of keys that aren't among the properties. True allows anything. */
+  /** The schema for keys that are not in `properties`. True allows any value. */
   readonly additional: SchemaNode | boolean | undefined;
   readonly required: readonly string[] | undefined;
   readonly items: SchemaNode | undefined;
@@ -33,13 +35,16 @@ export class SchemaNode implements ValueSchema {
   readonly ownership: ValueSchema['ownership'];
   /** The properties that have a default. */
   readonly defaulted: readonly (readonly [name: string, node: SchemaNode])[] | undefined;
-  /** Frozen, with the defaults inside it. */
+  /** Frozen, with nested defaults already applied. */
   readonly default: unknown;
-  /** Bits of schema-marks.ts. */
+  /** Flags from schema-marks.ts. */
   readonly has: number;
   readonly #isLoose: boolean;
 
-  /** `isLoose`: whether a schema around this one keeps unknown fields, which server-side apply takes to hold further down. */
+  /**
+   * `isLoose` is true if an enclosing schema preserves unknown fields, which server-side apply extends to all
+   * descendants.
+   */
   constructor(schema: JsonSchema, isLoose = false) {
     this.typeText = typeTextOf(schema);
     this.format = formatOf(schema);
@@ -65,12 +70,12 @@ export class SchemaNode implements ValueSchema {
     this.default = schema.default === undefined ? undefined : frozen(withDefaults(schema.default, this));
   }
 
-  /** The schema by which a key's value is pruned, defaulted and checked; undefined if there is none. */
+  /** The schema by which a key's value is pruned, defaulted and validated; undefined if there is none. */
   schemaOf(name: string): SchemaNode | undefined {
     return this.properties?.get(name) ?? (typeof this.additional === 'object' ? this.additional : undefined);
   }
 
-  /** The path of a key's value in an object at `path`. Keys of maps stand in brackets. */
+  /** The field path of a key in the object at `path`. Map keys are written in brackets. */
   pathOf(name: string, path: string): string {
     if (typeof this.additional === 'object' && !this.properties?.has(name)) return `${path}[${name}]`;
     return path ? `${path}.${name}` : name;
@@ -109,7 +114,7 @@ export class SchemaNode implements ValueSchema {
   }
 }
 
-/** The default of items and of a map's values counts too: it stands in for null. */
+/** The default of list items and map values counts too, because it replaces null. */
 const marksOfParts = (node: SchemaNode): number => node.has | (node.default === undefined ? 0 : HAS_DEFAULTS);
 
 function nodesOf(schemas: Readonly<Record<string, JsonSchema>>, isLoose: boolean): ReadonlyMap<string, SchemaNode> {
@@ -122,7 +127,7 @@ function junctionsOf({ anyOf = [], oneOf = [], allOf = [], not }: JsonSchema): J
   return { anyOf: nodes(anyOf), oneOf: nodes(oneOf), allOf: nodes(allOf), not: not && new SchemaNode(not) };
 }
 
-/** Objects share their defaults, so nobody may change one. */
+/** Deep-freezes a default, because all objects share it. */
 function frozen<T>(value: T): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   for (const inner of Object.values(value)) frozen(inner);

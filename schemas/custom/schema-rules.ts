@@ -1,4 +1,4 @@
-/** What must be true of the schema of a definition's version. */
+/** Validates the schema of a CRD version. */
 import { checkRules } from '../cel/rules/check-rules.js';
 import type { FieldError } from '../errors.js';
 import type { Path } from '../kinds/pod/pod-path.js';
@@ -10,7 +10,10 @@ import { HAS_RULES } from './schema-marks.js';
 import { SchemaNode } from './schema-node.js';
 import { structuralErrors } from './structural-rules.js';
 
-/** What may stand beside `status` at the root, in Go's names and order: status is checked alone, by its property's schema. */
+/**
+ * The keywords allowed at the root when the status subresource is enabled, with Go's names and order. Others are
+ * forbidden because status is validated separately, against its own schema only.
+ */
 const ROOT_FIELDS =
   'Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations';
 const NOT_AT_ROOT = [
@@ -38,7 +41,7 @@ const NOT_AT_ROOT = [
   'x-kubernetes-map-type',
 ] as const;
 
-/** `path` is that of openAPIV3Schema. */
+/** `path` is the field path of openAPIV3Schema. */
 export function schemaErrors(schema: RawSchema, hasStatus: boolean, path: Path): FieldError[] {
   if (isTooDeep(schema)) return [invalid(path, '', `must not have more than ${SCHEMA_DEPTH_MAX} levels`)];
   const errors = hasStatus ? rootErrors(schema, path) : [];

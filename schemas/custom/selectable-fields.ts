@@ -1,4 +1,4 @@
-/** Fields of custom objects that a field selector may name. */
+/** The fields of a custom resource that field selectors can use. */
 import type { KindDefinition } from '../kinds/kind.js';
 import type { DefinitionVersion } from './definition.js';
 import { valuesAt } from './json-path.js';

@@ -1,4 +1,7 @@
-/** The status of a custom object: with a status subresource, only that writes it, and writes nothing else; without one it is a field like any other. */
+/**
+ * With a status subresource, a custom resource's status is written only through it, and it changes nothing else.
+ * Without one, status is an ordinary field.
+ */
 import type { KindDefinition } from '../kinds/kind.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { KubeObject } from '../meta/object.js';
@@ -19,7 +22,7 @@ function setStatus(object: KubeObject, status: unknown): void {
   else if ('status' in object) delete object['status'];
 }
 
-/** Everything but the status is as it was. */
+/** Resets everything except the status to its previous value. */
 function forStatusUpdate(next: KubeObject, previous: KubeObject): void {
   const status: unknown = next['status'];
   for (const name of Object.keys(next)) if (!Object.hasOwn(previous, name)) delete next[name];
@@ -38,7 +41,7 @@ const withoutSubresource: Preparations = {
   forCreate() {},
   forUpdate(next, previous) {
     if (deepEqual(next['status'], previous['status'])) return;
-    next.metadata.generation = (previous.metadata.generation ?? 0) + 1; // Else only what is no status counts.
+    next.metadata.generation = (previous.metadata.generation ?? 0) + 1; // The generic rule ignores changes to status.
   },
   forStatusUpdate,
 };

@@ -1,10 +1,10 @@
-/** What anyOf and the like say of a field needs the field itself in the structure. */
+/** A field that anyOf, oneOf, allOf or not constrains must also be declared outside of them. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { required } from '../meta/field-errors.js';
 import type { JsonSchema } from './definition.js';
 
-/** `rules` are of the value that `structure` is the schema of; they stand at `rulesPath`. */
+/** `rules`, located at `rulesPath`, constrain the value that `structure` describes. */
 export function checkCompleteness(
   errors: Errors,
   rules: JsonSchema,

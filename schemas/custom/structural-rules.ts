@@ -1,4 +1,7 @@
-/** What makes a schema structural: every field has one type, outside of anyOf and the like, which may only look at values. */
+/**
+ * Checks that a schema is structural: every field has one type, declared outside of anyOf, oneOf, allOf and not, which
+ * may only constrain values.
+ */
 import type { FieldError } from '../errors.js';
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
@@ -16,7 +19,7 @@ const MISSING_TYPE: Readonly<Record<Level, string>> = {
   field: 'must not be empty for specified object fields',
 };
 
-/** Sorted by their text. The schema must have no unsupported keywords. */
+/** The errors are sorted by their text. The schema must have no unsupported keywords. */
 export function structuralErrors(schema: JsonSchema, path: Path): FieldError[] {
   const errors: FieldError[] = [];
   checkStructure(errors, schema, 'root', path);
@@ -86,7 +89,7 @@ function checkTypeMeta(errors: Errors, properties: Readonly<Record<string, JsonS
   }
 }
 
-/** Only names may be restricted. */
+/** Only `name` and `generateName` may be restricted. */
 function checkRootMetadata(errors: Errors, metadata: JsonSchema, path: Path): void {
   const { type: _type, default: _default, properties = {}, ...rest } = metadata;
   const isNameOnly = Object.keys(properties).every((name) => name === 'name' || name === 'generateName');

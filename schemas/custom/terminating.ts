@@ -1,9 +1,9 @@
-/** The end of a custom type: its objects go before its definition does. */
+/** Deletion of a CRD: its custom resources are deleted first. */
 import { type About, ForbiddenError } from '../errors.js';
 import { setCondition } from '../meta/conditions.js';
 import type { KubeObject } from '../meta/object.js';
 
-/** Holds a definition that is being deleted while there are objects. */
+/** The finalizer that keeps a terminating CRD until its custom resources are gone. */
 export const customResourceCleanup = 'customresourcecleanup.apiextensions.k8s.io';
 
 const pending = {
@@ -13,7 +13,7 @@ const pending = {
   message: 'CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon',
 } as const;
 
-/** A definition as its deletion begins. `now` as on the wire. */
+/** Adds the cleanup finalizer and the Terminating condition. `now` is an RFC 3339 timestamp. */
 export function doomedDefinition(definition: KubeObject, now: string): KubeObject {
   const { metadata, status } = definition;
   const others = (metadata.finalizers ?? []).filter((name) => name !== customResourceCleanup);
@@ -24,7 +24,7 @@ export function doomedDefinition(definition: KubeObject, now: string): KubeObjec
   };
 }
 
-/** The error for a create whose type's definition is being deleted. */
+/** The error for creating a custom resource whose CRD is being deleted. */
 export function definitionTerminating(about: About): ForbiddenError {
   return new ForbiddenError(about, 'create not allowed while custom resource definition is terminating');
 }

@@ -8,18 +8,20 @@ function orUndefined(instant: Instant | string): Instant | undefined {
   return typeof instant === 'string' ? undefined : instant;
 }
 
-/** Midnight in UTC; undefined for anything but `2006-01-02`. */
+/** Parses a date such as `2006-01-02` as midnight UTC. Returns undefined for any other form. */
 export const parseDate = (text: string): Instant | undefined => orUndefined(parseInstant(`${text}T00:00:00Z`));
 
 export const isDate = (text: string): boolean => parseDate(text) !== undefined;
 
-/** Kubernetes validates the time of day apart from the date, and also takes a lower-case `t` and `z`. */
+/** Kubernetes validates the time of day separately from the date, and also accepts a lower-case `t` and `z`. */
 export function isDateTime(text: string): boolean {
   const [date = '', time = ''] = text.toLowerCase().split('t', 2);
   return /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:[^\n]\d+)?(?:z|[+-]\d\d:\d\d)$/u.test(time) && isDate(date);
 }
 
-/** The value that CEL sees, which Kubernetes parses by other rules than it validates. Without a zone it is in UTC. */
+/**
+ * Parses the value that CEL sees. Kubernetes uses different rules here than for validation. The default zone is UTC.
+ */
 export function parseDateTime(text: string): Instant | undefined {
   if (text === '') return { seconds: 0, nanos: 0, offsetSeconds: 0 };
   return (
@@ -29,7 +31,7 @@ export function parseDateTime(text: string): Instant | undefined {
   );
 }
 
-/** In any case. Of the long names only the beginning counts. */
+/** Units are case-insensitive, and long names match by prefix. */
 const UNITS: readonly (readonly [name: RegExp, nanos: bigint])[] = [
   [/^(?:ns$|nano)/i, 1n],
   [/^(?:us$|µs$|micro)/i, 1_000n],
@@ -42,7 +44,7 @@ const UNITS: readonly (readonly [name: RegExp, nanos: bigint])[] = [
 ];
 const AMOUNT = new RegExp(`(?<!\\d)(\\d+)[${REGEXP_SPACE}]*([A-Za-zµ]+)`, 'g');
 
-/** Nanoseconds of a Go duration, or else the sum of all amounts such as `2 weeks` anywhere in the text. */
+/** Returns the nanoseconds of a Go duration, or else the sum of all amounts such as `2 weeks` found in the text. */
 export function parseSchemaDuration(text: string): bigint | undefined {
   const plain = parseDurationNanos(text);
   if (typeof plain === 'bigint') return plain;

@@ -1,9 +1,9 @@
-/** Formats that nobody checks: mostly slips. */
+/** Finds the formats in a CRD that are never validated, which are usually typos. */
 import type { CustomResourceDefinition, JsonSchema } from './definition.js';
 import { isKnownFormat } from './formats.js';
 import { innerSchemas } from './raw-schema.js';
 
-/** In all versions of the definition; a format that all have in common is reported once. */
+/** Searches all versions. A schema that several versions share is reported once. */
 export function unknownFormats({ spec }: CustomResourceDefinition): readonly string[] {
   const texts = new Map<string, JsonSchema>();
   for (const { schema } of spec.versions) {

@@ -1,4 +1,4 @@
-/** The keywords of a schema that look at a value itself, not at what is inside it. */
+/** The schema keywords that constrain a value itself, as opposed to its children. */
 import { Pattern } from '../cel/regex/pattern.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { JsonSchema } from './definition.js';
@@ -24,7 +24,7 @@ const KEYWORDS = [
 
 type Keywords = Pick<JsonSchema, (typeof KEYWORDS)[number]>;
 
-/** Undefined where the schema has none of these, as most don't. */
+/** Returns undefined in the common case that the schema has none of these keywords. */
 export function checksOf(schema: JsonSchema, format: string): ValueChecks | undefined {
   const own = KEYWORDS.filter((keyword) => schema[keyword] !== undefined);
   if (own.length === 0 && !format) return undefined;
@@ -42,7 +42,7 @@ export class ValueChecks {
     this.#isRight = formatRuleOf(format);
   }
 
-  /** Kubernetes reports either the length or the pattern, whichever is wrong first, and also the format. */
+  /** Kubernetes reports the first violation of length or pattern, and additionally the format. */
   text(text: string, report: Report): void {
     const { minLength = 0, maxLength = Number.POSITIVE_INFINITY, pattern } = this.keywords;
     if (isLonger(text, maxLength)) report.tooLong(maxLength);
@@ -72,7 +72,7 @@ export class ValueChecks {
     if (count > maxProperties) report.tooMany(count, maxProperties);
   }
 
-  /** Null is right nowhere, even where it is among the values. */
+  /** Null never matches, even if the enum lists it. */
   enum(value: unknown, report: Report): void {
     const { enum: values } = this.keywords;
     if (!values?.length || (value !== null && values.some((one) => deepEqual(one, value)))) return;
@@ -80,7 +80,7 @@ export class ValueChecks {
   }
 }
 
-/** In code points, which are counted only where it isn't plain. */
+/** Compares the length in code points. They are only counted if the UTF-16 length is inconclusive. */
 function isLonger(text: string, max: number): boolean {
   if (text.length <= max) return false;
   if (text.length > 2 * max) return true;

@@ -1,4 +1,4 @@
-/** Which values are of a schema's type, and Kubernetes' words for one that isn't. */
+/** Decides which values match a schema's type, and how Kubernetes describes a mismatch. */
 import type { JsonSchema } from './definition.js';
 import { isKnownFormat } from './formats.js';
 import { BOOLEAN, FRACTION, LIST, OBJECT, TEXT, WHOLE } from './json-kind.js';
@@ -21,17 +21,20 @@ const NAMES = new Map([
   [OBJECT, 'object'],
 ]);
 
-/** As errors name it; '' for any. */
+/** The type's name in error messages; '' for any type. */
 export function typeTextOf({ type = '', 'x-kubernetes-int-or-string': isEither }: JsonSchema): string {
   return isEither ? 'integer,string' : type;
 }
 
-/** '' where it means nothing for the type. */
+/** Returns '' if the format does not apply to the type. */
 export function formatOf({ type = '', format, 'x-kubernetes-int-or-string': isEither }: JsonSchema): string {
   return format && isKnownFormat(isEither ? '' : type, format) ? format : '';
 }
 
-/** Bits of json-kind.ts; undefined for any. Where a text has a format, Kubernetes leaves the type to it, and lists pass as texts do. */
+/**
+ * Returns flags from json-kind.ts, or undefined for any kind. Kubernetes leaves the type check of a formatted string to
+ * its format, so lists pass too.
+ */
 export function acceptedKinds(schema: JsonSchema): number | undefined {
   if (schema['x-kubernetes-int-or-string']) return TEXT | WHOLE;
   const { type = '' } = schema;
@@ -40,7 +43,7 @@ export function acceptedKinds(schema: JsonSchema): number | undefined {
   return type === 'string' && hasFormat ? TEXT | LIST : (KINDS[type] ?? 0);
 }
 
-/** What was expected and what is there, for a value of another kind. */
+/** Returns the expected and the actual type for a type mismatch error. */
 export function wrongTypeText(kind: number, typeText: string, format: string): [expected: string, found: string] {
   if (format === '' || kind & (TEXT | LIST)) return [typeText, NAMES.get(kind) ?? ''];
   return [format, kind === WHOLE ? 'int64' : kind === FRACTION ? 'float64' : ''];

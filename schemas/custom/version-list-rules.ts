@@ -1,4 +1,4 @@
-/** The versions of a definition, each with its schema, subresources, columns and selectable fields. */
+/** Validates a CRD's versions, with their schemas, subresources, printer columns and selectable fields. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import { type Path, SPEC } from '../kinds/pod/pod-path.js';
 import { deepEqual } from '../meta/deep-equal.js';
@@ -10,7 +10,7 @@ import { checkColumn, checkDeprecation, checkSelectableFields, checkSubresources
 
 type Spec = CustomResourceDefinition['spec'];
 
-/** But for what all versions have in common. */
+/** Parts that are identical in all versions are left to `checkCommonParts`. */
 export function checkVersions(errors: Errors, spec: Spec): void {
   const { versions } = spec;
   const path = SPEC.child('versions');
@@ -30,7 +30,7 @@ export function checkVersions(errors: Errors, spec: Spec): void {
   if (versions.filter(({ storage }) => storage).length !== 1) {
     errors.push(invalid(path, shown(spec), 'must have exactly one version marked as storage version'));
   }
-  // Kubernetes' internal form has the first version's name a second time.
+  // Kubernetes' internal type repeats the first version's name in `spec.version`.
   const messages = dns1035Label(versions[0]?.name ?? 'none');
   if (messages.length > 0) errors.push(invalid(SPEC.child('version'), versions[0]!.name, messages.join(',')));
 }
@@ -40,7 +40,7 @@ export function checkCommonParts(errors: Errors, spec: Spec): void {
   for (const part of PARTS) if (first && isCommon(part, spec)) part.check(errors, first, SPEC, spec);
 }
 
-/** A part that each version has. If it is the same in all versions, Kubernetes' errors name the spec instead of a version. */
+/** A per-version field. If it is identical in all versions, Kubernetes reports its errors under `spec` instead. */
 interface Part {
   readonly field: 'schema' | 'subresources' | 'additionalPrinterColumns' | 'selectableFields';
   check(errors: Errors, version: DefinitionVersion, path: Path, spec: Spec): void;
@@ -81,7 +81,7 @@ const PARTS: readonly Part[] = [
   },
 ];
 
-/** The versions as errors show them, which is Kubernetes' internal form; what all have in common isn't there. */
+/** The versions as errors print them: in Kubernetes' internal form, without the parts that all versions share. */
 function shown(spec: Spec): unknown {
   const part = (version: DefinitionVersion, field: Part['field']) =>
     isCommon({ field }, spec) ? null : (version[field] ?? null);

@@ -1,4 +1,4 @@
-/** Subresources, printer columns and selectable fields of a definition's versions. */
+/** Validates the subresources, printer columns and selectable fields of a CRD version. */
 import type { Errors } from '../kinds/pod/pod-field-rules.js';
 import type { Path } from '../kinds/pod/pod-path.js';
 import { duplicate, invalid, required, tooMany } from '../meta/field-errors.js';
@@ -42,7 +42,7 @@ export function checkSubresources(
   }
 }
 
-/** `path` is that of the column. */
+/** `path` is the field path of the column. */
 export function checkColumn(errors: Errors, column: PrinterColumn, path: Path): void {
   const { name, type, format = '', jsonPath } = column;
   if (!name) errors.push(required(path.child('name')));
@@ -57,7 +57,7 @@ export function checkColumn(errors: Errors, column: PrinterColumn, path: Path): 
   else if (!jsonPath.startsWith('.')) errors.push(invalid(jsonPathAt, jsonPath, NOT_SIMPLE));
 }
 
-/** `path` is that of the list. */
+/** `path` is the field path of the list. */
 export function checkSelectableFields(
   errors: Errors,
   fields: NonNullable<DefinitionVersion['selectableFields']>,
@@ -85,7 +85,7 @@ export function checkSelectableFields(
   if (known.size > SELECTABLE_MAX) errors.push(tooMany(path, known.size, SELECTABLE_MAX));
 }
 
-/** Checks what a version says about its deprecation. Lengths are in bytes, as Go counts them. */
+/** Validates a version's deprecation fields. Lengths are in bytes, as in Go. */
 export function checkDeprecation(errors: Errors, version: DefinitionVersion, path: Path): void {
   const { deprecated = false, deprecationWarning: warning } = version;
   if (warning === undefined) return;

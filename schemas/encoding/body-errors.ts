@@ -1,4 +1,4 @@
-/** The errors for bodies that are no objects of their type, in the words of kube-apiserver. */
+/** The errors for request bodies that cannot be decoded, with kube-apiserver's messages. */
 import { BadRequestError } from '../errors.js';
 import type { JsonObject } from '../patch/json-value.js';
 import type { BodyType } from './body-type.js';
@@ -6,14 +6,14 @@ import type { BodyType } from './body-type.js';
 const SHOWN_BYTES = 30;
 const OPEN_BRACE = 0x7b;
 
-/** For a body whose kind can't be read. */
+/** For a body whose kind cannot be determined. */
 export function unrecognized(bytes: Uint8Array, { schema }: BodyType, why: string): BadRequestError {
   return new BadRequestError(
     `the object provided is unrecognized (must be of type ${goNameOf(schema)}): ${why} (${beginningOf(bytes)})`,
   );
 }
 
-/** For a body whose kind is known, and whose fields are not as they should be. */
+/** For a body of a known kind whose fields cannot be decoded. */
 export function cannotBeHandled(object: JsonObject, { schema, version }: BodyType, why: string): BadRequestError {
   const wanted = goNameOf(schema);
   const kind = typeof object['kind'] === 'string' && object['kind'] ? object['kind'] : wanted;
@@ -23,7 +23,7 @@ export function cannotBeHandled(object: JsonObject, { schema, version }: BodyTyp
 
 const goNameOf = (schema: string): string => schema.slice(schema.lastIndexOf('.') + 1);
 
-/** As text if it looks like JSON, else in hexadecimal. */
+/** Shows the first bytes as text if they look like JSON, otherwise in hexadecimal. */
 function beginningOf(bytes: Uint8Array): string {
   if (bytes.length === 0) return '<empty>';
   const head = Buffer.from(bytes.subarray(0, SHOWN_BYTES)).toString(bytes[0] === OPEN_BRACE ? 'utf8' : 'hex');

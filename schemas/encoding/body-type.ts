@@ -1,13 +1,16 @@
-/** What a body must be. */
+/** The type that a request body is expected to have. */
 import type { KindDefinition } from '../kinds/kind.js';
 import { typeNamed } from '../openapi/table.js';
 
-/** Any KindDefinition is one. Without a `kind` the type has none of its own, and bodies may name what they like (DeleteOptions). */
+/** Every KindDefinition is a BodyType. Without `kind`, a body may specify any kind (DeleteOptions). */
 export type BodyType = Pick<KindDefinition, 'schema' | 'custom'> &
   Partial<Pick<KindDefinition, 'group' | 'version' | 'kind'>> & {
-    /** Other apiVersions in which a body may say the same: it is read as if it had named the expected one. */
+    /** Other apiVersions with the same format. A body that uses one is decoded as if it had the expected version. */
     readonly formerVersions?: readonly string[];
   };
 
-/** The built-in type with this full definition name, such as `io.k8s.api.core.v1.Binding`: for bodies of subresources, which are no kinds in the registry. */
+/**
+ * Looks up a built-in type by its OpenAPI definition name, such as `io.k8s.api.core.v1.Binding`. Used for the bodies of
+ * subresources, which are not in the kind registry.
+ */
 export const builtInType = (schema: string): BodyType => ({ schema, ...typeNamed(schema)?.gvk });

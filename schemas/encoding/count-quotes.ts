@@ -1,4 +1,7 @@
-/** Counts quotes sixteen bytes at a time. That takes instructions which only WebAssembly has: the same loop in JavaScript is ten times slower. */
+/**
+ * Counts quotes 16 bytes at a time with SIMD instructions, which only WebAssembly offers. The same loop in JavaScript
+ * is ten times slower.
+ */
 import { api } from '../limits.js';
 
 const [quote, backslash] = [0x22, 0x5c];
@@ -6,13 +9,13 @@ const pageBytes = 65_536;
 const blockBytes = 16;
 const pages = Math.ceil((api.requestBytesMax + blockBytes) / pageBytes);
 
-/** The quotes in JSON that begin or end a key or a text: those which no backslash escapes. Meaningless for what is not JSON. */
+/** Counts the unescaped quotes in JSON, which delimit keys and strings. The result is meaningless for invalid JSON. */
 export function quotesIn(bytes: Uint8Array): number {
   counter ??= startCounter();
   const { memory, count } = counter;
   if (bytes.length + blockBytes > memory.length) return countSlowly(bytes);
   memory.set(bytes);
-  memory.fill(0, bytes.length, bytes.length + blockBytes); // The last block's rest is of an earlier body.
+  memory.fill(0, bytes.length, bytes.length + blockBytes); // Clears what an earlier body left in the last block.
   return count(bytes.length);
 }
 
@@ -23,7 +26,7 @@ interface Counter {
 
 let counter: Counter | undefined;
 
-/** Without memory where the machine gives no address space: then everything is counted slowly. */
+/** If the module cannot reserve its address space, returns a counter without memory, which selects the slow path. */
 function startCounter(): Counter {
   try {
     const { exports } = new WebAssembly.Instance(new WebAssembly.Module(assembled()));
@@ -33,7 +36,7 @@ function startCounter(): Counter {
   }
 }
 
-/** As far as it is used here; Node's types don't have it. */
+/** The parts of the WebAssembly API used here. Node's type declarations lack it. */
 declare const WebAssembly: {
   Module: new (bytes: Uint8Array) => object;
   Instance: new (module: object) => { exports: { memory: { buffer: ArrayBuffer }; count: Counter['count'] } };
@@ -48,7 +51,7 @@ function countSlowly(bytes: Uint8Array): number {
   return quotes;
 }
 
-/** The module: one function, of the length to the count, and the memory that it reads. */
+/** Assembles the module, which exports its input `memory` and the function `count(length)`. */
 function assembled(): Uint8Array {
   const type = section(1, [1, 0x60, 1, i32, 1, i32]);
   const functions = section(3, [1, 0]);
@@ -60,11 +63,11 @@ function assembled(): Uint8Array {
 }
 
 const [i32, v128] = [0x7f, 0x7b];
-const [length, at, count, quotes, escapes, carry, escaped, block] = [0, 1, 2, 3, 4, 5, 6, 7]; // The variables.
+const [length, at, count, quotes, escapes, carry, escaped, block] = [0, 1, 2, 3, 4, 5, 6, 7]; // Indexes of the locals.
 
 /**
- * Bit i of `quotes` and `escapes` is set where byte i of the block is a quote or a backslash. Each backslash, from the first, makes the byte after it an ordinary
- * one; `carry` is 1 where that byte is the next block's first.
+ * Bit i of `quotes` or `escapes` is set if byte i of the block is a quote or a backslash. From left to right, each
+ * backslash escapes the following byte. `carry` is 1 if that byte is the first of the next block.
  */
 function countBlocks(): number[] {
   return [
@@ -82,7 +85,8 @@ function dropEscaped(): number[] {
   return [
     [...without(quotes, carry), ...without(escapes, carry), ...constant(0), ...set(carry)],
     [...outer, ...loop, ...get(escapes), isZero, branchIf, 1],
-    [...constant(0), ...get(escapes), subtract, ...get(escapes), and, ...constant(1), shiftLeft, ...set(escaped)], // After the lowest.
+    // The bit after the lowest set bit.
+    [...constant(0), ...get(escapes), subtract, ...get(escapes), and, ...constant(1), shiftLeft, ...set(escaped)],
     [...get(escapes), ...constant(1), subtract, ...get(escapes), and, ...set(escapes)],
     [...without(quotes, escaped), ...without(escapes, escaped)],
     [...get(escaped), ...constant(blockBytes), shiftRight, ...set(carry)],
@@ -104,7 +108,7 @@ const constant = (value: number): number[] => [0x41, value & 0x7f]; // From -64 
 const without = (bits: number, dropped: number): number[] =>
   [get(bits), get(dropped), constant(-1), [xor, and], set(bits)].flat();
 
-/** Compares each byte of the block with `byte`, and makes a bit of each answer. */
+/** Compares each byte of the block with `byte`, and yields a bitmask of the results. */
 const bitsOf = (byte: number): number[] => {
   const bytes = Array.from({ length: blockBytes }, () => byte);
   return [0xfd, 0x0c, ...bytes, 0xfd, 0x23, 0xfd, 0x64];

@@ -1,4 +1,4 @@
-/** The way of a request body to an object of its type. Each step has a file of its own; README.md names them in their order. */
+/** Decodes a request body into an object of its type. README.md lists the steps, each of which has its own file. */
 import type { FieldValidation } from '../messages/resource.js';
 import { structureOf } from '../openapi/structural.js';
 import { cannotBeHandled } from './body-errors.js';
@@ -10,8 +10,8 @@ import { parseHastily } from './parse-json.js';
 import { isNamedAs, withTypeMeta } from './type-meta.js';
 
 /**
- * The object is neither defaulted nor validated. Throws BadRequestError for a body that can't be read, that is of another type or has values of
- * wrong types, and with `Strict` for unknown and duplicate fields.
+ * The result is neither defaulted nor validated. Throws BadRequestError for a malformed body, a wrong kind or values of
+ * wrong types, and in `Strict` mode for unknown and duplicate fields.
  */
 export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyType, mode: FieldValidation): Decoded {
   const hasty = format === json && !type.custom ? decodeHastily(bytes, type, mode) : undefined;
@@ -24,8 +24,8 @@ export function decodeObject(bytes: Uint8Array, format: BodyFormat, type: BodyTy
 }
 
 /**
- * A shortcut for most JSON bodies: JSON.parse and a single walk. Undefined where the whole way is needed: for the words of an error, for what
- * JSON.parse loses, and where apiVersion or kind are missing.
+ * The fast path for most JSON bodies: JSON.parse and a single traversal. Returns undefined if the slow path is needed:
+ * to build an error message, because JSON.parse lost data, or because apiVersion or kind is missing.
  */
 function decodeHastily(bytes: Uint8Array, type: BodyType, mode: FieldValidation): Decoded | undefined {
   const value = parseHastily(bytes);

@@ -1,4 +1,4 @@
-/** Kubernetes' field validation: what becomes of unknown and duplicate fields. */
+/** Kubernetes' field validation: the handling of unknown and duplicate fields. */
 import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
 import { cannotBeHandled } from './body-errors.js';
@@ -6,9 +6,14 @@ import type { BodyType } from './body-type.js';
 import type { BodyFormat } from './media-types.js';
 
 export interface Decoded {
-  /** Without unknown fields and in canonical form, with apiVersion and kind if its type has them. Neither defaulted nor validated. */
+  /**
+   * Without unknown fields and in canonical form, with apiVersion and kind if its type has them. Neither defaulted nor
+   * validated.
+   */
   object: any;
-  /** Such as `unknown field "spec.foo"`, for Warning headers. Unknown fields are named only with `Warn`. */
+  /**
+   * Messages for Warning headers, such as `unknown field "spec.foo"`. Unknown fields are listed only in `Warn` mode.
+   */
   warnings: readonly string[];
 }
 
@@ -17,20 +22,20 @@ const none: string[] = [];
 export const unknownFields = (unknown: readonly string[]): string[] =>
   unknown.length ? unknown.map((path) => `unknown field ${JSON.stringify(path)}`) : none;
 
-/** All that is wrong with the fields of a body, in Kubernetes' order. */
+/** Lists a body's unknown and duplicate fields, in Kubernetes' order. */
 export function problemsWith(
   duplicates: readonly string[],
   unknown: readonly string[],
   format: BodyFormat,
   type: BodyType,
 ): string[] {
-  // The decoder of custom types doesn't know which fields are unknown.
+  // Kubernetes' decoder for custom resources does not know which fields are unknown.
   return type.custom
     ? [...format.repeated(duplicates, none), ...unknownFields(unknown)]
     : [...unknownFields(unknown), ...format.repeated(duplicates, unknown)];
 }
 
-/** Throws BadRequestError for any problem with `Strict`. */
+/** Turns problems into warnings according to `mode`. In `Strict` mode, throws BadRequestError instead. */
 export function underValidation(
   object: any,
   type: BodyType,

@@ -1,10 +1,10 @@
-/** Finds out whether JSON.parse lost anything: it silently keeps only the last of two equal keys, and it rounds long numbers. */
+/** Detects whether JSON.parse lost data: it silently keeps only the last of two equal keys, and rounds long numbers. */
 import { api } from '../limits.js';
 import { quotesIn } from './count-quotes.js';
 
 /**
- * The number of keys and texts in a value that JSON.parse made, each of which takes two quotes in JSON. NaN if a number may have lost digits.
- * Throws RangeError if the value is too deep.
+ * Counts the keys and strings in a parsed value, each of which has two quotes in the JSON. Returns NaN if a number may
+ * have lost digits. Throws RangeError if the value is nested too deeply.
  */
 export function quotedIn(value: unknown, depth = 0): number {
   if (typeof value === 'string') return 1;
@@ -20,8 +20,8 @@ export function quotedIn(value: unknown, depth = 0): number {
   return quoted;
 }
 
-/** Integers beyond are read as a double that may be another number. */
+/** Integers outside this range may have been rounded. */
 export const isExact = (value: number): boolean => value <= Number.MAX_SAFE_INTEGER && value >= Number.MIN_SAFE_INTEGER;
 
-/** Whether the value of a JSON text, with so many keys and texts in it (see quotedIn), has everything that the text has. */
+/** Whether parsing lost nothing, given the number of keys and strings in the parsed value (see `countStrings`). */
 export const isWhole = (quoted: number, bytes: Uint8Array): boolean => quoted * 2 === quotesIn(bytes);

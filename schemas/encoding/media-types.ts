@@ -1,4 +1,4 @@
-/** The media types that objects are sent in. A new one needs a reader, and a line in the table here. */
+/** The media types of request bodies. To add one, write a reader and add it to `FORMATS`. */
 import { hasMessage } from './protobuf/message-plan.js';
 import { readProtobuf } from './protobuf/read-body.js';
 import type { JsonObject } from '../patch/json-value.js';
@@ -9,14 +9,14 @@ import { readText } from './read-text.js';
 
 export interface BodyValue {
   readonly value: JsonObject;
-  /** Keys that came more than once, in the form that the format's `repeated` understands. */
+  /** Duplicate keys, in the form that the format's `describeDuplicates` expects. */
   readonly duplicates: readonly string[];
 }
 
 export interface BodyFormat {
-  /** Throws BadRequestError for bytes that have no object in them. */
+  /** Throws BadRequestError if the bytes do not encode an object. */
   readonly read: (bytes: Uint8Array, type: BodyType) => BodyValue;
-  /** What field validation says about duplicate keys. `unknown` are the paths of fields that are not looked into. */
+  /** Returns the field validation messages for duplicate keys. Duplicates inside the `unknown` paths are ignored. */
   readonly repeated: (duplicates: readonly string[], unknown: readonly string[]) => string[];
 }
 
@@ -34,7 +34,7 @@ const yaml: BodyFormat = {
     duplicates.length ? [`yaml: unmarshal errors:\n${duplicates.map((text) => `  ${text}`).join('\n')}`] : [],
 };
 
-/** Its fields have numbers instead of names, so that none is ever unknown or duplicate. */
+/** Protobuf fields are numbered, so none is ever reported as unknown or duplicate. */
 const protobuf: BodyFormat = { read: readProtobuf, repeated: () => [] };
 
 const PROTOBUF = 'application/vnd.kubernetes.protobuf';
@@ -50,13 +50,16 @@ const FORMATS: Readonly<Record<string, BodyFormat>> = {
 
 const hasProtobuf = (type: BodyType): boolean => !type.custom && hasMessage(type.schema);
 
-/** `mediaType` is in lower case and without parameters; '' where the request names none. Undefined where a body of this type can't come in it. */
+/**
+ * `mediaType` is lower-case and without parameters, or '' if the request has none. Returns undefined if the media type
+ * is not supported for this type.
+ */
 export function formatOf(mediaType: string, type: BodyType): BodyFormat | undefined {
   if (mediaType === 'application/json') return json;
   const format = Object.hasOwn(FORMATS, mediaType) ? FORMATS[mediaType] : undefined;
   return format === protobuf && !hasProtobuf(type) ? undefined : format;
 }
 
-/** What the answer to another media type recommends. */
+/** The accepted media types, listed in the error for an unsupported one. */
 export const mediaTypesOf = (type: BodyType): readonly string[] =>
   hasProtobuf(type) ? [...TEXT_TYPES, PROTOBUF] : TEXT_TYPES;

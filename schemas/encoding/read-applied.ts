@@ -1,4 +1,4 @@
-/** The bodies of server-side apply: YAML, of which JSON is a part. */
+/** Reads the body of a server-side apply request: YAML, which includes JSON. */
 import { BadRequestError } from '../errors.js';
 import { droppedFieldWarnings } from '../kinds/pod/pod-unsupported-fields.js';
 import type { FieldValidation } from '../messages/resource.js';
@@ -8,10 +8,10 @@ import { parseYaml } from './yaml/parse-yaml.js';
 import type { ParsedText } from './slow-json.js';
 
 const OPEN_BRACE = 0x7b;
-/** No type nests so deep, and the functions that merge objects must not run out of stack. */
+/** Deeper than any real type, and shallow enough that merging cannot overflow the stack. */
 const DEPTH_MAX = 200;
 
-/** Whether the object fits its kind is for checkApplied() to say. Throws BadRequestError. */
+/** Throws BadRequestError. Validating the object against its kind is left to `checkApplied`. */
 export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
   const { value, duplicates } = parsed(bytes);
   if (value !== null && (typeof value !== 'object' || Array.isArray(value)))
@@ -27,7 +27,7 @@ export function readApplied(bytes: Uint8Array, mode: FieldValidation): Decoded {
   return { object, warnings: [why, ...dropped] };
 }
 
-/** The JSON parser gives the paths of duplicates, the YAML parser whole sentences. */
+/** The JSON parser reports duplicates as paths, and the YAML parser as complete messages. */
 const repeatedKey = (text: string): string =>
   text.startsWith('line ') ? `  ${text}` : `  line 1: key ${JSON.stringify(text.split('.').at(-1))} already set in map`;
 

@@ -1,4 +1,4 @@
-/** The bodies of patches that are merged as they are. Those of server-side apply are read by read-applied.ts. */
+/** Reads the body of a JSON, merge or strategic merge patch. For server-side apply, see read-applied.ts. */
 import { BadRequestError } from '../errors.js';
 import type { PatchType } from '../patch/apply-patch.js';
 import { checkOperationCount } from '../patch/json-patch.js';
@@ -14,22 +14,25 @@ const TYPES: ReadonlyMap<string, PatchType> = new Map([
   ['application/strategic-merge-patch+json', 'strategic'],
 ]);
 
-/** A text with so many may be too deep to merge, which only the slow parser notices. */
+/** A body with this many brackets may be too deep to merge, which only the slow parser detects. */
 const BRACKETS_MAX = 1000;
 
-/** Undefined for a media type that isn't a patch's, and for strategic patches of custom types, which have no merge keys. */
+/**
+ * Returns undefined for other media types, and for strategic merge patches of custom resources, which have no merge
+ * keys.
+ */
 export function patchTypeOf(mediaType: string, kind: BodyType): PatchType | undefined {
   const patchType = TYPES.get(mediaType);
   return patchType === 'strategic' && kind.custom ? undefined : patchType;
 }
 
-/** What the answer to another media type recommends. */
+/** The accepted media types, listed in the error for an unsupported one. */
 export const patchMediaTypesOf = (kind: BodyType): readonly string[] => [
   ...[...TYPES.keys()].filter((mediaType) => patchTypeOf(mediaType, kind)),
   APPLY,
 ];
 
-/** Throws BadRequestError for a body that is no patch of this type, and RequestEntityTooLargeError for too many operations. */
+/** Throws BadRequestError for a malformed patch, and RequestEntityTooLargeError for too many operations. */
 export function readPatch(bytes: Uint8Array, patchType: PatchType): unknown {
   const patch = parsed(bufferOf(bytes).toString());
   if (patchType === 'json') {
@@ -45,7 +48,7 @@ function parsed(text: string): unknown {
   try {
     if (!mayBeTooDeep) return parseExactly(text);
   } catch {
-    // The slow parser finds the words for what is wrong.
+    // The slow parser produces the error message.
   }
   try {
     return parseSlowly(text).value;

@@ -1,4 +1,4 @@
-/** The step from bytes to a value, for formats that are text: JSON and YAML. */
+/** Decodes the bytes of a text format, JSON or YAML, into a value. */
 import { ExactNumber } from '../openapi/exact-number.js';
 import type { JsonObject } from '../patch/json-value.js';
 import { unrecognized } from './body-errors.js';
@@ -10,7 +10,7 @@ import { JsonSyntaxError, type ParsedText } from './slow-json.js';
 const TYPE_META =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
-/** The object in a text; null is an empty one. Throws BadRequestError for a text that is malformed or holds anything else. */
+/** Null is read as an empty object. Throws BadRequestError if the text is malformed or is not an object. */
 export function readText(bytes: Uint8Array, type: BodyType, parse: (bytes: Uint8Array) => ParsedText): BodyValue {
   try {
     const { value, duplicates } = parse(bytes);

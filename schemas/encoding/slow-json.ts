@@ -1,12 +1,12 @@
 /**
- * A JSON parser that is exact where JSON.parse is not: it names duplicate keys, keeps long literals, and says what is wrong in the words of Go's
- * scanner. About ten times slower; run only where JSON.parse failed or may have lost something.
+ * A JSON parser that reports duplicate keys, preserves long numbers, and produces the error messages of Go's scanner.
+ * It is about ten times slower than JSON.parse, so it runs only if that failed or may have lost data.
  */
 import { wholeNumber } from '../openapi/exact-number.js';
 
 export interface ParsedText {
   value: unknown;
-  /** Paths of keys that came again, `spec.replicas`, each once. The last value holds. */
+  /** The paths of duplicate keys, such as `spec.replicas`, each listed once. The last value wins. */
   duplicates: string[];
 }
 
@@ -21,7 +21,7 @@ export function parseSlowly(text: string): ParsedText {
   return { value: withinStack(() => parser.document()), duplicates: [...parser.duplicates] };
 }
 
-/** The value that begins there, of a text with several. */
+/** Parses the value at offset `at` in a stream of JSON values. */
 export function parseNextValue(text: string, at: number): ParsedText & { readonly end: number } {
   const parser = new Parser(text, at);
   const value = withinStack(() => parser.next());
@@ -32,17 +32,20 @@ function withinStack<T>(parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof RangeError) throw new JsonSyntaxError(tooDeep); // This thread's stack ended before the limit.
+    if (error instanceof RangeError) throw new JsonSyntaxError(tooDeep); // The stack overflowed before the limit.
     throw error;
   }
 }
 
-/** Shorter ones fit into a double. */
+/** Shorter numbers fit a double exactly. */
 const LONG_NUMBER = /\d{16}/;
 
 const mayBeRounded = (text: string): boolean => LONG_NUMBER.test(text);
 
-/** As JSON.parse, but no number is rounded. For texts that are short: looking for long numbers takes a fifth of the time that parsing does. */
+/**
+ * Like JSON.parse, but never rounds a number. Meant for short texts: the scan for long numbers adds a fifth to the
+ * parsing time.
+ */
 export const parseExactly = (text: string): unknown =>
   mayBeRounded(text) ? parseSlowly(text).value : (JSON.parse(text) as unknown);
 
@@ -107,7 +110,8 @@ class Parser {
       this.#space();
       if (!this.#take(':')) this.#invalid('after object key');
       const value = this.#value(inner);
-      Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true }); // __proto__ too.
+      // __proto__ too.
+      Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
       this.#space();
       if (this.#take('}')) return object;
       if (!this.#take(',')) this.#invalid('after object key:value pair');

@@ -1,4 +1,4 @@
-/** The step from a value to an object of a kind: its apiVersion and kind. */
+/** Checks and defaults the apiVersion and kind of a decoded body. */
 import { BadRequestError } from '../errors.js';
 import { apiVersionOf } from '../meta/group-version.js';
 import { hasSibling } from '../openapi/table.js';
@@ -6,7 +6,7 @@ import type { JsonObject } from '../patch/json-value.js';
 import { cannotBeHandled } from './body-errors.js';
 import type { BodyType } from './body-type.js';
 
-/** Whether the value is an object that needs nothing filled in. */
+/** Whether the value is an object that already has the expected apiVersion and kind. */
 export function isNamedAs(value: unknown, { group = '', version = '', kind }: BodyType): boolean {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const { apiVersion: givenVersion, kind: givenKind } = value as JsonObject;
@@ -14,7 +14,7 @@ export function isNamedAs(value: unknown, { group = '', version = '', kind }: Bo
   return givenKind === kind && givenVersion === apiVersionOf({ group, version });
 }
 
-/** Fills in apiVersion and kind where they are missing; nothing else has been checked yet. Throws BadRequestError for those of another type. */
+/** Fills in a missing apiVersion or kind, and checks nothing else. Throws BadRequestError if they name another type. */
 export function withTypeMeta(object: Record<string, any>, type: BodyType): any {
   const { group = '', version = '', kind: expectedKind } = type;
   if (expectedKind === undefined) return object;
@@ -28,7 +28,7 @@ export function withTypeMeta(object: Record<string, any>, type: BodyType): any {
   return { kind: expectedKind, apiVersion: expected, ...rest };
 }
 
-/** Another kind is not refused here, but by the validation of the object. */
+/** A wrong kind is rejected later, when the object is validated. */
 function withCustomTypeMeta(object: Record<string, any>, expected: string, expectedKind: string): JsonObject {
   const { apiVersion = expected, kind = expectedKind, ...rest } = object;
   if (apiVersion !== expected) throw otherVersion(apiVersion, expected);
