@@ -18,7 +18,7 @@ export interface Release {
   readonly formatOldest: number;
 }
 
-export const release: Release = { version: '0.1.0', format: 2, formatOldest: 1 };
+export const release: Release = { version: '0.2.0', format: 2, formatOldest: 1 };
 
 export const UNSAID_FORMAT = 1;
 

@@ -9,8 +9,8 @@ import { stableApi } from './api-page/stable-api.js';
 test('every stable resource of Kubernetes is served as Kubernetes serves it, and the page says so', async (t) => {
   const served = await servedApi();
   t.deepEqual(shortcomings(stableApi, served), ["v1 pods/placement: Troupe's own"]);
-  const page = readFileSync(path.join(root, 'docs', 'api.md'), 'utf8');
-  t.is(page, apiPage(stableApi, served), 'docs/api.md is old: npm run docs:api');
+  const page = readFileSync(path.join(root, 'docs', 'reference', 'api.md'), 'utf8');
+  t.is(page, apiPage(stableApi, served), 'docs/reference/api.md is old: npm run docs:api');
 });
 
 test('the page tells what is missing, what differs and what is more', (t) => {

@@ -12,7 +12,7 @@ interface Package {
 
 const { dependencies, devDependencies } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8')) as Package;
 const direct = [...Object.keys(dependencies), ...Object.keys(devDependencies)];
-const page = readFileSync(path.join(root, 'docs', 'dependencies.md'), 'utf8');
+const page = readFileSync(path.join(root, 'docs', 'development', 'dependencies.md'), 'utf8');
 const namedIn = (text: string): string[] => [...text.matchAll(/^\| `([^`]+)` \|/gm)].map(([, name]) => name!);
 
 test('nobody imports against the arrows, and what one place keeps is imported only there', (t) => {
@@ -70,6 +70,6 @@ test('what runs outside of build and tests is among the dependencies at run time
   );
 });
 
-test('docs/dependencies.md has one line for each direct dependency and none for others', (t) => {
+test('docs/development/dependencies.md has one line for each direct dependency and none for others', (t) => {
   t.deepEqual(namedIn(page).toSorted(), direct.toSorted());
 });

@@ -11,7 +11,7 @@ interface Row {
 }
 
 function rows(): Row[] {
-  const lines = read('docs/kubectl.md')
+  const lines = read('docs/reference/kubectl.md')
     .split('\n')
     .filter((line) => line.startsWith('| `'));
   return lines.map((line) => {

@@ -5,7 +5,7 @@ import { root } from '../../harness/source-rules.js';
 
 const proseCharactersMax = 200;
 /** Written by `npm run docs:api`. */
-const generated = 'docs/api.md';
+const generated = 'docs/reference/api.md';
 const rooms = '{actors,bench,bus,cli,gateway,node-agent,runtime,schemas,test}';
 const written = ['*.md', 'docs/*.md', `${rooms}/**/README.md`, 'deploy/**/README.md'];
 
