@@ -54,17 +54,17 @@ export function shortcomings(stable: readonly ApiRow[], served: readonly ApiRow[
 const openApiSection = `## Clients generated from the OpenAPI documents
 
 \`/openapi/v2\` has the operation ids, tags, parameters and definitions of Kubernetes' own document, so that clients
-generated from it have the same methods and classes; a test compares the two. \`/openapi/v3\` says the same by group and
-version. These differ on purpose:
+generated from it have the same methods and classes; a test compares the two. \`/openapi/v3\` has the same content by group and
+version. These differences are intentional:
 
-| Troupe's document | because |
+| Troupe's document | Reason |
 | --- | --- |
 | has stable versions only, and \`metrics.k8s.io/v1beta1\`, but no \`/logs/\` | it describes what is served |
-| names JSON and YAML, and for discovery JSON alone | answers are never protobuf or CBOR |
-| names no defaults that are zero values (\`/openapi/v3\`) | a field that is left out has them anyway |
+| lists JSON and YAML, and only JSON for discovery | responses are never protobuf or CBOR |
+| omits defaults that are zero values (\`/openapi/v3\`) | an omitted field has them anyway |
 | lists the values of enumerations | a running Kubernetes does so too; only its published document leaves them out |
 | gives \`DeleteOptions\` and \`WatchEvent\` one group and version | they are the same in all |
-| has its own words for operations and parameters | some parameters have no effect here, and their text says so |`;
+| has its own descriptions of operations and parameters | some parameters have no effect here, and their descriptions say so |`;
 
 export function apiPage(stable: readonly ApiRow[], served: readonly ApiRow[]): string {
   const rows = compared(stable, served);
@@ -76,11 +76,11 @@ export function apiPage(stable: readonly ApiRow[], served: readonly ApiRow[]): s
     const head = [`| ${['Resource', ...verbs, ''].join(' | ')} |`, `|${' --- |'.repeat(verbs.length + 2)}`];
     return [`## ${version}`, '', ...head, ...lines].join('\n');
   });
-  return `# The API
+  return `# API resources
 
-Every stable resource of Kubernetes v1.36 with its verbs, those that metrics-server adds to other clusters, and whether Troupe
-answers them: ${rows.length - wanting} of ${rows.length} rows are as in Kubernetes. \`npm run docs:api\` writes this page by asking a gateway.
-An empty cell is a verb that Kubernetes doesn't have either.
+This page lists every stable resource of Kubernetes v1.36 and the resources of metrics-server, with the verbs that Troupe
+serves. ${rows.length - wanting} of ${rows.length} rows match Kubernetes. An empty cell is a verb that Kubernetes does not have either.
+\`npm run docs:api\` generates this page from a running API server.
 
 ${sections.join('\n\n')}
 
