@@ -1,4 +1,7 @@
-/** What Kubernetes' own signers refuse: https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers. Pure. */
+/**
+ * The request checks of Kubernetes' built-in signers. Pure. See
+ * https://kubernetes.io/docs/reference/access-authn-authz/certificate-signing-requests/#kubernetes-signers.
+ */
 import { NODE_USER_PREFIX, NODES_GROUP } from './node-user.js';
 import type { AlternativeName, RequestedCertificate } from './requested-certificate.js';
 
@@ -11,7 +14,10 @@ const MASTERS = 'system:masters';
 
 type Check = (request: RequestedCertificate, usages: readonly string[]) => string | undefined;
 
-/** The authority of clients would make its owner an administrator for as long as it lasts, whatever roles say. */
+/**
+ * Rejects `system:masters`: such a client certificate would grant administrator access until it expires, regardless of
+ * RBAC.
+ */
 export function whyNoClient({ organizations }: Pick<RequestedCertificate, 'organizations'>): string | undefined {
   if (!organizations.includes(MASTERS)) return undefined;
   return `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`;
@@ -33,7 +39,7 @@ const NOT_ALLOWED: readonly (readonly [AlternativeName['kind'], string])[] = [
 const whyNames = ({ names }: RequestedCertificate, allowed: readonly AlternativeName['kind'][] = []) =>
   NOT_ALLOWED.find(([kind]) => !allowed.includes(kind) && names.some((name) => name.kind === kind))?.[1];
 
-/** Encipherment belongs to keys of RSA. */
+/** Key encipherment is optional, because it applies only to RSA keys. */
 function kubeletUsages(usages: readonly string[], purpose: string): string | undefined {
   const wanted = ['digital signature', 'key encipherment', purpose];
   const has = new Set(usages);
@@ -69,5 +75,5 @@ const SIGNERS = new Map<string, Check>([
   [LEGACY_SIGNER, () => undefined],
 ]);
 
-/** Undefined for a signer of somebody else, whose requests are none of ours. */
+/** Returns undefined for a third-party signer, whose requests Troupe does not handle. */
 export const checkOfSigner = (signerName: string): Check | undefined => SIGNERS.get(signerName);

@@ -1,4 +1,4 @@
-/** The names of signers of certificates: `example.com/signer`. */
+/** Validates certificate signer names, such as `example.com/signer`. */
 import { invalid, required, tooLong } from '../../meta/field-errors.js';
 import { dns1123Label, dns1123Subdomain } from '../../meta/names.js';
 import type { Errors } from '../pod/pod-field-rules.js';

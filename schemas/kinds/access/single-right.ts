@@ -1,9 +1,9 @@
-/** Rules of RBAC taken apart, so that one can tell whether some rules allow all that another one does. Pure. */
+/** Splits RBAC rules into individual permissions, to check whether a set of rules covers another rule. Pure. */
 import type { IPolicyRule } from 'kubernetes-models/rbac.authorization.k8s.io/v1';
 
 const PARTS = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
 
-/** One verb on one resource, on one object of it, or on one path. */
+/** One verb on one resource, one named object, or one non-resource URL. */
 export type SingleRight = Readonly<Record<(typeof PARTS)[number], string | undefined>>;
 
 const NO_RIGHT: SingleRight = {

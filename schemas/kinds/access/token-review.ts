@@ -1,4 +1,4 @@
-/** authentication.k8s.io/v1 TokenReview: other servers ask with it whose token they were given. Never stored. */
+/** authentication.k8s.io/v1 TokenReview: lets other servers authenticate a token that they received. Never stored. */
 import type { ITokenReview } from 'kubernetes-models/authentication.k8s.io/v1';
 import { CREATE_ONLY, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';

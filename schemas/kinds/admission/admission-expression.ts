@@ -1,4 +1,4 @@
-/** Expressions of webhooks and admission policies, compiled for what they are to answer. */
+/** Compiles the CEL expressions of webhooks and admission policies, and checks their result types. */
 import { type CompiledExpression, compileExpression } from '../../cel/compile-expression.js';
 import type { Declared } from '../../cel/types/declared.js';
 import type { ObjectTypes } from '../../cel/check/checker.js';
@@ -12,10 +12,13 @@ export type Compiled =
   | { readonly expression: CompiledExpression }
   | { readonly error: string; readonly isInternal: boolean };
 
-/** With the names that types have in Go's messages: `list(google.protobuf.Timestamp)`. */
+/** Formats a type as Go's messages do: `list(google.protobuf.Timestamp)`. */
 const nameOf = ({ name, of }: CelType): string => (of.length > 0 ? `${name}(${of.map(nameOf).join(', ')})` : name);
 
-/** `results`: the types that it may answer; none: any. `objectTypes`: what objects it may make. */
+/**
+ * `results` lists the allowed result types; an empty list allows any. `objectTypes` resolves the object types that the
+ * expression may construct.
+ */
 export function compiledFor(
   text: string,
   variables: ReadonlyMap<string, Declared>,
@@ -25,7 +28,7 @@ export function compiledFor(
   const compiled = compileExpression(text, variables, objectTypes);
   if ('errors' in compiled) {
     const { errors: why } = compiled;
-    // What is constant and can't be worked out is no error of the text to Kubernetes.
+    // Kubernetes reports a constant that fails to evaluate as an internal error, not as a compilation error.
     const isInternal = !why.startsWith('ERROR: ');
     return { error: `${isInternal ? 'program instantiation' : 'compilation'} failed: ${why}`, isInternal };
   }
@@ -35,13 +38,15 @@ export function compiledFor(
   return { error: `must evaluate to ${wanted} but got ${nameOf(type)}`, isInternal: false };
 }
 
-/** Notes why the expression can't be used. */
+/** Adds a field error if compilation failed. */
 export function checkCompiled(errors: Errors, path: Path, text: string, compiled: Compiled): void {
   if ('expression' in compiled) return;
   errors.push(compiled.isInternal ? internal(path, compiled.error) : invalid(path, text, compiled.error));
 }
 
-/** A condition must compile, and say yes or no. `hasParams`: there is a policy with parameters. */
+/**
+ * A condition must compile and evaluate to a boolean. `hasParams` is true if it belongs to a policy with parameters.
+ */
 export function checkCondition(errors: Errors, path: Path, expression = '', hasParams: boolean): void {
   const text = expression.trim();
   if (text === '') return void errors.push(required(path));

@@ -55,7 +55,7 @@ function checkActions(errors: Errors, path: Path, actions: readonly string[] = [
 
 function paramCell({ paramRef }: Partial<IValidatingAdmissionPolicyBindingSpec>): string {
   if (!paramRef) return '<unset>';
-  // Whether the parameter lives in a namespace can't be known here.
+  // Whether the parameter resource is namespaced is not known here.
   if (paramRef.name) return `${paramRef.namespace || '*'}/${paramRef.name}`;
   return selectorText(paramRef.selector as never) || '<unset>';
 }

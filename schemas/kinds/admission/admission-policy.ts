@@ -1,4 +1,4 @@
-/** What validating and mutating admission policies have in common: which requests they look at, parameters, variables. */
+/** The parts that validating and mutating admission policies share: match constraints, parameters and variables. */
 import type {
   IMutatingAdmissionPolicySpec,
   IParamKind,
@@ -62,7 +62,7 @@ function checkParamKind(errors: Errors, path: Path, { apiVersion = '', kind = ''
   errors.push(invalid(path.child('kind'), kind, why));
 }
 
-/** The part of the spec that comes before match conditions. After the defaults. */
+/** Validates the part of the spec before the match conditions. Defaults must have been applied. */
 export function checkConstraints(errors: Errors, { failurePolicy, paramKind, matchConstraints }: PolicySpec): void {
   checkEnum(errors, SPEC, 'failurePolicy', failurePolicy, FAILURE_POLICIES);
   if (paramKind) checkParamKind(errors, SPEC.child('paramKind'), paramKind);
@@ -83,13 +83,13 @@ function checkVariable(
   checkText(errors, path.child('expression'), expression, () => compiled.get(name)!);
 }
 
-/** An expression that must be there and compile. */
+/** Validates a required expression. */
 export function checkText(errors: Errors, path: Path, text = '', compile: () => Compiled): void {
   if (text.trim() === '') errors.push(required(path, 'expression is not specified'));
   else checkCompiled(errors, path, text, compile());
 }
 
-/** Answers the variables, which later expressions may mention. */
+/** Returns the compiled variables, which later expressions can refer to. */
 export function checkConditionsAndVariables(
   errors: Errors,
   { paramKind, matchConditions, variables = [] }: PolicySpec,

@@ -1,4 +1,7 @@
-/** Which requests a webhook or an admission policy looks at: rules, selectors, match conditions. */
+/**
+ * Defaults and validation of the rules, selectors and match conditions that select requests for a webhook or admission
+ * policy.
+ */
 import type {
   IMatchCondition,
   IMatchResources,
@@ -21,7 +24,8 @@ const CONDITIONS_MAX = 64;
 
 const hasMoreThanAll = (list: readonly string[]) => list.length > 1 && list.includes('*');
 
-// `x/*` is all of x, and `*/x` is x of all: what has been said so may not be said again.
+// Rejects entries that an earlier wildcard already covers: `x/*` covers all subresources of x, and `*\/x` covers
+// subresource x of all resources.
 function checkRepeats(errors: Errors, path: Path, resources: readonly string[]): void {
   const wholes = new Set<string>();
   resources.forEach((text, i) => {
@@ -91,12 +95,12 @@ function checkNamedRule(errors: Errors, path: Path, rule: INamedRuleWithOperatio
   checkRule(errors, path, rule);
 }
 
-/** The defaults of a rule. In place. */
+/** Applies the rules' defaults in place. */
 export function defaultRules(rules: readonly { scope?: string }[] | undefined): void {
   for (const rule of rules ?? []) rule.scope ??= '*';
 }
 
-/** In place. */
+/** Applies the defaults in place. */
 export function defaultMatchResources(match: IMatchResources | undefined): void {
   if (!match) return;
   match.matchPolicy ??= 'Equivalent';
@@ -106,7 +110,7 @@ export function defaultMatchResources(match: IMatchResources | undefined): void 
   defaultRules(match.excludeResourceRules);
 }
 
-/** After the defaults. */
+/** Defaults must have been applied. */
 export function checkMatchResources(errors: Errors, path: Path, match: IMatchResources): void {
   checkEnum(errors, path, 'matchPolicy', match.matchPolicy, MATCH_POLICIES);
   for (const field of ['namespaceSelector', 'objectSelector'] as const) {
@@ -119,7 +123,7 @@ export function checkMatchResources(errors: Errors, path: Path, match: IMatchRes
   }
 }
 
-/** `hasParams`: they may mention the parameters of their policy. */
+/** `hasParams` is true if the conditions can refer to their policy's parameters. */
 export function checkMatchConditions(
   errors: Errors,
   path: Path,
@@ -138,7 +142,7 @@ export function checkMatchConditions(
   });
 }
 
-/** A deletion leaves nothing that a policy could change. */
+/** DELETE is excluded, because it has no object that a policy could mutate. */
 const MUTATING_OPERATIONS: readonly string[] = ['*', 'CONNECT', 'CREATE', 'UPDATE'];
 
 /** `path` is that of the MatchResources. */

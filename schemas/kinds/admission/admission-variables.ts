@@ -1,8 +1,8 @@
-/** What the expressions of webhooks and admission policies may mention, with its type. */
+/** The variables available to the expressions of webhooks and admission policies, with their types. */
 import type { Declared } from '../../cel/types/declared.js';
 import { BOOL, type CelType, DYN, INT, listOf, mapOf, objectType, STRING, TIMESTAMP } from '../../cel/types/type.js';
 
-/** An object's type with these fields. */
+/** Returns an object type with the given fields. */
 function typeWith(name: string, fields: Readonly<Record<string, CelType>>): CelType {
   return objectType(`kubernetes.${name}`, (field) => (Object.hasOwn(fields, field) ? fields[field] : undefined));
 }
@@ -55,12 +55,12 @@ const NAMESPACE = typeWith('Namespace', {
   status: typeWith('NamespaceStatus', { conditions: listOf(CONDITION), phase: STRING }),
 });
 
-/** Kubernetes has a variable of the name `authorizer.requestResource`; as a field it reads the same. */
+/** Kubernetes declares a variable named `authorizer.requestResource`. Modelling it as a field gives the same syntax. */
 const AUTHORIZER = typeWith('authorization.Authorizer', {
   requestResource: { ...DYN, kind: 'object', name: 'kubernetes.authorization.ResourceCheck' },
 });
 
-/** Sizes only matter to the estimated cost, which nobody asks for here. */
+/** The sizes affect only cost estimates, which are not used here. */
 export const declared = (type: CelType): Declared => ({ type, elementsMax: 0, bytesMin: 1 });
 
 export const VARIABLES: ReadonlyMap<string, Declared> = new Map([

@@ -1,11 +1,14 @@
-/** Expressions that are only read, not compiled: those of devices. Those of webhooks and policies are judged in admission-expression.ts. */
+/**
+ * Checks the CEL expressions of device selectors, which are parsed but not compiled. See admission-expression.ts for
+ * those of webhooks and policies.
+ */
 import { parse } from '../../cel/syntax/parser.js';
 import { describeErrors } from '../../cel/syntax/source-errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 
-/** Only their syntax is judged: the variables of devices have no declared types here. */
+/** Checks only the syntax, because device variables have no declared types here. */
 export function checkExpression(errors: Errors, path: Path, expression = '', whenMissing = ''): void {
   if (expression.trim() === '') return void errors.push(required(path, whenMissing));
   const parsed = parse(expression);

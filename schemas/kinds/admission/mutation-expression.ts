@@ -1,11 +1,11 @@
-/** Expressions that change what is written: they answer parts of an object, or the operations of a JSON patch. */
+/** Compiles the expressions of mutating policies, which evaluate to a partial object or to JSON patch operations. */
 import type { IMutation } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { ObjectTypes } from '../../cel/check/checker.js';
 import { DYN, listOf, objectType, STRING } from '../../cel/types/type.js';
 import { type Compiled, compiledFor } from './admission-expression.js';
 import type { PolicyVariables } from './policy-variables.js';
 
-/** `Object.spec` is the type of the field `spec`. Which fields there are turns out when the object is changed. */
+/** `Object.spec` is the type of the field `spec`. Field names are checked only when the mutation is applied. */
 const partType = (name: string) => objectType(name, () => DYN);
 
 const PATCH_FIELDS = new Map([

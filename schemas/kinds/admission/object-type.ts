@@ -1,4 +1,4 @@
-/** The types of whole objects, for expressions that are to be checked against them. */
+/** The CEL types of API objects, for type-checking expressions. */
 import { escapeName, isKeyword } from '../../cel/types/escape.js';
 import { declare } from '../../cel/types/declared.js';
 import type { JsonSchema } from '../../cel/types/json-schema.js';
@@ -18,7 +18,7 @@ import {
 import { type FieldShape, type ScalarType, typeNamed } from '../../openapi/table.js';
 import type { KindDefinition } from '../kind.js';
 
-/** What isn't here may be of several types. */
+/** Scalar types that are not listed are dynamic. */
 const scalars: Readonly<Partial<Record<ScalarType, CelType>>> = {
   string: STRING,
   quantity: STRING,
@@ -36,7 +36,7 @@ export function typeOfObjects({ schema, custom, kind }: KindDefinition): CelType
   return declare(custom.openApi as JsonSchema, true, kind)?.type ?? DYN;
 }
 
-/** The types of fields are made when somebody asks, since a type may contain itself. */
+/** Field types are built lazily, because types can be recursive. */
 function builtInType(schema: string): CelType {
   const { fields = {} } = typeNamed(schema) ?? {};
   const names = new Map(Object.keys(fields).map((name) => [escapeName(name), name]));

@@ -1,4 +1,4 @@
-/** The variables that an admission policy gives names to, for the expressions that come after them. */
+/** Compiles an admission policy's named variables, which later expressions can refer to. */
 import type { IVariable } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import type { Declared } from '../../cel/types/declared.js';
 import { type CelType, DYN, objectType } from '../../cel/types/type.js';
@@ -6,20 +6,20 @@ import { type Compiled, compiledFor } from './admission-expression.js';
 import { declared, VARIABLES } from './admission-variables.js';
 
 export interface PolicyVariables {
-  /** What expressions of the policy may mention. Values are handed over in this order. */
+  /** The variables available to the policy's expressions. Values are passed in this order. */
   readonly known: ReadonlyMap<string, Declared>;
-  /** By name, in the policy's order. Each sees those before it. */
+  /** By name, in the policy's order. Each variable can refer to earlier ones. */
   readonly compiled: ReadonlyMap<string, Compiled>;
 }
 
-/** Types that a variable keeps. Anything else that an expression answers is dynamic. */
+/** The result types that a variable retains. Any other result type becomes dynamic. */
 const KEPT: ReadonlySet<string> = new Set(
   'bool bytes double duration int null string timestamp uint list map'.split(' '),
 );
 
 const keptType = (type: CelType): CelType => (KEPT.has(type.kind) ? type : DYN);
 
-/** `types`: those of the objects, where they are known; otherwise expressions find out when they run. */
+/** The last argument gives the types of the object and parameters, if known. Otherwise they are dynamic. */
 export function compiledVariables(
   variables: readonly Partial<IVariable>[] = [],
   hasParams: boolean,
@@ -43,7 +43,7 @@ export function compiledVariables(
   return { known, compiled };
 }
 
-/** What a text for people may mention: it asks nobody for rights. */
+/** The variables available to a message expression, which must not perform authorization checks. */
 export function withoutAuthorizer(known: PolicyVariables['known']): PolicyVariables['known'] {
   return new Map([...known].filter(([name]) => name !== 'authorizer'));
 }

@@ -58,7 +58,7 @@ function checkAnnotation(
   { known }: PolicyVariables,
 ): void {
   const { key = '', valueExpression = '' } = annotation;
-  // The annotation's full name has the policy's before it.
+  // The annotation's full key is prefixed with the policy's name.
   const name = `${policy}/${key}`;
   if (policy) pushInvalid(errors, path.child('key'), name, qualifiedName(name));
   else errors.push(invalid(path.child('key'), key, 'requires metadata.name be non-empty'));

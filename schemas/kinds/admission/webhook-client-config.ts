@@ -1,4 +1,4 @@
-/** Where a webhook is reached: a URL, or a Service of the cluster. */
+/** Validates a webhook's client config: either a URL or a Service in the cluster. */
 import type { IWebhookClientConfig } from 'kubernetes-models/admissionregistration.k8s.io/v1';
 import { parseUrl } from '../../go/url.js';
 import { invalid, required } from '../../meta/field-errors.js';

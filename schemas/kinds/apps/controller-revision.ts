@@ -1,4 +1,4 @@
-/** ControllerRevisions (apps/v1): what the pods of a StatefulSet or DaemonSet were made from, once and now. */
+/** ControllerRevisions (apps/v1): the current and past pod templates of a StatefulSet or DaemonSet. */
 import type { IControllerRevision } from 'kubernetes-models/apps/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';

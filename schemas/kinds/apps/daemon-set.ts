@@ -30,7 +30,7 @@ type DaemonSetInput = DefaultedObject<IDaemonSet>;
 
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const STRATEGY = SPEC.child('updateStrategy');
-/** Counts the changes of the template; once a field of the spec. */
+/** Counts changes to the template. It replaces a former spec field. */
 const TEMPLATE_GENERATION = 'deprecated.daemonset.template.generation';
 
 function applyDefaults(object: InputObject<IDaemonSet>): void {

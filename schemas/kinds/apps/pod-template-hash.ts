@@ -1,14 +1,14 @@
 /** The hash that names a Deployment's ReplicaSets. */
 
 /*
- * The hash function is of version 1. Names and labels of ReplicaSets rest on it: a new version would roll every Deployment once,
- * so whoever changes the function must keep the old one for ReplicaSets that exist. Version 1: FNV-1a with 32 bits over the
- * UTF-8 of the template's JSON with sorted keys and no undefined, then over the collision count's decimal digits.
+ * ReplicaSet names and labels depend on this hash function, so changing it would roll every Deployment once. Any new
+ * version must keep this one for existing ReplicaSets. Version 1 is 32-bit FNV-1a over the template's JSON in UTF-8,
+ * with sorted keys and without undefined values, followed by the collision count's decimal digits.
  */
 
 const FNV_OFFSET = 0x811c9dc5;
 const FNV_PRIME = 0x01000193;
-/** No vowels and nothing that looks like another: the alphabet of Kubernetes' generated names. */
+/** The alphabet of Kubernetes' generated names: no vowels and no easily confused characters. */
 const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
 
 function canonicalJson(value: unknown): string {
@@ -28,14 +28,17 @@ function fnv1a(text: string): number {
   return hash >>> 0;
 }
 
-/** The decimal digits of `hash`, each as a letter that is safe in names. */
+/** Maps each decimal digit of `hash` to a character that is safe in names. */
 function safeText(hash: number): string {
   let text = '';
   for (const digit of String(hash)) text += ALPHABET[digit.charCodeAt(0) % ALPHABET.length];
   return text;
 }
 
-/** At most ten letters and digits. The same for the same template, whatever the order of its keys. `collisionCount` makes another. */
+/**
+ * Returns at most ten letters and digits, independent of the template's key order. A different `collisionCount` gives a
+ * different hash.
+ */
 export function podTemplateHash(template: object, collisionCount?: number): string {
   const suffix = collisionCount === undefined ? '' : String(collisionCount);
   return safeText(fnv1a(canonicalJson(template) + suffix));

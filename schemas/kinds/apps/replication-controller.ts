@@ -1,4 +1,4 @@
-/** v1 ReplicationController: what ReplicaSets were before selectors could say more than labels. */
+/** v1 ReplicationController: the predecessor of ReplicaSet, with equality-based selectors only. */
 import type { IReplicationController } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { invalid, required } from '../../meta/field-errors.js';
@@ -26,7 +26,7 @@ import {
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const isEmpty = (labels: object | undefined) => Object.keys(labels ?? {}).length === 0;
 
-/** The labels of the template are the selector's and the controller's own, where these have none. */
+/** The selector and the controller's own labels default to the template's labels. */
 function applyDefaults(object: InputObject<IReplicationController>): void {
   const spec = (object.spec ??= {});
   spec.replicas ??= 1;

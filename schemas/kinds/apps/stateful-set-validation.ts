@@ -1,4 +1,4 @@
-/** Rules of StatefulSets. */
+/** Validation of StatefulSets. */
 import type { IStatefulSet, IStatefulSetSpec, IStatefulSetUpdateStrategy } from 'kubernetes-models/apps/v1';
 import type { IPodTemplateSpec } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
@@ -59,7 +59,10 @@ function checkPolicies(errors: Errors, spec: Input<IStatefulSetSpec>): void {
   }
 }
 
-/** The template as the pods will have it: named by their ordinals, with the claims as volumes. */
+/**
+ * Returns the template as the pods will get it: with the claims as volumes, and without hostname and subdomain, which
+ * the controller sets.
+ */
 function withClaims({ template, volumeClaimTemplates = [] }: Input<IStatefulSetSpec>): Input<IPodTemplateSpec> {
   const { subdomain: _subdomain, hostname: _hostname, ...podSpec } = template?.spec ?? {};
   if (volumeClaimTemplates.length === 0) return { ...template, spec: podSpec };
@@ -69,7 +72,7 @@ function withClaims({ template, volumeClaimTemplates = [] }: Input<IStatefulSetS
   return { ...template, spec: { ...podSpec, volumes: [...claimed, ...others] } };
 }
 
-/** The StatefulSet must have its defaults already. */
+/** Defaults must have been applied. */
 export function validateStatefulSet(object: StatefulSetInput): FieldError[] {
   const errors = validateObjectMeta(object.metadata, RULES);
   const { spec } = object;

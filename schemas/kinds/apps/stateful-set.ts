@@ -20,7 +20,7 @@ import {
 
 type StatefulSetInput = DefaultedObject<IStatefulSet>;
 
-/** Embedded objects are shown as if they were stored ones. */
+/** An embedded claim gets the same defaults as a stored one. */
 function defaultClaim(claim: Input<IPersistentVolumeClaim>): void {
   if (claim.kind !== 'PersistentVolumeClaim') claim.kind = 'PersistentVolumeClaim';
   if (claim.apiVersion !== 'v1') claim.apiVersion = 'v1';
@@ -75,7 +75,7 @@ function warningsOf(object: StatefulSetInput, previous?: StatefulSetInput): stri
   return warnings;
 }
 
-/** Behind a feature gate that is closed by default: it is not taken from anybody. */
+/** Drops the field unless it was already set, because its feature gate is disabled by default. */
 function dropMaxUnavailable(object: StatefulSetInput, previous?: StatefulSetInput): void {
   const { rollingUpdate } = object.spec?.updateStrategy ?? {};
   if (rollingUpdate?.maxUnavailable === undefined) return;

@@ -1,4 +1,4 @@
-/** What workloads have in common: a selector, a template, and how they are shown. */
+/** Validation and table columns for the selector and pod template that all workloads have. */
 import type { IPodTemplateSpec } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -34,17 +34,17 @@ interface Collisions {
   readonly collisionCount?: number;
 }
 
-/** A status with the counts that are named. */
+/** A status with the given count fields. */
 type Counts<Field extends string> = Readonly<Partial<Record<Field | ReplicaCount, number>>>;
 type ReplicaCount = 'replicas' | 'readyReplicas' | 'availableReplicas';
 
-/** Selects nothing: `{}`. */
+/** Whether the selector is `{}`. */
 const isEmpty = ({ matchLabels = {}, matchExpressions = [] }: SelectorInput): boolean =>
   Object.keys(matchLabels).length + matchExpressions.length === 0;
 
 const sorted = (labels: object) => Object.fromEntries(Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** A selector as messages print it: labels in order, and expressions with all that they need. */
+/** Returns the selector as error messages print it: with sorted labels, and with each expression's required fields. */
 export function shownSelector({ matchLabels, matchExpressions }: SelectorInput): object {
   const expressions = matchExpressions?.map((one: object) => ({ key: '', operator: '', ...one }));
   return {
@@ -53,13 +53,13 @@ export function shownSelector({ matchLabels, matchExpressions }: SelectorInput):
   };
 }
 
-/** `workload` is what Kubernetes' message calls the kind. */
+/** `workload` is the kind's name in Kubernetes' message. */
 export function checkNotEmpty(errors: Errors, selector: SelectorInput | undefined, workload: string): void {
   if (selector && isEmpty(selector))
     errors.push(invalid(SELECTOR, selector, `empty selector is invalid for ${workload}`));
 }
 
-/** The template's labels are selected; without a selector nothing is. */
+/** The selector must match the template's labels. An absent selector matches nothing. */
 export function checkSelected(errors: Errors, spec: WorkloadSpec): void {
   const { labels } = spec.template?.metadata ?? {};
   if (matchesSelector(spec.selector, labels)) return;
@@ -68,13 +68,13 @@ export function checkSelected(errors: Errors, spec: WorkloadSpec): void {
 }
 
 export interface SelectorWords {
-  /** What the kind is called where its selector is empty. */
+  /** The kind's name in the error about an empty selector. */
   readonly workload: string;
-  /** What else is said of a selector with errors. */
+  /** The additional error detail for an invalid selector. */
   readonly unusable: string;
 }
 
-/** `spec.selector`, which must be there. True if the template can be looked at too. */
+/** Validates the required `spec.selector`. Returns true if the template can be validated too. */
 export function checkSelector(errors: Errors, spec: WorkloadSpec, { workload, unusable }: SelectorWords): boolean {
   const { selector } = spec;
   const found = validateLabelSelector(selector, 'spec.selector');
@@ -110,7 +110,9 @@ function checkNotAbove<Field extends string>(
   if (value > (max ?? 0)) errors.push(invalid(STATUS.child(field), value, `cannot be greater than ${maxName}`));
 }
 
-/** `counts` are not negative; `parts`, ready and available replicas are not more than all, and the available ones not more than the ready ones. */
+/**
+ * `counts` must not be negative, `parts` must not exceed `replicas`, and available replicas must not exceed ready ones.
+ */
 export function checkReplicaStatus<Field extends string>(
   status: Counts<NoInfer<Field>>,
   counts: readonly Field[],
@@ -124,14 +126,14 @@ export function checkReplicaStatus<Field extends string>(
   return errors;
 }
 
-/** Names that were taken by chance: the count of them only grows. */
+/** The count of name hash collisions must never decrease. */
 export function checkCollisionCount(errors: Errors, status: Collisions, previous: { status?: Collisions }): void {
   const before = previous.status?.collisionCount;
   if (before === undefined || (status.collisionCount ?? -1) >= before) return;
   errors.push(invalid(STATUS.child('collisionCount'), status.collisionCount ?? 0, 'cannot be decremented'));
 }
 
-/** Warnings about the pod template at `path`. An update gets them only if it has raised the object's metadata.generation. */
+/** Returns warnings about the pod template at `path`. For an update, only if it increased metadata.generation. */
 export function templateWarnings(
   path: Path,
   template: Input<IPodTemplateSpec> | undefined,
