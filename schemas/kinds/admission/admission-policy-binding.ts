@@ -67,8 +67,8 @@ const shared = {
   },
   columns: [
     NAME_COLUMN,
-    column('PolicyName', 'The policy that is put into effect.'),
-    column('ParamRef', 'The object that parameterizes it.'),
+    column('PolicyName', 'The policy that this binding applies.'),
+    column('ParamRef', 'The object that provides the policy parameters.'),
     AGE_COLUMN,
   ],
   cells: (binding: Binding, nowMs: number) => [

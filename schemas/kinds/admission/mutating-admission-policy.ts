@@ -68,7 +68,7 @@ export const mutatingAdmissionPolicy = defineKind<Policy>({
   validate,
   columns: [
     NAME_COLUMN,
-    column('Mutations', 'How many changes the policy makes.', 'integer'),
+    column('Mutations', 'Number of mutations in the policy.', 'integer'),
     column('ParamKind', 'The kind of objects that parameterize the policy.'),
     AGE_COLUMN,
   ],

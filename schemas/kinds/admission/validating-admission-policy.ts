@@ -136,7 +136,7 @@ export const validatingAdmissionPolicy = defineKind<Policy>({
   validateStatusUpdate,
   columns: [
     NAME_COLUMN,
-    column('Validations', 'How many rules the policy has.', 'integer'),
+    column('Validations', 'Number of validations in the policy.', 'integer'),
     column('ParamKind', 'The kind of objects that parameterize the policy.'),
     AGE_COLUMN,
   ],

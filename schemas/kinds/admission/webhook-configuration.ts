@@ -109,7 +109,7 @@ const shared = {
   hasGeneration: true,
   requiresResourceVersionOnUpdate: true,
   validate,
-  columns: [NAME_COLUMN, column('Webhooks', 'How many webhooks are registered here.', 'integer'), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('Webhooks', 'Number of webhooks in the configuration.', 'integer'), AGE_COLUMN],
   cells: (object: Configuration, nowMs: number) => [
     object.metadata.name,
     object.webhooks?.length ?? 0,

@@ -141,12 +141,12 @@ export const daemonSet = defineKind<DaemonSetInput>({
 
   columns: [
     NAME_COLUMN,
-    column('Desired', 'Nodes that should have a pod.', 'integer'),
-    column('Current', 'Nodes that have one of those that should.', 'integer'),
+    column('Desired', 'Number of nodes that should run a pod.', 'integer'),
+    column('Current', 'Number of nodes that should run a pod and do.', 'integer'),
     column('Ready', 'Nodes whose pod is ready.', 'integer'),
-    column('Up-to-date', 'Nodes whose pod has the newest template.', 'integer'),
+    column('Up-to-date', 'Nodes whose pod has the latest template.', 'integer'),
     column('Available', 'Nodes whose pod has been ready for minReadySeconds.', 'integer'),
-    column('Node Selector', 'Labels of the nodes that get a pod.'),
+    column('Node Selector', 'Labels that select the nodes that run a pod.'),
     AGE_COLUMN,
     ...templateColumns,
   ],

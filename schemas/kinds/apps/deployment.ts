@@ -137,8 +137,8 @@ export const deployment = defineKind<DeploymentInput>({
 
   columns: [
     NAME_COLUMN,
-    column('Ready', 'Ready pods of the pods that are wanted.'),
-    column('Up-to-date', 'Pods that have the newest template.'),
+    column('Ready', 'Ready pods out of the desired number.'),
+    column('Up-to-date', 'Pods that have the latest template.'),
     column('Available', 'Pods that have been ready for minReadySeconds.'),
     AGE_COLUMN,
     ...templateColumns,

@@ -85,9 +85,9 @@ export const replicationController = defineKind<DefaultedObject<IReplicationCont
   ],
   columns: [
     NAME_COLUMN,
-    column('Desired', 'Pods that are wanted.', 'integer'),
-    column('Current', 'Pods that there are.', 'integer'),
-    column('Ready', 'Pods that are ready.', 'integer'),
+    column('Desired', 'Desired number of pods.', 'integer'),
+    column('Current', 'Current number of pods.', 'integer'),
+    column('Ready', 'Number of ready pods.', 'integer'),
     AGE_COLUMN,
     ...templateColumns,
   ],

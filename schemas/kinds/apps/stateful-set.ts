@@ -110,7 +110,7 @@ export const statefulSet = defineKind<StatefulSetInput>({
   validateStatusUpdate,
   warningsOf,
 
-  columns: [NAME_COLUMN, column('Ready', 'Ready pods of the pods that are wanted.'), AGE_COLUMN, ...containerColumns],
+  columns: [NAME_COLUMN, column('Ready', 'Ready pods out of the desired number.'), AGE_COLUMN, ...containerColumns],
   cells: (object, nowMs) => [
     object.metadata.name,
     `${object.status?.readyReplicas ?? 0}/${object.spec.replicas ?? 0}`,

@@ -158,7 +158,7 @@ export function containerCells(template: Input<IPodTemplateSpec> | undefined): C
 
 export const templateColumns: readonly Column[] = [
   ...containerColumns,
-  wideColumn('Selector', 'Labels of the pods that are counted; the template has them.'),
+  wideColumn('Selector', 'Label selector for the pods, which must match the template.'),
 ];
 
 /** In the order of `templateColumns`. */
