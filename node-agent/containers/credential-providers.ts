@@ -1,4 +1,7 @@
-/** Programs of the machine that give logins for registries, by the kubelet's protocol: a request on their input, an answer on their output. */
+/**
+ * Runs the kubelet's image credential provider plugins: executables that read a request on stdin and write registry
+ * credentials to stdout.
+ */
 import { execFile } from 'node:child_process';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -6,14 +9,14 @@ import { parseDuration } from '../../schemas/cel/values/time.js';
 import { fitOf, registryOf } from './registry-pattern.js';
 
 export interface CredentialProvider {
-  /** Its whole path. */
+  /** The executable's absolute path. */
   readonly program: string;
   readonly args: readonly string[];
-  /** All of it. */
+  /** The complete environment. */
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly matchImages: readonly string[];
   readonly apiVersion: string;
-  /** For answers that don't say how long they hold. */
+  /** The cache duration for responses that specify none. */
   readonly cacheMs: number;
 }
 
@@ -25,12 +28,12 @@ interface Answer {
   readonly auth?: Record<string, { readonly username?: string; readonly password?: string } | null>;
 }
 
-/** As long as a kubelet waits. */
+/** The same timeout as the kubelet's. */
 const DEADLINE_MS = 60_000;
 
 export class CredentialProviders {
   readonly #kept = new Map<string, { readonly logins: string; readonly untilMs: number }>();
-  /** Pods that start together have the same image. */
+  /** Deduplicates requests, since pods that start together often use the same image. */
   readonly #asked = new Map<string, Promise<string>>();
 
   constructor(
@@ -39,7 +42,7 @@ export class CredentialProviders {
     private readonly logger: Logger,
   ) {}
 
-  /** As Docker configurations. Never rejects: the pull is tried without a provider that fails. */
+  /** Returns credentials in the format of Docker configuration files. Never rejects: a failing provider is skipped. */
   loginsFor(reference: string): Promise<readonly string[]> {
     const nowMs = this.clock.monotonic();
     for (const [key, { untilMs }] of this.#kept) if (untilMs <= nowMs) this.#kept.delete(key);
@@ -79,14 +82,14 @@ export class CredentialProviders {
   }
 }
 
-/** Without tag and digest, and with what Docker takes for granted. */
+/** Returns the repository without tag and digest, with Docker's default registry and namespace filled in. */
 function repositoryOf(reference: string): string {
   const { host, path } = registryOf(reference);
   const name = path.replace(/[:@].*/, '');
   return `${host}/${host === 'docker.io' && !name.includes('/') ? 'library/' : ''}${name}`;
 }
 
-/** By what an answer may say that it holds for. */
+/** Returns the cache key for each possible cacheKeyType. */
 const keysOf = ({ program }: CredentialProvider, image: string): ReadonlyMap<string | undefined, string> =>
   new Map([
     ['Image', `${program} ${image}`],
@@ -97,7 +100,7 @@ const keysOf = ({ program }: CredentialProvider, image: string): ReadonlyMap<str
 const passwordsIn = ({ auth }: Answer) =>
   Object.fromEntries(Object.entries(auth ?? {}).filter(([, login]) => typeof login?.username === 'string'));
 
-/** The parser's own words would quote the text, and with it passwords. */
+/** Hides the parser's error, which would quote the output and with it passwords. */
 function answerIn(text: string): Answer {
   try {
     return JSON.parse(text) ?? {};
@@ -117,7 +120,7 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
         else resolve(stdout);
       },
     );
-    child.stdin?.on('error', () => {}); // It has ended before it read the request: its exit says why.
+    child.stdin?.on('error', () => {}); // The provider exited before reading the request; its exit status says why.
     child.stdin?.end(`${JSON.stringify({ apiVersion, kind: 'CredentialProviderRequest', image })}\n`);
   });
 }

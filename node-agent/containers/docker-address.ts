@@ -1,4 +1,4 @@
-/** Where a Docker Engine is reached. Plain data: whoever decides for an engine hands this on, and it can be kept in a file. */
+/** The address of a Docker Engine. It is plain data, so it can be passed on and stored in a file. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
@@ -7,11 +7,13 @@ export type DockerAddress =
   | {
       readonly host: string;
       readonly port: number;
-      /** A folder with ca.pem, cert.pem and key.pem, as far as they are needed. Without it the connection has no TLS. */
+      /**
+       * A directory with ca.pem, cert.pem and key.pem, as far as needed. Without it, the connection does not use TLS.
+       */
       readonly certificates?: string | undefined;
     };
 
-/** As DOCKER_HOST is written: `unix:///run/docker.sock`, `tcp://127.0.0.1:2376`. */
+/** Formats the address like DOCKER_HOST: `unix:///run/docker.sock` or `tcp://127.0.0.1:2376`. */
 export function dockerHostOf(address: DockerAddress): string {
   if ('socketPath' in address) return `unix://${address.socketPath}`;
   const { host, port } = address;
@@ -19,8 +21,9 @@ export function dockerHostOf(address: DockerAddress): string {
 }
 
 /**
- * For dockerode. All fields are there, also those that don't apply: dockerode takes what is absent from DOCKER_HOST and its kin, and a host from there takes precedence over a socket
- * from here. Throws where a certificate can't be read.
+ * Returns dockerode's options. Every field is set, even if it does not apply: dockerode fills absent ones from
+ * DOCKER_HOST and related variables, and a host from there would override our socket. Throws if a certificate is
+ * unreadable.
  */
 export function dockerOptions(address: DockerAddress) {
   const unix = { socketPath: undefined, host: undefined, port: undefined, protocol: 'http' } as const;
@@ -31,7 +34,7 @@ export function dockerOptions(address: DockerAddress) {
   return { ...plain, host, port, protocol: 'https' as const, ...pemsOf(certificates) };
 }
 
-/** The client's own are there only where the engine asks for them. */
+/** The client certificate and key exist only if the engine requires them. */
 function pemsOf(folder: string) {
   const pem = (name: string) => {
     const file = path.join(folder, name);

@@ -1,4 +1,7 @@
-/** Removes everything that one cluster has in a Docker Engine, without knowing its nodes or pods: for a cluster that is to be gone. */
+/**
+ * Removes everything that one cluster has in a Docker Engine, without knowing its nodes or pods. Used to tear down a
+ * cluster.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { RootWork } from '../root-work/root-tasks.js';
 import type { DockerAddress } from './docker-address.js';
@@ -14,20 +17,23 @@ export interface Removed {
   readonly networks: number;
 }
 
-/** The names under which agents of this cluster have containers here. Throws RuntimeError. */
+/** Returns the names of this cluster's nodes that have containers in the engine. Throws RuntimeError. */
 export async function nodesInDocker(docker: DockerAddress, clusterId: string, clock: Clock): Promise<string[]> {
   const filters = { label: [`${labels.cluster}=${clusterId}`] };
   const found = await new Engine(docker, clock).call((engine) => engine.listContainers({ filters }));
   return [...new Set(found.flatMap(({ Labels }) => Labels[labels.node] ?? []))];
 }
 
-/** Where the engine keeps containers' logs. Throws RuntimeError. */
+/** Returns the directory in which the engine stores container logs. Throws RuntimeError. */
 export async function logFolderIn(docker: DockerAddress, clock: Clock): Promise<string | undefined> {
   const { DockerRootDir }: DockerInfo = await new Engine(docker, clock).call((engine) => engine.info());
   return DockerRootDir && `${DockerRootDir}/containers`;
 }
 
-/** Kills what still runs. Containers go first, because sandboxes hold their network; anonymous volumes go with them. Repeatable; throws RuntimeError. */
+/**
+ * Kills and removes all containers with their anonymous volumes, then the sandboxes, which hold their network.
+ * Idempotent. Throws RuntimeError.
+ */
 export async function removeClusterFromDocker(options: {
   docker: DockerAddress;
   clusterId: string;
@@ -39,7 +45,7 @@ export async function removeClusterFromDocker(options: {
   const found = await engine.call((docker) => docker.listContainers({ all: true, filters }));
   const sandboxes = found.filter(({ Labels }) => Labels[labels.type] === 'sandbox');
   const containers = found.filter(({ Labels }) => Labels[labels.type] !== 'sandbox');
-  // One that is root for an agent that isn't removes itself just now.
+  // The root helper container of a non-root agent may be removing itself at this moment.
   const remove = ({ Id }: { Id: string }) => removeForcibly(engine, Id);
   await Promise.all(containers.map(remove));
   await Promise.all(

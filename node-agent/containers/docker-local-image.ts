@@ -1,9 +1,9 @@
-/** An image made on this machine and put into its Docker Engine, for what has no registry. */
+/** Builds an image locally and loads it into the Docker Engine, for use without a registry. */
 import Docker from 'dockerode';
 import { type DockerAddress, dockerOptions } from './docker-address.js';
 import { buildBusyboxImage, type BusyboxImageOptions } from './local-image.js';
 
-/** Answers with the image's id. Repeatable: an image with this content is left as it is. */
+/** Returns the image ID. Idempotent: an existing image with the same content is left unchanged. */
 export function putBusyboxImage(docker: DockerAddress, tag: string, options: BusyboxImageOptions): Promise<string> {
   return buildBusyboxImage(new Docker(dockerOptions(docker)), tag, options);
 }

@@ -1,6 +1,7 @@
 /**
- * A program of this machine, run as root by the Docker Engine, for an agent that isn't root. It sees the machine's files as the engine does: it enters the mount namespace of the process
- * that starts the engine's containers. So what it mounts is there for pods, also where the engine runs without root or in a namespace of its own.
+ * Runs a host executable as root through the Docker Engine, for an agent that is not root. The process enters the mount
+ * namespace of the process that starts the engine's containers. Its mounts are therefore visible to pods, even if the
+ * engine is rootless or has its own mount namespace.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { PassThrough, type Readable, type Writable } from 'node:stream';
@@ -16,12 +17,12 @@ import { removeForcibly } from './docker/remove.js';
 
 export interface RootProcessOptions {
   readonly docker: DockerAddress;
-  /** `down` finds by it what a killed agent left. */
+  /** Lets `troupe down` find the containers that a killed agent left behind. */
   readonly clusterId: string;
   readonly clock: Clock;
 }
 
-/** As far as a child process is the same. What it writes ends when it does. */
+/** The subset of a child process that is needed here. The output streams end when the process exits. */
 export interface RootProcess {
   readonly stdin: Writable;
   readonly stdout: Readable;
@@ -31,9 +32,12 @@ export interface RootProcess {
 
 export type StartAsRoot = (command: readonly string[]) => Promise<RootProcess>;
 
-/** The machine's own programs and libraries: the image has none. */
+/** The host's executables and libraries are mounted, because the image has none. */
 const userland = ['/bin', '/sbin', '/lib', '/lib64', '/usr'];
-/** To enter namespaces, to mount, to end processes, and to do with files whatever their owners and modes are. A privileged container would ask for all that there are, which not every machine has. */
+/**
+ * The capabilities needed to enter namespaces, mount, kill processes and access any file. A privileged container would
+ * request all capabilities, which some machines do not have.
+ */
 const capabilities = [
   'CHOWN',
   'DAC_OVERRIDE',
@@ -45,9 +49,9 @@ const capabilities = [
   'SYS_CHROOT',
   'SYS_PTRACE',
 ];
-/** Where the container has the machine's /proc: its own may know no process but its own. */
+/** Where the host's /proc is mounted. The container's own /proc may show only its own processes. */
 const machineProc = '/machine-proc';
-/** The container's parent is the process that started it, on the machine's side. */
+/** Enters the mount namespace of the container's parent, which is the host process that started it. */
 const entering = `
 while read -r name value; do
   [ "$name" = PPid: ] && parent=$value
@@ -55,7 +59,7 @@ done < ${machineProc}/self/status
 exec nsenter "-m${machineProc}/$parent/ns/mnt" "$@"
 `;
 
-/** For their names, by which whoever lists containers knows them. */
+/** A counter for recognizable container names. */
 let started = 0;
 
 /** Throws RuntimeError. */
@@ -104,7 +108,7 @@ function containerOf(command: readonly string[], clusterId: string, isRootless: 
       CapDrop: ['ALL'],
       CapAdd: capabilities,
       SecurityOpt: ['seccomp=unconfined', 'apparmor=unconfined', 'label=disable'],
-      // An engine without root has no right to the machine's processes.
+      // A rootless engine may not join the host's PID namespace.
       ...(isRootless ? {} : { PidMode: 'host' }),
       UsernsMode: 'host',
       NetworkMode: 'none',
@@ -114,9 +118,10 @@ function containerOf(command: readonly string[], clusterId: string, isRootless: 
   };
 }
 
-/** Before it starts, so that nothing is missed. */
+/** Attaches before the container starts, so that no output is missed. */
 async function attach(engine: Engine, id: string): Promise<RootProcess> {
-  // As in exec.ts: dockerode sends a request without a body at once only with `stdin: false`, and the connection goes both ways all the same.
+  // As in exec.ts: dockerode sends a bodyless request immediately only with `stdin: false`. The connection is still
+  // bidirectional.
   const query = { stream: true, stdin: true, stdout: true, stderr: true };
   const options = { hijack: true, stdin: false, _query: query, _body: {} };
   const connection = await engine.call((api) => api.getContainer(id).attach(options));
@@ -126,7 +131,7 @@ async function attach(engine: Engine, id: string): Promise<RootProcess> {
   connection.on('data', (chunk: Buffer) => {
     for (const { source, data } of frames.push(chunk)) (source === 'stdout' ? stdout : stderr).write(data);
   });
-  connection.on('error', () => {}); // It closes then, too.
+  connection.on('error', () => {}); // A close event follows.
   connection.once('close', () => {
     stderr.end();
     stdout.end();

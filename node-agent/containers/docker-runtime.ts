@@ -1,4 +1,7 @@
-/** Containers by a Docker Engine, through dockerode. What must survive the agent is in names and labels; this class keeps nothing that matters. */
+/**
+ * Implements the container runtime on a Docker Engine, through dockerode. All state that must survive the agent is in
+ * container names and labels; this class only caches.
+ */
 import { hostname, release } from 'node:os';
 import path from 'node:path';
 import type Docker from 'dockerode';
@@ -49,28 +52,31 @@ export interface DockerRuntimeOptions {
   readonly clusterId: string;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** This process itself where it is absent, which must be root then. */
+  /** Performs tasks that need root. Defaults to this process, which must then be root. */
   readonly asRoot?: RootWork;
-  /** Likewise. */
+  /** Starts processes as root. Defaults to child processes of this one. */
   readonly startAsRoot?: StartAsRoot;
-  /** The Docker network of pods; made (and removed by `removeNetworks`) unless it is Docker's default `bridge`. */
+  /**
+   * The Docker network for pods. Unless it is Docker's default `bridge`, it is created on demand and removed by
+   * `removeNetworks`.
+   */
   readonly network?: string;
-  /** Joins pods to the network instead of Docker, where that can be. */
+  /** Sets up pod network interfaces in place of Docker, where possible. */
   readonly interfaces?: PodInterfaces | undefined;
-  /** Leads ports of the machine to those pods. */
+  /** Forwards host ports to the pods that `interfaces` has connected. */
   readonly hostPorts?: HostPorts | undefined;
-  /** Files with Docker configurations, there or not. */
+  /** Docker configuration files with registry credentials. They need not exist. */
   readonly loginFiles?: readonly string[];
   readonly credentials?: Pick<CredentialProviders, 'loginsFor'> | undefined;
 }
 
-/** Short, because no pod of the node starts meanwhile. */
+/** Short, because no pod on the node can start in the meantime. */
 const STRANDED_GRACE_SECONDS = 2;
 
 const byId = <T extends { readonly id: string }>(all: readonly T[]): ReadonlyMap<string, T> =>
   new Map(all.map((one) => [one.id, one]));
 
-/** Without those that have gone since they were listed. */
+/** Inspects the listed containers and omits those that have disappeared since. */
 async function present<T>(
   listed: readonly ContainerInfo[],
   look: (one: ContainerInfo) => T | Promise<T | undefined>,
@@ -88,12 +94,15 @@ export class DockerRuntime implements ContainerRuntime {
   private readonly execs: DockerExec;
   private readonly stopper: Stopper;
   private readonly watches = new Set<DockerEvents>();
-  /** Undefined until the engine has said where it is. */
+  /** Undefined until the engine has reported it. */
   private logFolder: string | undefined;
-  /** What pods were last given. */
+  /** The pod cgroup settings that were last applied. */
   private shared = '';
   private isAdopted = false;
-  /** What has exited or still runs is as it was, so a repeated list need not ask for it again: that was most of what an idle agent did. */
+  /**
+   * The previous listing. Exited and still-running containers are not inspected again, which would dominate an idle
+   * agent's CPU use.
+   */
   private listed = { sandboxes: byId<Sandbox>([]), containers: byId<ContainerState>([]) };
 
   constructor(private readonly options: DockerRuntimeOptions) {
@@ -115,7 +124,7 @@ export class DockerRuntime implements ContainerRuntime {
   }
 
   async info(): Promise<RuntimeInfo> {
-    this.sandboxes.prepare().catch(() => {}); // What pods need is made before the first one; what fails is said by that.
+    this.sandboxes.prepare().catch(() => {}); // Prepare early. Creating the first sandbox reports any failure.
     const info: DockerInfo = await this.engine.call((docker) => docker.info());
     const here = { name: hostname(), kernel: release() };
     this.logFolder = logFolderOf(info, here);
@@ -142,7 +151,7 @@ export class DockerRuntime implements ContainerRuntime {
     const rest = found.filter((container) => !isSandbox(container));
     if (!this.isAdopted) await this.guardStranded(rest, there);
     for (const id of this.listed.sandboxes.keys()) if (!there.has(id)) this.options.hostPorts?.close(id);
-    // Nobody waits for it, since pods without such ports don't depend on it.
+    // Not awaited, since pods without host ports do not depend on it.
     this.options.hostPorts
       ?.apply()
       .catch((error: Error) => this.options.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
@@ -170,7 +179,7 @@ export class DockerRuntime implements ContainerRuntime {
     interfaces.adopted();
   }
 
-  /** What can't be joined to the network is gone afterwards. */
+  /** Adopts a sandbox. One that cannot be connected to the network is removed. */
   private adopt(id: string): Promise<Sandbox | undefined> {
     return this.sandboxes.adopt(id).catch((error: RuntimeError) => {
       if (error.kind !== 'start-failed') throw error;
@@ -217,7 +226,7 @@ export class DockerRuntime implements ContainerRuntime {
   async shareOut(pods: readonly PodCgroup[]): Promise<void> {
     const { asRoot = performRootTask } = this.options;
     const text = JSON.stringify(pods);
-    if (this.options.asRoot && text === this.shared) return; // A process of root's would be started for nothing.
+    if (this.options.asRoot && text === this.shared) return; // Avoids starting a root helper process for nothing.
     await asRoot({ kind: 'shares', pods });
     this.shared = text;
   }
@@ -238,7 +247,7 @@ export class DockerRuntime implements ContainerRuntime {
     return this.images.find(reference);
   }
 
-  /** Read anew each time, since people log in when a pull has failed. */
+  /** Rereads the files every time, because users run `docker login` after a pull has failed. */
   async logins(reference: string): Promise<readonly string[]> {
     const { loginFiles = [], credentials } = this.options;
     const kept = await Promise.all(loginFiles.map((file) => readFile(file, 'utf8').catch(() => '')));
@@ -281,7 +290,7 @@ export class DockerRuntime implements ContainerRuntime {
     return this.logFolder && path.join(this.logFolder, id, id && `${id}-json.log`);
   }
 
-  /** What a container uses; undefined for one that is gone. */
+  /** Returns a container's resource usage, or undefined if the container is gone. */
   async stats(id: string): Promise<EngineStats | undefined> {
     const options = { stream: false, 'one-shot': true } as const;
     const found = await this.engine.find((docker) => docker.getContainer(id).stats(options));
@@ -310,7 +319,7 @@ export class DockerRuntime implements ContainerRuntime {
     };
   }
 
-  /** For `down`: removes every sandbox, container and network of this node. Repeatable. */
+  /** Removes every sandbox, container and network of this node, for `troupe down`. Idempotent. */
   async removeAll(): Promise<void> {
     const filters = { label: ownerFilter(this.owner) };
     const found = await this.engine.call((docker) => docker.listContainers({ all: true, filters }));
@@ -320,7 +329,7 @@ export class DockerRuntime implements ContainerRuntime {
     await removeNetworks(this.engine, this.owner);
   }
 
-  /** Containers go on; only the watching ends. */
+  /** Stops watching events. Containers keep running. */
   async close(): Promise<void> {
     for (const events of this.watches) events.close();
     this.watches.clear();

@@ -1,9 +1,9 @@
-/** ContainerSpec → what Docker's create takes: pure. */
+/** Translates a ContainerSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions, HostConfig, MountSettings } from 'dockerode';
 import type { ContainerResources, ContainerSpec, Device, Mount } from '../container-runtime.js';
 import { containerLabels, containerNameOf, type Owner } from './identity.js';
 
-/** What a container has of its pod's sandbox. */
+/** The namespaces that a container shares with its pod's sandbox. */
 export interface SandboxNamespaces {
   readonly id: string;
   readonly hostNetwork: boolean;
@@ -13,24 +13,27 @@ export interface SandboxNamespaces {
   readonly runtimeHandler?: string | undefined;
 }
 
-/** As kubelet: 10 MiB a file, five files. */
+/** The kubelet's log rotation defaults: five files of 10 MiB. */
 const LOG_CONFIG = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '5' } };
-/** Docker's own choice is private, too, but for folders above its own, where it refuses that. */
+/**
+ * `None` is left to Docker, which also defaults to private but would reject an explicit `rprivate` for parents of its
+ * own data directory.
+ */
 const PROPAGATION = { None: undefined, HostToContainer: 'rslave', Bidirectional: 'rshared' } as const;
 
-/** With what came in version 1.44 of the API, which the types don't know. */
+/** Includes the options added in API version 1.44, which the type definitions lack. */
 interface BindOptions {
   readonly Propagation?: 'rslave' | 'rshared' | 'rprivate';
   readonly ReadOnlyNonRecursive?: boolean;
   readonly ReadOnlyForceRecursive?: boolean;
 }
 
-/** Left to itself Docker makes also read-only what is mounted below. */
+/** By default Docker also makes submounts read-only. */
 function recursionOf({ recursiveReadOnly }: Mount): BindOptions {
   return recursiveReadOnly ? { ReadOnlyForceRecursive: true, Propagation: 'rprivate' } : { ReadOnlyNonRecursive: true };
 }
 
-/** `Mounts` refuse a missing source, where `Binds` would make a directory of root's. */
+/** Uses `Mounts`, which rejects a missing source. `Binds` would create a root-owned directory. */
 function mountOf(mount: Mount): Omit<MountSettings, 'BindOptions'> & { readonly BindOptions?: BindOptions } {
   const propagation = PROPAGATION[mount.propagation ?? 'None'];
   const options: BindOptions = {
@@ -63,18 +66,19 @@ function namespaceOptions(sandbox: SandboxNamespaces, target: string | undefined
   };
 }
 
-/** What can also be changed while a container runs. */
+/** The resource options, which can also be changed while a container runs. */
 export function resourceOptions(resources: ContainerResources): Partial<HostConfig> {
   const { cpuShares, memoryBytes, cpuQuotaMicros, cpuPeriodMicros, pidsLimit } = resources;
   return {
     CpuShares: Math.max(2, cpuShares),
     ...(cpuQuotaMicros ? { CpuQuota: Math.max(1000, cpuQuotaMicros), CpuPeriod: cpuPeriodMicros ?? 100_000 } : {}),
-    ...(memoryBytes ? { Memory: memoryBytes, MemorySwap: memoryBytes } : {}), // Equal: no swap, as Kubernetes has it.
+    // Equal values disable swap, as in Kubernetes.
+    ...(memoryBytes ? { Memory: memoryBytes, MemorySwap: memoryBytes } : {}),
     ...(pidsLimit ? { PidsLimit: pidsLimit } : {}),
   };
 }
 
-/** `seccompProfile` is the JSON text of a Localhost profile: Docker takes no path here. */
+/** `seccompProfile` is the JSON text of a Localhost profile, because Docker's API does not accept a path. */
 function securityOptions({ security }: ContainerSpec, seccompProfile: string | undefined): Partial<HostConfig> {
   const options: string[] = [];
   if (security.noNewPrivileges) options.push('no-new-privileges');
@@ -92,7 +96,10 @@ function securityOptions({ security }: ContainerSpec, seccompProfile: string | u
   };
 }
 
-/** Docker sets HOSTNAME by itself; command and args have Kubernetes' meaning because Docker drops the image's Cmd when Entrypoint is given. */
+/**
+ * Docker sets HOSTNAME itself. `command` and `args` have Kubernetes' semantics because Docker drops the image's Cmd
+ * when Entrypoint is set.
+ */
 export function containerOptions(
   spec: ContainerSpec,
   owner: Owner,
@@ -111,7 +118,7 @@ export function containerOptions(
     Tty: spec.tty,
     OpenStdin: spec.stdin,
     StdinOnce: spec.stdinOnce,
-    Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores the image's.
+    Healthcheck: { Test: ['NONE'] }, // Kubernetes ignores the image's health check.
     HostConfig: {
       ...namespaceOptions(sandbox, spec.targetId),
       ...resourceOptions(spec.resources),

@@ -1,4 +1,4 @@
-/** The life of a pod's containers in Docker. */
+/** Creates, starts, inspects, updates and removes pods' containers in Docker. */
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -16,13 +16,13 @@ import { type Labels, labels, type Owner, podOf, containerNameOf } from './ident
 import { removeForcibly } from './remove.js';
 import type { DockerSandboxes } from './sandboxes.js';
 
-/** Where a kubelet looks for them, and tools that install profiles put them. */
+/** The kubelet's seccomp directory, where tools install profiles. */
 const SECCOMP_PROFILES = '/var/lib/kubelet/seccomp';
 const SIGNALLED = 128;
 const SIGKILL_EXIT = 137;
 const MEMORY_BYTES_MIN = 6 * 1024 ** 2;
 
-/** Docker writes year 1 for "never". */
+/** Docker uses the year 1 for "never". */
 function timeOf(text: string | undefined): number | undefined {
   const ms = text ? Date.parse(text) : Number.NaN;
   return ms > 0 ? ms : undefined;
@@ -30,7 +30,7 @@ function timeOf(text: string | undefined): number | undefined {
 
 function stateNameOf(status: string): ContainerState['state'] {
   if (status === 'exited' || status === 'dead' || status === 'removing') return 'exited';
-  return status === 'created' ? 'created' : 'running'; // A paused one still runs, as far as its pod is concerned.
+  return status === 'created' ? 'created' : 'running'; // A paused container counts as running for its pod.
 }
 
 function exitOf({ State: state }: ContainerInspectInfo): Partial<ContainerState> {
@@ -38,9 +38,10 @@ function exitOf({ State: state }: ContainerInspectInfo): Partial<ContainerState>
   return {
     exitCode,
     ...(exitCode > SIGNALLED && exitCode < SIGNALLED + 65 ? { signal: exitCode - SIGNALLED } : {}),
-    // Docker says OOMKilled also when only a child was killed and the container went on to end by itself.
+    // Docker also sets OOMKilled if only a child was killed and the container later exited by itself.
     oomKilled: state.OOMKilled && exitCode === SIGKILL_EXIT,
-    // Two processes of Docker's take the two times: one that ended at once may seem to have ended before it began.
+    // Different Docker processes record the two times, so a short-lived container can appear to finish before it
+    // started.
     finishedAtMs: Math.max(timeOf(state.FinishedAt) ?? 0, timeOf(state.StartedAt) ?? 0) || undefined,
   };
 }
@@ -65,7 +66,7 @@ function containerStateOf(found: ContainerInspectInfo): ContainerState {
   };
 }
 
-/** Docker's own words name no field of the pod. */
+/** Checked here because Docker's own error does not name the pod field to fix. */
 function checkMemory({ memoryBytes }: ContainerResources): void {
   if (memoryBytes === undefined || memoryBytes >= MEMORY_BYTES_MIN) return;
   const why = `Docker gives no container less than 6Mi of memory, and its limit is ${memoryBytes} bytes`;
@@ -96,7 +97,7 @@ export class DockerContainers {
     }
   }
 
-  /** Repeatable. Throws `start-failed` with the engine's words, e.g. that the executable is not there. */
+  /** Idempotent. Throws `start-failed` with the engine's message, for example if the executable does not exist. */
   async start(id: string): Promise<void> {
     await this.engine.urgent((docker) => docker.getContainer(id).start(), 'start-failed');
   }
@@ -106,7 +107,10 @@ export class DockerContainers {
     return found && containerStateOf(found);
   }
 
-  /** Repeatable. Throws `not-found`, and `invalid` with the engine's words, or where the container uses more memory than it would have: cgroup v2 would kill it at once. */
+  /**
+   * Idempotent. Throws `not-found`, or `invalid` if the engine rejects the update or the container uses more memory
+   * than the new limit, for which cgroup v2 would kill it immediately.
+   */
   async updateResources(id: string, resources: ContainerResources): Promise<void> {
     const { memoryBytes } = resources;
     const used = memoryBytes === undefined ? 0 : await (await import('./held-memory.js')).heldMemoryOf(this.engine, id);
@@ -115,7 +119,7 @@ export class DockerContainers {
     await this.engine.call((docker) => docker.getContainer(id).update(resourceOptions(resources)));
   }
 
-  /** Only root may look at logs: they count for nothing elsewhere. */
+  /** Only root can read the log files. For other users they count as zero. */
   async written(id: string): Promise<{ layerBytes: number; logBytes: number } | undefined> {
     const answer = await this.engine.read(`/containers/${id}/json`, { size: true }).catch((error: RuntimeError) => {
       if (error.kind === 'not-found') return undefined;

@@ -1,4 +1,7 @@
-/** The connection to one Docker Engine: its API version is negotiated, its errors become RuntimeErrors, its requests have deadlines. */
+/**
+ * The connection to one Docker Engine. It negotiates the API version, converts errors to RuntimeErrors and puts
+ * deadlines on requests.
+ */
 import { availableParallelism } from 'node:os';
 import type { Readable } from 'node:stream';
 import Docker from 'dockerode';
@@ -7,11 +10,11 @@ import { RuntimeError } from '../container-runtime.js';
 import { type DockerAddress, dockerOptions } from '../docker-address.js';
 import { Limiter } from './limiter.js';
 
-/** The newest API that was tried; an older engine is spoken to in its own. */
+/** The newest API version that has been tested. An older engine's own version is used for it. */
 const API_VERSION_MAX = '1.47';
 const NOT_MODIFIED = 304;
 const CALL_DEADLINE_MS = 120_000;
-/** More at once make dockerd no faster, and each of them slower. */
+/** More concurrency does not increase dockerd's throughput and slows down each call. */
 const HEAVY_CALLS_MAX = Math.max(4, availableParallelism());
 
 interface DockerError extends Error {
@@ -20,10 +23,10 @@ interface DockerError extends Error {
   code?: string;
 }
 
-/** dockerode's own, before the words of the engine. */
+/** The prefix that dockerode adds to the engine's message. */
 const PREFACE = /^\(HTTP code \d+\) .*? - /;
 
-/** What the engine said, without dockerode's preface. */
+/** Returns the engine's error message without dockerode's prefix. */
 export function messageOf(error: unknown): string {
   const { json, message } = error as DockerError;
   return json?.message ?? message?.replace(PREFACE, '').trim() ?? String(error);
@@ -33,13 +36,16 @@ function statusCodeOf(error: unknown): number | undefined {
   return (error as DockerError).statusCode;
 }
 
-/** `kind` is for what the engine itself refused; a lost connection is `unavailable`, a missing thing `not-found`. */
+/**
+ * `kind` applies to errors that the engine returned. A lost connection becomes `unavailable` and a missing object
+ * `not-found`.
+ */
 export function asRuntimeError(error: unknown, kind: RuntimeError['kind'] = 'invalid'): RuntimeError {
   if (error instanceof RuntimeError) return error;
   const status = statusCodeOf(error);
   if (status === undefined) return new RuntimeError('unavailable', messageOf(error));
   const message = messageOf(error);
-  // A start also answers 404 when the executable is missing.
+  // A start also returns 404 when the executable is missing.
   if (status === 404 && (kind !== 'start-failed' || /No such container/i.test(message))) {
     return new RuntimeError('not-found', message);
   }
@@ -48,7 +54,7 @@ export function asRuntimeError(error: unknown, kind: RuntimeError['kind'] = 'inv
 
 const numbersOf = (version: string) => version.split('.').map(Number);
 
-/** The smaller of the engine's version and the newest known; undefined for what is no version. */
+/** Returns the lower of the engine's version and the newest known one, or undefined for an invalid version. */
 export function negotiatedVersion(engine: string | undefined): string | undefined {
   if (!engine || !/^\d+\.\d+$/.test(engine)) return undefined;
   const [major = 0, minor = 0] = numbersOf(engine);
@@ -56,7 +62,9 @@ export function negotiatedVersion(engine: string | undefined): string | undefine
   return major < majorMax || (major === majorMax && minor < minorMax) ? engine : API_VERSION_MAX;
 }
 
-/** Requests go through `call`; `heavy` ones (create, start, remove) also wait for their turn. */
+/**
+ * All requests go through `call`. Expensive ones (create, start, remove) use `heavy`, which limits their concurrency.
+ */
 export class Engine {
   readonly docker: Docker;
   private readonly clock: Clock;
@@ -68,7 +76,7 @@ export class Engine {
     this.clock = clock;
   }
 
-  /** Throws RuntimeError; `kind` for what the engine refuses. */
+  /** Throws RuntimeError, with `kind` if the engine rejects the request. */
   async call<T>(
     request: (docker: Docker) => Promise<T>,
     kind: RuntimeError['kind'] = 'invalid',
@@ -76,7 +84,7 @@ export class Engine {
   ): Promise<T> {
     await this.negotiate();
     return this.withDeadline(request(this.docker), deadlineMs).catch((error: unknown) => {
-      if (statusCodeOf(error) === NOT_MODIFIED) return undefined as T; // Started or stopped already: what was asked for.
+      if (statusCodeOf(error) === NOT_MODIFIED) return undefined as T; // Already started or stopped, as requested.
       throw asRuntimeError(error, kind);
     });
   }
@@ -85,12 +93,15 @@ export class Engine {
     return this.heavyCalls.run(() => this.call(request, kind));
   }
 
-  /** As `heavy`, before what only waits: a pod that was begun is finished before the next, so that of many pods the first run early. */
+  /**
+   * Like `heavy`, but goes first in the queue. A pod that is being started is finished before the next, so the first of
+   * many pods run early.
+   */
   urgent<T>(request: (docker: Docker) => Promise<T>, kind: RuntimeError['kind'] = 'invalid'): Promise<T> {
     return this.heavyCalls.run(() => this.call(request, kind), true);
   }
 
-  /** Undefined where the engine answers 404; repeats nothing. */
+  /** Returns undefined if the engine responds with 404. Does not retry. */
   async find<T>(request: (docker: Docker) => Promise<T>): Promise<T | undefined> {
     try {
       return await this.call(request);
@@ -100,7 +111,7 @@ export class Engine {
     }
   }
 
-  /** A GET whose answer is read as it comes: dockerode would keep it whole. Throws RuntimeError. */
+  /** Sends a GET and streams the response, which dockerode would buffer. Throws RuntimeError. */
   async read(path: string, query: Record<string, unknown>, signal?: AbortSignal): Promise<Readable> {
     await this.negotiate();
     const options = { ...query, ...(signal ? { abortSignal: signal } : {}) };
@@ -119,7 +130,7 @@ export class Engine {
     });
   }
 
-  /** After the engine was away it may be another one. */
+  /** Negotiates the version again, because the engine may have been replaced while it was unavailable. */
   renegotiate(): void {
     if (!this.negotiated) return;
     this.negotiated = undefined;

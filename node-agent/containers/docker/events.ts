@@ -1,4 +1,4 @@
-/** Docker's event stream, resumed where it broke off. */
+/** Follows Docker's event stream and resumes it after an interruption. */
 import type { Readable } from 'node:stream';
 import { type Clock, sleep, type Timer } from '../../../runtime/process/clock.js';
 import type { Logger } from '../../../runtime/process/logger.js';
@@ -25,7 +25,7 @@ const KINDS: Readonly<Record<string, RuntimeEvent['kind']>> = {
   destroy: 'removed',
 };
 
-/** Undefined for what pods don't care about. */
+/** Returns undefined for events that are irrelevant to pods. */
 export function runtimeEventOf({ Action, Actor }: DockerEvent): RuntimeEvent | undefined {
   const kind = KINDS[Action];
   const { ID: id, Attributes: attributes } = Actor;
@@ -36,7 +36,7 @@ export function runtimeEventOf({ Action, Actor }: DockerEvent): RuntimeEvent | u
 
 export class DockerEvents {
   private readonly stopped = new AbortController();
-  /** As Docker takes it: seconds with a fraction. */
+  /** In Docker's format: fractional seconds. */
   private since: string;
   private resyncTimer: Timer | undefined;
 
@@ -66,8 +66,8 @@ export class DockerEvents {
   }
 
   /**
-   * A stream that ends says nothing about containers: with live-restore they go on while dockerd is away. So nothing is concluded until it answers again; then
-   * what happened meanwhile comes by `since`, and the resync finds what Docker forgot.
+   * A closed stream says nothing about containers: with live-restore they keep running while dockerd is down. Once it
+   * responds again, `since` replays the missed events and the resync finds those that Docker has forgotten.
    */
   private async follow(): Promise<void> {
     const { signal } = this.stopped;
@@ -100,7 +100,8 @@ export class DockerEvents {
     try {
       for await (const event of jsonLines<DockerEvent>(stream)) {
         if (this.stopped.signal.aborted) return;
-        // A millisecond back, since JSON rounds the nanoseconds: an event told twice does no harm, a lost one costs 30 s.
+        // Go back one millisecond, since JSON rounds the nanoseconds. A duplicate event is harmless, whereas a lost one
+        // costs 30 s.
         this.since = (event.timeNano / 1e9 - 0.001).toFixed(3);
         const known = runtimeEventOf(event);
         if (known) this.onEvent(known);

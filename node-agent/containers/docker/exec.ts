@@ -1,4 +1,4 @@
-/** Commands run inside containers, and attaching to a container's own process. */
+/** Executes commands in containers and attaches to a container's main process. */
 import type { Socket } from 'node:net';
 import type { Container, Exec } from 'dockerode';
 import type { BusStream } from '../../../bus/stream.js';
@@ -12,14 +12,17 @@ import { pump } from './pump.js';
 const OUTPUT_BYTES_MAX = 16_384;
 const EXIT_POLL_MS = 10;
 const EXIT_POLLS_MAX = 200;
-/** Docker closes the output of a container that ends within milliseconds. */
+/** Docker closes an exited container's output within milliseconds. */
 const LAST_OUTPUT_MS = 500;
-/** Whoever attaches to a container as young as this wants to see all that it says. */
+/** A client that attaches to a container this young expects to see all of its output. */
 const YOUNG_MS = 10_000;
 
-/** Docker holds the first key of the sequence back until the next comes: by default that is Ctrl-P, by which shells go back to the last command. None can't be said, so it is one that nobody types. */
+/**
+ * Docker holds back the first key of the detach sequence until the next key arrives. The default is Ctrl-P, which
+ * shells use for the previous command. Detaching cannot be disabled, so this is a sequence that nobody types.
+ */
 const NO_DETACHING = 'ctrl-@,ctrl-^,ctrl-@,ctrl-_,ctrl-@,ctrl-^';
-/** What Docker writes as the output of a command that it could not start. */
+/** Docker's output for a command that it could not start. */
 const NOT_STARTED = /^OCI runtime exec failed: /;
 
 interface Streams {
@@ -29,7 +32,7 @@ interface Streams {
   readonly tty: boolean;
 }
 
-/** As Go's %q prints a command: `["sh" "-c" "true"]`. */
+/** Formats a command like Go's %q: `["sh" "-c" "true"]`. */
 const quoted = (command: readonly string[]) => `[${command.map((word) => JSON.stringify(word)).join(' ')}]`;
 
 export class DockerExec {
@@ -39,7 +42,7 @@ export class DockerExec {
     private readonly asRoot: RootWork,
   ) {}
 
-  /** Resolves with the exit code; a client that goes away takes the process with it. Throws RuntimeError. */
+  /** Resolves with the exit code. If the client disconnects, the process is killed. Throws RuntimeError. */
   async run(
     id: string,
     options: Streams & { readonly command: readonly string[] },
@@ -53,7 +56,10 @@ export class DockerExec {
     return this.exitCode(exec);
   }
 
-  /** The first 16 KiB of stdout and stderr together. Throws `timeout`, having killed the process, and `start-failed`. */
+  /**
+   * Returns the first 16 KiB of stdout and stderr combined. Throws `timeout` after killing the process, or
+   * `start-failed`.
+   */
   async runSync(id: string, command: readonly string[], timeoutMs: number) {
     const streams = { stdin: false, stdout: true, stderr: true, tty: false };
     const exec = await this.create(id, command, streams);
@@ -69,7 +75,7 @@ export class DockerExec {
     return { exitCode: await this.exitCode(exec), output };
   }
 
-  /** Resolves at the container's end. Throws RuntimeError, also where the container had ended before. */
+  /** Resolves when the container exits. Throws RuntimeError, also if the container had already exited. */
   async attach(id: string, options: Streams, stream: BusStream): Promise<void> {
     const container = this.engine.docker.getContainer(id);
     const found = await this.engine.call(() => container.inspect());
@@ -77,8 +83,8 @@ export class DockerExec {
     const stdin = options.stdin && found.Config.OpenStdin;
     const outputs = { stdout: options.stdout, stderr: options.stderr && !tty };
     const query = { stream: true, stdin, ...outputs, detachKeys: NO_DETACHING };
-    // dockerode would send the options as a body too, and the container would read that as its input. A request without a body must be ended at
-    // once to be sent at all, which is what `stdin: false` does; the connection it becomes goes both ways all the same.
+    // dockerode would also send the options as a body, which the container would read as input. A bodyless request is
+    // sent only once it is ended, which `stdin: false` does. The hijacked connection is still bidirectional.
     const attach = { hijack: true, stdin: false, _query: query, _body: {} };
     const socket = (await this.engine.call(() => container.attach(attach))) as unknown as Socket;
     let cameTooLate = false;
@@ -94,13 +100,13 @@ export class DockerExec {
     if (cameTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has ended`);
   }
 
-  /** Before anybody was attached: kubectl shows the log where it is told that it came too late. */
+  /** Whether the container wrote output before the client attached. kubectl falls back to the log when attach fails. */
   private async hasSpoken(container: Container): Promise<boolean> {
     const last = { stdout: true, stderr: true, follow: false, tail: 1 } as const;
     return (await this.engine.call(() => container.logs(last))).length > 0;
   }
 
-  /** Docker accepts a connection to a container that has ended, sends nothing on it, and never closes it. */
+  /** Docker accepts a connection to an exited container, sends nothing and never closes it. */
   private async closeIfTooLate(container: Container, socket: Socket): Promise<boolean> {
     const bytesBefore = socket.bytesRead;
     const { State } = await this.engine.call(() => container.inspect());
@@ -128,7 +134,7 @@ export class DockerExec {
     return (await this.engine.call(() => exec.start({ hijack: true, stdin, Tty: tty }))) as unknown as Socket;
   }
 
-  /** Docker closes the output a moment before it knows the code. */
+  /** Polls, because Docker closes the output shortly before it knows the exit code. */
   private async exitCode(exec: Exec): Promise<number> {
     for (let poll = 0; poll < EXIT_POLLS_MAX; poll++) {
       const { Running, ExitCode } = await this.engine.call(() => exec.inspect());
@@ -138,7 +144,10 @@ export class DockerExec {
     throw new RuntimeError('timeout', 'the command gave no exit code');
   }
 
-  /** Undefined where it has ended. Docker hands over the connection before there is a process. */
+  /**
+   * Returns undefined if the process has exited. Polls, because Docker returns the connection before the process
+   * exists.
+   */
   private async pidOf(exec: Exec): Promise<number | undefined> {
     for (let poll = 0; poll < EXIT_POLLS_MAX; poll++) {
       const { Pid, Running, ExitCode } = await this.engine.call(() => exec.inspect());
@@ -168,7 +177,7 @@ async function collect(socket: Socket): Promise<string> {
       }
     }
   } catch {
-    // A connection that breaks off shows in the exit code, or in its absence.
+    // A broken connection shows in the exit code, or in its absence.
   }
   return Buffer.concat(parts).subarray(0, OUTPUT_BYTES_MAX).toString();
 }

@@ -1,4 +1,7 @@
-/** Docker's multiplexed stream: a header of 8 bytes (1 stdout, 2 stderr; length) before each piece of output. */
+/**
+ * A frame of Docker's multiplexed stream. Each has an 8-byte header with the source (1 stdout, 2 stderr) and the
+ * length.
+ */
 export interface OutputFrame {
   readonly source: 'stdout' | 'stderr';
   readonly data: Buffer;
@@ -6,7 +9,7 @@ export interface OutputFrame {
 
 const HEADER = 8;
 
-/** Cuts chunks into frames, whatever way they arrive. */
+/** Splits arbitrary chunks into frames. */
 export class FrameParser {
   private rest: Buffer = Buffer.alloc(0);
 
@@ -24,7 +27,7 @@ export class FrameParser {
   }
 }
 
-/** A terminal's output has no frames: all of it is stdout. */
+/** A terminal's output is not framed; all of it is stdout. */
 export class RawParser {
   push(chunk: Buffer): OutputFrame[] {
     return [{ source: 'stdout', data: chunk }];

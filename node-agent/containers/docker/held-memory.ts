@@ -1,9 +1,12 @@
-/** The memory that a container could not give back. */
+/** Measures a container's working set: the memory that cannot be reclaimed. */
 import { CgroupUsage } from '../../kubelet-api/cgroup-usage.js';
 import type { Engine } from './engine.js';
 import { engineStats } from './stats.js';
 
-/** The kernel is asked first, since Docker counts nothing for pods whose network isn't its own. Docker is asked where the machine is another. Throws RuntimeError. */
+/**
+ * Reads the cgroup first, because Docker reports no statistics for pods whose network it does not manage. Falls back to
+ * Docker if the engine is on another machine. Throws RuntimeError.
+ */
 export async function heldMemoryOf(engine: Engine, id: string): Promise<number> {
   const { HostConfig, Id } = await engine.call((docker) => docker.getContainer(id).inspect());
   const counted = HostConfig.CgroupParent ? new CgroupUsage('/').container(HostConfig.CgroupParent, Id) : undefined;

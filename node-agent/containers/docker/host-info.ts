@@ -1,7 +1,7 @@
-/** `docker info` → RuntimeInfo. Pure, so that both cgroup drivers can be tested from recorded answers. */
+/** Converts `docker info` to RuntimeInfo. Pure, so that both cgroup drivers can be tested with recorded responses. */
 import type { RuntimeInfo } from '../container-runtime.js';
 
-/** The fields of the answer that are read here. */
+/** The fields of `docker info` that are used. */
 export interface DockerInfo {
   readonly ServerVersion: string;
   readonly OSType: string;
@@ -20,7 +20,7 @@ export interface DockerInfo {
   readonly Containerd?: { readonly Address?: string };
 }
 
-/** A machine, by what its kernel tells everybody. */
+/** Identifies a machine by its host name and kernel release. */
 export interface HostName {
   readonly name: string;
   readonly kernel: string;
@@ -28,20 +28,22 @@ export interface HostName {
 
 const ARCHITECTURES: Readonly<Record<string, string>> = { x86_64: 'amd64', aarch64: 'arm64', armv7l: 'arm' };
 
-/** Linux can since 5.12. */
+/** Whether the kernel supports recursive read-only mounts (Linux 5.12 and later). */
 function isNewer(kernel: string): boolean {
   const [major = 0, minor = 0] = kernel.split('.').map(Number);
   return major > 5 || (major === 5 && minor >= 12);
 }
 
-/** Where containerd is a service of its own. */
+/** The paths of a containerd that runs as a separate service. */
 const CONTAINERD = { address: '/run/containerd/containerd.sock', folder: '/var/lib/containerd' };
 
-/** An engine may run elsewhere, as Docker Desktop's does. */
+/** The engine may run on another machine, as with Docker Desktop. */
 const isHere = (info: DockerInfo, here: HostName | undefined): boolean =>
   info.Name === here?.name && info.KernelVersion === here?.kernel;
 
-/** Where the engine has a folder for each container. Undefined where that is another machine's. */
+/**
+ * Returns the directory in which the engine has a subdirectory per container, or undefined if it is on another machine.
+ */
 export const logFolderOf = (info: DockerInfo, here: HostName): string | undefined =>
   isHere(info, here) && info.DockerRootDir ? `${info.DockerRootDir}/containers` : undefined;
 
@@ -51,7 +53,7 @@ function imageFolderOf(info: DockerInfo, here: HostName | undefined): string | u
   return isContainerds && info.Containerd?.Address === CONTAINERD.address ? CONTAINERD.folder : info.DockerRootDir;
 }
 
-/** Architecture is spelled as Go does (`amd64`), which is what nodes report. */
+/** The architecture uses Go's spelling (`amd64`), which is what nodes report. */
 export function runtimeInfo(info: DockerInfo, here?: HostName): RuntimeInfo {
   const imageFolder = imageFolderOf(info, here);
   return {

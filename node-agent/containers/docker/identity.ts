@@ -1,7 +1,7 @@
-/** How sandboxes and containers are found again after a restart of the agent: by name and by label. */
+/** The names and labels by which an agent finds its sandboxes and containers after a restart. */
 import type { ContainerSpec, PodIdentity, SandboxSpec } from '../container-runtime.js';
 
-/** Whose machine: everything of Troupe's carries both, and nothing else is looked at. */
+/** Every Docker object of Troupe's is labeled with both values. Objects without them are ignored. */
 export interface Owner {
   readonly nodeName: string;
   readonly clusterId: string;
@@ -16,13 +16,13 @@ export const labels = {
   sandbox: 'io.troupe.sandbox',
   sharedPid: 'io.troupe.shared-pid',
   runtimeHandler: 'io.troupe.runtime-handler',
-  /** Of a sandbox that the agent has joined to the network: Docker knows none. */
+  /** The IP address of a sandbox that the agent connected to the network. Docker does not know it. */
   address: 'io.troupe.address',
-  /** Of the other family. */
+  /** The address of the other IP family. */
   secondAddress: 'io.troupe.address.second',
-  /** Ports of the machine that the agent leads to that address, as JSON. */
+  /** The host ports that the agent forwards to that address, as JSON. */
   ports: 'io.troupe.ports',
-  // These are the names that other tools (cAdvisor, log shippers) look for.
+  // The labels that other tools, such as cAdvisor and log shippers, look for.
   podNamespace: 'io.kubernetes.pod.namespace',
   podName: 'io.kubernetes.pod.name',
   podUid: 'io.kubernetes.pod.uid',
@@ -35,7 +35,7 @@ export function ownerLabels(owner: Owner): Labels {
   return { [labels.node]: owner.nodeName, [labels.cluster]: owner.clusterId };
 }
 
-/** The `label` filter of list and events that finds only what is ours. */
+/** Returns the `label` filter that restricts lists and events to this node's objects. */
 export function ownerFilter(owner: Owner): string[] {
   return Object.entries(ownerLabels(owner)).map(([name, value]) => `${name}=${value}`);
 }
@@ -77,7 +77,9 @@ export function podOf(found: Labels): PodIdentity {
   };
 }
 
-/** Docker refuses a second container of the same name, so a repeated create finds the first. No part contains an underscore. */
+/**
+ * Docker rejects duplicate names, so a repeated create finds the first container. No component contains an underscore.
+ */
 export function sandboxNameOf({ pod, attempt }: SandboxSpec): string {
   return `troupe_POD_${pod.name}_${pod.namespace}_${pod.uid}_${attempt}`;
 }

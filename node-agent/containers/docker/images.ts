@@ -1,4 +1,4 @@
-/** Images in Docker's store: looked up, pulled, listed. */
+/** Looks up, pulls, lists and removes images in Docker's store. */
 import type { Readable } from 'node:stream';
 import type { ImageInspectInfo } from 'dockerode';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -24,7 +24,7 @@ function infoOf(found: ImageInspectInfo): ImageInfo {
   };
 }
 
-/** Registries tell a missing repository and a private one apart as little as they can. */
+/** Classifies a pull error. Registries deliberately blur the difference between a missing and a private repository. */
 export function pullErrorOf(message: string): RuntimeError {
   if (/repository does not exist|not found|manifest unknown|name unknown|no such image/i.test(message)) {
     return new RuntimeError('image-not-found', message);
@@ -58,14 +58,17 @@ export class DockerImages {
   }
 
   async find(text: string): Promise<ImageInfo | undefined> {
-    // By its full name, since Docker would also take a short one for the beginning of an image's id.
+    // Use the full name, because Docker would also match a short one as a prefix of an image ID.
     const reference = parseImageReference(text);
     const name = reference && !text.startsWith('sha256:') ? formatImageReference(reference) : text;
     const found = await this.engine.find((docker) => docker.getImage(name).inspect());
     return found && infoOf(found);
   }
 
-  /** Pulls of one image by one account are one pull. Throws `image-not-found`, `unauthorized`, `pull-failed`, `timeout`, `invalid`. */
+  /**
+   * Concurrent pulls of one image with the same credentials are merged. Throws `image-not-found`, `unauthorized`,
+   * `pull-failed`, `timeout` or `invalid`.
+   */
   pull(text: string, auth: RegistryAuth | undefined, onProgress?: (text: string) => void): Promise<ImageInfo> {
     const key = JSON.stringify([text, auth]);
     const running = this.pulling.get(key);
@@ -84,7 +87,10 @@ export class DockerImages {
     }));
   }
 
-  /** Through a container that never runs: in no other way an engine shows the files of an image. One that is left of an earlier attempt is replaced. */
+  /**
+   * Exports a container that never runs, since the engine has no other way to read an image's files. A container left
+   * by an earlier attempt is replaced.
+   */
   async unpack(id: string, into: (archive: Readable) => Promise<void>): Promise<void> {
     const name = `troupe-image-${id.replace(/^.*:/, '').slice(0, 24)}-${process.pid}`;
     const remove = () => this.engine.find((docker) => docker.getContainer(name).remove({ force: true }));
@@ -98,7 +104,7 @@ export class DockerImages {
     }
   }
 
-  /** Images that it was made of, and that have no name, may be somebody's build: they stay. */
+  /** Untagged parent images are kept, because they may belong to a user's build. */
   async remove(name: string): Promise<void> {
     await this.engine.find((docker) => docker.getImage(name).remove({ force: false, noprune: true }));
   }

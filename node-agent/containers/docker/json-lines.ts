@@ -2,7 +2,10 @@ import type { Readable } from 'node:stream';
 
 const LINE_CHARS_MAX = 1_000_000;
 
-/** The values of a stream of one JSON value per line (pull progress, events). Throws what the stream throws; skips what is no JSON. */
+/**
+ * Yields the values of a stream with one JSON value per line (pull progress, events). Skips invalid lines and rethrows
+ * the stream's errors.
+ */
 export async function* jsonLines<T>(stream: NodeJS.ReadableStream): AsyncGenerator<T> {
   let rest = '';
   for await (const chunk of (stream as Readable).setEncoding('utf8')) {

@@ -1,4 +1,4 @@
-/** Ends a process that was executed in a container, which Docker itself can't do. */
+/** Kills a process that was started with exec in a container, which Docker cannot do. */
 import { readFile } from 'node:fs/promises';
 
 export interface Executed {
@@ -7,8 +7,8 @@ export interface Executed {
 }
 
 /**
- * By its id, if that id means on this machine what it means to Docker. The process leads a session of its own, so its children go with it. Throws where the process belongs to another
- * user.
+ * Kills the process only if the PID belongs to the container on this machine. The process is a session leader, so its
+ * children are killed too. Throws if it belongs to another user.
  */
 export async function killExecuted({ pid, containerId }: Executed): Promise<void> {
   const cgroups = await readFile(`/proc/${pid}/cgroup`, 'utf8').catch(() => '');
@@ -17,7 +17,7 @@ export async function killExecuted({ pid, containerId }: Executed): Promise<void
     try {
       process.kill(target, 'SIGKILL');
     } catch (error) {
-      // One that is gone has ended by itself.
+      // Other errors mean that the process has already exited.
       if (error instanceof Error && 'code' in error && error.code === 'EPERM') throw error;
     }
   }

@@ -1,4 +1,4 @@
-/** Runs at most `max` tasks at once; others wait in order, urgent ones before the rest. */
+/** Runs at most `max` tasks at once. The others wait in order, urgent ones first. */
 export class Limiter {
   private running = 0;
   private readonly urgent: (() => void)[] = [];

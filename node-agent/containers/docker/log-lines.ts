@@ -1,12 +1,13 @@
 /**
- * Docker's log entries → lines. Docker cuts lines at 16 kB and stamps each piece; Kubernetes counts whole lines, stamped when they began.
+ * Reassembles Docker's log entries into lines. Docker splits lines at 16 kB and timestamps each piece, whereas
+ * Kubernetes counts whole lines, with the time of their first piece.
  */
 import { FrameParser, type OutputFrame } from './frames.js';
 
-/** One entry as Docker kept it: a whole line, or a piece of one without its newline. */
+/** One entry as Docker stored it: a whole line, or a piece of one without a newline. */
 export interface LogEntry {
   readonly source: OutputFrame['source'];
-  /** RFC 3339 with nine digits of fraction, as Docker writes it, so that texts compare as times do. */
+  /** RFC 3339 with nine fractional digits, as Docker writes it, so that strings sort chronologically. */
   readonly timestamp: string;
   readonly data: Buffer;
 }
@@ -15,17 +16,17 @@ export type LogLine = LogEntry;
 
 const NEWLINE = 10;
 const PIECE_BYTES = 16_384;
-/** What has no newline for so long is handed out in pieces. */
+/** A longer line is emitted in pieces. */
 const LINE_BYTES_MAX = 1_048_576;
 
-/** `ts text`: Docker puts the time before each entry. Entries without one (some log drivers) count as written at the beginning of time. */
+/** Parses `timestamp text`. Entries without a timestamp (from some log drivers) sort before all others. */
 function entryOf(source: OutputFrame['source'], bytes: Buffer): LogEntry {
   const space = bytes.subarray(0, 40).indexOf(32);
   if (space < 20) return { source, timestamp: '', data: bytes };
   return { source, timestamp: bytes.toString('latin1', 0, space), data: bytes.subarray(space + 1) };
 }
 
-/** A terminal's log comes without frames, so an entry ends at its newline, or after 16 kB. */
+/** A terminal's log is not framed, so an entry ends at its newline or after 16 kB. */
 class TerminalEntries {
   private rest: Buffer = Buffer.alloc(0);
 
@@ -55,7 +56,7 @@ class FramedEntries {
   }
 }
 
-/** Chunks of the engine's answer → entries. */
+/** Returns a parser from chunks of the engine's response to entries. */
 export function entryParser(tty: boolean): { push(chunk: Buffer): LogEntry[] } {
   return tty ? new TerminalEntries() : new FramedEntries();
 }
@@ -64,7 +65,7 @@ function endsLine({ data }: LogEntry): boolean {
   return data.at(-1) === NEWLINE;
 }
 
-/** Entries → lines; stdout and stderr are joined apart, since their pieces may interleave. */
+/** Joins entries into lines, separately for stdout and stderr because their pieces may interleave. */
 export class LineJoiner {
   private readonly open = new Map<string, { timestamp: string; pieces: Buffer[]; bytes: number }>();
 
@@ -78,7 +79,7 @@ export class LineJoiner {
     return endsLine(entry) || line.bytes >= LINE_BYTES_MAX ? this.take(entry.source) : undefined;
   }
 
-  /** What was begun and has no end: the last thing that a container wrote. */
+  /** Returns the unterminated lines at the end of the log. */
   flush(): LogLine[] {
     return [...this.open.keys()].map((source) => this.take(source as LogEntry['source']));
   }
@@ -90,7 +91,7 @@ export class LineJoiner {
   }
 }
 
-/** Lines → the bytes a client gets, by `since`, `timestamps` and `limitBytes`. */
+/** Formats lines for a client, applying `since`, `timestamps` and `limitBytes`. */
 export class LogFormatter {
   private left: number;
 
@@ -98,7 +99,7 @@ export class LogFormatter {
     this.left = options.limitBytes ?? Number.POSITIVE_INFINITY;
   }
 
-  /** True once limitBytes are used up. */
+  /** True once `limitBytes` has been reached. */
   get full(): boolean {
     return this.left <= 0;
   }

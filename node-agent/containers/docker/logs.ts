@@ -1,4 +1,7 @@
-/** Container logs with Kubernetes' meaning of tail, since, timestamps and limitBytes, read from Docker without ever holding a whole log. */
+/**
+ * Streams container logs from Docker with Kubernetes' semantics for tail, since, timestamps and limitBytes. A whole log
+ * is never held in memory.
+ */
 import type { Readable } from 'node:stream';
 import type { BusStream } from '../../../bus/stream.js';
 import type { Clock } from '../../../runtime/process/clock.js';
@@ -7,7 +10,7 @@ import { RuntimeError } from '../container-runtime.js';
 import type { Engine } from './engine.js';
 import { entryParser, LineJoiner, type LogEntry, LogFormatter, type LogLine } from './log-lines.js';
 
-/** Pieces of a line that began before `since` are still needed to know where it began. */
+/** Pieces from before `since` are needed to tell when a split line began. */
 const SINCE_MARGIN_MS = 5_000;
 const TAIL_EXTRA_ENTRIES = 16;
 const TAIL_GROWTH = 8;
@@ -16,11 +19,11 @@ const LINES_PER_WRITE = 256;
 interface Query {
   readonly follow: boolean;
   readonly tail?: number;
-  /** Seconds with a fraction, as Docker takes it. */
+  /** In Docker's format: fractional seconds. */
   readonly since?: string;
 }
 
-/** Where a history ended: the entries of a follow that begins there are skipped up to it. */
+/** The end of the history that was already sent. A follow that starts here skips the entries up to this position. */
 interface Position {
   readonly timestamp: string;
   readonly entriesThen: number;
@@ -44,7 +47,10 @@ export class DockerLogs {
     private readonly clock: Clock,
   ) {}
 
-  /** Resolves at the log's end, with `follow` at the container's, or when the reader goes away. Throws RuntimeError. */
+  /**
+   * Resolves at the end of the log (with `follow`, when the container exits) or when the client disconnects. Throws
+   * RuntimeError.
+   */
   async write(id: string, options: LogOptions, stream: BusStream): Promise<void> {
     const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
     if (!found) throw new RuntimeError('not-found', `container ${id} is gone`);
@@ -95,7 +101,7 @@ class LogReader {
     if (bytes.length && !this.stopped.signal.aborted) await this.stream.write(streamChannel.data, bytes);
   }
 
-  /** Writes what comes, until it ends or the limit is reached; skips what the reader has had already. */
+  /** Copies entries until the log ends or the limit is reached, skipping those that were already sent. */
   async copy(query: Query, formatter: LogFormatter, had?: Position): Promise<void> {
     const joiner = new LineJoiner();
     let skip = had?.entriesThen ?? 0;
@@ -115,7 +121,10 @@ class LogReader {
     await this.send(formatter.format(joiner.flush()));
   }
 
-  /** The last lines. Docker counts pieces, so more are asked for until enough lines are whole, or there is no more. */
+  /**
+   * Returns the last lines. Docker counts pieces, so the request grows until it has enough whole lines or the whole
+   * log.
+   */
   async tail(lines: number): Promise<{ tail: LogLine[]; position: Position | undefined }> {
     for (let asked = 2 * lines + TAIL_EXTRA_ENTRIES; ; asked *= TAIL_GROWTH) {
       const window = await this.window(lines, asked);
@@ -152,7 +161,7 @@ class LogReader {
       tail.shift();
       droppedFirst = true;
     }
-    // The first line of a window may lack its beginning, so it counts only where the window holds the whole log.
+    // The first line of a window may be incomplete, so it counts only if the window holds the whole log.
     return { tail, position, enough: entries < asked || droppedFirst };
   }
 

@@ -1,12 +1,15 @@
-/** The Docker network that pods are put into. */
+/** Manages the Docker network of pods. */
 import { RuntimeError } from '../container-runtime.js';
 import type { Engine } from './engine.js';
 import { type Owner, ownerFilter, ownerLabels } from './identity.js';
 
-/** Docker's default bridge: a pod starts there 200 ms faster than in any network of one's own, which gets an embedded DNS server that pods have no use for. */
+/**
+ * Docker's default bridge. Pods start 200 ms faster on it than on a user-defined network, whose embedded DNS server
+ * they do not need.
+ */
 export const DEFAULT_NETWORK = 'bridge';
 
-/** Makes the network where it is absent and may be made. Repeatable; throws RuntimeError. */
+/** Creates the network if it is missing, unless it is the default one. Idempotent. Throws RuntimeError. */
 export async function ensureNetwork(engine: Engine, name: string, owner: Owner): Promise<void> {
   if (await engine.find((docker) => docker.getNetwork(name).inspect())) return;
   if (name === DEFAULT_NETWORK) throw new RuntimeError('invalid', 'Docker has no default bridge network');
@@ -19,7 +22,7 @@ export async function ensureNetwork(engine: Engine, name: string, owner: Owner):
     });
 }
 
-/** Removes the networks that were made for this node; one that still has a container in it stays. */
+/** Removes the networks created for this node. A network that still has containers stays. */
 export async function removeNetworks(engine: Engine, owner: Owner): Promise<void> {
   const networks = await engine.call((docker) => docker.listNetworks({ filters: { label: ownerFilter(owner) } }));
   for (const { Id } of networks) await engine.call((docker) => docker.getNetwork(Id).remove()).catch(() => {});

@@ -1,4 +1,4 @@
-/** Whether this machine's containers may be protected from the OOM killer. */
+/** Detects whether containers on this machine can be protected from the OOM killer. */
 import { readdir, readFile } from 'node:fs/promises';
 
 const CAP_SYS_RESOURCE = 1n << 24n;
@@ -12,8 +12,8 @@ async function capabilitiesOf(pid: string): Promise<bigint | undefined> {
 }
 
 /**
- * The lowest oom_score_adj that a container may be started with: 0 where the engine runs without CAP_SYS_RESOURCE (nested machines), since runc then ends
- * without a word. Where the engine's processes can't be seen, it is taken to have it.
+ * Returns the lowest usable oom_score_adj. It is 0 if the engine lacks CAP_SYS_RESOURCE (in nested environments), since
+ * runc would then exit without an error message. If the engine's processes are not visible, the capability is assumed.
  */
 export async function lowestOomScoreAdj(): Promise<number> {
   const pids = (await readdir('/proc').catch(() => [])).filter((name) => /^\d+$/.test(name));

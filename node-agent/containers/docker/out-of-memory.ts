@@ -1,4 +1,7 @@
-/** Where one process of a container is killed for want of memory, the rest goes, too: half a program serves nobody. Version 2 of cgroups does so itself, version 1 can't. */
+/**
+ * Kills a whole container when one of its processes is OOM-killed, since a partly killed application is of no use.
+ * cgroup v2 does this itself; v1 cannot.
+ */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Clock, sleep } from '../../../runtime/process/clock.js';
@@ -8,7 +11,7 @@ import type { Engine } from './engine.js';
 import type { Stopper } from './stopper.js';
 
 const MOUNT = '/sys/fs/cgroup';
-/** The kernel tells of the want before it has chosen a victim. */
+/** The kernel reports the OOM event before it has chosen a victim. */
 const POLL_MS = 50;
 const POLLS_MAX = 20;
 
@@ -20,7 +23,10 @@ export class OutOfMemory {
     private readonly mount = MOUNT,
   ) {}
 
-  /** After Docker's word that a container, or its pod as a whole, has too little. Never rejects: a container that can't be ended now runs on as it would have. */
+  /**
+   * Handles Docker's OOM event for a container or its pod. Never rejects: a container that cannot be stopped now keeps
+   * running.
+   */
   async heard(id: string): Promise<void> {
     try {
       const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
@@ -28,11 +34,11 @@ export class OutOfMemory {
       if (found?.State.Running && (!parent || (await this.#hasLost(containerFolder(parent, id)))))
         await this.stopper.stop(id, 0);
     } catch {
-      // Docker is away.
+      // Docker is unavailable.
     }
   }
 
-  /** Was a process of this very container killed? Taken for granted where the machine is another, and can't be asked. */
+  /** Whether a process of this container was killed. Assumed if the cgroup is on another machine. */
   async #hasLost(folder: string): Promise<boolean> {
     for (let poll = 0; poll < POLLS_MAX; poll++) {
       const text = await this.#read('memory', folder, 'memory.oom_control').catch(() =>
