@@ -68,7 +68,9 @@ export class CredentialProviders {
       const answer = answerIn(await run(provider, image));
       const key = keysOf(provider, image).get(answer.cacheKeyType);
       if (answer.apiVersion !== provider.apiVersion || answer.kind !== 'CredentialProviderResponse' || !key)
-        throw new Error(`its answer is no CredentialProviderResponse of ${provider.apiVersion} with a cacheKeyType`);
+        throw new Error(
+          `the provider's output is not a CredentialProviderResponse of ${provider.apiVersion} with a valid cacheKeyType`,
+        );
       const logins = JSON.stringify({ auths: passwordsIn(answer) });
       const nanos = parseDuration(answer.cacheDuration ?? '')?.nanos;
       const keptMs = nanos === undefined ? provider.cacheMs : Number(nanos) / 1e6;
@@ -76,7 +78,7 @@ export class CredentialProviders {
       return logins;
     } catch (error) {
       const why = error instanceof Error ? error.message : String(error);
-      this.logger.warn({ provider: provider.program, image, error: why }, 'a credential provider has failed');
+      this.logger.warn({ provider: provider.program, image, error: why }, 'image credential provider failed');
       return '';
     }
   }
@@ -105,7 +107,7 @@ function answerIn(text: string): Answer {
   try {
     return JSON.parse(text) ?? {};
   } catch {
-    throw new Error('its answer is no JSON');
+    throw new Error("the provider's output is not valid JSON");
   }
 }
 
@@ -116,7 +118,8 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
       args,
       { env, timeout: DEADLINE_MS, killSignal: 'SIGKILL' },
       (error, stdout, stderr) => {
-        if (error) reject(new Error(`it ended with ${error.code ?? error.signal}: ${stderr.trim().slice(-1_000)}`));
+        if (error)
+          reject(new Error(`the provider exited with ${error.code ?? error.signal}: ${stderr.trim().slice(-1_000)}`));
         else resolve(stdout);
       },
     );

@@ -154,7 +154,12 @@ export class DockerRuntime implements ContainerRuntime {
     // Not awaited, since pods without host ports do not depend on it.
     this.options.hostPorts
       ?.apply()
-      .catch((error: Error) => this.options.logger.warn({ error: error.message }, 'hostPorts may lead nowhere'));
+      .catch((error: Error) =>
+        this.options.logger.warn(
+          { error: error.message },
+          'failed to apply hostPort rules; host ports may be unreachable',
+        ),
+      );
     const containers = await present(rest, containerOf);
     this.listed = { sandboxes: there, containers: byId(containers) };
     return { sandboxes, containers };

@@ -69,8 +69,8 @@ function containerStateOf(found: ContainerInspectInfo): ContainerState {
 /** Checked here because Docker's own error does not name the pod field to fix. */
 function checkMemory({ memoryBytes }: ContainerResources): void {
   if (memoryBytes === undefined || memoryBytes >= MEMORY_BYTES_MIN) return;
-  const why = `Docker gives no container less than 6Mi of memory, and its limit is ${memoryBytes} bytes`;
-  throw new RuntimeError('invalid', `${why}: raise resources.limits.memory`);
+  const why = `the memory limit of ${memoryBytes} bytes is below Docker's minimum of 6Mi`;
+  throw new RuntimeError('invalid', `${why}: increase resources.limits.memory`);
 }
 
 export class DockerContainers {

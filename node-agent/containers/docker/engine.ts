@@ -155,7 +155,7 @@ export class Engine {
   private withDeadline<T>(promise: Promise<T>, ms: number): Promise<T> {
     return new Promise((resolve, reject) => {
       const timer = this.clock.after(ms, () =>
-        reject(new RuntimeError('timeout', `no answer from Docker in ${ms / 1000} s`)),
+        reject(new RuntimeError('timeout', `Docker did not respond within ${ms / 1000} s`)),
       );
       promise.then(resolve, reject).finally(() => timer.cancel());
     });

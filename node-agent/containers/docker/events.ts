@@ -81,7 +81,7 @@ export class DockerEvents {
         await this.read(stream);
       } catch (error) {
         if (signal.aborted) return;
-        if (!wasAway) this.logger.warn({ reason: messageOf(error) }, 'lost touch with Docker');
+        if (!wasAway) this.logger.warn({ reason: messageOf(error) }, 'lost the connection to Docker; reconnecting');
       }
       wasAway = true;
       this.engine.renegotiate();

@@ -97,7 +97,7 @@ export class DockerExec {
     const end = await pump(socket, stream, { tty, stdin, onResize: (size) => container.resize(size), onOutput });
     const isYoung = this.clock.now() - Date.parse(found.State.StartedAt) < YOUNG_MS;
     if (end === 'output-ended' && !isHeard && isYoung) cameTooLate ||= await this.hasSpoken(container);
-    if (cameTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has ended`);
+    if (cameTooLate) throw new RuntimeError('not-found', `container ${found.Name.slice(1)} has exited`);
   }
 
   /** Whether the container wrote output before the client attached. kubectl falls back to the log when attach fails. */
@@ -141,7 +141,7 @@ export class DockerExec {
       if (!Running && ExitCode !== null) return ExitCode;
       await sleep(this.clock, EXIT_POLL_MS);
     }
-    throw new RuntimeError('timeout', 'the command gave no exit code');
+    throw new RuntimeError('timeout', 'timed out waiting for Docker to report the exit code of the command');
   }
 
   /**

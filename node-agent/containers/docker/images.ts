@@ -114,7 +114,7 @@ export class DockerImages {
     if (!reference) throw new RuntimeError('invalid', `couldn't parse image name "${text}": invalid reference format`);
     await this.download(reference, auth, onProgress);
     const image = await this.find(text);
-    if (!image) throw new RuntimeError('pull-failed', `image ${text} is not there after its pull`);
+    if (!image) throw new RuntimeError('pull-failed', `image ${text} was not found in Docker after it was pulled`);
     return image;
   }
 

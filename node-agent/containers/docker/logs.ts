@@ -53,7 +53,7 @@ export class DockerLogs {
    */
   async write(id: string, options: LogOptions, stream: BusStream): Promise<void> {
     const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
-    if (!found) throw new RuntimeError('not-found', `container ${id} is gone`);
+    if (!found) throw new RuntimeError('not-found', `container ${id} no longer exists`);
     const reader = new LogReader(this.engine, id, found.Config.Tty, options, stream);
     const sinceMs = sinceMsOf(options, this.clock.now());
     const since = sinceMs === undefined ? undefined : dockerTime(sinceMs);
