@@ -1,4 +1,7 @@
-/** Debian packages, fetched and verified by apt into folders of their own, so that the machine's packages stay as they are: for tests, and for what Troupe is packed with. */
+/**
+ * Downloads and verifies Debian packages with apt into a private directory, without changing the installed packages.
+ * Used by tests and for packaging.
+ */
 import { execFile } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,22 +14,25 @@ const machineStatus = '/var/lib/dpkg/status';
 
 export interface DebianPackage {
   readonly name: string;
-  /** `trixie`. */
+  /** For example `trixie`. */
   readonly suite: string;
-  /** The libraries that this machine lacks come too; the suite must be the machine's own then. */
+  /** Also fetch the libraries that this machine lacks. This requires `suite` to be the machine's own. */
   readonly withDependencies: boolean;
 }
 
-/** Whether packages can be fetched here and verified. */
+/** Whether packages can be downloaded and verified on this machine. */
 export const hasDebianPackages = (): boolean => existsSync(keyring);
 
-/** `bookworm`; undefined on another system. */
+/** Returns the Debian codename, such as `bookworm`, or undefined on other systems. */
 export function machineSuite(): string | undefined {
   if (!hasDebianPackages()) return undefined;
   return /^VERSION_CODENAME=(\w+)$/m.exec(readFileSync('/etc/os-release', 'utf8'))?.[1];
 }
 
-/** apt checks the signatures of the release file and the hashes below it; nothing but the folder changes. Rejects with apt's last line. */
+/**
+ * apt verifies the release file's signature and the package hashes. Only the given directory is changed. Rejects with
+ * the last line of apt's output.
+ */
 export function unpackPackage(folder: string, { name, suite, withDependencies }: DebianPackage): Promise<void> {
   const has = withDependencies ? readFileSync(machineStatus, 'utf8') : undefined;
   return withPackages(folder, { names: [name], suite, has }, async (archives) => {
@@ -37,11 +43,16 @@ export function unpackPackage(folder: string, { name, suite, withDependencies }:
 export interface DebianPackages {
   readonly names: readonly string[];
   readonly suite: string;
-  /** dpkg's list of what is there already, which therefore doesn't come with them. Where it is undefined, they come alone. */
+  /**
+   * A dpkg status file. Dependencies that it does not list are downloaded too. If undefined, no dependencies are
+   * downloaded.
+   */
   readonly has: string | undefined;
 }
 
-/** Hands the fetched archives to `work`; they are gone afterwards. Rejects with apt's last line. */
+/**
+ * Passes the downloaded archives to `work`, and deletes them afterwards. Rejects with the last line of apt's output.
+ */
 export async function withPackages(
   folder: string,
   wanted: DebianPackages,
@@ -89,12 +100,12 @@ function options(apt: string): string[] {
     'Acquire::Languages': 'none',
     'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
     'Acquire::Retries': '3',
-    'Debug::NoLocking': 'true', // Nothing of the machine's is written, and another apt may be at work.
+    'Debug::NoLocking': 'true', // No system file is written, and another apt may be running.
   };
   return Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
 }
 
-/** The machine's own mirror of Debian, which its proxy or firewall allows. */
+/** Returns the Debian mirror that this machine is configured with, since its proxy or firewall allows that one. */
 export async function debianMirror(): Promise<string> {
   const { stdout } = await run('apt-get', [
     'indextargets',

@@ -1,4 +1,4 @@
-/** The API of a process: its gateway, put together from the parts that the composition root makes. */
+/** Assembles and starts a process's API server from the components of the composition root. */
 import { ResourceActor } from '../../actors/resources/resource-actor.js';
 import { AccessLease } from '../../gateway/access/access-lease.js';
 import { AllowAuthenticated } from '../../gateway/access/authorizer.js';
@@ -41,7 +41,7 @@ import { type ServedApi, tlsOf } from '../auth/served-certificates.js';
 import { troupeVersion } from '../process/version.js';
 import type { Wiring } from '../wiring/wiring.js';
 
-/** What the API is served from, with sockets or without. */
+/** The gateway's dependencies, whether or not it listens on a socket. */
 export function apiOptions(wiring: Wiring): GatewayOptions {
   const { clock, random, turn, logger } = wiring.ports;
   const caches = wiring.get(TypeCaches);
@@ -71,7 +71,7 @@ export interface ApiAccess {
   readonly gates?: ApiGates;
 }
 
-/** Not listening yet. */
+/** Creates the server without starting it. */
 export function apiServer(wiring: Wiring, access: ApiAccess): GatewayServer {
   const { certificates, authorization, gates } = access;
   const roles = authorization?.authorizer;
@@ -102,11 +102,11 @@ export interface ApiFacts extends ApiAccess {
   readonly ports: readonly number[];
   readonly serviceRange: string;
   readonly serviceRange6?: string | undefined;
-  /** Creates those that are missing. */
+  /** Creates those of the objects that are missing. */
   readonly ensure: (objects: readonly Draft[]) => Promise<void>;
 }
 
-/** Listens, and makes the objects that every cluster has. Throws ListenError. */
+/** Starts listening and creates the objects that every cluster has. Throws ListenError. */
 export async function serveApi(
   wiring: Wiring,
   facts: ApiFacts,
@@ -116,7 +116,7 @@ export async function serveApi(
   const server = apiServer(wiring, facts);
   await wiring.get(RemoteApis).start();
   await authorization?.follow(wiring.get(LiveViews), wiring.get(RefusalBook));
-  await wiring.get(TypeCaches).of(PEOPLE.type); // Whose certificates are refused must be known before the first request.
+  await wiring.get(TypeCaches).of(PEOPLE.type); // Revocations must be loaded before the first request.
   const machineAddress = addressForPods();
   const port = await listen({ start: (at, wanted) => server.start(at, wanted, machineAddress) }, host, ports);
   ends.push(() => server.stop());
@@ -136,7 +136,7 @@ export async function serveApi(
   return { server, port, url: `https://${joinHostPort(localHostOf(host), port)}`, certificates, apiService };
 }
 
-/** Tries the ports in order; the last one's error is thrown. Resolves with the one that it listens on. */
+/** Tries the ports in order and resolves with the one it listens on. Throws the last port's error. */
 export async function listen(
   server: Pick<GatewayServer, 'start'>,
   host: string,

@@ -1,4 +1,4 @@
-/** What `--authorization-mode` chooses: who may do what in a process's API. */
+/** Builds an API server's authorization from `--authorization-mode`. */
 import type { Authorizer } from '../../gateway/access/authorizer.js';
 import type { HealthCheck } from '../../gateway/discovery/health.js';
 import type { AdmissionPlugIn } from '../../runtime/writes/plug-in.js';
@@ -6,26 +6,32 @@ import type { RefusalBook } from '../../runtime/writes/refusal-book.js';
 import type { Views } from '../../runtime/views/view.js';
 import { commandLine } from '../process/command-line.js';
 
-/** In Kubernetes' spelling. `Node` is for nodes that come through the API, as kubelets do. */
+/** Named as in kube-apiserver. `Node` authorizes nodes that use the HTTP API, as kubelets do. */
 export type AuthorizationMode = 'AlwaysAllow' | 'RBAC' | 'Node,RBAC';
 
 export interface Authorization {
   readonly authorizer: Authorizer;
-  /** What `Node` stands for, for those who put their own authorizers in a row. */
+  /** The Node authorizer, for chains defined by `--authorization-config`. */
   readonly nodes: Authorizer;
-  /** For the writes of users. */
+  /** Admission plugins that check users' writes. */
   readonly plugIns: readonly AdmissionPlugIn[];
-  /** The API isn't ready before the default roles are there: without them nobody but an administrator may do anything. */
+  /** The API is not ready until the default roles exist, because without them only administrators have access. */
   readonly healthCheck: HealthCheck;
-  /** False where whoever is authenticated may do everything, as in clusters of older versions. Known once it follows. */
+  /**
+   * False if every authenticated user has full access, as in clusters created by older versions. Valid after `follow`.
+   */
   readonly isClosed: boolean;
-  /** Comes before the first request. Repeatable. Throws ServiceUnavailableError. */
+  /**
+   * Starts watching roles and bindings. Call it before the first request. Idempotent. Throws ServiceUnavailableError.
+   */
   follow(views: Views, refusals: RefusalBook): Promise<void>;
-  /** Comes once the default roles have been made, or could not be. */
+  /** Reports whether the default roles were created. */
   rolesMade(areThere: boolean): void;
 }
 
-/** Undefined where every authenticated user may do everything. Without a mode the cluster itself says whether roles count. */
+/**
+ * Returns undefined for AlwaysAllow. Without a mode, a setting stored in the cluster decides whether RBAC is enforced.
+ */
 export async function authorizationOf(mode: AuthorizationMode | undefined): Promise<Authorization | undefined> {
   if (mode === 'AlwaysAllow') return undefined;
   const { RbacAuthorizer } = await import('../../gateway/access/rbac/rbac-authorizer.js');
@@ -66,7 +72,7 @@ export async function authorizationOf(mode: AuthorizationMode | undefined): Prom
   };
 }
 
-/** What each start says where not only roles decide. */
+/** Returns the warning that is printed at every start if RBAC is not enforced. */
 export function openNotice(authorization: Authorization | undefined): string | undefined {
   if (!authorization)
     return 'Whoever is authenticated may do everything, and so may each pod: --authorization-mode=AlwaysAllow. RBAC ends that.';

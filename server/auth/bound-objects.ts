@@ -1,4 +1,4 @@
-/** Tokens are good while what they are bound to is there. */
+/** A bound service account token is valid only while the object that it is bound to exists. */
 import { SecretTokenUse } from '../../gateway/access/secret-token-use.js';
 import type { StillThere } from '../../gateway/access/service-account-tokens.js';
 import type { CacheEntry } from '../../runtime/views/resource-cache.js';
@@ -6,10 +6,10 @@ import { TypeCaches } from '../../runtime/views/type-caches.js';
 import { keyOf } from '../../schemas/meta/object.js';
 import type { Wiring } from '../wiring/wiring.js';
 
-/** What finalizers keep counts as gone so long after the time of its deletion. */
+/** An object held by finalizers counts as deleted this long after its deletionTimestamp. */
 const LEEWAY_MS = 60_000;
 
-/** Until when an object counts; by its entry, since each request of a token asks. */
+/** When each object stops validating tokens. Cached by entry, because every request with a token checks it. */
 const ends = new WeakMap<CacheEntry, number>();
 
 function endMs(entry: CacheEntry): number {

@@ -1,4 +1,7 @@
-/** The authority behind CertificateSigningRequests: the cluster's CA, and the roles that say who may have a kubelet's certificate. Both are loaded with the first request that needs them. */
+/**
+ * Signs CertificateSigningRequests with the cluster's CA, and checks by RBAC who may get a kubelet certificate. The
+ * code for both is loaded on first use.
+ */
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { CertificateAndKey } from '../../gateway/access/certificate.js';
 import type { RbacAuthorizer } from '../../gateway/access/rbac/rbac-authorizer.js';

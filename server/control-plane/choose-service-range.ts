@@ -1,10 +1,13 @@
-/** The range of Services for a cluster that is being founded on this machine: one that none of its networks has addresses of. */
+/** Picks a Service CIDR for a new cluster that does not overlap any of this machine's networks. */
 import { machineRoutes, networkInTheWay, ownNetworks } from '../../node-agent/network/machine-routes.js';
 import { parseIpRange } from '../../schemas/meta/ip-address.js';
 import { freeServiceRange, USUAL_SERVICE_RANGE } from '../../schemas/addresses/service-ranges.js';
 import type { FoundingParts } from './service-ranges.js';
 
-/** Where nothing is free it is the usual one, and the start goes on without the network. Throws an Error of one line where the asked one is in use. */
+/**
+ * If no CIDR is free, returns the default, and the cluster starts without Service routing. Throws if the requested CIDR
+ * overlaps a local network.
+ */
 export async function chooseServiceRange({ asked, pods, progress }: Omit<FoundingParts, 'store'>): Promise<string> {
   const routes = await machineRoutes();
   const free = freeServiceRange([...ownNetworks(routes).map(({ range }) => range), ...(pods ? [pods] : [])]);

@@ -1,6 +1,6 @@
 /**
- * The control plane of a process that is the only one of its cluster: it owns every shard from start to end. Knows no socket and no machine, so that the embedded
- * cluster, the simulation and the tests start the same one with other ports.
+ * The control plane of a single-process cluster, which owns every shard for its whole lifetime. It does no I/O itself,
+ * so the embedded cluster, the simulation and the tests all run it, with different ports.
  */
 import { EventExpiry } from '../../actors/controllers/cleanup/event-expiry.js';
 import type { ActorDefinition } from '../../runtime/actor/actor.js';
@@ -25,7 +25,7 @@ import type { WiringPorts } from '../wiring/wiring-ports.js';
 export class ControlPlane {
   readonly wiring: Wiring;
   readonly #runners: ControllerRunner[] = [];
-  /** Custom types whose definition has just changed. */
+  /** Pending reloads of custom types whose CRD has just changed. */
   readonly #serving = new Map<string, Promise<unknown>>();
   #isStopped = false;
 
@@ -45,12 +45,12 @@ export class ControlPlane {
     return this.wiring.get(BusDirectory);
   }
 
-  /** For tests and benchmarks: unlike the wiring's clients, it writes to no audit log. */
+  /** For tests and benchmarks: unlike the wiring's clients, this one is not audited. */
   clientFor(component: string): AskingClient {
     return this.wiring.get(AskingClient).as(systemOriginator(component));
   }
 
-  /** Claims every shard, loads every cache and serves the resource actors. Reads and writes work from here on. */
+  /** Claims every shard, loads every cache and serves the resource actors. Reads and writes work once this resolves. */
   async start(actorTypes: readonly string[]): Promise<void> {
     const { kinds, wiring } = this;
     const types = kinds.stored.map(({ type }) => type);
@@ -62,7 +62,7 @@ export class ControlPlane {
     wiring.get(Markers).start(this.caches.all());
   }
 
-  /** One after the other for each type: two claims at once would end each other. */
+  /** Reloads are serialized per type, because two concurrent claims would invalidate each other. */
   #serveAgain(type: string): void {
     const { logger } = this.wiring.ports;
     const before = this.#serving.get(type) ?? Promise.resolve();
@@ -73,7 +73,7 @@ export class ControlPlane {
     this.#serving.set(type, work);
   }
 
-  /** Loads and serves what is not served yet; what is no longer defined is served no more. */
+  /** Loads and serves a type if necessary, or stops serving it if its CRD is gone. */
   async #serve(type: string): Promise<void> {
     const { kinds, caches } = this;
     const resources = this.wiring.get(ResourceHost);
@@ -82,7 +82,7 @@ export class ControlPlane {
     if (caches.loaded(type) === cache && resources.states(type, 0) !== cache) resources.serve(cache);
   }
 
-  /** Creates what is missing of the objects that exist from the first start. */
+  /** Creates those of the bootstrap objects that are missing. */
   ensure(objects: readonly Draft[]): Promise<void> {
     return ensureObjects(this.caches, this.wiring.clientFor('bootstrap'), objects);
   }
@@ -93,7 +93,7 @@ export class ControlPlane {
     await this.control(controllers);
   }
 
-  /** Starts controllers, one after the other, unless it has been stopped meanwhile. */
+  /** Starts controllers one by one, until all run or the control plane is stopped. */
   async control(controllers: readonly Controller[]): Promise<void> {
     for (const controller of controllers) {
       if (this.#isStopped) return;
@@ -104,7 +104,10 @@ export class ControlPlane {
     if (!this.#isStopped) this.wiring.get(EventExpiry).start();
   }
 
-  /** In reverse: no new work, then no new asks. What is under way is finished by the store's close. */
+  /**
+   * Stops in reverse order: first the sources of new work, then the actors. Closing the store completes writes in
+   * flight.
+   */
   stop(): void {
     this.#isStopped = true;
     this.wiring.get(EventExpiry).stop();

@@ -1,4 +1,7 @@
-/** What a cluster has in its Docker Engine, and what is left of its pods on this machine's disk, which may belong to root. */
+/**
+ * Removes a cluster's containers and networks from Docker, and helps to remove its pods' files, which may be owned by
+ * root.
+ */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -26,16 +29,17 @@ export class DockerTraces {
     private readonly progress: Progress,
   ) {}
 
-  /** Root's work on files, once `remove` is done. */
+  /** Runs a file operation as root. Use it after `remove`. */
   readonly asRoot: RootWork = (task) => (this.#root ? this.#root.run(task) : performRootTask(task));
 
   /**
-   * Removes containers and networks; pods end in order before that, unless they are to be killed. Where the engine is silent that has them, they stay; `mustAnswer` makes that an Error, before
-   * their id is forgotten.
+   * Removes containers and networks, after terminating pods gracefully unless `kills` is set. If the engine is
+   * unreachable they are left in place; `mustAnswer` makes that an error, so that the caller does not go on to delete
+   * the ID that finds them.
    */
   async remove(mustAnswer: boolean, kills: boolean): Promise<void> {
     const [clusterId, kept] = [knownClusterId(this.dataFolder), keptMachine(this.dataFolder)];
-    // Agents of real nodes keep that file; earlier versions left no other trace of what ran the pods.
+    // Agents of real nodes write agent.json. Older versions left no other record of the runtime.
     const hadNone = kept && !kept.docker && !existsSync(path.join(this.dataFolder, 'agent.json'));
     if (!clusterId || hadNone) return;
     const twin = runningTwin(this.dataFolder);

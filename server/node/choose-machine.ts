@@ -1,4 +1,4 @@
-/** What runs containers here: Docker where it answers or can be installed, else nothing real. */
+/** Selects the container runtime: Docker if it is running or can be installed, otherwise the simulated runtime. */
 import { thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
 import { type DockerAddress, dockerHostOf } from '../../node-agent/containers/docker-address.js';
@@ -15,29 +15,32 @@ import type { Progress } from '../process/progress.js';
 
 export interface MachineChoice extends EdgeFlags {
   readonly runtime?: 'docker' | 'simulated';
-  /** Simulated ones; one, or as many as the shapes count, where absent. */
+  /** The number of simulated nodes. Defaults to one, or to the total in the shapes file. */
   readonly nodes?: number;
-  /** A file that says what simulated nodes are like. */
+  /** The path of the node shapes file. */
   readonly nodeShapes?: string;
-  /** By commas. */
+  /** Comma-separated. */
   readonly allowedUnsafeSysctls?: string;
   readonly seccompDefault?: boolean;
   readonly systemReserved?: string;
   readonly imageCredentialProviderConfig?: string;
   readonly imageCredentialProviderBinDir?: string;
-  /** As a kubelet's, by commas. */
+  /** Comma-separated, in the kubelet's syntax. */
   readonly evictionHard?: string;
-  /** `30s`. */
+  /** A duration, such as `30s`. */
   readonly shutdownGracePeriod?: string;
-  /** Which servers pods' DNS asks for names outside the cluster; by commas. */
+  /** Comma-separated DNS servers for names outside the cluster. */
   readonly dnsUpstream?: string;
   readonly dns?: DnsChoice;
   readonly serviceDriver?: ServiceDriver;
-  /** Installs what is missing without asking. */
+  /** Install missing packages without asking. */
   readonly yes: boolean;
 }
 
-/** What the flags leave open is as the folder's cluster had it. Throws where Docker is wanted and does not answer, and ShapesError. */
+/**
+ * Flags that are not given keep their values from the last start. Throws if Docker is required but unavailable, or
+ * ShapesError.
+ */
 export async function chooseMachine(
   choice: MachineChoice,
   dataFolder: string,
@@ -73,7 +76,7 @@ export async function chooseMachine(
   return { runtime: 'simulated', nodes, isStandIn: true };
 }
 
-/** Refused before anything is started. */
+/** Validates the flag before anything is started. */
 async function upstreamOf({ dnsUpstream }: MachineChoice): Promise<UpstreamChoice | undefined> {
   if (dnsUpstream === undefined) return undefined;
   return (await import('../../node-agent/dns/upstream-servers.js')).upstreamChoice(dnsUpstream);
@@ -90,7 +93,7 @@ async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promis
   return Math.ceil((await import('../process/durations.js')).durationMs(period) / 1_000);
 }
 
-/** People who come from other tools expect that `--nodes 3` makes real nodes. */
+/** Users of tools such as kind expect `--nodes 3` to create real nodes. */
 function sayOnlySimulated(nodes: number, kept: KeptMachine | undefined, progress: Progress): void {
   const left =
     kept?.runtime === 'docker'
@@ -99,7 +102,7 @@ function sayOnlySimulated(nodes: number, kept: KeptMachine | undefined, progress
   progress.say(`--nodes ${nodes} makes simulated nodes: their containers aren't real.${left}`);
 }
 
-/** Where that isn't as expected. */
+/** Warns if the engine may be remote, or differs from the one used at the last start. */
 function sayWhere(docker: DockerAddress, kept: KeptMachine | undefined, progress: Progress): void {
   const place = dockerHostOf(docker);
   if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))

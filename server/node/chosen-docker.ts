@@ -1,6 +1,6 @@
 /**
- * Which Docker Engine is meant, decided as the docker command decides it: DOCKER_HOST, else the context in use, else the machine's own socket. Nothing else reads these settings: whoever
- * talks to Docker is handed the address.
+ * Resolves the Docker Engine's address as the docker CLI does: DOCKER_HOST, then the current context, then the default
+ * socket. No other code reads these settings; Docker clients are given the address.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
@@ -8,24 +8,27 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
 
-/** What the docker command reads, too; an empty variable counts as absent. */
+/** The settings that the docker CLI reads. An empty variable counts as unset. */
 export interface DockerSettings {
   readonly host?: string | undefined;
   readonly context?: string | undefined;
   readonly tlsVerify?: string | undefined;
   readonly certificates?: string | undefined;
-  /** Has config.json, the contexts, and certificates where no other folder is named. */
+  /** Holds config.json, the contexts and, by default, the TLS certificates. */
   readonly configFolder: string;
-  /** Where engines listen by themselves; the first that is there counts. */
+  /** Default socket paths. The first that exists is used. */
   readonly sockets: readonly string[];
 }
 
-/** The only one that may be started when it doesn't answer. */
+/** The system engine's socket. Troupe never starts any other engine. */
 export const machineSocket = '/var/run/docker.sock';
 const defaultContext = 'default';
 const [plainPort, tlsPort] = [2375, 2376];
 
-/** `kept` is where a cluster's containers are already: only DOCKER_HOST or DOCKER_CONTEXT lead it elsewhere. Throws an Error of one line for what can't be used. */
+/**
+ * `kept` is the engine that already has the cluster's containers; only DOCKER_HOST or DOCKER_CONTEXT override it.
+ * Throws a one-line Error for invalid settings.
+ */
 export function chosenDocker(kept?: DockerAddress, settings = dockerSettings()): DockerAddress {
   if (settings.host) return addressOf(settings.host, settings.tlsVerify ? certificatesOf(settings) : undefined);
   if (kept && !settings.context) return kept;
@@ -34,7 +37,7 @@ export function chosenDocker(kept?: DockerAddress, settings = dockerSettings()):
   return { socketPath: settings.sockets.find((socket) => existsSync(socket)) ?? machineSocket };
 }
 
-/** Where `docker login` keeps what it was told, and where a kubelet looks. */
+/** The files with registry credentials: the kubelet's, and the one that `docker login` writes. */
 export const loginFiles = (): string[] => [
   '/var/lib/kubelet/config.json',
   path.join(dockerSettings().configFolder, 'config.json'),
@@ -50,8 +53,8 @@ function dockerSettings(): DockerSettings {
     configFolder: process.env['DOCKER_CONFIG'] || path.join(homedir(), '.docker'),
     sockets: [
       machineSocket,
-      ...(runtimeFolder ? [path.join(runtimeFolder, 'docker.sock')] : []), // An engine without root listens there.
-      path.join(homedir(), '.docker', 'run', 'docker.sock'), // Of Docker Desktop.
+      ...(runtimeFolder ? [path.join(runtimeFolder, 'docker.sock')] : []), // Rootless Docker.
+      path.join(homedir(), '.docker', 'run', 'docker.sock'), // Docker Desktop.
     ],
   };
 }
@@ -71,7 +74,7 @@ function addressOf(host: string, certificates: string | undefined): DockerAddres
   };
 }
 
-/** What `docker context use` has written. */
+/** Reads the context selected by `docker context use`. */
 function contextInUse(configFolder: string): string | undefined {
   const file = path.join(configFolder, 'config.json');
   if (!existsSync(file)) return undefined;
@@ -79,7 +82,7 @@ function contextInUse(configFolder: string): string | undefined {
   return currentContext;
 }
 
-/** Contexts are kept in folders that are named after the hash of their name. */
+/** Docker stores each context in a directory named after the SHA-256 of its name. */
 function contextAddress(configFolder: string, name: string): DockerAddress {
   const id = createHash('sha256').update(name).digest('hex');
   const file = path.join(configFolder, 'contexts', 'meta', id, 'meta.json');

@@ -1,8 +1,11 @@
-/** `cluster-id` in the data folder: what the labels of this cluster's containers carry, beside the store so that `down` can clean up after a damaged one. */
+/**
+ * The `cluster-id` file in the data directory holds the ID with which this cluster's containers are labeled. It is
+ * outside the store, so that `troupe down` can clean up even if the store is corrupt.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** The id of the data folder's cluster, if it ever had one. */
+/** Returns the cluster ID, or undefined if no cluster has run in this data directory. */
 export function knownClusterId(dataFolder: string): string | undefined {
   try {
     return readFileSync(path.join(dataFolder, 'cluster-id'), 'utf8').trim() || undefined;

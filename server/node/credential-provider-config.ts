@@ -1,4 +1,4 @@
-/** `--image-credential-provider-config FILE`: a kubelet's CredentialProviderConfig in YAML or JSON. */
+/** Parses `--image-credential-provider-config`: a kubelet CredentialProviderConfig in YAML or JSON. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { CredentialProvider } from '../../node-agent/containers/credential-providers.js';
@@ -11,7 +11,7 @@ const FLAG = '--image-credential-provider-config';
 const PROTOCOLS = ['v1', 'v1beta1', 'v1alpha1'].map((version) => `credentialprovider.kubelet.k8s.io/${version}`);
 const FIELDS = ['name', 'matchImages', 'defaultCacheDuration', 'apiVersion', 'args', 'env', 'tokenAttributes'];
 
-/** Throws an Error with one line for each problem. */
+/** Throws an Error with one line per problem. */
 export function readCredentialProviders(file?: string, folder?: string): readonly CredentialProvider[] {
   if (file === undefined || folder === undefined)
     throw new Error(`${FLAG} and --image-credential-provider-bin-dir are used together`);

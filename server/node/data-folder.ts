@@ -1,4 +1,7 @@
-/** What belongs to a cluster in its data folder. Others may keep theirs inside, by default a node in ./.troupe/node, and live on. */
+/**
+ * Which files in a data directory belong to its cluster. Other processes may keep their own directories inside it, such
+ * as a node agent's ./.troupe/node, and those must survive a purge.
+ */
 import { accessSync, constants, existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { logsFolder, pulledImagesFile } from '../../node-agent/housekeeping/care-files.js';
@@ -10,14 +13,19 @@ import { machineFiles } from './kept-machine.js';
 import { edgeFile, edgeFolder } from './machine-edge.js';
 import { networkFile, policyCheckpointFile } from './machine-network.js';
 
-/** What only a folder of ours has, and the last that is deleted, so that a deletion that stopped halfway can be repeated. */
+/**
+ * Files that identify a Troupe data directory. They are deleted last, so that an interrupted deletion can be repeated.
+ */
 const marks = ['run.json', 'admin.kubeconfig', 'cluster-id'];
 const ofAgent = ['pods', claimedVolumes, imageVolumes, 'agent.json', pulledImagesFile, logsFolder, ...dnsFiles];
 const parts = [...marks, ...machineFiles, networkFile, policyCheckpointFile, edgeFile, edgeFolder, 'store', ...ofAgent];
 
 export const isOwn = (name: string): boolean => parts.includes(name) || /\.(log|new|next)$/.test(name);
 
-/** Its owner's alone. One that is there stays as it is, and the answer is false. Throws one line that names it where it can't be made. */
+/**
+ * Creates the directory with mode 0700. Returns false and changes nothing if it already exists. Throws a one-line Error
+ * that names it on failure.
+ */
 export function makeDataFolder(folder: string): boolean {
   try {
     if (makeFolder(folder, 0o700)) return true;
@@ -31,7 +39,7 @@ export function makeDataFolder(folder: string): boolean {
   return false;
 }
 
-/** Throws one line where the folder is somebody else's, such as root's after a start with sudo. */
+/** Throws if the current user cannot use the directory, for example because it was created with sudo. */
 export function refuseForeign(folder: string): void {
   try {
     accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
@@ -46,13 +54,13 @@ export function isClusterFolder(folder: string): boolean {
   return readdirSync(folder).some((name) => marks.includes(name));
 }
 
-/** As `namespace/name`: those that have folders on this machine as their volumes. */
+/** Returns `namespace/name` of each PersistentVolumeClaim whose volume is a directory on this machine. */
 export function claimsWithVolumes(folder: string): readonly string[] {
   const volumes = path.join(folder, claimedVolumes);
   return existsSync(volumes) ? ownersOf(readdirSync(volumes)) : [];
 }
 
-/** Of these names those that are ours. */
+/** Returns the names that belong to the cluster, with the marker files last. */
 export function deletionOrder(names: readonly string[]): readonly string[] {
   return names.filter(isOwn).sort((a, b) => marks.indexOf(a) - marks.indexOf(b));
 }

@@ -1,4 +1,7 @@
-/** Makes sure that a Docker Engine answers: asks the chosen one, or (as root on Debian) installs docker.io and starts dockerd, with and without systemd. */
+/**
+ * Makes sure that a Docker Engine is available: pings the selected one or, as root on Debian, installs docker.io and
+ * starts dockerd, with or without systemd.
+ */
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import http from 'node:http';
@@ -14,14 +17,17 @@ export type Engine =
   | { readonly kind: 'absent'; readonly why: string };
 
 interface Installing {
-  /** Installs without asking; where nobody can be asked, nothing is installed without it. */
+  /** Install without asking. Without this, nothing is installed in a non-interactive session. */
   readonly assumeYes: boolean;
   readonly progress: Progress;
-  /** Whether a program is there. */
+  /** Whether an executable is installed. */
   readonly has?: (program: string) => boolean;
 }
 
-/** The engine, and what it, the service network and the demo call. By Debian's package: a program that shows it to be there, wherever that came from. */
+/**
+ * The Debian packages for the engine, the Service network and the demo. Each maps to an executable whose presence shows
+ * that the software is installed, by whatever means.
+ */
 export const enginePrograms: Readonly<Record<string, string>> = {
   'docker.io': 'dockerd',
   iptables: 'iptables',
@@ -36,7 +42,7 @@ const startTriesMax = 100;
 const startPauseMs = 300;
 const answerDeadlineMs = 3_000;
 
-/** Only the machine's own engine is installed or started; any other is as its owner wants it. */
+/** Only the system engine is ever installed or started. Any other engine is left to its owner. */
 export async function ensureEngine(
   docker: DockerAddress,
   options: Installing & { readonly dataFolder: string },
@@ -53,7 +59,10 @@ export async function ensureEngine(
 const withoutRoot = (why: string): string =>
   why.startsWith('no ') ? `${why}, and only root may install or start one` : why;
 
-/** Installs Debian's packages where that is wanted. Undefined once dockerd is there; starts nothing. */
+/**
+ * Installs the Debian packages if the user agrees, but starts nothing. Returns why dockerd is still missing, or
+ * undefined if it is installed.
+ */
 export async function whyNotInstalled({ assumeYes, progress, has = onPath }: Installing): Promise<string | undefined> {
   if (has('dockerd')) return undefined;
   const why = 'dockerd is not installed';
@@ -84,7 +93,8 @@ const DAEMON_FILE = '/etc/docker/daemon.json';
 
 function startDetached(logPath: string): void {
   const log = openSync(logPath, 'a');
-  // Nobody rotates this log, and dockerd has ten lines to say of each container. It refuses a flag that its file has, too.
+  // Log only errors, because dockerd writes ten lines per container. It rejects a flag that its configuration file also
+  // sets.
   const hasLevel = existsSync(DAEMON_FILE) && readFileSync(DAEMON_FILE, 'utf8').includes('"log-level"');
   spawn('dockerd', hasLevel ? [] : ['--log-level', 'error'], { detached: true, stdio: ['ignore', log, log] }).unref();
   closeSync(log);
@@ -92,7 +102,7 @@ function startDetached(logPath: string): void {
 
 export const answers = async (docker: DockerAddress): Promise<boolean> => (await whySilent(docker)) === undefined;
 
-/** Undefined where the engine answers a ping. */
+/** Returns why the engine does not respond to a ping, or undefined if it does. */
 export async function whySilent(docker: DockerAddress): Promise<string | undefined> {
   const { protocol, ...connection } = dockerOptions(docker);
   const { get } = protocol === 'https' ? await import('node:https') : http;
@@ -106,7 +116,7 @@ export async function whySilent(docker: DockerAddress): Promise<string | undefin
   });
 }
 
-/** An engine that this user may not talk to is there all the same. */
+/** Distinguishes a missing permission from a missing engine. */
 function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
   const place = dockerHostOf(docker);
   if (code === 'EACCES')
@@ -117,7 +127,7 @@ function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoExcepti
 
 export const onPath = (program: string): boolean => programOnPath(program) !== undefined;
 
-/** Its whole path. Those that npm puts there don't count: its `nft` is a tool for JavaScript. */
+/** Returns an executable's absolute path. Skips node_modules/.bin, where `nft` is an unrelated JavaScript tool. */
 export function programOnPath(program: string): string | undefined {
   const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`
     .split(':')

@@ -1,4 +1,4 @@
-/** The agent of this machine, over its Docker Engine, put together. */
+/** Assembles the node agent for the docker runtime. */
 import { availableParallelism, totalmem } from 'node:os';
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
@@ -27,10 +27,10 @@ import { reservedOf } from './reserved-resources.js';
 
 type DockerOptions = Extract<MachineOptions, { runtime: 'docker' }>;
 
-/** A node's usual range has 256 addresses. */
+/** A node's default pod CIDR has 256 addresses. */
 const RANGE_PODS_MAX = 250;
 
-/** Reads the agent's code. Repeatable. */
+/** Loads the agent's modules. Idempotent. */
 export async function loadDocker() {
   const [{ DockerRuntime }, { DiskVolumes }, { NetworkProbeTransport }, { NodeAgent }, { LinuxHost }] =
     await Promise.all([
@@ -187,7 +187,7 @@ export async function startDocker(
   };
 }
 
-/** Storage drivers run as root, and so has to be who asks them. */
+/** CSI drivers run as root, so only an agent that runs as root can call them. */
 async function nodePlugins(
   { dataFolder, clock, logger }: MachineParts,
   tell: NodePluginsParts['tell'],
@@ -208,7 +208,7 @@ async function publishedVolumes({ dataFolder, logger }: MachineParts): Promise<P
   return new Volumes({ root: kubeletFolder, dataFolder: path.resolve(dataFolder), logger });
 }
 
-/** For pods of a machine without a gateway. */
+/** Creates the tunnel through which pods reach the API on a machine that has no gateway. */
 async function apiDoor(random: Random, agent: () => NodeAgent): Promise<ApiDoor> {
   const { ApiDoor: Door } = await import('../../node-agent/network/machines/api-door.js');
   return new Door(random, (id) => agent().connectApi(id));
@@ -228,7 +228,7 @@ async function apiEndOf(
   return { ...apiServiceOf(serviceRange), end: { address: gateway, port }, ...(door && { isSpare: true }) };
 }
 
-/** For an agent that isn't root itself. */
+/** Returns a helper container for privileged tasks, or undefined if the agent runs as root. */
 async function containedRoot(options: RootProcessOptions): Promise<ContainedRoot | undefined> {
   if (process.geteuid?.() === 0) return undefined;
   return new (await import('../../node-agent/root-work/contained-root.js')).ContainedRoot(options);

@@ -1,44 +1,53 @@
-/** How users write Troupe's commands: the one place that knows how this installation is started. Every message that suggests a command asks here. */
+/**
+ * Formats Troupe commands in the form that the user starts them: npm script, npx or installed. Every message that
+ * suggests a command uses this module.
+ */
 import path from 'node:path';
 import { isCheckout } from './installation.js';
 
-/** What is taken without `--data`. */
+/** The default of `--data`. */
 const defaultDataFolder = './.troupe';
 
-/** npm starts them in a checkout. */
+/** Commands that have their own npm script in a checkout. */
 const scripts: Readonly<Record<string, string>> = { up: 'npm start', down: 'npm run down', k: 'npm run k' };
-/** npx finds what is installed in a project, where the shell doesn't. */
+/** Under npx, Troupe may be installed only in the project, and so not be on the PATH. */
 const installed = process.env['npm_command'] === 'exec' ? 'npx troupe' : 'troupe';
 
-/** For a shell: `npm run down -- --purge`, or `troupe down --purge` where the package is installed. Arguments are quoted where that is needed. */
+/**
+ * Returns `npm run down -- --purge` in a checkout and `troupe down --purge` in an installation. Arguments are
+ * shell-quoted if necessary.
+ */
 export function commandLine(command: string, args: readonly string[] = []): string {
   return commandText(command, args.map(shellWord).join(' '));
 }
 
-/** The same with arguments that are written for the shell already: `apply -f - < web.yaml`. */
+/** Like `commandLine`, for arguments that are already in shell syntax, such as `apply -f - < web.yaml`. */
 export function commandText(command: string, args = '', inCheckout = isCheckout): string {
   const start = commandStart(command, inCheckout);
   return args === '' ? start.replace(/ --$/, '') : `${start} ${args}`;
 }
 
-/** The end of a command's help. `lines` are its arguments as a shell takes them. */
+/** Formats the "Examples" section of a command's help. Each line is the command's arguments in shell syntax. */
 export function examples(command: string, lines: readonly string[]): string {
   return `\nExamples:\n${lines.map((line) => `  ${commandText(command, line)}`).join('\n')}\n`;
 }
 
-/** What stands before a command's arguments: `npm run k --`, `troupe k`. */
+/** Returns the text before a command's arguments: `npm run k --` or `troupe k`. */
 export function commandStart(command: string, inCheckout = isCheckout): string {
   if (!inCheckout) return `${installed} ${command}`.trimEnd();
   const script = scripts[command];
   return script === undefined ? `npm run troupe -- ${command}`.trimEnd() : `${script} --`;
 }
 
-/** `--data DIR`, or nothing for the folder that is taken without it. */
+/** Returns `--data DIR`, or nothing for the default directory. */
 export function dataFlag(dataFolder: string): string[] {
   return dataFolder === path.resolve(defaultDataFolder) ? [] : ['--data', shownPath(dataFolder)];
 }
 
-/** A file as the user's shell finds it: relative below the shell's folder, whole elsewhere. npm may have started us in another folder than the shell's. */
+/**
+ * Formats a path for the user's shell: relative if it is below the shell's working directory, otherwise absolute. npm
+ * may have started this process in a different directory.
+ */
 export function shownPath(file: string): string {
   const folder = process.cwd();
   const relative = path.relative(folder, file);
@@ -47,7 +56,7 @@ export function shownPath(file: string): string {
   return relative.startsWith('-') ? `./${relative}` : relative;
 }
 
-/** One word, whatever is in it. */
+/** Quotes `text` as a single shell word. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -1,13 +1,13 @@
-/** Installs Debian packages on this machine (root only) without starting the daemons that some of them bring. */
+/** Installs Debian packages (as root) without starting the services that they ship. */
 import { spawn } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type { Progress } from './progress.js';
 
-/** Debian's packages ask this program before they start a service; 101 means no. */
+/** Debian packages consult this script before starting a service. Exit code 101 forbids the start. */
 const policyFile = '/usr/sbin/policy-rc.d';
 const endingSignals = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
 
-/** Rejects when apt-get fails; its message stands on stderr then. May be repeated. */
+/** Rejects if apt-get fails, whose output goes to stderr. Idempotent. */
 export async function installDebianPackages(names: readonly string[], progress: Progress): Promise<void> {
   const apt = (...args: string[]) =>
     runVisibly('apt-get', ['-o', 'DPkg::Lock::Timeout=120', '-q', ...args], {
@@ -20,7 +20,10 @@ export async function installDebianPackages(names: readonly string[], progress: 
   );
 }
 
-/** A policy that the machine already has stays in force. Ours goes also where a signal ends this process, since it would keep all later packages from starting their services. */
+/**
+ * Runs `work` with a policy that forbids service starts, unless the machine has its own policy. The temporary policy is
+ * also removed on a signal, since it would stop all later packages from starting their services.
+ */
 export async function withoutServices(work: () => Promise<void>, file = policyFile): Promise<void> {
   if (existsSync(file)) return work();
   const end = () => {
@@ -31,7 +34,7 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
     end();
     if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
   };
-  // Before the others, which may end the process, or listen only once.
+  // Run before other listeners, which may exit the process or listen only once.
   for (const signal of endingSignals) process.prependListener(signal, interrupted);
   try {
     writeFileSync(file, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
@@ -41,7 +44,7 @@ export async function withoutServices(work: () => Promise<void>, file = policyFi
   }
 }
 
-/** What the program prints goes to stderr. Rejects unless it ends with 0. */
+/** Runs a command with its output on stderr. Rejects unless it exits with 0. */
 export function runVisibly(
   program: string,
   args: readonly string[],

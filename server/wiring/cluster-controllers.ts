@@ -1,4 +1,4 @@
-/** Which controllers a cluster has. Both settings run the same ones. */
+/** The controllers of a cluster. Embedded and multi-process clusters run the same ones. */
 import { controllerShards } from '../../actors/controllers/registry.js';
 import { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import { RemoteApis } from '../../runtime/aggregation/remote-apis.js';
@@ -36,7 +36,7 @@ export function clusterControllers(wiring: Wiring, facts: ClusterFacts): readonl
   });
 }
 
-/** Closes a namespace's uid in a type's tag: creates that carry it are refused from then on. */
+/** Sets a guard for a namespace's UID in a type's store, after which creates in that namespace are rejected. */
 export class StoreNamespaceGuards extends NamespaceGuards {
   constructor(private readonly store: SnapshotStore) {
     super();

@@ -1,4 +1,7 @@
-/** Which actors a cluster has, and what they and its controllers are made from. Both settings run the same ones. */
+/**
+ * The actors of a cluster, and the configuration that they and the controllers need. Embedded and multi-process
+ * clusters run the same ones.
+ */
 import type { CertificateAuthority } from '../../actors/controllers/access/certificate-controller.js';
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
 import { nodeLinkDefinitions } from '../../actors/node-links/definitions.js';
@@ -16,24 +19,27 @@ import type { Wiring } from './wiring.js';
 export const actorTypes: readonly string[] = ['auctioneer', 'bidder', 'node-link', 'node-link-keeper'];
 
 export interface ClusterFacts {
-  /** All authorities that count. It is read whenever a controller is made. */
+  /** All trusted CA certificates. Read each time a controller is created. */
   readonly caCertificatePem: string;
-  /** From which nodes' ranges follow, where the cluster has had another certificate before. */
+  /** The seed from which node CIDRs are derived. Set if the CA has been rotated, so that the CIDRs do not change. */
   readonly rangesSeed?: string | undefined;
   readonly tokens: TokenIssuer & SecretTokens;
   readonly authority: CertificateAuthority;
   readonly frontProxy: FrontProxy;
   readonly scheduler?: SchedulerConfiguration | undefined;
-  /** The usual one where absent. */
+  /** The default CIDR is used if absent. */
   readonly serviceRange?: string;
   readonly podRanges?: PodRanges | undefined;
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
-  /** How long nothing is awarded while agents report what they run, once the store may have lost its tail. Absent where it loses nothing. */
+  /**
+   * How long scheduling pauses after the store may have lost its latest commits, so that agents can report what they
+   * run. Absent for a store that cannot lose commits.
+   */
   readonly holdAfterRaiseMs?: number;
 }
 
-/** The interleaving actors, in the order in which they are served. */
+/** Returns the interleaving actors, in start order. */
 export function clusterActors(wiring: Wiring, facts: ClusterFacts): readonly ActorDefinition[] {
   const { tokens, scheduler = defaultConfiguration, holdAfterRaiseMs: holdMs = 0 } = facts;
   const [caches, heartbeats] = [wiring.get(TypeCaches), wiring.get(Heartbeats)];

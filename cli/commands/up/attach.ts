@@ -1,4 +1,7 @@
-/** A second start: says where the cluster is, and shows its log until Ctrl-C, which leaves the cluster alone. */
+/**
+ * `troupe up` on a cluster that is already running: prints how to reach it and follows its log. Ctrl-C leaves the
+ * cluster running.
+ */
 import { closeSync, existsSync, openSync, readFileSync, watchFile } from 'node:fs';
 import path from 'node:path';
 import { chosenDocker } from '../../../server/node/chosen-docker.js';
@@ -37,7 +40,7 @@ export async function attach(run: RunFile, dataFolder: string, options: UpOption
   process.exit(0);
 }
 
-/** Until the cluster ends, or Ctrl-C. */
+/** Follows the log until the cluster stops or the user presses Ctrl-C. */
 function showLog(dataFolder: string): Promise<void> {
   const log = path.join(dataFolder, 'troupe.log');
   closeSync(openSync(log, 'a'));

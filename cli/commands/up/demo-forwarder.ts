@@ -1,4 +1,4 @@
-/** A small HTTP forwarder in front of the demo's pods, until Services have a data path: each request goes to the next ready pod. */
+/** A small round-robin HTTP proxy in front of the demo's ready pods. It works without Service routing. */
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { ReadyPod, ReadyPods } from './ready-pods.js';
@@ -9,10 +9,10 @@ const portsTried = 20;
 const answerDeadlineMs = 5_000;
 const connectionsMax = 200;
 
-/** Answers instead of a pod that has no network of its own. */
+/** Responds on behalf of a simulated pod, which has no network. */
 export type StandIn = (pod: ReadyPod, request: IncomingMessage, response: ServerResponse) => void;
 
-/** Listens on 127.0.0.1:8080 or the next free port, and answers with the URL. Doesn't keep the process alive. */
+/** Listens on 127.0.0.1:8080 or the next free port, and resolves with the URL. Does not keep the process alive. */
 export async function startForwarder(pods: ReadyPods, standIn?: StandIn): Promise<string> {
   const server = http.createServer((request, response) => answer(pods.inTurn(), request, response, standIn));
   server.maxConnections = connectionsMax;
@@ -27,7 +27,7 @@ export async function startForwarder(pods: ReadyPods, standIn?: StandIn): Promis
   }
 }
 
-/** The next pod is asked where one doesn't answer: it may have gone a moment ago. */
+/** Falls back to the next pod if one does not respond, since it may have just been deleted. */
 function answer(
   pods: readonly ReadyPod[],
   request: IncomingMessage,

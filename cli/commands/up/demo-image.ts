@@ -1,4 +1,4 @@
-/** The demo's image: Debian's static busybox with a page, built on this machine so that no registry is needed. */
+/** Builds the demo image from Debian's static busybox and a web page, locally, so that no registry is needed. */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../../../node-agent/containers/docker-address.js';
@@ -11,12 +11,12 @@ import { agreed, isAnybodyThere } from '../../../server/process/question.js';
 const busyboxPaths = ['/bin/busybox', '/usr/bin/busybox'];
 
 interface Asking {
-  /** Installs without asking. */
+  /** Install missing packages without asking. */
   readonly yes: boolean;
   readonly progress: Progress;
 }
 
-/** Throws an Error of one line where there is no static busybox and none may be installed. */
+/** Throws a one-line Error if no static busybox exists and none may be installed. */
 export async function buildDemoImage(
   docker: DockerAddress,
   tag: string,
@@ -52,12 +52,12 @@ async function staticBusybox({ yes, progress }: Asking): Promise<string> {
   return installed;
 }
 
-/** Debian's plain `busybox` package has the same name, but its binary needs libraries that the image hasn't. */
+/** Debian's plain `busybox` package installs to the same path, but its binary needs libraries that the image lacks. */
 async function firstStatic(): Promise<string | undefined> {
   return busyboxPaths.find((candidate) => existsSync(candidate) && !isDynamic(readFileSync(candidate)));
 }
 
-/** Has the ELF file an interpreter (PT_INTERP)? */
+/** Whether the ELF file has an interpreter (PT_INTERP). */
 export function isDynamic(elf: Buffer): boolean {
   if (elf.readUInt32BE(0) !== 0x7f454c46) return true;
   const is64 = elf[4] === 2;

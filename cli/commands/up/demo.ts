@@ -1,4 +1,4 @@
-/** `npm start -- --demo`: runs deploy/examples/hello.yaml and serves a page that shows which pod answered. */
+/** `troupe up --demo`: deploys deploy/examples/hello.yaml and serves a page that shows which pod responded. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -15,9 +15,9 @@ import { ReadyPods } from './ready-pods.js';
 
 export interface DemoOptions {
   readonly kubeconfigPath: string;
-  /** The engine of the cluster's containers; absent where they are simulated. */
+  /** The cluster's Docker Engine. Undefined with the simulated runtime. */
   readonly docker: DockerAddress | undefined;
-  /** Installs what is missing without asking. */
+  /** Install missing packages without asking. */
   readonly yes: boolean;
   readonly progress: Progress;
 }
@@ -27,7 +27,7 @@ const replicas = 3;
 const readyDeadlineMs = 60_000;
 const pollMs = 100;
 
-/** Says what is wrong instead of throwing: the cluster runs on without its demo. */
+/** Prints failures instead of throwing, because the cluster keeps running without the demo. */
 export async function startDemo(options: DemoOptions): Promise<void> {
   try {
     await run(options);
@@ -36,7 +36,7 @@ export async function startDemo(options: DemoOptions): Promise<void> {
   }
 }
 
-/** A command of the small client for the demo's cluster. */
+/** Formats a `troupe k` command for the demo's cluster. */
 const clientLine = ({ kubeconfigPath }: DemoOptions, ...args: readonly string[]): string =>
   commandLine('k', [...args, ...dataFlag(path.dirname(kubeconfigPath))]);
 
@@ -86,7 +86,7 @@ function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
   progress.say(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
 }
 
-/** Says plainly that no container answered. */
+/** Serves the demo page for a simulated pod, with a note that no container is involved. */
 function standIn(page: string): StandIn {
   return ({ name, ip, node }, { url }, response) => {
     if (url === '/cgi-bin/who')

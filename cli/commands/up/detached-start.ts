@@ -1,4 +1,4 @@
-/** `up --detach`: starts the cluster in a process of its own, and ends when that is ready. */
+/** `troupe up --detach`: starts the cluster in a background process, and exits once it is ready. */
 import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,7 +6,7 @@ import { commandLine, dataFlag, shownPath } from '../../../server/process/comman
 import { makeDataFolder } from '../../../server/node/data-folder.js';
 import type { Progress } from '../../../server/process/progress.js';
 
-/** Prints what the new process has said by then. Where it ends instead, its code is ours. */
+/** Prints the child's output up to that point. If the child exits instead, its exit code is passed on. */
 export async function startDetached(dataFolder: string, logName: string, progress: Progress): Promise<void> {
   const isNew = makeDataFolder(dataFolder);
   const log = path.join(dataFolder, logName);
@@ -21,7 +21,10 @@ export async function startDetached(dataFolder: string, logName: string, progres
   progress.say(`\nIt runs in the background and writes to ${shownPath(log)}. \`${down}\` stops it.`);
 }
 
-/** The exit code of a process that ended before it was ready. In a session of its own, it outlives the terminal. */
+/**
+ * Resolves with undefined once the child is ready, or with its exit code if it exits first. The child gets its own
+ * session, so it outlives the terminal.
+ */
 function started(log: string): Promise<number | undefined> {
   // Append mode lets the file be truncated for rotation while the process writes to it.
   const output = openSync(log, constants.O_WRONLY | constants.O_CREAT | constants.O_TRUNC | constants.O_APPEND, 0o600);
@@ -43,7 +46,7 @@ function started(log: string): Promise<number | undefined> {
   });
 }
 
-/** For whoever started this process and waits for it. */
+/** Notifies the parent process, if one is waiting, that this process is ready. */
 export function reportReady(): void {
   process.send?.('ready');
 }

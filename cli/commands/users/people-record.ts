@@ -1,4 +1,4 @@
-/** The ConfigMap that says who has a certificate, and whose count no more, as `troupe user` reads and writes it. */
+/** Reads and writes the ConfigMap in which `troupe user` records users and revoked certificates. */
 import {
   CERTIFICATE_LIFE_MAX_MS,
   isForgotten,
@@ -18,7 +18,7 @@ const description =
 
 const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
-/** By the cluster's clock, since it is the cluster that compares. To the second. */
+/** Returns the cluster's time, to the second. Revocation times are compared on the cluster, so its clock counts. */
 export async function clusterTimeMs(client: ClusterClient): Promise<number> {
   const answer = await client.open('GET', '/version');
   answer.resume();
@@ -34,7 +34,10 @@ export async function readPeople(client: ClusterClient): Promise<ReadonlyMap<str
   }
 }
 
-/** Leaves the others as they are, whoever writes at the same time, but for those who are removed and whose certificates have all ended. */
+/**
+ * Writes one user's entry with a merge patch, so that concurrent writers do not conflict. Also drops removed users
+ * whose certificates have all expired.
+ */
 export async function writePerson(client: ClusterClient, person: Person, nowMs: number): Promise<void> {
   const people = await readPeople(client);
   const key = personKey(person.name);
@@ -53,7 +56,7 @@ export async function writePerson(client: ClusterClient, person: Person, nowMs: 
     const metadata = { name: PEOPLE.name, annotations: { 'kubernetes.io/description': description } };
     const first = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { [key]: data[key] } };
     await client.json('POST', MAPS, { body: first }).catch((late: unknown) => {
-      if (!isCode(late, 409)) throw late; // Somebody else was the first.
+      if (!isCode(late, 409)) throw late; // Another writer created it first.
       return patch();
     });
   }

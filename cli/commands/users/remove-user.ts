@@ -1,4 +1,6 @@
-/** `troupe user remove`: certificates with this name are refused from the next request on, and its bindings go. */
+/**
+ * `troupe user remove`: revokes a user's certificates from the next request on, and removes the user's role bindings.
+ */
 import { type Person, personKey } from '../../../schemas/kinds/access/people.js';
 import { ClusterClient, type ConnectOptions, ServerError } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
@@ -23,7 +25,7 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
     const known = (await readPeople(client)).get(personKey(name));
     if (known?.until === undefined && !options.force) throw new Error(whyUnknown(name, known, options));
     const nowMs = Math.max(await clusterTimeMs(client), Date.parse(known?.since ?? '') || 0);
-    // Certificates tell whole seconds, and one of this second counts as well.
+    // Certificate times are in whole seconds. Round up, so that one issued in this second is revoked too.
     const refusedBefore = new Date((Math.floor(nowMs / 1000) + 1) * 1000).toISOString();
     await writePerson(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
     process.stdout.write(`The certificates of ${name} are refused from now on.\n`);
@@ -40,7 +42,7 @@ function whyUnknown(name: string, known: Person | undefined, place: ConnectOptio
 
 const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && subject.name === name;
 
-/** Answers a line for each. One that others are bound by as well stays for them. */
+/** Returns one line of output per binding. A binding that has other subjects is kept for them. */
 async function removeBindings(client: ClusterClient, name: string): Promise<string[]> {
   const said: string[] = [];
   for (const resource of ['rolebindings', 'clusterrolebindings']) {
@@ -56,7 +58,7 @@ async function removeBindings(client: ClusterClient, name: string): Promise<stri
   return said;
 }
 
-/** Tries again where somebody else has changed the binding meanwhile. True if it is gone. */
+/** Removes the user from a binding, retrying on conflict. Returns true if the binding no longer exists. */
 async function unbind(client: ClusterClient, place: string, name: string): Promise<boolean> {
   for (let i = 1; ; i++) {
     try {

@@ -1,4 +1,4 @@
-/** `troupe user …` for the same cluster, as its messages suggest it. */
+/** Formats a `troupe user …` command for the same cluster, for use in messages. */
 import { commandLine } from '../../../server/process/command-line.js';
 import type { ConnectOptions } from '../../../client/cluster-client.js';
 
