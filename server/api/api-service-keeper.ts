@@ -21,7 +21,7 @@ export async function keepApiService(parts: KeeperParts, initial: BootstrapFacts
     types: TYPES,
     isTouched: ({ kind, key }) => kind === 'deleted' && key === KEY,
     objects: () => apiServiceObjects(facts),
-    failure: 'the Service of the API is missing',
+    failure: 'failed to recreate the Service default/kubernetes',
   });
   return {
     stop,

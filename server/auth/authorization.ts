@@ -75,7 +75,7 @@ export async function authorizationOf(mode: AuthorizationMode | undefined): Prom
 /** Returns the warning that is printed at every start if RBAC is not enforced. */
 export function openNotice(authorization: Authorization | undefined): string | undefined {
   if (!authorization)
-    return 'Whoever is authenticated may do everything, and so may each pod: --authorization-mode=AlwaysAllow. RBAC ends that.';
+    return 'Warning: with --authorization-mode=AlwaysAllow, every authenticated user and every pod has full access. Use RBAC to restrict it.';
   if (authorization.isClosed) return undefined;
-  return `An older version founded this cluster, so whoever is authenticated may do everything, and so may each pod. \`${commandLine('access', ['enforce'])}\` ends that.`;
+  return `Warning: this cluster was created by an older version, so every authenticated user and every pod has full access. Run \`${commandLine('access', ['enforce'])}\` to enforce RBAC.`;
 }

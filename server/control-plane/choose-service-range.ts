@@ -15,9 +15,9 @@ export async function chooseServiceRange({ asked, pods, progress }: Omit<Foundin
   const other = networkInTheWay(parseIpRange(wanted)!, routes);
   if (asked !== undefined && other)
     throw new Error(
-      `--service-cidr: a network of this machine has addresses of ${asked} (${other}): choose ${free ?? 'others'}`,
+      `--service-cidr ${asked} overlaps a network of this machine (${other}): use ${free ?? 'another CIDR'}`,
     );
   if (free && other)
-    progress.say(`Services get addresses of ${free}: a network of this machine has the usual ones (${other}).`);
+    progress.say(`Using Service CIDR ${free}, because the default overlaps a network of this machine (${other}).`);
   return asked ?? free ?? USUAL_SERVICE_RANGE;
 }

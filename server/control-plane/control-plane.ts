@@ -68,7 +68,7 @@ export class ControlPlane {
     const before = this.#serving.get(type) ?? Promise.resolve();
     const work = before
       .then(() => this.#serve(type))
-      .catch((error: Error) => logger.warn({ type, error: error.message }, 'a type is not served'))
+      .catch((error: Error) => logger.warn({ type, error: error.message }, 'failed to serve resource type'))
       .finally(() => this.#serving.get(type) === work && this.#serving.delete(type));
     this.#serving.set(type, work);
   }

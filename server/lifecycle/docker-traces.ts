@@ -44,15 +44,17 @@ export class DockerTraces {
     if (!clusterId || hadNone) return;
     const twin = runningTwin(this.dataFolder);
     if (twin !== undefined)
-      return this.progress.say(`No container was touched: they belong to ${shownPath(twin)}, of which this is a copy.`);
+      return this.progress.say(
+        `Left the containers running: they belong to ${shownPath(twin)}, of which this directory is a copy.`,
+      );
     const docker = kept?.docker ?? chosenDocker();
     const why = await whySilent(docker);
     if (why === undefined) return this.#removeFrom(docker, clusterId, kills);
     if (kept && mustAnswer)
       throw new Error(
-        `${why}, and this cluster's containers are there. Start it and repeat this, or add --yes to delete the state all the same`,
+        `${why}, so this cluster's containers cannot be removed. Start Docker and try again, or add --yes to delete the data anyway`,
       );
-    this.progress.say(`Containers (if there are any) were left as they are: ${why}.`);
+    this.progress.say(`Skipped removing containers: ${why}.`);
   }
 
   end(): void {

@@ -61,7 +61,7 @@ export async function chooseMachine(
   const engine = await ensureEngine(chosenDocker(kept?.docker), { assumeYes: options.yes, dataFolder, progress });
   if (engine.kind === 'answers') {
     sayWhere(engine.docker, kept, progress);
-    if (nodes > 1) progress.say(`Docker runs one node, not ${nodes}. More are only simulated: --runtime simulated`);
+    if (nodes > 1) progress.say(`The docker runtime runs one node, not ${nodes}. For more, use --runtime simulated`);
     const unsafeSysctls = options.allowedUnsafeSysctls?.split(',').map((name) => name.trim());
     const { seccompDefault, serviceDriver, dns, yes } = options;
     const edge = { ...edgeFlagsIn(options), yes };
@@ -70,9 +70,9 @@ export async function chooseMachine(
   }
   if (options.runtime === 'docker')
     throw new Error(
-      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.why}. (--runtime simulated needs no engine)`,
+      `${choice.runtime === undefined ? "this cluster's containers run in Docker, but " : ''}${engine.why}. (--runtime simulated works without Docker)`,
     );
-  progress.say(`Containers are only simulated: ${engine.why}. (--runtime docker insists on real ones.)`);
+  progress.say(`Containers are only simulated: ${engine.why}. (Use --runtime docker to require real containers.)`);
   return { runtime: 'simulated', nodes, isStandIn: true };
 }
 
@@ -97,23 +97,23 @@ async function secondsOf({ shutdownGracePeriod: period }: MachineChoice): Promis
 function sayOnlySimulated(nodes: number, kept: KeptMachine | undefined, progress: Progress): void {
   const left =
     kept?.runtime === 'docker'
-      ? " This cluster's pods in Docker stay without an agent until a start with --runtime docker."
+      ? " This cluster's existing Docker containers are unmanaged until you start it with --runtime docker."
       : '';
-  progress.say(`--nodes ${nodes} makes simulated nodes: their containers aren't real.${left}`);
+  progress.say(`--nodes ${nodes} creates simulated nodes, which run no real containers.${left}`);
 }
 
 /** Warns if the engine may be remote, or differs from the one used at the last start. */
 function sayWhere(docker: DockerAddress, kept: KeptMachine | undefined, progress: Progress): void {
   const place = dockerHostOf(docker);
   if ('host' in docker && !/^(localhost|::1|127\..*)$/.test(docker.host))
-    progress.say(`The engine at ${place} must run on this machine: pods' volumes are folders here.`);
+    progress.say(`The Docker Engine at ${place} must run on this machine, because pod volumes are local directories.`);
   const before = kept?.docker && dockerHostOf(kept.docker);
   if (before !== undefined && before !== place)
-    progress.say(`Containers go to ${place}; what is at ${before} stays there.`);
+    progress.say(`Using the Docker Engine at ${place}; existing containers at ${before} are left there.`);
 }
 
 async function shaped({ runtime, nodes }: MachineChoice, file: string): Promise<MachineOptions> {
-  if (runtime === 'docker') throw new Error('--node-shapes is for simulated nodes: leave --runtime docker out');
+  if (runtime === 'docker') throw new Error('--node-shapes applies only to simulated nodes: remove --runtime docker');
   const shapes = (await import('./shapes/shaped-nodes.js')).shapedNodesOf(file, nodes);
   return { runtime: 'simulated', nodes: shapes.length, shapes, shapesFile: file };
 }

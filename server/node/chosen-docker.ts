@@ -66,7 +66,9 @@ function addressOf(host: string, certificates: string | undefined): DockerAddres
   const [, scheme = 'tcp', place = ''] = /^(?:([\w+.-]+):\/\/)?(.*)$/.exec(host) ?? [];
   const url = URL.parse(`tcp://${place}`);
   if (!url?.hostname || !['tcp', 'http', 'https'].includes(scheme))
-    throw new Error(`Docker can't be reached at ${host}: it is unix:///PATH or tcp://HOST:PORT, on this machine`);
+    throw new Error(
+      `unsupported Docker host ${host}: use unix:///PATH or tcp://HOST:PORT, for an engine on this machine`,
+    );
   return {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: Number(url.port) || (certificates === undefined ? plainPort : tlsPort),
@@ -86,8 +88,7 @@ function contextInUse(configFolder: string): string | undefined {
 function contextAddress(configFolder: string, name: string): DockerAddress {
   const id = createHash('sha256').update(name).digest('hex');
   const file = path.join(configFolder, 'contexts', 'meta', id, 'meta.json');
-  if (!existsSync(file))
-    throw new Error(`Docker's context ${JSON.stringify(name)} is not there: see docker context ls`);
+  if (!existsSync(file)) throw new Error(`Docker context ${JSON.stringify(name)} not found: see docker context ls`);
   const { Endpoints }: { Endpoints?: { docker?: { Host?: string } } } = readJson(file);
   const certificates = path.join(configFolder, 'contexts', 'tls', id, 'docker');
   return addressOf(Endpoints?.docker?.Host ?? '', existsSync(certificates) ? certificates : undefined);
@@ -97,6 +98,6 @@ function readJson(file: string) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch (error) {
-    throw new Error(`${file} can't be read`, { cause: error });
+    throw new Error(`failed to read ${file}`, { cause: error });
   }
 }

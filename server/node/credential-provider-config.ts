@@ -14,11 +14,11 @@ const FIELDS = ['name', 'matchImages', 'defaultCacheDuration', 'apiVersion', 'ar
 /** Throws an Error with one line per problem. */
 export function readCredentialProviders(file?: string, folder?: string): readonly CredentialProvider[] {
   if (file === undefined || folder === undefined)
-    throw new Error(`${FLAG} and --image-credential-provider-bin-dir are used together`);
+    throw new Error(`${FLAG} and --image-credential-provider-bin-dir must be used together`);
   const reader = new FieldReader();
   const fields = reader.fields(documentIn(file), '', ['apiVersion', 'kind', 'providers']);
   if (fields['kind'] !== 'CredentialProviderConfig')
-    reader.say('begin it with "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
+    reader.say('the file must have "apiVersion: kubelet.config.k8s.io/v1" and "kind: CredentialProviderConfig"');
   const listed = reader.list(fields['providers'], 'providers');
   if (listed.length === 0) reader.refuse(required('providers', 'at least 1 item in plugins is required'));
   const providers = listed.map((one, i) => readProvider(reader, one, `providers[${i}]`, folder));
@@ -40,14 +40,15 @@ function readProvider(reader: FieldReader, value: unknown, at: string, folder: s
   const [name, apiVersion, duration] = [text('name'), text('apiVersion'), text('defaultCacheDuration')];
   const program = path.resolve(folder, name);
   if (/^\.*$|\//.test(name) || !existsSync(program))
-    reader.refuse(invalid(`${at}.name`, name, `must be the name of a program in ${folder}`));
+    reader.refuse(invalid(`${at}.name`, name, `must be the name of an executable in ${folder}`));
   if (!PROTOCOLS.includes(apiVersion)) reader.refuse(notSupported(`${at}.apiVersion`, apiVersion, PROTOCOLS));
   const cacheMs = Number(parseDuration(duration)?.nanos ?? -1) / 1e6;
   if (cacheMs < 0) reader.refuse(invalid(`${at}.defaultCacheDuration`, duration, 'must be a duration, such as 12h'));
   const matchImages = reader.texts(fields['matchImages'], `${at}.matchImages`);
   if (matchImages.length === 0)
     reader.refuse(required(`${at}.matchImages`, 'at least 1 item in matchImages is required'));
-  if (fields['tokenAttributes']) reader.say(`${at}.tokenAttributes: providers get no tokens of pods here`);
+  if (fields['tokenAttributes'])
+    reader.say(`${at}.tokenAttributes: passing service account tokens to credential providers is not supported`);
   const variables = reader.list(fields['env'], `${at}.env`).map((one, i) => {
     const variable = reader.fields(one, `${at}.env[${i}]`, ['name', 'value']);
     return ['name', 'value'].map((field) => reader.text(variable[field], `${at}.env[${i}].${field}`));

@@ -32,8 +32,10 @@ export function makeDataFolder(folder: string): boolean {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isFile = code === 'EEXIST' || code === 'ENOTDIR';
-    const why = isFile ? 'it is a file, or lies below one' : `${message}. Choose another with --data`;
-    throw new Error(`${shownPath(folder)} can't be the data folder: ${why}`);
+    const why = isFile
+      ? 'the path, or one of its parents, is a file'
+      : `${message}. Choose another directory with --data`;
+    throw new Error(`failed to create data directory ${shownPath(folder)}: ${why}`);
   }
   refuseForeign(folder);
   return false;
@@ -45,7 +47,7 @@ export function refuseForeign(folder: string): void {
     accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
   } catch {
     throw new Error(
-      `this user may not write to ${shownPath(folder)}: be its owner, or name another folder with --data`,
+      `no write permission for data directory ${shownPath(folder)}: run as its owner, or choose another directory with --data`,
     );
   }
 }

@@ -57,7 +57,7 @@ export async function ensureEngine(
 }
 
 const withoutRoot = (why: string): string =>
-  why.startsWith('no ') ? `${why}, and only root may install or start one` : why;
+  why.startsWith('no ') ? `${why}, and only root can install or start one` : why;
 
 /**
  * Installs the Debian packages if the user agrees, but starts nothing. Returns why dockerd is still missing, or
@@ -67,7 +67,7 @@ export async function whyNotInstalled({ assumeYes, progress, has = onPath }: Ins
   if (has('dockerd')) return undefined;
   const why = 'dockerd is not installed';
   if (!has('apt-get')) return why;
-  if (!assumeYes && !isAnybodyThere()) return `${why} (--yes installs Debian's docker.io)`;
+  if (!assumeYes && !isAnybodyThere()) return `${why} (pass --yes to install Debian's docker.io)`;
   const question = "No Docker Engine is installed. Install Debian's docker.io with apt-get?";
   if (!assumeYes && !(await agreed(question, true))) return why;
   await installDebianPackages(enginePackages, progress);
@@ -86,7 +86,7 @@ async function startDaemon(
     for (let tries = 0; tries < startTriesMax && !(await answers(docker)); tries++) await pause(startPauseMs);
   });
   if (await answers(docker)) return { kind: 'answers', docker };
-  return { kind: 'absent', why: `dockerd did not come up; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
+  return { kind: 'absent', why: `dockerd failed to start; see ${hasSystemd ? 'journalctl -u docker' : logPath}` };
 }
 
 const DAEMON_FILE = '/etc/docker/daemon.json';
@@ -109,7 +109,7 @@ export async function whySilent(docker: DockerAddress): Promise<string | undefin
   return new Promise((resolve) => {
     const request = get({ ...connection, path: '/_ping', timeout: answerDeadlineMs }, (response) => {
       response.resume();
-      resolve(response.statusCode === 200 ? undefined : `${dockerHostOf(docker)} answers as no Docker Engine does`);
+      resolve(response.statusCode === 200 ? undefined : `the server at ${dockerHostOf(docker)} is not a Docker Engine`);
     });
     request.on('error', (error) => resolve(whyFailed(docker, error)));
     request.on('timeout', () => request.destroy());
@@ -120,9 +120,9 @@ export async function whySilent(docker: DockerAddress): Promise<string | undefin
 function whyFailed(docker: DockerAddress, { code, message }: NodeJS.ErrnoException): string {
   const place = dockerHostOf(docker);
   if (code === 'EACCES')
-    return `this user may not use the Docker Engine at ${place}: root can add them to its group (usermod -aG docker USER), which counts from the next login on`;
+    return `permission denied for the Docker Engine at ${place}: add this user to the docker group (as root: usermod -aG docker USER), then log in again`;
   const isPlain = code === undefined || ['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes(code);
-  return `no Docker Engine answers at ${place}${isPlain ? '' : ` (${message})`}`;
+  return `no Docker Engine is reachable at ${place}${isPlain ? '' : ` (${message})`}`;
 }
 
 export const onPath = (program: string): boolean => programOnPath(program) !== undefined;

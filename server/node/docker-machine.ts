@@ -221,7 +221,10 @@ async function apiEndOf(
 ): Promise<ApiPlace | undefined> {
   const port = await (openPodsApi?.(gateway) ??
     door?.open(gateway).catch((error: Error) => {
-      logger.warn({ gateway, error: error.message }, 'pods of this machine may not reach the API');
+      logger.warn(
+        { gateway, error: error.message },
+        'failed to open the API tunnel, pods on this node may be unable to reach the API',
+      );
       return undefined;
     }));
   if (port === undefined) return undefined;

@@ -14,8 +14,8 @@ export async function installDebianPackages(names: readonly string[], progress: 
       ...process.env,
       DEBIAN_FRONTEND: 'noninteractive',
     });
-  await progress.step("Reading Debian's package lists", () => apt('update'));
-  await progress.step(`Installing Debian's ${names.join(', ')}`, () =>
+  await progress.step('Updating Debian package lists', () => apt('update'));
+  await progress.step(`Installing Debian packages ${names.join(', ')}`, () =>
     withoutServices(() => apt('install', '-y', '--no-install-recommends', ...names)),
   );
 }
@@ -56,7 +56,7 @@ export function runVisibly(
     child.on('exit', (code) =>
       code === 0
         ? resolve()
-        : reject(new Error(`${program} ${args.join(' ')} ended with code ${code}; its message stands above`)),
+        : reject(new Error(`${program} ${args.join(' ')} exited with code ${code}; see its output above`)),
     );
   });
 }

@@ -82,7 +82,7 @@ check('status --data tells of the cluster of that folder alone', async (t) => {
   await one.stop('SIGINT');
   t.regex(
     await status(one.dataFolder),
-    /^No cluster runs from \S+\. The one of \S+ is stopped: .*--data \S+ starts it\.\n$/,
+    /^No cluster is running in \S+\. The cluster in \S+ is stopped; start it with: .*--data \S+\n$/,
   );
 });
 

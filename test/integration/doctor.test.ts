@@ -21,7 +21,7 @@ test('where no cluster runs, the doctor says so in a line', async (t) => {
   t.teardown(() => rmSync(folder, { recursive: true }));
   const { code, stderr } = await t.throwsAsync<Error & Failed>(runTroupe(['doctor', '--data', folder]));
   t.is(code, 1);
-  t.regex(stderr, /^troupe: no cluster runs from .*: .* starts one\n$/);
+  t.regex(stderr, /^troupe: no cluster is running in .*; start one with: .*\n$/);
 });
 
 check('what is open is bad and fails the command; once it is mended, the command succeeds', async (t) => {
@@ -32,9 +32,9 @@ check('what is open is bad and fails the command; once it is mended, the command
   const failed = await t.throwsAsync<Error & Failed>(runTroupe(['doctor', '--data', data]));
   t.is(failed.code, 1);
   t.regex(failed.stdout, /^ok {4}anonymous access: /m);
-  t.regex(failed.stdout, /^bad {3}authorization: .*To mend it: .*--authorization-mode RBAC$/m);
+  t.regex(failed.stdout, /^bad {3}authorization: .*Fix: .*--authorization-mode RBAC$/m);
   t.regex(failed.stdout, /^look {2}encryption: /m);
-  t.true(failed.stdout.includes(`To mend it: chmod 700 ${data}\n`));
+  t.true(failed.stdout.includes(`Fix: chmod 700 ${data}\n`));
   await open.stop();
   chmodSync(data, 0o700);
   const file = path.join(data, 'encryption.yaml');

@@ -109,7 +109,10 @@ check('troupe network lists where a Service leads, and trace says why a pod does
   );
   t.regex(shown, /^Driver: +nftables /m);
   const pod = (await k.get('pod -l app=web')).items[0].metadata.name;
-  t.regex((await network('trace', pod, 'web')).stdout, /every pod answers its own node\nIt connects\.\n$/);
+  t.regex(
+    (await network('trace', pod, 'web')).stdout,
+    /every pod responds to the node's probe\nThe connection succeeds\.\n$/,
+  );
   const failed = await t.throwsAsync<Error & { stdout: string }>(network('trace', pod, 'wrong:18111'));
   t.regex(failed.stdout, /selector app=wep matches no pod\n +→ pod web-\S+ has app=web/);
 });

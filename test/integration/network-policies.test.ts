@@ -119,10 +119,10 @@ check('a trace names the rule that lets one pod in and not the other, as they fi
   await becomes(false, () => reaches(k, 'other', address, 80));
   const trace = (pod: string) =>
     runTroupe(['network', 'trace', pod, 'web', '-n', namespace, '--kubeconfig', troupe.kubeconfig]);
-  t.regex((await trace('friend')).stdout, /\/web ingress\[0\]: lets it pass .*\n.*\nIt connects\.\n$/);
+  t.regex((await trace('friend')).stdout, /\/web ingress\[0\]: allows it .*\n.*\nThe connection succeeds\.\n$/);
   const failed = await t.throwsAsync<Error & { stdout: string }>(trace('other'), { code: 1 });
-  t.regex(failed.stdout, /\/web ingress\[0\]: other is not among pods with app=friend of any namespace\n/);
-  t.regex(failed.stdout, /It fails: no answer\.\n$/);
+  t.regex(failed.stdout, /\/web ingress\[0\]: other does not match pods with app=friend in any namespace\n/);
+  t.regex(failed.stdout, /The connection fails: no response\.\n$/);
 });
 
 check('a connection that a new policy forbids is cut', async (t, { k }) => {

@@ -30,7 +30,7 @@ check('somebody is added, gets a role, and is refused from the request after the
   await k.ok('create rolebinding jane --clusterrole=view --user=jane');
   await k.ok('create rolebinding both --clusterrole=view --user=jane --user=john');
   t.regex((await user('list')).stdout, /^jane +dev +\d{4}-\d\d-\d\d$/m);
-  t.regex(await complaint(user('add', 'jane', '--out', `${file}.2`)), /there is a user jane already/);
+  t.regex(await complaint(user('add', 'jane', '--out', `${file}.2`)), /user jane already exists/);
   t.false(existsSync(`${file}.2`));
 
   const connection = rawApi(file);

@@ -16,16 +16,16 @@ import type { UpOptions } from './up.js';
 const lookEveryMs = 500;
 
 export async function attach(run: RunFile, dataFolder: string, options: UpOptions, progress: Progress): Promise<void> {
-  const attached = options.detach || process.connected ? '.' : '; attached to it. Ctrl-C leaves it running.';
-  progress.say(`Troupe runs already (process ${run.pid}, ${run.runtime} runtime)${attached}`);
+  const attached = options.detach || process.connected ? '.' : '; following its log. Ctrl-C leaves it running.';
+  progress.say(`Troupe is already running (process ${run.pid}, ${run.runtime} runtime)${attached}`);
   const others = flagsNotTaken(options, run);
   if (others.length > 0)
     progress.say(
-      `It goes on as it was started, without ${others.join(', ')}. For that, stop it first, which leaves pods running: ${commandLine('down', [...dataFlag(dataFolder), '--keep-pods'])}`,
+      `The running cluster ignores ${others.join(', ')}. To change flags, stop it first (pods keep running): ${commandLine('down', [...dataFlag(dataFolder), '--keep-pods'])}`,
     );
   if (!isOwnBuild(run))
     progress.say(
-      `That process is of another version, as before an upgrade. Containers run on while you change it: kill ${run.pid}, then ${commandLine('up', dataFlag(dataFolder))}`,
+      `That process runs a different version of Troupe. To switch without stopping containers: kill ${run.pid}, then ${commandLine('up', dataFlag(dataFolder))}`,
     );
   const kubeconfigPath = path.join(dataFolder, 'admin.kubeconfig');
   sayNextSteps({ url: run.url, kubeconfigPath, runtime: run.runtime }, progress);

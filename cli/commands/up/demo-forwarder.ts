@@ -38,7 +38,7 @@ function answer(
   if (!pod)
     return void response
       .writeHead(503, { 'content-type': 'text/plain', 'retry-after': '1' })
-      .end('No pod of hello is ready.\n');
+      .end('No hello pod is ready.\n');
   if (standIn) return standIn(pod, request, response);
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return void response.writeHead(405, { allow: 'GET, HEAD' }).end();

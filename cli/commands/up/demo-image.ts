@@ -41,10 +41,10 @@ export async function buildDemoImage(
 async function staticBusybox({ yes, progress }: Asking): Promise<string> {
   const found = await firstStatic();
   if (found) return found;
-  const missing = "the demo's image needs a static busybox: apt-get install busybox-static";
+  const missing = 'the demo image requires a static busybox: apt-get install busybox-static';
   if (process.getuid?.() !== 0 || !onPath('apt-get')) throw new Error(missing);
-  if (!yes && !isAnybodyThere()) throw new Error(`${missing} (--yes does)`);
-  if (!yes && !(await agreed("The demo's image needs Debian's busybox-static. Install it?", true)))
+  if (!yes && !isAnybodyThere()) throw new Error(`${missing} (or pass --yes to install it)`);
+  if (!yes && !(await agreed('The demo image requires the Debian package busybox-static. Install it?', true)))
     throw new Error(missing);
   await installDebianPackages(['busybox-static'], progress);
   const installed = await firstStatic();

@@ -32,7 +32,7 @@ export async function startDemo(options: DemoOptions): Promise<void> {
   try {
     await run(options);
   } catch (error) {
-    options.progress.say(`The demo didn't start: ${(error as Error).message}`);
+    options.progress.say(`Failed to start the demo: ${(error as Error).message}`);
   }
 }
 
@@ -45,7 +45,7 @@ async function run(options: DemoOptions): Promise<void> {
   const folder = exampleFile('hello');
   progress.say('');
   if (docker)
-    await progress.step(`Building the demo's image ${image}`, () => buildDemoImage(docker, image, folder, options));
+    await progress.step(`Building the demo image ${image}`, () => buildDemoImage(docker, image, folder, options));
   const session = await openSession({ kubeconfig: kubeconfigPath, namespace: 'default' });
   const lines: string[] = [];
   const failed = await apply(
@@ -53,10 +53,10 @@ async function run(options: DemoOptions): Promise<void> {
     { filename: [exampleFile('hello.yaml')] },
   );
   for (const line of lines) progress.say(line);
-  if (failed) throw new Error('deploy/examples/hello.yaml was refused');
+  if (failed) throw new Error('failed to apply deploy/examples/hello.yaml');
   const pods = new ReadyPods(session, 'app=hello');
   void pods.follow();
-  await progress.step('Waiting for its pods', () => untilReady(pods, options));
+  await progress.step('Waiting for the demo pods', () => untilReady(pods, options));
   const url = await startForwarder(
     pods,
     docker ? undefined : standIn(readFileSync(path.join(folder, 'page.html'), 'utf8')),
@@ -70,7 +70,7 @@ async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> 
     if (performance.now() > deadline && pods.count > 0) return;
     if (performance.now() > deadline)
       throw new Error(
-        `none of its pods got ready in a minute; \`${clientLine(options, 'describe', 'pods', '-l', 'app=hello')}\` says why`,
+        `no pod became ready within a minute; see \`${clientLine(options, 'describe', 'pods', '-l', 'app=hello')}\``,
       );
     await pause(pollMs);
   }
@@ -78,10 +78,12 @@ async function untilReady(pods: ReadyPods, options: DemoOptions): Promise<void> 
 
 function announce(url: string, pods: ReadyPods, options: DemoOptions): void {
   const { docker, progress } = options;
-  progress.say(`\nThe demo runs: ${pods.count} pods${docker ? '' : ', simulated, so Troupe answers in their place'}.`);
-  progress.say(`  Open        ${url}  (each answer comes from the next pod)`);
+  progress.say(
+    `\nThe demo is running: ${pods.count} pods${docker ? '' : ' (simulated, so Troupe responds on their behalf)'}.`,
+  );
+  progress.say(`  Open        ${url}  (each request goes to the next pod)`);
   const [pod] = pods.inTurn();
-  if (pod && docker) progress.say(`  One pod     http://${pod.ip}:8080/  (${pod.name} itself)`);
+  if (pod && docker) progress.say(`  One pod     http://${pod.ip}:8080/  (${pod.name} directly)`);
   const scale = ['scale', 'deployment', 'hello', '--replicas=5'];
   progress.say(`  Then try    ${onPath('kubectl') ? `kubectl ${scale.join(' ')}` : clientLine(options, ...scale)}`);
 }
@@ -98,7 +100,7 @@ function standIn(page: string): StandIn {
       pod: name,
       ip,
       node,
-      note: 'The pod is simulated: no container runs, and Troupe answers in its place.',
+      note: 'This pod is simulated: no container is running, and Troupe responds on its behalf.',
     };
     const body = page.replace(/\{\{(\w+)\}\}/g, (_, fact: string) => facts[fact] ?? '');
     response.writeHead(200, { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-store' }).end(body);

@@ -18,7 +18,7 @@ export async function startDetached(dataFolder: string, logName: string, progres
     return;
   }
   const down = commandLine('down', dataFlag(dataFolder));
-  progress.say(`\nIt runs in the background and writes to ${shownPath(log)}. \`${down}\` stops it.`);
+  progress.say(`\nThe cluster is running in the background and logs to ${shownPath(log)}. Stop it with \`${down}\`.`);
 }
 
 /**

@@ -14,7 +14,7 @@ import type { ApiObject } from '../../../client/session.js';
 const MAPS = `/api/v1/namespaces/${PEOPLE.namespace}/configmaps`;
 const MAP = `${MAPS}/${PEOPLE.name}`;
 const description =
-  'People with certificates of their own, and since when those of removed people are refused. Written by `troupe user`.';
+  'Users with client certificates, and the revocation times of removed users. Managed by `troupe user`.';
 
 const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
@@ -44,7 +44,7 @@ export async function writePerson(client: ClusterClient, person: Person, nowMs: 
   const forgotten = [...people].filter(([, one]) => isForgotten(one, nowMs)).map(([other]) => other);
   if (!people.has(key) && people.size - forgotten.length >= PEOPLE_MAX)
     throw new Error(
-      `there are ${PEOPLE_MAX} people already, counting those who were removed in the last ${yearDays} days`,
+      `the limit of ${PEOPLE_MAX} users is reached, including users removed in the last ${yearDays} days`,
     );
   const data = { ...Object.fromEntries(forgotten.map((other) => [other, null])), [key]: JSON.stringify(person) };
   const patch = () =>

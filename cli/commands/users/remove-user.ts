@@ -28,7 +28,7 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
     // Certificate times are in whole seconds. Round up, so that one issued in this second is revoked too.
     const refusedBefore = new Date((Math.floor(nowMs / 1000) + 1) * 1000).toISOString();
     await writePerson(client, { name, groups: known?.groups ?? [], refusedBefore }, nowMs);
-    process.stdout.write(`The certificates of ${name} are refused from now on.\n`);
+    process.stdout.write(`Revoked the certificates of ${name}.\n`);
     for (const line of await removeBindings(client, name)) process.stdout.write(`${line}\n`);
   } finally {
     client.close();
@@ -36,8 +36,8 @@ export async function removeUser(name: string, options: ConnectOptions & { reado
 }
 
 function whyUnknown(name: string, known: Person | undefined, place: ConnectOptions): string {
-  const why = known ? `${name} has been removed already` : `there is no user ${name}`;
-  return `${why}: ${userLine(['list'], place)} shows all. For a certificate that was made in another way, add --force`;
+  const why = known ? `user ${name} was already removed` : `user ${name} not found`;
+  return `${why}; ${userLine(['list'], place)} lists all users. To revoke a certificate that was issued another way, add --force`;
 }
 
 const isOf = (name: string) => (subject: Subject) => subject.kind === 'User' && subject.name === name;
@@ -51,8 +51,8 @@ async function removeBindings(client: ClusterClient, name: string): Promise<stri
       const { namespace, name: title } = binding.metadata;
       const place = `${RBAC}/${namespace ? `namespaces/${namespace}/` : ''}${resource}/${title}`;
       const isGone = await unbind(client, place, name);
-      const where = namespace ? ` in the namespace ${namespace}` : '';
-      said.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'is deleted' : 'stays for its other subjects'}.`);
+      const where = namespace ? ` in namespace ${namespace}` : '';
+      said.push(`${resource.slice(0, -1)} ${title}${where} ${isGone ? 'deleted' : 'kept for its other subjects'}.`);
     }
   }
   return said;
