@@ -1,4 +1,9 @@
-/** A gRPC client for Unix sockets, built on node:http2. Used for storage drivers, device plugins and KMS plugins. */
+/**
+ * A gRPC client for Unix sockets, built on node:http2. Used for storage drivers, device plugins and KMS plugins.
+ *
+ * The library @grpc/grpc-js (1.14) cannot replace it: closing a channel does not close a connection whose HTTP/2
+ * handshake is unanswered, so every call to a hung plugin and every probe of a hung pod would leak a socket.
+ */
 import { type ClientHttp2Session, connect } from 'node:http2';
 import { connect as connectSocket } from 'node:net';
 import type { Clock } from '../process/clock.js';
