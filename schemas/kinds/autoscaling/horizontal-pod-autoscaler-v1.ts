@@ -1,6 +1,6 @@
 /**
- * autoscaling/v1 HorizontalPodAutoscaler: the same objects, of which this version knows the share of CPU only. All else travels in annotations, so that whoever reads and
- * writes v1 loses nothing.
+ * autoscaling/v1 HorizontalPodAutoscaler: a view of the v2 objects that has fields only for CPU utilization. Everything
+ * else is carried in annotations, so a round trip through v1 loses nothing.
  */
 import type { IHorizontalPodAutoscaler as IHorizontalPodAutoscalerV1 } from 'kubernetes-models/autoscaling/v1';
 import type { IHorizontalPodAutoscaler, IMetricSpec } from 'kubernetes-models/autoscaling/v2';
@@ -26,7 +26,7 @@ type Annotations = Readonly<Record<string, string>>;
 const isCpuShare = ({ type, resource }: Input<IMetricSpec>): boolean =>
   type === 'Resource' && resource?.name === 'cpu' && resource.target?.averageUtilization !== undefined;
 
-/** The first letter of each field in upper or lower case: Kubernetes writes the behavior as its own code has it. */
+/** Changes the case of each field's first letter. Kubernetes writes the behavior annotation with its Go field names. */
 function recased(value: unknown, change: (first: string) => string): unknown {
   return JSON.parse(JSON.stringify(value), (_key, inner: unknown) => {
     if (typeof inner !== 'object' || inner === null || Array.isArray(inner)) return inner;
@@ -37,7 +37,7 @@ function recased(value: unknown, change: (first: string) => string): unknown {
 const upper = (first: string) => first.toUpperCase();
 const lower = (first: string) => first.toLowerCase();
 
-/** What an annotation carries, as a list of `type`; undefined for what is not that: it is then as if there was none. */
+/** Parses an annotation as a list of `type`. Returns undefined if it is malformed, so that it is ignored. */
 function listFrom(annotations: Annotations, name: string, type: string, convert: (item: Metric) => unknown) {
   const items = parsed(annotations[name]);
   if (!Array.isArray(items)) return undefined;
@@ -45,7 +45,7 @@ function listFrom(annotations: Annotations, name: string, type: string, convert:
   return converted.includes(undefined) ? undefined : converted;
 }
 
-/** As metrics are: what follows walks the value recursively. */
+/** Valid metrics are shallow. The depth is limited because later code walks the value recursively. */
 function isShallow(text: string): boolean {
   let depth = 0;
   for (const character of text) {
@@ -73,7 +73,7 @@ function without(annotations: Annotations = {}): Record<string, string> {
   return Object.fromEntries(Object.entries(annotations).filter(([key]) => !CARRIERS.includes(key)));
 }
 
-/** Without what is undefined, and undefined if that is all. */
+/** Returns undefined for an empty object. */
 const orNothing = <T extends object>(object: T): T | undefined => (Object.keys(object).length > 0 ? object : undefined);
 
 function toStored(object: AutoscalerV1): KubeObject {

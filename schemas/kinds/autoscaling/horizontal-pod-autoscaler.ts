@@ -16,7 +16,7 @@ import { STATUS_APART } from '../status-apart.js';
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const DEFAULT_UTILIZATION = 80;
 
-/** Where nothing else is asked for: a share of the CPU that the pods requested. */
+/** The default metric: CPU utilization as a percentage of the pods' requests. */
 export function cpuMetric(averageUtilization = DEFAULT_UTILIZATION): object {
   return { type: 'Resource', resource: { name: 'cpu', target: { type: 'Utilization', averageUtilization } } };
 }

@@ -1,4 +1,4 @@
-/** How fast a HorizontalPodAutoscaler may scale. */
+/** Defaults and validation of a HorizontalPodAutoscaler's scaling behavior. */
 import type {
   IHPAScalingPolicy,
   IHPAScalingRules,
@@ -15,10 +15,10 @@ const WINDOW_SECONDS_MAX = 3600;
 const SELECTIONS: readonly string[] = ['Disabled', 'Max', 'Min'];
 const POLICY_TYPES: readonly string[] = ['Percent', 'Pods'];
 
-/** By all that there are. */
+/** A policy that allows a change of 100% of the current replicas. */
 const twice = () => ({ type: 'Percent', value: 100, periodSeconds: 15 });
 
-/** Whoever says something about one direction gets the rest, and the other direction, spelled out. In place. */
+/** If any behavior is specified, fills in the remaining fields of both directions, in place. */
 export function defaultBehavior(behavior: Input<IHorizontalPodAutoscalerBehavior>): void {
   const up = (behavior.scaleUp ??= {});
   up.stabilizationWindowSeconds ??= 0;

@@ -8,7 +8,7 @@ import type {
 } from 'kubernetes-models/autoscaling/v2';
 import type { Input } from '../input.js';
 
-/** The metrics of a HorizontalPodAutoscaler as `kubectl get` shows them: each as it is, and as it should be. */
+/** Formats a HorizontalPodAutoscaler's metrics for `kubectl get`, each as `current/target`. */
 const UNKNOWN = '<unknown>';
 const SHOWN_MAX = 2;
 

@@ -1,4 +1,4 @@
-/** The metrics that a HorizontalPodAutoscaler follows. */
+/** Validation of a HorizontalPodAutoscaler's metrics. */
 import type {
   IContainerResourceMetricSource,
   ICrossVersionObjectReference,
@@ -13,7 +13,7 @@ import { checkLabel, type Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 import { checkContainerResourceName } from '../resource-names.js';
 
-/** Names that can stand in a URL. */
+/** The name must be a valid URL path segment. */
 function pathSegmentName(name: string): readonly string[] {
   if (name === '.' || name === '..') return [`may not be '${name}'`];
   return ['/', '%'].filter((part) => name.includes(part)).map((part) => `may not contain '${part}'`);
@@ -62,7 +62,7 @@ function checkValue(errors: Errors, path: Path, target: Input<IMetricTarget>): v
   }
 }
 
-/** The fields of all types of source. */
+/** The union of the fields of all metric source types. */
 type MetricSource = Input<IObjectMetricSource & IContainerResourceMetricSource>;
 type Source = (errors: Errors, path: Path, source: MetricSource) => void;
 
@@ -123,7 +123,7 @@ const checkContainerResource: Source = (errors, path, { name, container, target 
   checkResourceTarget(errors, path.child('target'), target);
 };
 
-/** By field, in the order in which they are looked at. */
+/** Validators by field, in the order in which Kubernetes checks them. */
 const SOURCES = {
   object: checkObject,
   external: checkExternal,
@@ -149,7 +149,7 @@ function checkMetric(errors: Errors, path: Path, metric: Input<IMetricSpec>): vo
   if (unsupported.length === 0 && !present.some((field) => field === expected)) {
     errors.push(required(path.child(expected), 'must populate information for the given metric source'));
   }
-  errors.push(...unsupported); // Kubernetes comes upon it twice.
+  errors.push(...unsupported); // Kubernetes reports this error twice.
   if (present.length < 2) return;
   for (const field of present) {
     if (field !== expected) errors.push(forbidden(path.child(field), 'must populate the given metric source only'));

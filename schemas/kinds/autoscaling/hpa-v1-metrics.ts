@@ -1,6 +1,9 @@
-/** Metrics of a HorizontalPodAutoscaler as autoscaling/v1 had them, where each value has a field of its own name. Only annotations still carry them. */
+/**
+ * Converts HorizontalPodAutoscaler metrics to and from the flat autoscaling/v1 format, which only annotations still
+ * use.
+ */
 
-/** The field in v1 and the place in v2, by the type of the source. */
+/** Pairs of v1 field and v2 path, by source type. */
 type Places = Readonly<Record<string, readonly (readonly [v1: string, v2: string])[]>>;
 
 const NAMED = [
@@ -35,7 +38,7 @@ const SPEC: Places = {
   ],
 };
 
-/** Where the spec has a target, the status has what is current. */
+/** The status has `current…` fields where the spec has `target…` fields. */
 const asStatus = (name: string) => name.replace(/^target(?=[.A-Z])/, 'current');
 const STATUS: Places = Object.fromEntries(
   Object.entries(SPEC).map(([source, places]) => [source, places.map(([v1, v2]) => [asStatus(v1), asStatus(v2)])]),
@@ -44,7 +47,7 @@ const STATUS: Places = Object.fromEntries(
 /** Annotations are not decoded by a schema, so a field may hold any JSON value. */
 export type Metric = Readonly<Record<string, unknown>>;
 
-/** Nothing for a value that is no object. */
+/** Returns an empty object if the value is not an object. */
 const fieldsOf = (value: unknown): Metric => (typeof value === 'object' && value !== null ? { ...value } : {});
 
 function toV1(metric: Metric, places: Places): Metric {
@@ -71,13 +74,13 @@ function toV2(metric: Metric, places: Places): Metric {
   return { type: metric['type'], [source]: made };
 }
 
-/** v1 doesn't say of which type a target is. */
+/** Infers the target's type, which v1 does not record. */
 function typed(metric: Metric): Metric {
   const [source] = Object.keys(metric).filter((name) => name !== 'type');
   if (!source) return metric;
   const given = fieldsOf(fieldsOf(metric[source])['target']);
   const { value, averageValue, averageUtilization } = given;
-  // An object's value can't be left out in v1, so that beside an average it says nothing when it is 0.
+  // In v1, an Object metric's value is required, so a value of 0 next to an average means that it is unset.
   const isPlain = source === 'object' ? averageValue === undefined : value !== undefined;
   const type = averageUtilization !== undefined ? 'Utilization' : isPlain ? 'Value' : 'AverageValue';
   const target: Record<string, unknown> = { type, ...given };

@@ -1,4 +1,4 @@
-/** metrics.k8s.io/v1beta1: what nodes and pods use. Never stored: whoever asks gets what was just measured. */
+/** metrics.k8s.io/v1beta1: resource usage of nodes and pods. It is measured on request and never stored. */
 import type { MeasuredWindow, NodeUsage, PodUsage, ResourceUsage } from '../../messages/node-usage.js';
 import type { KubeObject } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
@@ -62,7 +62,7 @@ const usageOf = ({ cpuNanoCores, memoryBytes }: ResourceUsage) => ({
 function commonOf({ name, namespace, labels }: Measured, { timeMs, windowMs }: MeasuredWindow, kind: string) {
   const timestamp = formatTime(timeMs);
   const place = { ...(namespace ? { namespace } : {}), creationTimestamp: timestamp, ...(labels ? { labels } : {}) };
-  const metadata = { name, ...place } as KubeObject['metadata']; // Without what only stored objects have.
+  const metadata = { name, ...place } as KubeObject['metadata']; // Omits the fields that only stored objects have.
   return { kind, apiVersion: 'metrics.k8s.io/v1beta1', metadata, timestamp, window: `${Math.round(windowMs) / 1000}s` };
 }
 

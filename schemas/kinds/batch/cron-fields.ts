@@ -1,19 +1,22 @@
-/** The fields of a schedule: `5`, `1-5`, `*`, `0-30/10`, `mon,wed`. The dialect is that of github.com/robfig/cron, which Kubernetes uses. */
+/**
+ * The fields of a schedule: `5`, `1-5`, `*`, `0-30/10`, `mon,wed`. The dialect is that of github.com/robfig/cron, which
+ * Kubernetes uses.
+ */
 import { integerError, parseInteger } from '../../go/numbers.js';
 import { splitFields } from '../../go/strings.js';
 
 interface Bounds {
   readonly min: number;
   readonly max: number;
-  /** From `min` on. */
+  /** Names of the values, starting at `min`. */
   readonly names?: readonly string[];
 }
 
-/** What a field allows. */
+/** The values that a cron field matches. */
 export interface CronField {
   /** Ascending. */
   readonly values: readonly number[];
-  /** One of its ranges is `*`, `?` or `*` with step 1: then it says nothing of days. */
+  /** One of the field's ranges is `*` or `?` with a step of 1. A day field with a star does not restrict the days. */
   readonly hasStar: boolean;
 }
 
@@ -27,7 +30,7 @@ const FIELDS: readonly Bounds[] = [
   { min: 0, max: 6, names: DAYS },
 ];
 
-/** What is wrong with a schedule, in Kubernetes' words. */
+/** An invalid schedule, with Kubernetes' message. */
 export class ScheduleError extends Error {}
 
 function wholeNumber(text: string): bigint {
@@ -44,7 +47,7 @@ function numberOrName(text: string, { min, names = [] }: Bounds): bigint {
 
 const isStar = (text: string): boolean => text === '*' || text === '?';
 
-/** The first and last number before the step. */
+/** Returns the first and last number of the range before the step. */
 function endsOf(text: string, range: string, bounds: Bounds): [bigint, bigint] {
   const [low = '', high, ...more] = range.split('-');
   if (isStar(low)) return [BigInt(bounds.min), BigInt(bounds.max)];
@@ -64,7 +67,8 @@ function rangeOf(text: string, bounds: Bounds): Range {
   const [start, last] = endsOf(text, range, bounds);
   if (more.length > 0) throw new ScheduleError(`too many slashes: ${text}`);
   const step = stepText === undefined ? 1n : wholeNumber(stepText);
-  const end = stepText !== undefined && !range.includes('-') ? BigInt(bounds.max) : last; // `5/15` goes on to the end.
+  // `5/15` runs up to the maximum.
+  const end = stepText !== undefined && !range.includes('-') ? BigInt(bounds.max) : last;
   checkRange(text, { start, end, step }, bounds);
   return { start, end, step };
 }
@@ -87,7 +91,7 @@ function fieldOf(text: string, bounds: Bounds): CronField {
   return { values: [...values].sort((a, b) => a - b), hasStar };
 }
 
-/** Minute, hour, day of the month, month and weekday. Throws ScheduleError. */
+/** Parses minute, hour, day of month, month and day of week. Throws ScheduleError. */
 export function cronFields(text: string): readonly CronField[] {
   const fields = splitFields(text);
   if (fields.length !== FIELDS.length) {

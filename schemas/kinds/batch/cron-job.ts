@@ -21,10 +21,10 @@ import { shownSelector, templateCells, templateColumns } from '../apps/workload-
 const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const SCHEDULE = SPEC.child('schedule');
 const JOB_SPEC = SPEC.child('jobTemplate').child('spec');
-/** Its Jobs are named after it and their time, in a label of 63. */
+/** A Job's name is the CronJob's name plus a timestamp, and must fit into a 63-character label value. */
 const NAME_MAX = 52;
 
-/** The defaults fill in the job's template. */
+/** The defaults ensure that the job template exists. */
 type CronJobInput = DefaultedObject<ICronJob> & { spec: { jobTemplate: { spec: Input<IJobSpec> } } };
 
 function applyDefaults(object: InputObject<ICronJob>): void {
@@ -49,7 +49,7 @@ function checkSchedule(errors: Errors, { schedule, timeZone }: Input<ICronJobSpe
   if (whyNoZone) errors.push(ratcheted(invalid(SPEC.child('timeZone'), timeZone, whyNoZone)));
 }
 
-/** Their selectors are made for each Job. */
+/** The template must not have a selector, because one is generated for each Job. */
 function checkSelectors(errors: Errors, { selector, manualSelector }: Input<IJobSpec>): void {
   if (selector) {
     errors.push(invalid(JOB_SPEC.child('selector'), shownSelector(selector), '`selector` will be auto-generated'));

@@ -1,23 +1,23 @@
 /**
- * When a CronJob runs: five fields of cron, or a word such as `@daily` or `@every 1h30m`. One parser tells what is wrong with a schedule and when it is due, so both
- * always agree.
+ * CronJob schedules: five cron fields, or a descriptor such as `@daily` or `@every 1h30m`. Validation and scheduling
+ * use the same parser, so they always agree.
  */
 import { parseDurationNanos } from '../../go/duration.js';
 import { firstOffsetChange, offsetAt } from '../../go/zone-offset.js';
 import { ScheduleError } from './cron-fields.js';
 import { WallTimes } from './wall-times.js';
 
-/** Times are milliseconds since 1970; `zone` is the name of a time zone, UTC where absent. */
+/** Times are milliseconds since the epoch. `zone` is a time zone name and defaults to UTC. */
 export interface Schedule {
-  /** The first time after `afterMs`; undefined if there is none within five years. */
+  /** Returns the first scheduled time after `afterMs`, or undefined if there is none within five years. */
   next(afterMs: number, zone?: string): number | undefined;
-  /** The newest time after `afterMs` and up to `untilMs`, however many lie between. */
+  /** Returns the latest scheduled time after `afterMs` and up to `untilMs`, however many times lie in between. */
   latest(afterMs: number, untilMs: number, zone?: string): number | undefined;
-  /** What a change of the clocks did to the time after `afterMs`. */
+  /** Returns how a UTC offset change, such as daylight saving time, affects the next run after `afterMs`. */
   clockChange(afterMs: number, zone?: string): ClockChange | undefined;
 }
 
-/** skipped: there is no such time on that day. repeated: the clocks show it a second time. */
+/** `skipped`: the scheduled time does not exist on that day. `repeated`: it occurs twice. */
 export type ClockChange = 'skipped' | 'repeated';
 
 const WORDS: Readonly<Record<string, string>> = {
@@ -33,7 +33,10 @@ const EVERY = '@every ';
 const MINUTE_MS = 60_000;
 const YEARS_MAX = 5;
 
-/** Times of a clock on the wall. What a change of the clocks leaves out isn't made up for, and what it repeats is due twice. */
+/**
+ * A schedule in wall-clock time. A time that an offset change skips is not made up for, and a time that it repeats is
+ * due twice.
+ */
 class WallSchedule implements Schedule {
   readonly #times: WallTimes;
 
@@ -57,7 +60,8 @@ class WallSchedule implements Schedule {
   latest(afterMs: number, untilMs: number, zone?: string): number | undefined {
     let newest = this.next(afterMs, zone);
     if (newest === undefined || newest > untilMs) return undefined;
-    // Nothing is due after `endMs`. Halving what is left finds the newest of a million missed times in twenty steps.
+    // Binary search, in which nothing is due after `endMs`. It finds the latest of a million missed times in twenty
+    // steps.
     for (let endMs = untilMs; endMs - newest >= MINUTE_MS; ) {
       const middleMs: number = Math.floor((newest + endMs) / 2);
       const dueMs = this.next(middleMs, zone);
@@ -77,7 +81,7 @@ class WallSchedule implements Schedule {
   }
 }
 
-/** Always the same time apart, counted from the last one. */
+/** An `@every` schedule: a fixed interval, counted from the previous run. */
 class DelaySchedule implements Schedule {
   constructor(private readonly delayMs: number) {}
 
@@ -105,7 +109,7 @@ function parse(text: string): Schedule {
   return new DelaySchedule(Math.max(1, Number(nanos / 1_000_000_000n)) * 1_000);
 }
 
-/** The schedule, or what is wrong with it in Kubernetes' words. A zone in front of it is passed over. */
+/** Returns the schedule, or Kubernetes' error message. A leading time zone is ignored. */
 export function scheduleOf(text: string): Schedule | string {
   try {
     return parse(text.replace(/^(CRON_)?TZ=\S* +/, ''));
@@ -115,10 +119,13 @@ export function scheduleOf(text: string): Schedule | string {
   }
 }
 
-/** The same for a stored CronJob. Earlier versions took U+FEFF for white space, and those CronJobs keep running. */
+/**
+ * Parses the schedule of a stored CronJob. Earlier versions treated U+FEFF as white space, and those CronJobs must keep
+ * running.
+ */
 export const storedScheduleOf = (text: string): Schedule | string => scheduleOf(text.replaceAll('\ufeff', ' '));
 
-/** What is wrong with a schedule; undefined for a good one. */
+/** Returns the error message for an invalid schedule, or undefined for a valid one. */
 export function whyNoSchedule(text: string): string | undefined {
   const schedule = scheduleOf(text);
   return typeof schedule === 'string' ? schedule : undefined;

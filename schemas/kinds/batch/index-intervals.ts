@@ -1,4 +1,4 @@
-/** Indexes of an Indexed Job as text: `1,3-5,7`. */
+/** Parses the index lists of an Indexed Job, such as `1,3-5,7`. */
 import { parseInteger } from '../../go/numbers.js';
 
 interface Interval {
@@ -6,7 +6,7 @@ interface Interval {
   readonly last: number;
 }
 
-/** Go's words for text that is no number. */
+/** Returns the index, or Kubernetes' error message. */
 function indexOf(text: string, completions: number): number | string {
   const index = parseInteger(text);
   if (index === undefined) return `cannot convert string to integer for index: ${JSON.stringify(text)}`;
@@ -29,7 +29,7 @@ function intervalOf(text: string, completions: number): Interval | string {
 const intervalsIn = (text: string, completions: number) =>
   text === '' ? [] : text.split(',').map((part) => intervalOf(part, completions));
 
-/** How many indexes the text names; or Kubernetes' words for what is wrong with it. */
+/** Returns the number of indexes in the list, or Kubernetes' error message. */
 export function countIndexes(text: string, completions: number): number | string {
   let count = 0;
   let previous = Number.NEGATIVE_INFINITY;
@@ -43,7 +43,7 @@ export function countIndexes(text: string, completions: number): number | string
   return count;
 }
 
-/** The first index that both name, if any. What can't be read is passed over. */
+/** Returns the first index that is in both lists, if any. Malformed intervals are skipped. */
 export function sharedIndex(a: string, b: string, completions: number): number | undefined {
   const readable = (text: string) =>
     intervalsIn(text, completions).filter((interval) => typeof interval !== 'string') as Interval[];

@@ -1,4 +1,4 @@
-/** Which failures of its pods end a Job, and which successes. */
+/** Validation of a Job's pod failure policy and success policy. */
 import type {
   IJobSpec,
   IPodFailurePolicyOnExitCodesRequirement,

@@ -1,4 +1,4 @@
-/** The spec of a Job, of Jobs themselves and of a CronJob's template: defaults and rules. */
+/** Defaults and validation of a JobSpec, in a Job or in a CronJob's template. */
 import type { IJobSpec } from 'kubernetes-models/batch/v1';
 import { invalid, notSupported, pushInvalid, required, tooLong } from '../../meta/field-errors.js';
 import { dns1123Subdomain } from '../../meta/names.js';
@@ -10,7 +10,7 @@ import { checkPodTemplate } from '../pod/pod-validation.js';
 import { checkFailurePolicy, checkSuccessPolicy } from './job-policies.js';
 
 const INDEXES_MAX = 100_000;
-/** Above that many completions, what a status can list is bounded more tightly. */
+/** Above this many completions, tighter limits apply so that the status's index lists stay bounded. */
 const COMPLETIONS_SOFT_MAX = 100_000;
 const HIGH_COMPLETIONS_MAX = 10_000;
 const MANAGED_BY_MAX = 63;
@@ -131,7 +131,7 @@ function checkRestartPolicy(errors: Errors, path: Path, { template, podFailurePo
   }
 }
 
-/** All but the selector, which only a Job itself has. */
+/** Validates everything except the selector, which a CronJob's template does not have. */
 export function checkJobSpec(errors: Errors, path: Path, spec: Input<IJobSpec>): void {
   for (const field of COUNTS) checkNotNegative(errors, path, field, spec[field]);
   if (spec.maxFailedIndexes !== undefined && spec.backoffLimitPerIndex === undefined) {

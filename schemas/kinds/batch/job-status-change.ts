@@ -1,10 +1,10 @@
-/** What the rules of a Job's status ask of a change. */
+/** The queries that Job status validation makes about an update. */
 import type { IJobSpec, IJobStatus } from 'kubernetes-models/batch/v1';
 import { conditionOf } from '../../meta/conditions.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { Input, JobInput } from '../input.js';
 
-/** A Job as one side of the change has it. */
+/** A Job before or after the update. */
 class JobState {
   readonly spec: Input<IJobSpec>;
   readonly status: Input<IJobStatus>;
@@ -33,7 +33,7 @@ export class JobStatusChange {
     this.before = new JobState(previous);
   }
 
-  /** Whether one of these is not as it was: conditions by their type, fields of the status by their name. */
+  /** Whether any of the named conditions or status fields changed. */
   touches(...names: readonly string[]): boolean {
     const { now, before } = this;
     const fields: Readonly<Record<string, unknown>> = now.status;
@@ -43,7 +43,7 @@ export class JobStatusChange {
     );
   }
 
-  /** Whether it ends the Job, or touches one of these. */
+  /** Whether the Job's finished state changed, or any of the named conditions or fields. */
   endsOrTouches(...names: readonly string[]): boolean {
     return this.now.isFinished !== this.before.isFinished || this.touches(...names);
   }

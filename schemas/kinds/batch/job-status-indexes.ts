@@ -1,4 +1,4 @@
-/** Which indexes of an Indexed Job are done, as its status says. */
+/** Validates the completed and failed indexes in an Indexed Job's status. */
 import { invalid } from '../../meta/field-errors.js';
 import { countIndexes, sharedIndex } from './index-intervals.js';
 import type { JobStatusChange } from './job-status-change.js';

@@ -1,6 +1,7 @@
 /**
- * Rules of a Job's status: controllers of others may write it too (`managedBy`), so what it says must fit together. Most look only where something of their
- * own has changed, so that a status from before them stays writable.
+ * Validation of a Job's status. External controllers can write it too (`managedBy`), so it must be checked for
+ * consistency. Most rules apply only if their fields changed, so that a status that predates a rule can still be
+ * updated.
  */
 import type { IUncountedTerminatedPods } from 'kubernetes-models/batch/v1';
 import type { FieldError } from '../../errors.js';
@@ -63,7 +64,7 @@ function checkCompletionTime(errors: Errors, change: JobStatusChange): void {
   }
 }
 
-/** What a finished Job may no longer have. */
+/** Rules that apply only to a finished Job. */
 function checkFinished(errors: Errors, change: JobStatusChange): void {
   const { active = 0, startTime, uncountedTerminatedPods: uncounted } = change.now.status;
   const { suspend, completions } = change.now.spec;
@@ -99,7 +100,7 @@ function checkSuccess(errors: Errors, { now }: JobStatusChange): void {
   refuse(errors, isUnmet, 'cannot set Complete=True for Job with SuccessPolicy unless SuccessCriteriaMet=True');
 }
 
-/** Counters only grow, but for the successes of an Indexed Job whose completions may shrink. */
+/** Counters must not decrease, except `succeeded` in an Indexed Job whose completions can shrink. */
 function checkCounters(errors: Errors, { now, before }: JobStatusChange): void {
   const { completionMode, completions, parallelism } = now.spec;
   const mayShrink = completionMode === 'Indexed' && completions === parallelism;
@@ -122,7 +123,7 @@ function checkTimesKept(errors: Errors, { now, before }: JobStatusChange): void 
   errors.push(invalid(STATUS.child('startTime'), startTime ?? null, why));
 }
 
-/** What was said of the end can't be taken back. */
+/** Terminal conditions, counters and timestamps cannot be reverted. */
 function checkKept(errors: Errors, change: JobStatusChange): void {
   const { now, before } = change;
   for (const type of ['Failed', 'Complete', 'FailureTarget']) {

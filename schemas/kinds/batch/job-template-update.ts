@@ -1,4 +1,4 @@
-/** What may change in the pod template of a Job that exists: nothing, but while it is suspended and has no pods. */
+/** A Job's pod template is immutable, except for a few fields while the Job is suspended and has no pods. */
 import type { IContainer, IPodTemplateSpec } from 'kubernetes-models/v1';
 import { deepEqual } from '../../meta/deep-equal.js';
 import { conditionOf } from '../../meta/conditions.js';
@@ -7,7 +7,7 @@ import type { Input, JobInput } from '../input.js';
 import type { Errors } from '../pod/pod-field-rules.js';
 import type { Path } from '../pod/pod-path.js';
 
-/** Where the pods go may be decided by a queue while the Job waits. */
+/** Copies the scheduling fields, which a queue controller may change while the Job is suspended. */
 function withPlacementOf(old: Input<IPodTemplateSpec>, next: Input<IPodTemplateSpec>): Input<IPodTemplateSpec> {
   const { nodeSelector, tolerations, schedulingGates, affinity } = next.spec ?? {};
   const { nodeAffinity: _, ...others } = old.spec?.affinity ?? {};

@@ -17,7 +17,7 @@ export function jobNameWarnings({ metadata: { name } }: HasMetadata): string[] {
   return [`metadata.name: ${text}: [${messages.join(' ')}]`];
 }
 
-/** `spec` is the JobSpec at `path` in `object`; of an update only where its generation has grown. */
+/** `spec` is the JobSpec at `path` in `object`. An update gets warnings only if it increased the generation. */
 export function jobSpecWarnings(
   path: Path,
   spec: Input<IJobSpec>,

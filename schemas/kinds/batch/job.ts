@@ -31,7 +31,9 @@ const RULES = { namespaced: true, nameRule: dns1123Subdomain };
 const CONTROLLER_UID = 'batch.kubernetes.io/controller-uid';
 const LABELS = TEMPLATE.child('metadata').child('labels');
 
-/** The labels that only this Job's pods have, under their old names too. They stand in the order in which Kubernetes checks them. */
+/**
+ * The labels that identify this Job's pods, including the legacy keys, in the order in which Kubernetes checks them.
+ */
 const ownLabels = ({ metadata: { uid, name } }: JobInput): Record<string, string> => ({
   'controller-uid': uid,
   'job-name': name,
@@ -71,7 +73,7 @@ function checkGenerated(errors: Errors, object: JobInput): void {
   }
 }
 
-/** The pods of an Indexed Job are named by their index. */
+/** The hostnames of an Indexed Job's pods include their index. */
 function checkHostnames(errors: Errors, { metadata: { name }, spec }: JobInput): void {
   if (spec.completionMode !== 'Indexed' || spec.completions === undefined || spec.completions <= 0) return;
   const last = `${name}-${spec.completions - 1}`;

@@ -1,4 +1,7 @@
-/** When the schedule of a CronJob was changed last: earlier times were those of another schedule, and no run is made up for them. */
+/**
+ * The annotation that records when a CronJob's schedule last changed. Earlier times belonged to another schedule, so
+ * they do not count as missed runs.
+ */
 import type { ICronJob } from 'kubernetes-models/batch/v1';
 import type { ObjectMeta } from '../../meta/object.js';
 import { formatTime } from '../../meta/time.js';
@@ -6,14 +9,14 @@ import type { InputObject } from '../input.js';
 
 export const SCHEDULED_SINCE = 'batch.troupe.dev/scheduled-since';
 
-/** In place. Nobody else can write the annotation. */
+/** Removes the annotation in place, because clients must not set it. */
 export function dropScheduledSince({ metadata }: InputObject<ICronJob>): void {
   setAnnotation(metadata, undefined);
 }
 
-/** In place on `next`. */
+/** Sets the annotation on `next` in place: to now if the schedule changed, otherwise to its previous value. */
 export function keepScheduledSince(next: InputObject<ICronJob>, previous: InputObject<ICronJob>, nowMs: number): void {
-  const [{ schedule, timeZone }, now] = [previous.spec ?? {}, next.spec ?? {}]; // What is not valid is judged later.
+  const [{ schedule, timeZone }, now] = [previous.spec ?? {}, next.spec ?? {}]; // Validation happens later.
   const isSame = now.schedule === schedule && now.timeZone === timeZone;
   setAnnotation(next.metadata, isSame ? previous.metadata.annotations?.[SCHEDULED_SINCE] : formatTime(nowMs));
 }

@@ -1,8 +1,8 @@
-/** A CronJob's `timeZone`. */
+/** Validates a CronJob's `timeZone`. */
 import { timeZoneNames } from '../../go/time-zones.js';
 import { hasOffsets } from '../../go/zone-offset.js';
 
-/** Kubernetes' message for a name that it refuses. */
+/** Returns Kubernetes' error message for an invalid name, or undefined for a valid one. */
 export function whyNoTimeZone(name: string): string | undefined {
   if (name === '') return 'timeZone must be nil or non-empty string';
   if (name.toLowerCase() === 'local') {
@@ -12,8 +12,8 @@ export function whyNoTimeZone(name: string): string | undefined {
 }
 
 /**
- * The same for a stored CronJob. Earlier versions accepted every name that `Intl` knows, such as `europe/berlin`, and
- * those CronJobs keep running.
+ * Validates the time zone of a stored CronJob. Earlier versions accepted every name that `Intl` knows, such as
+ * `europe/berlin`, and those CronJobs must keep running.
  */
 export function whyNoStoredTimeZone(name: string): string | undefined {
   const why = whyNoTimeZone(name);

@@ -1,4 +1,7 @@
-/** The times that five fields of cron name, on a clock whose every day has 24 hours. They are counted as if the clock showed UTC. */
+/**
+ * The wall-clock times that five cron fields match, assuming that every day has 24 hours. Times are represented as if
+ * they were UTC.
+ */
 import { type CronField, cronFields } from './cron-fields.js';
 
 const MINUTE_MS = 60_000;
@@ -24,7 +27,7 @@ export class WallTimes {
     [this.#days, this.#weekdays] = [days, weekdays];
   }
 
-  /** The first after `afterMs`; undefined if there is none up to the end of a year. */
+  /** Returns the first match after `afterMs`, or undefined if there is none by the end of `untilYear`. */
   next(afterMs: number, untilYear: number): number | undefined {
     const fromMs = Math.floor(afterMs / MINUTE_MS) * MINUTE_MS + MINUTE_MS;
     for (let dayMs = Math.floor(fromMs / DAY_MS) * DAY_MS; ; ) {
@@ -41,14 +44,14 @@ export class WallTimes {
     }
   }
 
-  /** If both the day of the month and the weekday are limited, one of them is enough. */
+  /** If both day of month and day of week are restricted, matching either is enough. */
   #hasDay(day: Date): boolean {
     const isDay = this.#days.values.includes(day.getUTCDate());
     const isWeekday = this.#weekdays.values.includes(day.getUTCDay());
     return this.#days.hasStar || this.#weekdays.hasStar ? isDay && isWeekday : isDay || isWeekday;
   }
 
-  /** The first minute of a day that is due, of those from `from` on. */
+  /** Returns the first matching minute of a day at or after minute `from`. */
   #minuteFrom(from: number): number | undefined {
     for (const hour of this.#hours) {
       const minute = this.#minutes.find((one) => hour * 60 + one >= from);
