@@ -80,11 +80,11 @@ export const horizontalPodAutoscaler = defineKind<DefaultedObject<IHorizontalPod
   },
   columns: [
     NAME_COLUMN,
-    column('Reference', 'What is scaled.'),
-    column('Targets', 'The metrics as they are and as they should be.'),
-    column('MinPods', 'The least replicas that there will be.'),
-    column('MaxPods', 'The most replicas that there will be.'),
-    column('Replicas', 'Replicas as last seen.'),
+    column('Reference', 'The object that is scaled.'),
+    column('Targets', 'Current and target values of the metrics.'),
+    column('MinPods', 'Minimum number of replicas.'),
+    column('MaxPods', 'Maximum number of replicas.'),
+    column('Replicas', 'Last observed number of replicas.'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, spec, status = {} }, nowMs) => [

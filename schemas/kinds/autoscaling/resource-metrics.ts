@@ -19,9 +19,9 @@ const COMMON: Pick<KindDraft, 'group' | 'version' | 'stored' | 'verbs' | 'singul
   validate: () => [],
   columns: [
     NAME_COLUMN,
-    column('cpu', 'CPU on average over the window.'),
-    column('memory', 'The working set.'),
-    column('window', 'How long was measured.'),
+    column('cpu', 'Average CPU usage over the window.'),
+    column('memory', 'Memory working set.'),
+    column('window', 'Length of the measurement window.'),
   ],
 };
 

@@ -170,8 +170,8 @@ export const job = defineKind<JobInput>({
   ],
   columns: [
     NAME_COLUMN,
-    column('Status', 'Whether the job runs or how it ended.'),
-    column('Completions', 'Pods that succeeded of the pods that must.'),
+    column('Status', 'Whether the job is running, or how it finished.'),
+    column('Completions', 'Succeeded pods out of the required number.'),
     column('Duration', 'How long the job has run.'),
     AGE_COLUMN,
     ...templateColumns,
