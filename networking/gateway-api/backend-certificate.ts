@@ -1,4 +1,4 @@
-/** The certificate that a Gateway shows to pods that ask for one (GEP-3155). Pure. */
+/** Resolves the client certificate that a Gateway presents to backends (GEP-3155). */
 import type { PlannedPool } from '../proxy/edge-plan.js';
 import type { EdgeCertificate, EdgeTarget } from '../proxy/edge-table.js';
 import { GATEWAY_GROUP, type GatewayItem } from './gateway-objects.js';
@@ -9,7 +9,7 @@ export type BackendCertificate =
   | { readonly certificate: EdgeCertificate & { readonly id: string } }
   | { readonly flaw: { readonly reason: string; readonly message: string } };
 
-/** Undefined where it names none. */
+/** Returns undefined if the Gateway specifies none. */
 export function backendCertificate(
   { grants, secrets }: GatewaySources,
   key: string,
@@ -31,7 +31,7 @@ export function backendCertificate(
     : flaw('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'is not there'}`);
 }
 
-/** The same rules and pools for one Gateway: those whose pods speak TLS are its own. */
+/** Specializes rules and pools for one Gateway: each TLS pool is copied to carry the Gateway's client certificate. */
 export function withCertificate(
   rules: readonly RankedRule[],
   pools: Readonly<Record<string, PlannedPool>>,

@@ -1,4 +1,4 @@
-/** BackendTLSPolicies: which one speaks for a port of a Service, and what each says of itself. Pure. */
+/** Selects the BackendTLSPolicy for each Service port, and computes the status of each policy. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgeTrust } from '../proxy/edge-pool.js';
 import { isHostName } from '../proxy/edge-texts.js';
@@ -8,7 +8,7 @@ import { conditionUnless, describeIgnored } from './route-conditions.js';
 import { type TrustedAuthorities, trustedAuthorities } from './trusted-authorities.js';
 
 export interface PolicyStatus {
-  /** Those that lead to a Service of its. */
+  /** The Gateways that route to one of the policy's Services. */
   readonly gateways: readonly ObjectKey[];
   readonly conditions: readonly GatewayCondition[];
 }
@@ -19,13 +19,13 @@ interface Policy {
   readonly invalid: ConditionCause | undefined;
   readonly missingTarget: ConditionCause | undefined;
   readonly gateways: Set<ObjectKey>;
-  /** An older one has a target of its. */
+  /** An older policy has one of the same targets. */
   isLate: boolean;
 }
 
 export class BackendPolicies {
   readonly #policies = new Map<ObjectKey, Policy>();
-  /** By `namespace/service`, or `namespace/service:port`, which counts more. */
+  /** Keyed by `namespace/service`, or by `namespace/service:port`, which takes precedence. */
   readonly #byTarget = new Map<string, Policy>();
   readonly #byService = new Map<ObjectKey, Policy[]>();
 
@@ -49,7 +49,7 @@ export class BackendPolicies {
     this.#byService.set(service, [...(this.#byService.get(service) ?? []), policy]);
   }
 
-  /** Undefined where nothing is said, and `invalid` where nobody could be trusted. */
+  /** Returns undefined if no policy applies, and `invalid` if the policy cannot be used to verify endpoints. */
   trustOf(service: ObjectKey, port: string): EdgeTrust | 'invalid' | undefined {
     const policy = this.#byTarget.get(`${service}:${port}`) ?? this.#byTarget.get(service);
     if (!policy) return undefined;
@@ -65,7 +65,7 @@ export class BackendPolicies {
     };
   }
 
-  /** A route of the Gateway leads to the Service. */
+  /** Records that a route of the Gateway targets the Service. */
   note(service: ObjectKey, gateway: ObjectKey): void {
     for (const { gateways } of this.#byService.get(service) ?? []) gateways.add(gateway);
   }

@@ -1,4 +1,4 @@
-/** Whether a Gateway asks clients for a certificate, port by port (GEP-91). Pure. */
+/** Resolves a Gateway's client certificate validation for each port (GEP-91). */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import {
   type ClientValidation,
@@ -18,12 +18,12 @@ const reasons = {
 } as const;
 
 export interface AskedClients {
-  /** PEM of authorities. Absent: everybody may come. */
+  /** The CA certificates, in PEM, that clients are verified against. Absent: all clients are admitted. */
   readonly clients?: string;
-  /** The same, where clients are asked for a certificate and get in without a good one, too. */
+  /** Like `clients`, but clients without a valid certificate are admitted too. */
   readonly invited?: string;
   readonly unresolved?: ConditionCause;
-  /** Nobody could come, so it serves nothing. */
+  /** No client could be verified, so the listener is not served. */
   readonly refused?: ConditionCause;
 }
 
@@ -35,7 +35,7 @@ const validationsOf = ({ tls }: Pick<GatewayItem, 'tls'>): readonly (ClientValid
 export const isInsecure = (gateway: Pick<GatewayItem, 'tls'>): boolean =>
   validationsOf(gateway).some((one) => one?.mode === FALLBACK);
 
-/** What is said of a port counts instead of the default. */
+/** A per-port setting overrides the default. */
 export function askedClients(
   sources: GatewaySources,
   gateway: ObjectKey,

@@ -1,9 +1,11 @@
-/** The Gateway API's objects, as far as the edge reads them (gateway.networking.k8s.io, standard channel of 1.6). */
+/**
+ * The fields of Gateway API objects that the ingress proxy uses (gateway.networking.k8s.io, standard channel of 1.6).
+ */
 import type { LabelSelector } from '../../schemas/meta/label-selector.js';
 
 export const GATEWAY_GROUP = 'gateway.networking.k8s.io';
 
-/** Of an object in another namespace only where a ReferenceGrant says so. */
+/** A reference to another namespace requires a ReferenceGrant. */
 export interface ObjectReference {
   readonly group?: string;
   readonly kind?: string;
@@ -27,13 +29,13 @@ export interface GatewayListener {
   };
 }
 
-/** Whom a Gateway trusts. */
+/** How a Gateway verifies client certificates. */
 export interface ClientValidation {
   readonly mode?: string;
   readonly caCertificateRefs?: readonly ObjectReference[];
 }
 
-/** Of a Gateway: its own certificate for pods that ask for one, and what it asks of clients. */
+/** A Gateway's client certificate for backends, and its validation of the certificates of its own clients. */
 export interface GatewayTls {
   readonly backend?: { readonly clientCertificateRef?: ObjectReference };
   readonly frontend?: {
@@ -43,7 +45,7 @@ export interface GatewayTls {
 }
 
 interface Item {
-  /** As in metadata: of several that want the same, the oldest has it. */
+  /** The creationTimestamp. In a conflict, the oldest object wins. */
   readonly created: string;
   readonly generation: number;
 }
@@ -51,24 +53,24 @@ interface Item {
 export interface GatewayItem extends Item {
   readonly className: string;
   readonly listeners: readonly GatewayListener[];
-  /** Absent: it takes no ListenerSets. */
+  /** Absent: the Gateway accepts no ListenerSets. */
   readonly allowedListeners?: { readonly namespaces?: AllowedNamespaces };
   readonly tls?: GatewayTls;
-  /** The kind of the object with its settings: there is none that is known here. */
+  /** The kind that its `parametersRef` refers to. No such kind is supported. */
   readonly parameters?: string;
-  /** Where it is by its status: it stays there. */
+  /** The addresses in its status, which it keeps. */
   readonly addresses?: readonly string[];
-  /** Where it asks to be. */
+  /** The addresses requested in its spec. */
   readonly wanted?: readonly { readonly type?: string; readonly value?: string }[];
 }
 
-/** More listeners of a Gateway, by somebody else. */
+/** A ListenerSet: additional listeners for a Gateway, defined in a separate object. */
 export interface ListenerSetItem extends Item {
   readonly parentRef: ObjectReference;
   readonly listeners: readonly GatewayListener[];
 }
 
-/** Which namespaces may have something. */
+/** The namespaces from which routes or ListenerSets may attach. */
 export interface AllowedNamespaces {
   readonly from?: string;
   readonly selector?: LabelSelector;
@@ -132,7 +134,7 @@ export interface RouteMatch {
   readonly path?: { readonly type?: string; readonly value?: string };
   readonly headers?: readonly ValueMatch[];
   readonly queryParams?: readonly ValueMatch[];
-  /** Of an HTTPRoute a word, of a GRPCRoute a service and its method. */
+  /** The HTTP method for an HTTPRoute, or the service and method for a GRPCRoute. */
   readonly method?: string | { readonly type?: string; readonly service?: string; readonly method?: string };
 }
 
@@ -154,13 +156,13 @@ export interface RouteItem extends Item {
   readonly rules: readonly RouteRule[];
 }
 
-/** BackendTLSPolicy: that pods of a Service speak TLS, and whose certificates they have. */
+/** A BackendTLSPolicy: the pods of a Service use TLS, and their certificates are verified as specified. */
 export interface PolicyItem extends Item {
   readonly targetRefs: readonly (ObjectReference & { readonly sectionName?: string })[];
   readonly validation: {
     readonly hostname: string;
     readonly caCertificateRefs?: readonly ObjectReference[];
-    /** `System`: those that the machine trusts. */
+    /** `System`: the root CAs of the node. */
     readonly wellKnownCACertificates?: string;
     readonly subjectAltNames?: readonly { readonly type: string; readonly hostname?: string; readonly uri?: string }[];
   };
@@ -178,7 +180,7 @@ export interface ConditionCause {
   readonly message: string;
 }
 
-/** Without its time and the object's generation, which whoever writes it adds. */
+/** Without lastTransitionTime and observedGeneration, which are added when the status is written. */
 export interface GatewayCondition {
   readonly type: string;
   readonly status: 'True' | 'False';

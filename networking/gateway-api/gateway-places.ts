@@ -1,27 +1,30 @@
 /**
- * At which address each Gateway is. The nodes' own are for the first; another that would answer the same clients gets one to itself, while there are any. Only then do Gateways
- * share one whose listeners differ in port or hostname. At the nodes' own, ports 80 and 443 are for what Ingresses have there, too. Nodes and the controller work this out apart,
- * and come to the same. One whose Service has an address of the load balancers' pool is there (gateway-service.ts). Pure.
+ * Assigns an address to each Gateway. The first one gets the nodes' own addresses. A later Gateway that would match the
+ * same clients gets a spare address while there are any; after that, Gateways share an address if their listeners
+ * differ in port or hostname. On the nodes' addresses, ports 80 and 443 are shared with Ingresses. A Gateway whose
+ * Service has an address from the load balancer pool uses that one (gateway-service.ts).
+ *
+ * The assignment is deterministic, because nodes and the controller compute it independently.
  */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { GatewayItem, GatewayListener } from './gateway-objects.js';
 import { takersOf } from './hostnames.js';
 
 export interface GatewayPlace {
-  /** Absent: those of the nodes. */
+  /** Absent: the nodes' own addresses. */
   readonly address?: string;
-  /** What it asked for, if that is an address of a node. */
+  /** The requested address, if it belongs to a node. */
   readonly asked?: string;
-  /** The Gateway that has what this one needs, where no address is left. */
+  /** If no address is left: the Gateway that uses a port and hostname that this one needs. */
   readonly holder?: ObjectKey;
-  /** It asks for what it can't have. */
+  /** Why the requested address or parameters cannot be used. */
   readonly misplaced?: {
     readonly reason: 'UnsupportedAddress' | 'AddressNotUsable' | 'InvalidParameters';
     readonly message: string;
   };
 }
 
-/** Listeners of one kind can share a port. */
+/** Listeners with the same wire protocol can share a port. */
 export const wireOf = (protocol: string): string => (protocol === 'HTTPS' ? 'TLS' : protocol);
 
 interface Claim {
@@ -30,11 +33,11 @@ interface Claim {
   readonly listener: Pick<GatewayListener, 'port' | 'protocol'>;
 }
 
-/** A port at an address, and the Gateways that share it. All speak the same there. */
+/** A port at one address, and the Gateways that share it. All use the same wire protocol. */
 interface TakenPort {
   readonly wire: string;
   readonly byHostname: Map<string, ObjectKey>;
-  /** The hostnames, and all that would take some of their clients. */
+  /** The hostnames in use, plus every wildcard that matches one of them. */
   readonly takers: Set<string>;
 }
 
@@ -48,32 +51,34 @@ const wantSameClients: Clash = (taken, claim) =>
   takersOf(claim.hostname).some((name) => taken.byHostname.has(name));
 
 const OF_NODES = '';
-/** What the nodes' ports speak that everybody's Ingresses share. */
+/** The wire protocols of the node ports that all Ingresses share. */
 const wiresOfIngresses: Readonly<Record<number, string>> = { 80: 'HTTP', 443: 'TLS' };
 const SPARES_MAX = 253;
 
 const LOOPBACK = '127.0.0.1';
 
-/** A cluster that only its own machine reaches has all of 127.0.0.0/8 for itself. */
+/** A cluster that is reachable only from its own machine can use all of 127.0.0.0/8. */
 export const hasSpares = (own: readonly string[]): boolean => own.includes(LOOPBACK);
 
-/** Addresses that are nobody else's. */
+/** The spare addresses that Gateways can have to themselves. */
 const sparesBeside = (own: readonly string[]): readonly string[] =>
   hasSpares(own) ? Array.from({ length: SPARES_MAX }, (_, i) => `127.0.0.${i + 2}`) : [];
 
-/** The node's own address that goes with one that a Gateway has. */
+/** The node address that corresponds to a Gateway's address. */
 export const homeOf = (address: string): string => (address.startsWith('127.') ? LOOPBACK : address);
 
 export class GatewayPlaces {
   /** The keys are `address port`. */
   readonly #taken = new Map<string, TakenPort>();
   readonly #spares: ReadonlySet<string>;
-  /** Spare addresses by the Gateways that have them. */
+  /** Spare addresses, by the Gateway that already has or requests them. */
   readonly #kept = new Map<ObjectKey, string>();
-  /** Nobody's yet. */
+  /** Unassigned spare addresses. */
   readonly #free: readonly string[];
 
-  /** `own`: where clients reach the nodes. `leaseOf`: the address that a Gateway has of the pool. */
+  /**
+   * `own` lists the addresses at which clients reach the nodes. `leaseOf` returns a Gateway's load balancer address.
+   */
   constructor(
     gateways: Iterable<readonly [ObjectKey, GatewayItem]>,
     private readonly own: readonly string[],
@@ -122,7 +127,7 @@ export class GatewayPlaces {
     return values.length > 1 ? { reason: 'AddressNotUsable', message: 'a Gateway has one address here' } : undefined;
   }
 
-  /** One that has what the claims need. */
+  /** Finds a Gateway that conflicts with the claims at this address. */
   #holderOf(address: string, claims: readonly Claim[], clash: Clash): ObjectKey | undefined {
     for (const claim of claims) {
       const taken = this.#taken.get(`${address} ${claim.listener.port}`);
@@ -155,6 +160,6 @@ const strangeFlaw = ({ port, protocol }: Claim['listener']): GatewayPlace['mispl
   message: `port ${port} of the nodes is for ${wiresOfIngresses[port]}, which Ingresses have there, and not for ${protocol}`,
 });
 
-/** An address without a value may be any. */
+/** An address without a value requests any address. */
 export const valuesOf = (wanted: GatewayItem['wanted'] = []): readonly string[] =>
   wanted.flatMap(({ value }) => value || []);

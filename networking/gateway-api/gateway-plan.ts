@@ -1,4 +1,4 @@
-/** What Gateways and their routes ask of the edge, and all that their statuses say. Pure. */
+/** Compiles Gateways and their routes into a routing plan, together with the data for their statuses. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgePlan, PlannedPool } from '../proxy/edge-plan.js';
 import type {
@@ -38,19 +38,19 @@ export interface GatewayPlan extends EdgePlan {
   readonly sets: ReadonlyMap<ObjectKey, OwnSet>;
   readonly policies: ReadonlyMap<ObjectKey, PolicyStatus>;
   readonly listenersSeen: readonly (SeenListener & { readonly attachedRoutes: number })[];
-  /** By `HTTPRoute/namespace/name`: of the parents that are ours. */
+  /** The route statuses for parents that Troupe serves, keyed by `HTTPRoute/namespace/name`. */
   readonly parents: ReadonlyMap<string, readonly ParentStatus[]>;
 }
 
-/** What a Gateway says beside its listeners. */
+/** A Gateway's settings other than its listeners. */
 export interface OwnGateway {
-  /** For pods that ask for one. */
+  /** The client certificate for backends that request one. */
   readonly backendCertificate: BackendCertificate | undefined;
-  /** It lets in clients whose certificates aren't good. */
+  /** The Gateway admits clients without a valid certificate. */
   readonly isInsecure: boolean;
 }
 
-/** Of one listener: hostname → rules. */
+/** The rules attached to one listener, by hostname. */
 type Attached = Map<string, RankedRule[]>;
 
 export function gatewayPlan(sources: GatewaySources): GatewayPlan {
@@ -127,7 +127,7 @@ const servicesOf = (key: ObjectKey, { rules }: RouteItem): ObjectKey[] =>
     backendRefs.map(({ name, namespace = namespaceOf(key) }) => `${namespace}/${name}`),
   );
 
-/** Of listeners. */
+/** Converts a parentRef to the `owner` key of the listeners that it refers to. */
 function ownerOf(
   { group = GATEWAY_GROUP, kind = 'Gateway', name, namespace }: ParentReference,
   route: ObjectKey,
@@ -135,7 +135,7 @@ function ownerOf(
   return group === GATEWAY_GROUP ? `${kind}/${namespace ?? namespaceOf(route)}/${name}` : '';
 }
 
-/** The listeners that take the route, each with the hosts that both have. */
+/** Returns the listeners that accept the route, each with the intersection of its hostname and the route's. */
 function hostsFor(
   { labelsOf }: GatewaySources,
   listeners: readonly SeenListener[],
@@ -169,11 +169,11 @@ function hostsFor(
 
 const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;
 
-/** Answers the id of the table's listener that serves a Gateway's listener. */
+/** Returns the id of the routing table listener that serves a Gateway's listener. */
 export const listenerIdOf = ({ address, listener: { protocol, port } }: SeenListener): string =>
   [wireOf(protocol).toLowerCase(), port, ...(address ? [address] : [])].join('-');
 
-/** Makes one listener of those that share an address and a port. */
+/** Merges the Gateway listeners that share an address and port into one. */
 function tableListener(
   listeners: readonly SeenListener[],
   attached: ReadonlyMap<SeenListener, Attached>,
@@ -206,13 +206,15 @@ function tableListener(
   return { ...at, serves: { protocol: 'TLS', names: [...ended, ...passed], hosts, otherNames } };
 }
 
-/** Connections go to the oldest route alone. */
+/** Only the oldest route receives connections. */
 function targetsOf(rules: readonly EdgeRule[] = []): readonly EdgeTarget[] {
   const action = rules[0]?.action;
   return action?.kind === 'forward' ? action.targets : [];
 }
 
-/** What the listener's own name covers and no route takes goes nowhere, whatever other listeners take. */
+/**
+ * A name that matches the listener but none of its routes has no target. It does not fall through to other listeners.
+ */
 function passedNames({ hostname, listener, certificates }: SeenListener, attached: Attached): EdgeServerName[] {
   const isPassed = listener.tls?.mode === 'Passthrough';
   return Array.from(new Set([hostname, ...attached.keys()]), (name) => ({
@@ -225,7 +227,10 @@ function passedNames({ hostname, listener, certificates }: SeenListener, attache
 
 const nameOf = (name: string) => ({ name, ...(name.startsWith('*') && { labels: 'any' as const }) });
 
-/** A request belongs to one listener: the one whose hostname is closest. There, routes for closer hostnames come first. */
+/**
+ * A request belongs to the listener with the most specific hostname. Within it, routes with more specific hostnames
+ * come first.
+ */
 function hostOf(
   name: string,
   listeners: readonly SeenListener[],

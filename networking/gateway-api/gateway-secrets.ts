@@ -1,4 +1,4 @@
-/** What Gateways and policies name beside Services, as `namespace/name`: Secrets with certificates, and ConfigMaps with authorities. Pure. */
+/** Lists the certificate Secrets and CA ConfigMaps that Gateways and policies refer to, as `namespace/name`. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { GatewayItem, ListenerSetItem, ObjectReference, PolicyItem } from './gateway-objects.js';
 import { namespaceOf } from './gateway-sources.js';

@@ -1,6 +1,7 @@
 /**
- * The Service that goes with a Gateway (GEP-1762). It bears the labels and annotations of `spec.infrastructure`, and as a load balancer it holds the Gateway's address of the pool.
- * No request passes it: the edge itself listens at that address. Pure.
+ * The Service that accompanies a Gateway (GEP-1762). It carries the labels and annotations of `spec.infrastructure`,
+ * and as a LoadBalancer it reserves the Gateway's address in the pool. No traffic passes through the Service: the
+ * ingress proxy listens on that address itself.
  */
 import { hash } from 'node:crypto';
 import { controllerRef, type KubeObject, type ObjectKey } from '../../schemas/meta/object.js';
@@ -10,11 +11,14 @@ import { type GatewayPlace, hasSpares, valuesOf } from './gateway-places.js';
 import { namespaceOf } from './gateway-sources.js';
 
 const NAME_LABEL = `${GATEWAY_GROUP}/gateway-name`;
-/** With it, what a Gateway no longer says is taken off its Service, and what others have added stays until then. */
+/**
+ * Changes with the Gateway, which removes stale labels and annotations from the Service. Those added by others stay
+ * until then.
+ */
 const GENERATION = 'troupe.dev/gateway-generation';
 const LABEL_LENGTH_MAX = 63;
 
-/** Gateways may have names that no Service can have. */
+/** Falls back to a hash, because not every Gateway name is a valid Service name. */
 export function gatewayServiceName(gateway: string): string {
   const name = `${gateway}-troupe`;
   return /^[a-z][a-z0-9-]{0,62}$/.test(name) ? name : `gateway-${hash('sha256', gateway).slice(0, 16)}-troupe`;
@@ -25,26 +29,29 @@ export const gatewayServiceKey = (gateway: ObjectKey): ObjectKey =>
 
 export interface PoolNeed {
   readonly pool: readonly PoolSpan[];
-  /** Where clients reach the nodes. */
+  /** The addresses at which clients reach the nodes. */
   readonly addresses: readonly string[];
-  /** Those of its listeners. */
+  /** The address assignments of the Gateway's listeners. */
   readonly places: readonly GatewayPlace[];
-  /** Its Service is a load balancer already. */
+  /** The Gateway's Service is already a LoadBalancer. */
   readonly isPooled: boolean;
 }
 
-/** One that asks for an address of the pool, or has no room at the nodes'. It keeps it when room is made there, since DNS leads to it by then. */
+/**
+ * Whether a Gateway needs a load balancer address: it requests one, or conflicts on the nodes' addresses. It keeps the
+ * address after the conflict is resolved, since DNS records may point to it by then.
+ */
 export function needsPool({ wanted }: GatewayItem, { pool, addresses, places, isPooled }: PoolNeed): boolean {
   const [asked, ...more] = valuesOf(wanted);
   if (asked !== undefined) return more.length === 0 && isInPool(pool, asked);
   if (pool.length === 0) return false;
-  // A machine that serves itself alone opens nothing to its network unasked, and until a node serves nobody knows whether it is one.
+  // A loopback-only cluster must not be exposed to the network implicitly, and that is unknown until a node is serving.
   const isPublic = addresses.length > 0 && !hasSpares(addresses);
   const hasNoRoom = places.some(({ holder, misplaced }) => holder || misplaced?.reason === 'AddressNotUsable');
   return isPooled || (isPublic && hasNoRoom);
 }
 
-/** Undefined for a Gateway that needs none. */
+/** Returns undefined if the Gateway needs no Service. */
 export function gatewayService(gateway: KubeObject, { listeners, wanted }: GatewayItem, isPooled: boolean) {
   const { labels, annotations }: Partial<KubeObject['metadata']> = gateway['spec']?.infrastructure ?? {};
   if (!isPooled && Object.keys({ ...labels, ...annotations }).length === 0) return undefined;
@@ -61,7 +68,7 @@ export function gatewayService(gateway: KubeObject, { listeners, wanted }: Gatew
       name: gatewayServiceName(name),
       labels: { ...labels, ...(name.length <= LABEL_LENGTH_MAX && { [NAME_LABEL]: name }) },
       annotations: { ...annotations, [GENERATION]: String(generation) },
-      // To block a deletion would take the right to change the Gateway's finalizers.
+      // Blocking the deletion would require permission to update the Gateway's finalizers.
       ownerReferences: [{ ...owner, blockOwnerDeletion: false }],
     },
     spec: isPooled ? { type: 'LoadBalancer', ports, ...balancer } : { type: 'ClusterIP', clusterIP: 'None', ports },

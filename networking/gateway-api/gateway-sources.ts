@@ -1,4 +1,4 @@
-/** What Gateways and their routes are made into a table from. */
+/** The inputs from which Gateways and their routes are compiled. */
 import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { ReadAuthorities } from '../proxy/read-authorities.js';
@@ -18,24 +18,24 @@ type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
 export interface GatewaySources {
   readonly gateways: Iterable<readonly [ObjectKey, GatewayItem]>;
   readonly sets: Iterable<readonly [ObjectKey, ListenerSetItem]>;
-  /** The names of those that we serve. */
+  /** The names of the GatewayClasses that Troupe serves. */
   readonly classes: Pick<ReadonlySet<string>, 'has'>;
-  /** By `HTTPRoute/namespace/name`. */
+  /** Keyed by `HTTPRoute/namespace/name`. */
   readonly routes: Iterable<readonly [string, RouteItem]>;
   readonly grants: Iterable<readonly [ObjectKey, GrantItem]>;
-  /** Where clients reach the nodes. */
+  /** The addresses at which clients reach the nodes. */
   readonly addresses: readonly string[];
   readonly labelsOf: (namespace: string) => Labels | undefined;
   readonly services: Known<EdgeService>;
   readonly secrets: Known<EdgeSecret>;
   readonly policies: Iterable<readonly [ObjectKey, PolicyItem]>;
-  /** By ConfigMaps that hold them. */
+  /** CA bundles, keyed by their ConfigMap. */
   readonly authorities: Known<ReadAuthorities>;
 }
 
 export const namespaceOf = (key: ObjectKey): string => key.slice(0, key.indexOf('/'));
 
-/** `own`: the namespace of who allows it. */
+/** `own` is the namespace of the object that grants the permission. */
 export function isAllowed(
   { from, selector }: AllowedNamespaces,
   own: string,
@@ -46,7 +46,7 @@ export function isAllowed(
   return from === 'All' || (from === 'Selector' && matchesSelector(selector, labelsOf(namespace)));
 }
 
-/** May objects of a kind in one namespace speak of this one in another? */
+/** Whether a ReferenceGrant permits the reference. References within a namespace are always permitted. */
 export function isGranted(
   grants: GatewaySources['grants'],
   from: { readonly group: string; readonly kind: string; readonly namespace: string },
@@ -65,7 +65,7 @@ export function isGranted(
   return false;
 }
 
-/** The oldest first. */
+/** Sorts the oldest first, and by key if ages are equal. */
 export function byAge<Item extends { readonly created: string }>(
   [keyA, a]: readonly [string, Item],
   [keyB, b]: readonly [string, Item],

@@ -1,4 +1,4 @@
-/** The statuses of the Gateway API's objects, as `kubectl` shows them. Pure. */
+/** Computes the statuses of Gateway API objects. */
 import { EDGE_CONTROLLER } from '../../schemas/kinds/networking/default-ingress-class.js';
 import { type GatewayCondition, GATEWAY_GROUP, type ParentReference } from './gateway-objects.js';
 import type { PolicyStatus } from './backend-policies.js';
@@ -12,7 +12,9 @@ export interface StoredCondition extends GatewayCondition {
   readonly lastTransitionTime: string;
 }
 
-/** When it is said, and of which generation of the object: clients wait until that is the newest. */
+/**
+ * The time of a status update and the generation that it describes. Clients wait for observedGeneration to catch up.
+ */
 export interface Saying {
   readonly generation: number;
   readonly now: string;
@@ -21,7 +23,7 @@ export interface Saying {
 /** The specification allows these conditions only while they are true. */
 const TRANSIENT: readonly string[] = ['PartiallyInvalid', 'OverlappingTLSConfig', 'InsecureFrontendValidationMode'];
 
-/** Conditions of other types stay. */
+/** Merges the desired conditions into the stored ones. Conditions of other types are kept. */
 function said(
   wanted: readonly GatewayCondition[],
   before: readonly StoredCondition[] = [],
@@ -40,7 +42,7 @@ interface ClassStatus {
   readonly conditions?: readonly StoredCondition[];
 }
 
-/** Beside what every implementation has, by their names in the Gateway API, sorted. */
+/** The supported features, sorted by their Gateway API names. */
 const FEATURES = [
   'BackendTLSPolicy',
   'BackendTLSPolicySANValidation',
@@ -108,7 +110,7 @@ export interface GatewayStatus extends ClassStatus {
   readonly attachedListenerSets?: number;
 }
 
-/** The API takes no more. */
+/** The API's limit. */
 const ADDRESSES_MAX = 16;
 
 type Seen = GatewayPlan['listenersSeen'];
@@ -132,7 +134,7 @@ function ownConditions({ backendCertificate, isInsecure }: OwnGateway, seen: See
   ];
 }
 
-/** `addresses`: where nodes serve. `sets`: how many ListenerSets it has taken. */
+/** `addresses` are those at which nodes serve. `sets` is the number of accepted ListenerSets. */
 export function gatewayStatus(
   gateway: OwnGateway,
   all: Seen,
@@ -182,10 +184,10 @@ const listenerStatuses = (seen: Seen, before: GatewayStatus | undefined, saying:
 
 const isSound = ({ refused, conflict, isUnusable }: Seen[number]): boolean => !refused && !conflict && !isUnusable;
 
-/** `seen`: its listeners. */
+/** `seen` holds the ListenerSet's listeners. */
 export const isSetAccepted = ({ flaw }: OwnSet, seen: Seen): boolean => !flaw && seen.some(isSound);
 
-/** `isOpen`: its Gateway is served. */
+/** `isOpen` is true if the parent Gateway is served. */
 export function setStatus(set: OwnSet, seen: Seen, isOpen: boolean, before: GatewayStatus | undefined, saying: Saying) {
   const isAccepted = isSetAccepted(set, seen);
   const flaw = set.flaw ?? { reason: 'ListenersNotValid', message: 'see the conditions of its listeners' };
@@ -216,7 +218,7 @@ export interface RouteStatus {
   readonly parents?: readonly StoredParent[];
 }
 
-/** What other controllers say of their Gateways stays. */
+/** Keeps the entries of other controllers. */
 export function routeStatus(
   own: readonly ParentStatus[],
   before: RouteStatus | undefined,
@@ -247,7 +249,7 @@ export interface StoredPolicyStatus {
   readonly ancestors?: readonly StoredAncestor[];
 }
 
-/** As GEP-713 has it: for each Gateway that it concerns. */
+/** A policy's status has one entry per affected Gateway (GEP-713), up to this limit. */
 const ANCESTORS_MAX = 16;
 
 export function policyStatus(

@@ -1,6 +1,6 @@
-/** Hostnames of listeners and routes, where `*.example` stands for any number of labels, and '' for any name. Pure. */
+/** Hostnames of listeners and routes. `*.example` matches any number of labels, and '' matches every name. */
 
-/** What both take; undefined where that is nothing. */
+/** Returns the intersection of two hostnames, or undefined if they are disjoint. */
 export function common(a: string, b: string): string | undefined {
   if (a === b || b === '' || isBelow(a, b)) return a;
   return a === '' || isBelow(b, a) ? b : undefined;
@@ -9,7 +9,7 @@ export function common(a: string, b: string): string | undefined {
 const isBelow = (name: string, wildcard: string): boolean =>
   wildcard.startsWith('*.') && name.endsWith(wildcard.slice(1));
 
-/** The name, then all that take it, too: the closest first. */
+/** Returns the name followed by every wildcard that matches it, most specific first. */
 export function takersOf(name: string): string[] {
   const labels = name.replace(/^\*\./, '').split('.');
   const wildcards = labels.map((_, i) => `*.${labels.slice(i).join('.')}`).slice(1);

@@ -1,4 +1,4 @@
-/** ListenerSets: listeners that others than its owner give to a Gateway. Pure. */
+/** ListenerSets: listeners that are attached to a Gateway from separate objects. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import { GATEWAY_GROUP, type GatewayItem, type ListenerSetItem } from './gateway-objects.js';
 import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-sources.js';
@@ -6,15 +6,15 @@ import { byAge, type GatewaySources, isAllowed, namespaceOf } from './gateway-so
 export interface OwnSet {
   readonly gateway: ObjectKey;
   readonly item: ListenerSetItem;
-  /** Its Gateway takes none from there. */
+  /** Set if the Gateway does not allow ListenerSets from this namespace. */
   readonly flaw?: { readonly reason: string; readonly message: string };
 }
 
-/** Those of our classes, the oldest first. */
+/** The Gateways of classes that Troupe serves, oldest first. */
 export const ownGateways = ({ gateways, classes }: GatewaySources): (readonly [ObjectKey, GatewayItem])[] =>
   [...gateways].filter(([, { className }]) => classes.has(className)).sort(byAge);
 
-/** Those of our Gateways, the oldest first. */
+/** The ListenerSets of those Gateways, oldest first. */
 export function ownSets(sources: GatewaySources): ReadonlyMap<ObjectKey, OwnSet> {
   const gateways = new Map(ownGateways(sources));
   const sets = new Map<ObjectKey, OwnSet>();

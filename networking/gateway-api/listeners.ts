@@ -1,4 +1,4 @@
-/** The listeners of Gateways: what each serves, and what is wrong with it. Pure. */
+/** Resolves the listeners of Gateways: what each serves, and why it is invalid, if it is. */
 import type { ObjectKey } from '../../schemas/meta/object.js';
 import type { EdgeCertificate } from '../proxy/edge-table.js';
 import { isHostName } from '../proxy/edge-texts.js';
@@ -20,29 +20,29 @@ import { describeIgnored } from './route-conditions.js';
 
 export interface SeenListener extends GatewayPlace {
   readonly gateway: ObjectKey;
-  /** Who names it: `Gateway/namespace/name` or `ListenerSet/namespace/name`. */
+  /** The object that defines the listener: `Gateway/namespace/name` or `ListenerSet/namespace/name`. */
   readonly owner: string;
   readonly listener: GatewayListener;
   readonly hostname: string;
   readonly kinds: readonly RouteKind[];
   readonly certificates: readonly (EdgeCertificate & { readonly id: string })[];
-  /** See EdgeServerName. */
+  /** See `ServerName`. */
   readonly clients?: string;
   readonly invited?: string;
-  /** It serves nothing. */
+  /** Why the listener is not accepted. */
   readonly refused?: ConditionCause;
   readonly conflict?: ConditionCause;
   readonly unresolved?: ConditionCause;
-  /** Its certificates or CAs are unresolved, or it supports none of its route kinds, so it cannot be served. */
+  /** The listener cannot be served: its certificates or CAs are unresolved, or none of its route kinds is supported. */
   readonly isUnusable: boolean;
-  /** The name of another TLS listener on its port that matches some of the same hostnames. */
+  /** The name of another TLS listener on the same port whose hostname overlaps with this one's. */
   readonly overlapping?: string;
 }
 
 export const isServed = (seen: SeenListener): boolean =>
   !seen.refused && !seen.conflict && !seen.isUnusable && !seen.holder && !seen.misplaced;
 
-/** Which routes a listener may have. */
+/** The route kinds that each listener protocol supports. */
 const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
   HTTP: ['HTTPRoute', 'GRPCRoute'],
   HTTPS: ['HTTPRoute', 'GRPCRoute'],
@@ -50,7 +50,7 @@ const kindsOfProtocol: Readonly<Record<string, readonly RouteKind[]>> = {
   TCP: ['TCPRoute'],
 };
 
-/** Those of our classes, the oldest Gateway first, each with the listeners of its ListenerSets. */
+/** Resolves the listeners of all Gateways that Troupe serves, oldest Gateway first, including those of ListenerSets. */
 export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectKey, OwnSet>): SeenListener[] {
   const own = ownGateways(sources);
   const places = new GatewayPlaces(
@@ -72,7 +72,7 @@ export function seenListeners(sources: GatewaySources, sets: ReadonlyMap<ObjectK
       if (parent !== key || flaw) continue;
       for (const listener of item.listeners) {
         const taken = seen.filter(({ conflict }) => !conflict).map((one) => one.listener);
-        const conflict = conflictOf(listener, taken); // Who was there first has it.
+        const conflict = conflictOf(listener, taken); // The earlier listener wins.
         seen.push(seenListener(sources, gateway, { gateway: key, owner: `ListenerSet/${name}` }, listener, conflict));
       }
     }
@@ -144,7 +144,7 @@ function kindsOf({ protocol, allowedRoutes }: GatewayListener): readonly RouteKi
   );
 }
 
-/** Of a Gateway's own, both are refused: neither was there first. */
+/** Conflicting listeners of the Gateway itself are all rejected, because none of them is older. */
 function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]): ConditionCause | undefined {
   // A listener with an unsupported protocol, such as UDP beside TCP, opens no port.
   const opensPort = ({ protocol }: GatewayListener) => Object.hasOwn(kindsOfProtocol, protocol);
@@ -178,7 +178,6 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
   return { certificates, flaw };
 }
 
-/** Its conditions, in the API's words. */
 export function listenerConditions(seen: SeenListener): GatewayCondition[] {
   const { refused, conflict, unresolved, holder, misplaced, isUnusable, overlapping } = seen;
   const said = (type: string, flaw: ConditionCause | undefined, good: string, isBad = false): GatewayCondition => ({

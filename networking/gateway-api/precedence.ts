@@ -1,4 +1,4 @@
-/** Which of several rules takes a request, as the Gateway API has it. Pure. */
+/** Orders rules by the Gateway API's matching precedence. */
 import type { EdgePath, EdgeRule } from '../proxy/edge-table.js';
 
 /** The specification's criteria for a match, the most significant first. Higher values win. */
@@ -6,7 +6,7 @@ export type Rank = readonly [number, number, number, number, number];
 
 export type RankedRule = EdgeRule & { readonly rank: Rank };
 
-/** Rules of equal rank keep their order, which is that of age. */
+/** Rules of equal rank keep their order, which is oldest first. */
 export const sortByPrecedence = (rules: readonly RankedRule[]): EdgeRule[] =>
   rules.toSorted(compareRanks).map(withoutRank);
 
@@ -20,7 +20,9 @@ function compareRanks({ rank: a }: RankedRule, { rank: b }: RankedRule): number 
   return index < 0 ? 0 : b[index]! - a[index]!;
 }
 
-/** Without those that never get a request, since an earlier one takes all of theirs. What is left may be looked up by its path in any order. */
+/**
+ * Drops rules that can never match because an earlier rule covers them. The rest can be looked up by path in any order.
+ */
 export function unshadowed(rules: readonly EdgeRule[]): EdgeRule[] {
   const kept: EdgeRule[] = [];
   const open: EdgePath[] = [];

@@ -1,4 +1,4 @@
-/** Resolves the backendRefs of routes to pools of endpoints. Pure. */
+/** Resolves the backendRefs of routes to backend pools. */
 import { hash } from 'node:crypto';
 import { parseDuration } from '../../schemas/cel/values/time.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -25,7 +25,7 @@ export interface RouteContext {
 export type ResolvedBackend =
   | { readonly kind: 'pool'; readonly id: string; readonly pool: PlannedPool }
   | { readonly kind: 'unresolved'; readonly cause: ConditionCause }
-  /** Its BackendTLSPolicy is invalid, which the policy's own status reports. */
+  /** The Service's BackendTLSPolicy is invalid, which the policy's own status reports. */
   | { readonly kind: 'untrusted' };
 
 /** The longest timeout that the proxy can represent, almost 25 days. */

@@ -1,4 +1,4 @@
-/** The conditions of a route for one of its parents. Pure. */
+/** Computes a route's conditions for one of its parents. */
 import type { ConditionCause, GatewayCondition } from './gateway-objects.js';
 import type { CompiledRoute } from './route-rules.js';
 
@@ -22,7 +22,7 @@ export const describeIgnored = (fields: readonly string[]): string =>
 /** A route is accepted if at least one of its rules is served. */
 export const isInvalid = ({ invalid, hasValidRule }: CompiledRoute): boolean => invalid.length > 0 && !hasValidRule;
 
-/** `refusal`: why no listener of the parent takes the route. */
+/** `rejection` is set if no listener of the parent accepts the route. */
 export function routeConditions(refusal: ConditionCause | undefined, route: CompiledRoute): GatewayCondition[] {
   const { invalid, unresolved, ignored } = route;
   const cause = refusal ?? (isInvalid(route) ? { reason: 'UnsupportedValue', message: list(invalid) } : undefined);

@@ -1,4 +1,4 @@
-/** Compiles the filters of routes. A filter is applied whole or reported as unsupported, never skipped. Pure. */
+/** Compiles the filters of routes. A filter is either applied completely or reported as unsupported, never skipped. */
 import type { EdgeCors, EdgeFilters, EdgeHeaderChanges, EdgePathRewrite } from '../proxy/edge-filters.js';
 import type { EdgeRedirect } from '../proxy/edge-table.js';
 import { isFieldName, isHostName, isLine } from '../proxy/edge-texts.js';

@@ -1,27 +1,29 @@
 /**
- * What an edge node serves over HTTP, TLS and TCP, as plain data that knows neither Ingresses nor Gateways, nor any proxy: both APIs are compiled to it, and a driver makes
- * files and commands of it.
+ * The routing table: what a node's ingress proxy serves over HTTP, TLS and TCP. It is plain data, independent of any
+ * proxy. Ingresses and Gateways are both compiled to it, and a driver turns it into configuration files and commands.
+ * The table is sent between versions and saved on nodes, so its property names must not change.
  *
- * Texts that come from users are of two kinds here, and nothing else gets in (edge-texts.ts checks it):
- * - Token: printable ASCII without blanks. Hosts and ids have only `a-z`, `0-9`, `-`, `.` and `*`.
- * - Line: printable ASCII with blanks, so no line breaks. It may hold quotes, `%`, `;`, `#` and `\`: a driver writes it so that they mean themselves.
+ * Strings that come from users have one of two forms, which safe-strings.ts checks:
+ * - Token: printable ASCII without spaces. Hosts and ids contain only `a-z`, `0-9`, `-`, `.` and `*`.
+ * - Line: printable ASCII with spaces, but no line breaks. It may contain quotes, `%`, `;`, `#` and `\`,
+ *   which a driver must escape.
  */
 import type { EdgeFilters, EdgePathRewrite, EdgeValueMatch } from './edge-filters.js';
 import type { EdgePool } from './edge-pool.js';
 
 export interface EdgeTable {
   readonly listeners: readonly EdgeListener[];
-  /** By ids that rules, names and listeners mention. */
+  /** Keyed by the ids that rules, server names and listeners refer to. */
   readonly pools: Readonly<Record<string, EdgePool>>;
-  /** By ids that follow from the content: another certificate has another id. */
+  /** Keyed by ids derived from the content, so a changed certificate has a new id. */
   readonly certificates: Readonly<Record<string, EdgeCertificate>>;
 }
 
-/** One address and port. No two have both in common. */
+/** One address and port. The combination is unique in the table. */
 export interface EdgeListener {
-  /** The same as long as address, port and protocol are. */
+  /** Stable as long as the address, port and protocol are unchanged. */
   readonly id: string;
-  /** Absent: all of the node's own. */
+  /** Absent: all addresses of the node. */
   readonly address?: string;
   readonly port: number;
   readonly serves: EdgeHttp | EdgeTls | EdgeTcp;
@@ -32,13 +34,16 @@ export interface EdgeHttp {
   readonly hosts: readonly EdgeHost[];
 }
 
-/** By the server name of the handshake, what fits best as with `EdgeHost.name`. */
+/** Selects by the SNI server name, with the precedence described at `HostPattern`. */
 export interface EdgeTls {
   readonly protocol: 'TLS';
   readonly names: readonly EdgeServerName[];
-  /** Of the requests in connections that end here. */
+  /** Routes the requests of connections whose TLS is terminated here. */
   readonly hosts: readonly EdgeHost[];
-  /** What a client gets that asks for none of the names: nothing (the handshake fails), or the node's own self-signed certificate and the hosts. */
+  /**
+   * For a client whose server name matches none of `names`: `refuse` fails the handshake, and `serve` presents the
+   * node's self-signed certificate and routes by `hosts`.
+   */
   readonly otherNames: 'refuse' | 'serve';
 }
 
@@ -49,21 +54,24 @@ export interface EdgeTcp {
 
 export interface EdgeServerName extends EdgeName {
   /**
-   * `http`: TLS ends here, and the requests go by their hosts. `tcp`: TLS ends here, and the bytes go to the targets. `passthrough`: the connection goes to the targets as it
-   * is.
+   * - `http`: terminate TLS and route the requests by host.
+   * - `tcp`: terminate TLS and forward the bytes to `targets`.
+   * - `passthrough`: forward the connection to `targets` unchanged.
    */
   readonly mode: 'http' | 'tcp' | 'passthrough';
-  /** Ids: several where they have keys of different kinds. None where TLS ends here: the node's own, self-signed. */
+  /**
+   * Certificate ids, one per key type. If TLS is terminated without any, the node's self-signed certificate is used.
+   */
   readonly certificates?: readonly string[];
-  /** Unless requests go by their hosts. */
+  /** For the modes `tcp` and `passthrough`. */
   readonly targets?: readonly EdgeTarget[];
-  /** A request is answered 421 if the scope of its host is another than that of its connection's server name. */
+  /** A request gets 421 if the scope of its host differs from that of its connection's server name. */
   readonly scope?: string;
-  /** PEM of authorities: only clients with a certificate of theirs get in. */
+  /** CA certificates in PEM. Clients must present a certificate signed by one of them. */
   readonly clients?: string;
-  /** PEM of authorities: clients may be asked for a certificate of theirs, and get in whatever they show. Never beside `clients`. */
+  /** CA certificates in PEM. A client certificate may be requested, but any client is admitted. Excludes `clients`. */
   readonly invited?: string;
-  /** Clients are always asked for a certificate, and the rules check the result. Never beside the two above. */
+  /** A client certificate is always requested, and the rules check the result. Excludes `clients` and `invited`. */
   readonly requested?: EdgeClientTrust;
 }
 
@@ -75,41 +83,46 @@ export interface EdgeClientTrust {
 }
 
 export interface EdgeCertificate {
-  /** PEM, written anew from what was read: the certificate first, then those that it was signed by. */
+  /** PEM, re-encoded after parsing: the leaf certificate first, then its issuers. */
   readonly chain: string;
   /** PEM, not encrypted. */
   readonly key: string;
 }
 
-/** The exact name fits better than any wildcard, a longer wildcard better than a shorter one, and '' takes the rest. */
+/**
+ * An exact name takes precedence over wildcards, a longer wildcard over a shorter one, and '' matches everything else.
+ */
 export interface EdgeName {
   /** In lower case, without a port: `a.example`, `*.example`, or ''. */
   readonly name: string;
-  /** What the `*` stands for. An Ingress means one label, a Gateway means one or more. */
+  /** How many labels the `*` matches: one for an Ingress, one or more for a Gateway. */
   readonly labels?: 'one' | 'any';
 }
 
-/** A request goes to the one host that fits best, even if no rule there takes it. */
+/** A request goes to the best-matching host only, even if none of that host's rules match. */
 export interface EdgeHost extends EdgeName {
-  /** The first that matches takes the request: exact paths stand before prefixes, longer ones before shorter ones, as far as the rules ask for paths alone. */
+  /**
+   * The first matching rule wins. Among rules that match only by path, exact paths come before prefixes, and longer
+   * prefixes before shorter ones.
+   */
   readonly rules: readonly EdgeRule[];
-  /** Where no rule matches: 404 unless it is said. */
+  /** The action if no rule matches; 404 by default. */
   readonly otherwise?: EdgeAction;
   readonly scope?: string;
 }
 
-/** All that is present must match. */
+/** A request must satisfy every condition that is present. */
 export interface EdgeRule {
-  /** Unique in the table, and the same while the rule's source and place there are: for metrics and logs. */
+  /** Used in metrics and logs. Unique in the table, and stable while the rule keeps its source and position in it. */
   readonly id: string;
-  /** `Ingress/default/web`: for people. */
+  /** A description for users, such as `Ingress/default/web`. */
   readonly source: string;
   readonly path: EdgePath;
   readonly method?: string;
   readonly headers?: readonly EdgeValueMatch[];
   readonly query?: readonly EdgeValueMatch[];
   readonly cookies?: readonly EdgeValueMatch[];
-  /** Requests without TLS are sent to the same URL with it, but never those below `/.well-known/acme-challenge/`. Before all filters. */
+  /** Redirects plain HTTP requests to HTTPS before any filter runs, except under `/.well-known/acme-challenge/`. */
   readonly toHttps?: { readonly status: number; readonly port: number };
   /** Responses over TLS get a Strict-Transport-Security header, unless the endpoint sends one. */
   readonly hasHsts?: true;
@@ -119,8 +132,8 @@ export interface EdgeRule {
 
 export interface EdgePath {
   /**
-   * `prefix` goes by whole elements: `/foo` takes `/foo`, `/foo/` and `/foo/x`, not `/foobar`; it has no slash at its end, but for `/` itself, which takes everything.
-   * `regex` must match from the beginning of the path, not to its end (PCRE).
+   * `prefix` matches whole path segments: `/foo` matches `/foo`, `/foo/` and `/foo/x`, but not `/foobar`. It has no
+   * trailing slash, except for `/`, which matches everything. `regex` is a PCRE anchored at the start of the path only.
    */
   readonly kind: 'exact' | 'prefix' | 'regex';
   /** Token. */
@@ -133,32 +146,38 @@ export type EdgeAction =
   | EdgeRedirect
   | ({ readonly kind: 'answer' } & EdgeAnswer);
 
-/** Each takes its share of the requests or connections: its weight in relation to the sum. Those of weight 0 take none. */
+/** Targets share requests or connections in proportion to their weights. A target with weight 0 gets none. */
 export type EdgeTarget = {
   readonly weight: number;
-  /** For what goes there alone, after the rule's own. */
+  /** Applied only to requests for this target, after the rule's filters. */
   readonly filters?: Pick<EdgeFilters, 'requestHeaders' | 'responseHeaders' | 'host' | 'path'>;
 } & ({ readonly pool: string } | { readonly answer: EdgeAnswer });
 
-/** From the edge itself. TCP has no answers: the connection is closed. */
+/** A response generated by the proxy itself. For TCP, the connection is closed instead. */
 export interface EdgeAnswer {
   readonly status: 404 | 500 | 503;
-  /** The value of the header `x-troupe-edge`, such as `no-service`. A pool without ends answers 503 and `no-endpoints`. */
+  /**
+   * The value of the `x-troupe-edge` header, such as `no-service`. A pool without endpoints responds with 503 and
+   * `no-endpoints`.
+   */
   readonly reason: string;
 }
 
-/** What is absent stays as it is in the request. */
+/** Absent URL components are taken from the request. */
 export interface EdgeRedirect {
   readonly kind: 'redirect';
   readonly status: number;
-  /** Token, Template (edge-template.ts): the whole URL, instead of scheme, host, port and path. */
+  /** Token, Template (template.ts): the whole URL, instead of scheme, host, port and path. */
   readonly location?: string;
-  /** The request's query is added to `location`. */
+  /** The request's query is appended to `location`. */
   readonly keepsQuery?: true;
   readonly scheme?: 'http' | 'https';
   /** Token. */
   readonly host?: string;
-  /** Absent: that of the listener, or the scheme's own if the scheme is said. It isn't written where it is the scheme's own. */
+  /**
+   * Absent: the listener's port, or the default port of `scheme` if that is set. A default port is omitted from the
+   * URL.
+   */
   readonly port?: number;
   readonly path?: EdgePathRewrite;
 }

@@ -1,4 +1,4 @@
-/** Templates: texts with variables in nginx's syntax, such as `https://$host/${1}x$request_uri`. Pure. */
+/** Templates: strings with variables in nginx's syntax, such as `https://$host/${1}x$request_uri`. */
 
 /** The variables that the proxy fills in for each request, besides `$1` to `$9` and `$http_HEADER`. */
 const REQUEST_VARIABLES = [

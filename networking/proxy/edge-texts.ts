@@ -1,12 +1,15 @@
-/** Which texts of users the edge takes (edge-table.ts). They end up in a proxy's files, where a blank or a line break would begin something else. */
+/**
+ * Checks the user-supplied strings in a routing table (routing-table.ts). They are written to the proxy's
+ * configuration, where a space or a line break would start a new argument or directive.
+ */
 
-/** Printable ASCII without blanks. A leading `#` would make a comment of it. */
+/** Printable ASCII without spaces. A leading `#` is excluded, because it would start a comment. */
 export const isToken = (text: string): boolean => /^[!-"$-~][!-~]*$/.test(text);
 
-/** Printable ASCII, blanks included. */
+/** Printable ASCII, including spaces. */
 export const isLine = (text: string): boolean => /^[ -~]*$/.test(text);
 
-/** In lower case; `*.` may begin it. */
+/** A lower-case hostname, optionally starting with `*.`. */
 export const isHostName = (text: string): boolean =>
   /^(?:\*\.)?[a-z0-9](?:[a-z0-9-]*[a-z0-9])?(?:\.[a-z0-9](?:[a-z0-9-]*[a-z0-9])?)*$/.test(text);
 

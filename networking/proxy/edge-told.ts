@@ -1,19 +1,19 @@
-/** What an edge node says of itself, for who runs the cluster. Without keys. */
+/** The status that a node's ingress proxy reports to operators. It contains no private keys. */
 import type { EdgeNote } from './edge-plan.js';
 import type { EdgeTable } from './edge-table.js';
 
 export interface EdgeTold extends Pick<EdgeTable, 'listeners' | 'pools'> {
   readonly node: string;
-  /** Where it listens, by ids of listeners: `127.0.0.1:80`. */
+  /** The addresses that the proxy listens on, such as `127.0.0.1:80`, by listener id. */
   readonly places: Readonly<Record<string, readonly string[]>>;
-  /** Where it would, and why it doesn't. */
+  /** The addresses that the proxy could not listen on, with the reasons. */
   readonly taken: readonly TakenPlace[];
   readonly certificates: Readonly<Record<string, ToldCertificate>>;
-  /** What isn't served as it was written, and why. */
+  /** Warnings about objects that are not served as specified. */
   readonly notes: readonly EdgeNote[];
-  /** What it leaves out, since HAProxy can't be told so. */
+  /** The parts of the table that were omitted because HAProxy cannot be configured with them. */
   readonly refused: readonly string[];
-  /** The last change didn't come through: it serves as before, if it serves. */
+  /** Why the last update failed. If the proxy is running, it still serves the previous configuration. */
   readonly problem?: string | undefined;
   readonly changedAt?: string | undefined;
 }
@@ -24,7 +24,7 @@ export interface TakenPlace {
 }
 
 export interface ToldCertificate {
-  /** For which names it is. */
+  /** The names that the certificate is valid for. */
   readonly names: readonly string[];
   readonly issuer: string;
   readonly notAfter: string;

@@ -1,13 +1,16 @@
-/** What an edge table does with a request, and which rule says so. It is for people who ask why, and for tests; a proxy does the same by its own means. Pure. */
+/**
+ * Determines which rule of a routing table handles a request. Used for diagnostics and tests; the proxy does its own
+ * matching.
+ */
 import { canonicalPath, routedPath } from './canonical-path.js';
 import type { EdgeAction, EdgeHost, EdgeName, EdgePath, EdgeRule, EdgeTable } from './edge-table.js';
 import type { EdgeValueMatch } from './edge-filters.js';
 
 export interface EdgeRequest {
   readonly port: number;
-  /** Absent: the nodes' own. */
+  /** Absent: the nodes' own addresses. */
   readonly address?: string;
-  /** With or without a port, in any case. */
+  /** Case-insensitive, with or without a port. */
   readonly host: string;
   /** Without the query. */
   readonly path: string;
@@ -26,7 +29,7 @@ export interface EdgeRoute {
 
 const NOT_FOUND: EdgeAction = { kind: 'answer', status: 404, reason: 'no-route' };
 
-/** Undefined where nobody listens, or listens for requests. */
+/** Returns undefined if there is no HTTP or TLS listener at the request's address and port. */
 export function routeOf({ listeners }: EdgeTable, request: EdgeRequest): EdgeRoute | undefined {
   const serves = listeners.find(({ port, address }) => port === request.port && address === request.address)?.serves;
   if (!serves || serves.protocol === 'TCP') return undefined;
