@@ -22,13 +22,13 @@ export function backendCertificate(
   const secret = `${namespace}/${name}`;
   const flaw = (reason: string, message: string) => ({ flaw: { reason, message } });
   if (group !== '' || kind !== 'Secret')
-    return flaw('InvalidClientCertificateRef', `certificates are in Secrets, not in ${kind}`);
+    return flaw('InvalidClientCertificateRef', `clientCertificateRef must refer to a Secret, not a ${kind}`);
   if (!isGranted(grants, from, { group, kind, name, namespace }))
-    return flaw('RefNotPermitted', `no ReferenceGrant lets it have Secret ${secret}`);
+    return flaw('RefNotPermitted', `no ReferenceGrant permits the reference to Secret ${secret}`);
   const read = secrets.get(secret)?.certificate;
   return read && !('flaw' in read)
     ? { certificate: read }
-    : flaw('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'is not there'}`);
+    : flaw('InvalidClientCertificateRef', `Secret ${secret} ${read ? read.flaw : 'was not found'}`);
 }
 
 /** Specializes rules and pools for one Gateway: each TLS pool is copied to carry the Gateway's client certificate. */

@@ -86,7 +86,7 @@ function validatePolicy({ validation }: PolicyItem, { pem, flaw }: TrustedAuthor
   if (wellKnown && wellKnown !== 'System')
     return { reason: 'Invalid', message: `wellKnownCACertificates ${wellKnown} is not supported; use System` };
   if (pem || wellKnown) return undefined;
-  return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'it specifies no CA certificate' };
+  return { reason: 'NoValidCACertificate', message: flaw?.message ?? 'the policy specifies no CA certificate' };
 }
 
 /** A misspelled port name would otherwise leave the connections unencrypted while the policy looks accepted. */
@@ -107,7 +107,7 @@ function findMissingPort(
 }
 
 function conditionsOf({ item, isLate, invalid, missingTarget, authorities: { flaw } }: Policy): GatewayCondition[] {
-  const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has one of its targets' };
+  const conflict = { reason: 'Conflicted', message: 'an older BackendTLSPolicy has the same target' };
   const unresolved = flaw && {
     reason: flaw.kind === 'kind' ? 'InvalidKind' : 'InvalidCACertificateRef',
     message: flaw.message,

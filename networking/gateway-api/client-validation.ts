@@ -52,6 +52,11 @@ export function askedClients(
   return {
     ...(pem && (validation.mode === FALLBACK ? { invited: pem } : { clients: pem })),
     ...(flaw && { unresolved: { reason: reasons[flaw.kind], message: flaw.message } }),
-    ...(!pem && { refused: { reason: 'NoValidCACertificate', message: flaw?.message ?? 'it names no authority' } }),
+    ...(!pem && {
+      refused: {
+        reason: 'NoValidCACertificate',
+        message: flaw?.message ?? 'client certificate validation specifies no CA certificate',
+      },
+    }),
   };
 }

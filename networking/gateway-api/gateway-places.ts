@@ -95,7 +95,12 @@ export class GatewayPlaces {
 
   take(gateway: ObjectKey, { wanted, parameters }: GatewayItem, claims: readonly Claim[]): GatewayPlace {
     if (parameters !== undefined)
-      return { misplaced: { reason: 'InvalidParameters', message: `${parameters} sets nothing here` } };
+      return {
+        misplaced: {
+          reason: 'InvalidParameters',
+          message: `parameters of kind ${parameters} are not supported; remove spec.infrastructure.parametersRef`,
+        },
+      };
     const flaw = this.#flawOf(gateway, wanted);
     if (flaw) return { misplaced: flaw };
     const [asked] = valuesOf(wanted);
@@ -119,12 +124,15 @@ export class GatewayPlaces {
 
   #flawOf(gateway: ObjectKey, wanted: GatewayItem['wanted'] = []): GatewayPlace['misplaced'] {
     const strange = wanted.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
-    if (strange) return { reason: 'UnsupportedAddress', message: `it has an address of type ${strange.type}` };
+    if (strange)
+      return { reason: 'UnsupportedAddress', message: `address type ${strange.type} is not supported; use IPAddress` };
     const values = valuesOf(wanted);
     const leased = this.leaseOf(gateway);
     const away = values.find((value) => value !== leased && !this.own.includes(value) && !this.#spares.has(value));
     if (away) return { reason: 'AddressNotUsable', message: `${away} is not an address of this cluster` };
-    return values.length > 1 ? { reason: 'AddressNotUsable', message: 'a Gateway has one address here' } : undefined;
+    return values.length > 1
+      ? { reason: 'AddressNotUsable', message: 'a Gateway can request only one address' }
+      : undefined;
   }
 
   /** Finds a Gateway that conflicts with the claims at this address. */
@@ -157,7 +165,7 @@ function isStrangeToIngresses({ listener: { port, protocol } }: Claim): boolean 
 
 const strangeFlaw = ({ port, protocol }: Claim['listener']): GatewayPlace['misplaced'] => ({
   reason: 'AddressNotUsable',
-  message: `port ${port} of the nodes is for ${wiresOfIngresses[port]}, which Ingresses have there, and not for ${protocol}`,
+  message: `port ${port} on the nodes is shared with Ingresses and must use ${wiresOfIngresses[port]}, not ${protocol}`,
 });
 
 /** An address without a value requests any address. */

@@ -150,13 +150,14 @@ function hostsFor(
       (sectionName ?? listener.name) === listener.name &&
       (port ?? listener.port) === listener.port,
   );
-  if (named.length === 0) return { reason: 'NoMatchingParent', message: 'it has no such listener' };
+  if (named.length === 0)
+    return { reason: 'NoMatchingParent', message: 'the parent has no listener that matches the sectionName and port' };
   const open = named.filter(({ owner, listener, kinds }) => {
     const allowed = { from: 'Same', ...listener.allowedRoutes?.namespaces };
     return kinds.includes(kind) && isAllowed(allowed, owner.split('/')[1]!, namespaceOf(key), labelsOf);
   });
   if (open.length === 0)
-    return { reason: 'NotAllowedByListeners', message: 'no listener takes such routes of this namespace' };
+    return { reason: 'NotAllowedByListeners', message: 'no listener allows routes of this kind from this namespace' };
   const hosts = open.map((one) => {
     const all = (hostnames.length > 0 ? hostnames : ['']).flatMap((name) => common(name, one.hostname) ?? []);
     return [one, [...new Set(all)]] as const;
@@ -164,7 +165,7 @@ function hostsFor(
   const fitting = hosts.filter(([, all]) => all.length > 0);
   return fitting.length > 0
     ? new Map(fitting)
-    : { reason: 'NoMatchingListenerHostname', message: 'no listener has one of its hostnames' };
+    : { reason: 'NoMatchingListenerHostname', message: "no listener matches any of the route's hostnames" };
 }
 
 const placeOf = ({ address = '', listener }: SeenListener): string => `${address} ${listener.port}`;

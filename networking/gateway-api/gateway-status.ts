@@ -148,7 +148,7 @@ export function gatewayStatus(
   const misplaced = all.find((one) => one.misplaced)?.misplaced;
   const isStrange = misplaced && misplaced.reason !== 'AddressNotUsable';
   const own = all[0]?.address ?? all[0]?.asked;
-  const why = holder ? `Gateway ${holder} has a port and hostname that it wants` : 'no node serves it yet';
+  const why = holder ? `Gateway ${holder} already uses the same port and hostname` : 'no node serves this Gateway yet';
   const isOpen = !holder && !misplaced && addresses.length > 0;
   const shown = isOpen ? (own ? [own] : addresses.slice(0, ADDRESSES_MAX)) : [];
   const invalid = seen.filter(({ refused, conflict }) => refused ?? conflict);
@@ -190,9 +190,12 @@ export const isSetAccepted = ({ flaw }: OwnSet, seen: Seen): boolean => !flaw &&
 /** `isOpen` is true if the parent Gateway is served. */
 export function setStatus(set: OwnSet, seen: Seen, isOpen: boolean, before: GatewayStatus | undefined, saying: Saying) {
   const isAccepted = isSetAccepted(set, seen);
-  const flaw = set.flaw ?? { reason: 'ListenersNotValid', message: 'see the conditions of its listeners' };
+  const flaw = set.flaw ?? {
+    reason: 'ListenersNotValid',
+    message: 'one or more listeners are invalid; see their conditions',
+  };
   const { reason, message } = seen.every(isSound) ? { reason: 'Accepted', message: '' } : flaw;
-  const waiting = { reason: 'Pending', message: 'its Gateway is not served yet' };
+  const waiting = { reason: 'Pending', message: 'the parent Gateway is not served yet' };
   const conditions: GatewayCondition[] = [
     { type: 'Accepted', status: isAccepted ? 'True' : 'False', ...(isAccepted ? { reason, message } : flaw) },
     {

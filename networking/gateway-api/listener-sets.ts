@@ -25,7 +25,10 @@ export function ownSets(sources: GatewaySources): ReadonlyMap<ObjectKey, OwnSet>
     const parent = group === GATEWAY_GROUP && kind === 'Gateway' ? gateways.get(gateway) : undefined;
     if (!parent) continue;
     const isIn = isAllowed(parent.allowedListeners?.namespaces ?? {}, namespace, own, sources.labelsOf);
-    const flaw = { reason: 'NotAllowed', message: `Gateway ${gateway} takes no listeners of this namespace` };
+    const flaw = {
+      reason: 'NotAllowed',
+      message: `Gateway ${gateway} does not allow ListenerSets from this namespace`,
+    };
     sets.set(key, { gateway, item, ...(!isIn && { flaw }) });
   }
   return sets;

@@ -131,8 +131,8 @@ function seenListener(
 
 function refusalOf({ protocol }: GatewayListener, hostname: string): ConditionCause | undefined {
   if (!Object.hasOwn(kindsOfProtocol, protocol))
-    return { reason: 'UnsupportedProtocol', message: `${protocol} is not served here` };
-  return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'its hostname is none' } : undefined;
+    return { reason: 'UnsupportedProtocol', message: `protocol ${protocol} is not supported` };
+  return hostname && !isHostName(hostname) ? { reason: 'Invalid', message: 'the hostname is not valid' } : undefined;
 }
 
 function kindsOf({ protocol, allowedRoutes }: GatewayListener): readonly RouteKind[] {
@@ -151,9 +151,15 @@ function conflictOf(listener: GatewayListener, all: readonly GatewayListener[]):
   if (!opensPort(listener)) return undefined;
   const others = all.filter((one) => one !== listener && one.port === listener.port && opensPort(one));
   if (others.some(({ protocol }) => wireOf(protocol) !== wireOf(listener.protocol)))
-    return { reason: 'ProtocolConflict', message: `another listener has port ${listener.port} with another protocol` };
+    return {
+      reason: 'ProtocolConflict',
+      message: `another listener uses port ${listener.port} with a different protocol`,
+    };
   if (others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')))
-    return { reason: 'HostnameConflict', message: `another listener has port ${listener.port} with the same hostname` };
+    return {
+      reason: 'HostnameConflict',
+      message: `another listener uses port ${listener.port} with the same hostname`,
+    };
   return undefined;
 }
 
@@ -164,15 +170,15 @@ function certificatesOf({ grants, secrets }: GatewaySources, owner: string, { pr
   let flaw: ConditionCause | undefined;
   const isEnded = protocol === 'HTTPS' || (protocol === 'TLS' && tls?.mode !== 'Passthrough');
   if (isEnded && !tls?.certificateRefs?.length)
-    flaw = { reason: 'InvalidCertificateRef', message: 'it names no certificate' };
+    flaw = { reason: 'InvalidCertificateRef', message: 'tls.certificateRefs must specify a certificate' };
   for (const reference of (isEnded && tls?.certificateRefs) || []) {
     const { group = '', kind = 'Secret', name, namespace = from.namespace } = reference;
     const key = `${namespace}/${name}`;
     const read = group === '' && kind === 'Secret' ? secrets.get(key)?.certificate : undefined;
     if (!isGranted(grants, from, { group, kind, name, namespace }))
-      flaw = { reason: 'RefNotPermitted', message: `no ReferenceGrant lets it have Secret ${key}` };
+      flaw = { reason: 'RefNotPermitted', message: `no ReferenceGrant permits the reference to Secret ${key}` };
     else if (!read || 'flaw' in read)
-      flaw = { reason: 'InvalidCertificateRef', message: `${kind} ${key} ${read ? read.flaw : 'is not there'}` };
+      flaw = { reason: 'InvalidCertificateRef', message: `${kind} ${key} ${read ? read.flaw : 'was not found'}` };
     else certificates.push(read);
   }
   return { certificates, flaw };
@@ -188,14 +194,18 @@ export function listenerConditions(seen: SeenListener): GatewayCondition[] {
   });
   const invalid =
     conflict ??
-    (isUnusable || refused || misplaced ? { reason: 'Invalid', message: 'see its other conditions' } : undefined);
+    (isUnusable || refused || misplaced
+      ? { reason: 'Invalid', message: 'the listener is invalid; see its other conditions' }
+      : undefined);
   const waiting =
-    holder === undefined ? undefined : { reason: 'Pending', message: `Gateway ${holder} has its port and hostname` };
+    holder === undefined
+      ? undefined
+      : { reason: 'Pending', message: `Gateway ${holder} already uses the same port and hostname` };
   const accepted = said('Accepted', refused ?? conflict, 'Accepted');
   const options = Object.keys(seen.listener.tls?.options ?? {}).map((name) => `tls.options[${name}]`);
   const overlap = {
     reason: 'OverlappingHostnames',
-    message: `its hostname overlaps with that of listener ${overlapping}`,
+    message: `the hostname overlaps with that of listener ${overlapping}`,
   };
   return [
     { ...accepted, message: accepted.message || describeIgnored(options) },
