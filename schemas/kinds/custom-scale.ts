@@ -1,15 +1,15 @@
-/** The Scale of custom types, which say themselves where their replicas are. */
+/** The Scale subresource of custom types, whose CRDs specify the paths of the replica fields. */
 import { BadRequestError, InternalError } from '../errors.js';
 import { type JsonObject, isJsonObject, setOwn, valueAt } from '../patch/json-value.js';
 import type { KubeObject } from '../meta/object.js';
 import type { KindDefinition, ScalePaths } from './kind.js';
 import { applyScale, type Scale, scaleMetadata, scaleOf } from './scale.js';
 
-/** Undefined for built-in kinds, which all keep them in the same place. */
+/** Returns undefined for built-in kinds, which all use the same paths. */
 const pathsOf = ({ subresources }: KindDefinition): ScalePaths | undefined =>
   subresources.find(({ name }) => name === 'scale')?.paths;
 
-/** Throws InternalError where the object has no replicas. */
+/** Throws InternalError if the object has no replicas field. */
 export function scaleOfKind(object: KubeObject, definition: KindDefinition): KubeObject {
   const paths = pathsOf(definition);
   if (!paths) return scaleOf(object);
@@ -22,23 +22,29 @@ export function scaleOfKind(object: KubeObject, definition: KindDefinition): Kub
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
     metadata: scaleMetadata(object.metadata),
-    spec: replicas ? { replicas } : {}, // As Go prints it: zero is left out.
+    spec: replicas ? { replicas } : {}, // Go omits a zero.
     status: { replicas: found(object, statusReplicasPath) ?? 0, ...(selector ? { selector } : {}) },
   };
 }
 
-/** The object with the Scale's replicas, sharing all else; itself when they are the same. Throws InvalidError, BadRequestError. */
+/**
+ * Returns the object with the Scale's replicas, sharing all other fields; the same object if they are unchanged. Throws
+ * InvalidError or BadRequestError.
+ */
 export function applyScaleOfKind(object: KubeObject, scale: Scale, definition: KindDefinition): KubeObject {
   const paths = pathsOf(definition);
   if (!paths) return applyScale(object, scale);
-  // What is refused is the same for all kinds.
+  // Validation of the Scale is the same for all kinds.
   const { spec } = applyScale({ ...object, spec: {} }, scale);
   const replicas = (spec as { replicas?: number }).replicas ?? 0;
   if (found(object, paths.specReplicasPath) === replicas) return object;
   return replaced(object, stepsOf(paths.specReplicasPath), replicas) as KubeObject;
 }
 
-/** What applying a Scale says of its object. Throws as `applyScaleOfKind`. */
+/**
+ * Converts a server-side apply of a Scale into the equivalent apply configuration for its object. Throws like
+ * `applyScaleOfKind`.
+ */
 export function scaleAsApplied(
   scale: Scale,
   { apiVersion, kind, metadata }: KubeObject,

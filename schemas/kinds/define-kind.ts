@@ -1,9 +1,9 @@
-/** Fills in what most kinds have in common, so that a kind's file says only what is particular to it. */
+/** Fills in the defaults that most kinds share, so that each kind's file has only what is specific to it. */
 import { ageOf } from '../meta/human-duration.js';
 import type { KubeObject } from '../meta/object.js';
 import type { Cell, Column, KindDefinition } from './kind.js';
 
-/** In discovery's order. */
+/** In the order that discovery lists them. */
 const ALL_VERBS: readonly string[] = [
   'create',
   'delete',
@@ -63,7 +63,7 @@ export function defineKind<T extends object = never>(draft: KindDraft<NoInfer<T>
   return definition as KindDefinition<object>;
 }
 
-/** For `prepareForStatusUpdate` of kinds whose /status takes nothing but the status. */
+/** For the `prepareForStatusUpdate` of kinds whose /status subresource ignores metadata changes. */
 export function keepMetadata(next: KubeObject, previous: KubeObject): void {
   const { labels, annotations, ownerReferences, finalizers } = previous.metadata;
   Object.assign(next.metadata, { labels, annotations, ownerReferences, finalizers });
@@ -84,7 +84,7 @@ export const AGE_COLUMN: Column = {
   priority: 0,
 };
 
-/** A column that is text and always shown. */
+/** A column that is always shown. */
 export function column(name: string, description: string, type: Column['type'] = 'string'): Column {
   return { name, type, description, priority: 0 };
 }

@@ -1,4 +1,7 @@
-/** Types whose DELETE answers the object that is gone, where all others answer a Status: clients that are made from Kubernetes' documents can read nothing else. */
+/**
+ * Types for which DELETE returns the deleted object instead of a Status. Clients generated from Kubernetes' OpenAPI
+ * documents can decode nothing else.
+ */
 export const ANSWERS_DELETED_OBJECT: ReadonlySet<string> = new Set([
   'persistentvolumeclaims',
   'persistentvolumes',

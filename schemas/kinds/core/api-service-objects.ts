@@ -1,4 +1,7 @@
-/** How pods find the API: the Service default/kubernetes, and where it leads, as an EndpointSlice and, for older clients, as Endpoints. */
+/**
+ * The objects by which pods find the API: the Service default/kubernetes, its EndpointSlice and, for older clients, its
+ * Endpoints.
+ */
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { KubeObject } from '../../meta/object.js';
 import type { EndpointSlice } from '../networking/endpoint-slice.js';
@@ -9,7 +12,7 @@ const PLACE = { name: 'kubernetes', namespace: 'default' } as const;
 const PORT_NAME = 'https';
 const SERVICE_PORT = 443;
 
-/** One of each kind. */
+/** Returns the Service, the EndpointSlice and the Endpoints. */
 export function apiServiceObjects(facts: BootstrapFacts): readonly NewObject[] {
   const { podListener } = facts;
   const reachable =
@@ -34,10 +37,13 @@ function apiService({ serviceAddress, apiPort }: BootstrapFacts): NewObject {
   };
 }
 
-/** An API that listens on the machine itself only is not ready for pods, which have addresses of their own. */
+/** Pods have their own network addresses, so they cannot reach an API that listens only on loopback. */
 const isOpen = ({ apiHost }: BootstrapFacts): boolean => apiHost !== 'localhost' && !isLoopback(apiHost);
 
-/** As with Kubernetes' own API server, the machine's address where the API listens on all addresses, or on none that others reach. */
+/**
+ * Like kube-apiserver, falls back to the machine's address if the API listens on a wildcard or otherwise unreachable
+ * address.
+ */
 function ownAddresses({ apiHost, machineAddress }: BootstrapFacts): readonly string[] {
   if (isIp(apiHost) && endpointIp(apiHost).length === 0) return [apiHost];
   return machineAddress && endpointIp(machineAddress).length === 0 ? [machineAddress] : [];
@@ -91,8 +97,9 @@ interface ExpectedObject {
 }
 
 /**
- * One of these objects, as an earlier start made it, with the place that `expected` says; itself where that is the same, and for any other object. `expected` itself
- * where the object must be made anew, since the family of a slice's addresses is for life.
+ * Updates one of these objects, created by an earlier start, with the addresses and port in `expected`. Returns
+ * `existing` itself if they are unchanged or it is some other object. Returns `expected` itself if the object must be
+ * recreated, because an EndpointSlice's address type is immutable.
  */
 export function relocated<E extends ExpectedObject>(existing: KubeObject, expected: E): KubeObject | E {
   const { name, namespace } = expected.metadata;
@@ -106,7 +113,7 @@ function withPlace(existing: KubeObject, { subsets, endpoints, ports }: Expected
   return { ...existing, ...(subsets ? { subsets } : { endpoints, ports }) };
 }
 
-/** What users have changed in the Service beside it stays, even if that leaves no such port. */
+/** Preserves users' other changes to the Service, even if they removed this port. */
 function withTargetPort(existing: KubeObject, { spec }: ExpectedObject): KubeObject {
   const targetPort = spec?.ports?.[0]?.targetPort;
   const before: readonly { readonly name?: string }[] = existing['spec'].ports ?? [];

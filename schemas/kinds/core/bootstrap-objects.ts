@@ -1,4 +1,4 @@
-/** The objects that every cluster has from its first start, as pure data. */
+/** The objects that are created when a cluster first starts, as plain data. */
 import { apiServiceObjects } from './api-service-objects.js';
 import { ENFORCED } from './enforcement.js';
 import { SYSTEM_PRIORITIES } from './priority-class.js';
@@ -7,26 +7,26 @@ import { advertisedHostOf, hostOfAuthority, isWildcardHost, joinHostPort } from 
 import { DEFAULT_SERVICE_CIDR, USUAL_SERVICE_RANGE } from '../../addresses/service-ranges.js';
 
 export interface BootstrapFacts {
-  /** The cluster's CA, PEM. */
+  /** The cluster's CA certificate in PEM. */
   readonly caCertificatePem: string;
-  /** Where the API listens. */
+  /** The address that the API listens on. */
   readonly apiHost: string;
   readonly apiPort: number;
-  /** Where pods reach the machine, if they do. */
+  /** The address at which pods reach the machine, if they can. */
   readonly machineAddress?: string | undefined;
   /** Where the API listens for this machine's pods, in addition to `apiHost`. */
   readonly podListener?: { readonly address: string; readonly port: number } | undefined;
   /** The addresses of the cluster's other live gateways, which listen at the same port. */
   readonly peerAddresses?: readonly string[] | undefined;
-  /** The first address of the service range: that of the Service default/kubernetes. */
+  /** The IP of the Service default/kubernetes, which is the first address of the Service CIDR. */
   readonly serviceAddress: string;
-  /** The usual one where absent. */
+  /** The Service CIDR; the default one if absent. */
   readonly serviceRange?: string;
-  /** Of IPv6, where Services have both families. */
+  /** The IPv6 Service CIDR of a dual-stack cluster. */
   readonly serviceRange6?: string | undefined;
 }
 
-/** As a client would send it: uid, times and resourceVersion come with the create. */
+/** An object as a client would send it. The create adds uid, timestamps and resourceVersion. */
 export interface NewObject {
   readonly apiVersion: string;
   readonly kind: string;
@@ -50,7 +50,7 @@ export const DEFAULT_SERVICE_ACCOUNT = 'default';
 const ROOT_CA_DESCRIPTION =
   'Contains a CA bundle that can be used to verify the kube-apiserver when using internal endpoints such as the internal service IP or kubernetes.default.svc. No other usage is guaranteed across distributions of Kubernetes clusters.';
 
-/** For each namespace. Made by a controller, which also mends it. */
+/** A controller creates this in every namespace and repairs it. */
 export function rootCaConfigMap(namespace: string, caCertificatePem: string): NewObject {
   return {
     apiVersion: 'v1',
@@ -64,7 +64,7 @@ export function rootCaConfigMap(namespace: string, caCertificatePem: string): Ne
   };
 }
 
-/** For each namespace. Made by a controller, which also mends it. */
+/** A controller creates this in every namespace and recreates it if it is deleted. */
 export function defaultServiceAccount(namespace: string): NewObject {
   return { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: DEFAULT_SERVICE_ACCOUNT, namespace } };
 }
@@ -101,7 +101,7 @@ function serviceCidrObject({ serviceRange: own = USUAL_SERVICE_RANGE, serviceRan
   };
 }
 
-/** A kubeconfig without users: what a joining node may know. */
+/** A kubeconfig without credentials: the public information for a joining node. */
 function clusterInfo({ caCertificatePem, apiHost, apiPort, machineAddress }: BootstrapFacts): NewObject {
   const lines = [
     'apiVersion: v1',
@@ -137,7 +137,7 @@ export function withDialableServer(existing: KubeObject, expected: NewObject): K
   return { ...existing, data: { ...existing['data'], kubeconfig: kubeconfig.replace(SERVER_LINE, line) } };
 }
 
-/** In the order in which they can be created; each only if it isn't there. */
+/** Returns the objects in creation order. Each is to be created only if it does not exist. */
 export function bootstrapObjects(facts: BootstrapFacts): readonly NewObject[] {
   return [
     ...BOOTSTRAP_NAMESPACES.map(namespaceObject),

@@ -1,10 +1,16 @@
-/** v1 ComponentStatus: deprecated since v1.19, but `kubectl get cs` is still how some ask whether the control plane is well. Never stored. */
+/**
+ * v1 ComponentStatus. It is deprecated since v1.19, but some users still check the control plane with `kubectl get cs`.
+ * Never stored.
+ */
 import type { IComponentStatus } from 'kubernetes-models/v1';
 import type { KubeObject } from '../../meta/object.js';
 import { column, defineKind, NAME_COLUMN } from '../define-kind.js';
 import type { InputObject } from '../input.js';
 
-/** By the names of Kubernetes' own components. Whoever gets an answer has proof that they work. */
+/**
+ * Uses the names of Kubernetes' components. They always report healthy, because receiving a response shows that they
+ * work.
+ */
 export const componentStatuses: readonly KubeObject[] = ['controller-manager', 'scheduler', 'etcd-0'].map((name) => ({
   kind: 'ComponentStatus',
   apiVersion: 'v1',

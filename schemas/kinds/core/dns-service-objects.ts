@@ -1,13 +1,16 @@
-/** The Service kube-system/kube-dns: by it programs and people find the cluster's DNS, which each node answers itself at that address. */
+/**
+ * The Service kube-system/kube-dns, by which clients find the cluster DNS. Each node answers queries to its address
+ * itself.
+ */
 import { ipText, parseIp } from '../../meta/ip-address.js';
 import type { NewObject } from './bootstrap-objects.js';
 
 const PLACE = { name: 'kube-dns', namespace: 'kube-system' } as const;
 const PORT = 53;
-/** As kubeadm has it: the tenth address of the range, and that of the API's Service is the first. */
+/** As in kubeadm, DNS gets the tenth address of the Service CIDR. The API's Service has the first. */
 const AFTER_API = 9n;
 
-/** `serviceAddress`: that of the Service default/kubernetes. */
+/** `serviceAddress` is the IP of the Service default/kubernetes. */
 export function dnsAddress(serviceAddress: string): string {
   const { family, value } = parseIp(serviceAddress)!;
   return ipText({ family, value: value + AFTER_API });
@@ -30,7 +33,7 @@ export function dnsServiceObjects(serviceAddress: string): readonly NewObject[] 
       },
       spec: { type: 'ClusterIP', clusterIP: address, ports: ports.map((port) => ({ ...port, targetPort: PORT })) },
     },
-    // There are no pods behind it: rules for packets leave what comes to this address with the machine that it comes to.
+    // No pods back this Service. The packet rules deliver traffic for this address to the local machine.
     {
       apiVersion: 'discovery.k8s.io/v1',
       kind: 'EndpointSlice',

@@ -1,4 +1,7 @@
-/** Whether a cluster enforces limits and policies: an annotation that new clusters get with their first objects, and that an administrator can give to older ones. */
+/**
+ * The annotation that makes a cluster enforce limits and policies. New clusters get it at bootstrap, and an
+ * administrator can add it to older ones.
+ */
 import type { KubeObject } from '../../meta/object.js';
 
 export const ENFORCED = {

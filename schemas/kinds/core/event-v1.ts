@@ -1,4 +1,4 @@
-/** events.k8s.io/v1 Event: the newer words for v1 Events, which is what is stored. */
+/** events.k8s.io/v1 Event: a view of the stored v1 Events with renamed fields. */
 import type { IEvent } from 'kubernetes-models/events.k8s.io/v1';
 import type { FieldError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
@@ -9,7 +9,7 @@ import { event } from './event.js';
 
 type NewEvent = Omit<IEvent, 'metadata'> & KubeObject;
 
-/** Newer name → stored name. All other fields have one name. */
+/** Maps events.k8s.io field names to stored names. All other fields have the same name in both. */
 const NAMES: Readonly<Record<string, string>> = {
   regarding: 'involvedObject',
   note: 'message',
@@ -37,7 +37,7 @@ function seriesErrors({ series }: NewEvent): FieldError[] {
   return errors;
 }
 
-/** What is only for v1 Events has no place in one that is made here. */
+/** An Event created through this API must not set the deprecated v1 fields. */
 function validateCreate(object: NewEvent): FieldError[] {
   const errors = seriesErrors(object);
   const { eventTime, type = '', deprecatedSource: source } = object;
@@ -51,7 +51,7 @@ function validateCreate(object: NewEvent): FieldError[] {
   return errors;
 }
 
-/** In Kubernetes' order, by the names that it reports. */
+/** The immutable fields in Kubernetes' order, keyed by the names that its errors use. */
 const FIXED = {
   involvedObject: 'regarding',
   reason: 'reason',

@@ -10,7 +10,7 @@ import type { Cell } from '../kind.js';
 import { column, defineKind, wideColumn } from '../define-kind.js';
 import { pathSegment } from '../reference-rules.js';
 
-/** Events are named after their objects, whose names follow rules of their own. */
+/** Event names derive from their objects' names, which follow various rules. */
 const RULES = { namespaced: true, nameRule: pathSegment };
 const SHORT_MAX = 128;
 const MESSAGE_MAX = 1024;
@@ -97,7 +97,7 @@ export const event = defineKind<Event>({
     source: (object: Event) => object.source?.component || object.reportingComponent || '',
     type: (object: Event) => object.type ?? '',
   },
-  // As Go prints a time that nobody has set: clients may insist on the field.
+  // Go encodes an unset time as null, and clients may require the field.
   applyDefaults: (object: { eventTime?: string | null }) => void (object.eventTime ??= null),
   validate,
   columns: [

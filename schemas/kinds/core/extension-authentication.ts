@@ -1,13 +1,16 @@
-/** What other API servers read to know whom to believe: https://kubernetes.io/docs/tasks/extend-kubernetes/configure-aggregation-layer/. Pure data. */
+/**
+ * The ConfigMap from which extension API servers learn which CAs and headers to trust. See
+ * https://kubernetes.io/docs/tasks/extend-kubernetes/configure-aggregation-layer/.
+ */
 import type { NewObject } from './bootstrap-objects.js';
 
-/** The user in the certificate of whoever passes requests on to them. */
+/** The user name in the client certificate of the proxy that forwards requests to extension API servers. */
 export const FRONT_PROXY_USER = 'front-proxy-client';
 
 export interface TrustedAuthorities {
-  /** Of certificates of the cluster's users. PEM. */
+  /** The CA of users' client certificates, in PEM. */
   readonly clientCaPem: string;
-  /** Of front proxies alone. PEM. */
+  /** The CA used only for front proxy certificates, in PEM. */
   readonly frontProxyCaPem: string;
 }
 

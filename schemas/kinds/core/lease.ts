@@ -20,7 +20,7 @@ function validate({ metadata, spec }: Lease): FieldError[] {
   return errors;
 }
 
-/** What v1.36 has only as beta, switched off: coordinated leader election. */
+/** Drops the fields for coordinated leader election, which is beta and disabled in v1.36. */
 function withoutElection(object: Lease): void {
   const { strategy, preferredHolder, ...spec } = object.spec ?? {};
   if (strategy !== undefined || preferredHolder !== undefined) object.spec = spec;

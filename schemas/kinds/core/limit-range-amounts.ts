@@ -1,4 +1,4 @@
-/** How the amounts of one entry of a LimitRange fit together. */
+/** Validates that the amounts in one LimitRange item are consistent. */
 import type { ILimitRangeItem } from 'kubernetes-models/v1';
 import { invalid } from '../../meta/field-errors.js';
 import { canonicalQuantity, compareQuantities, milliOf } from '../../meta/quantity.js';
@@ -10,7 +10,7 @@ import { isOvercommittable } from '../resource-names.js';
 export type LimitList = Exclude<keyof ILimitRangeItem, 'type'>;
 
 interface Amount {
-  /** In Kubernetes' messages. */
+  /** The name in Kubernetes' messages. */
   readonly called: string;
   readonly list: LimitList;
 }
@@ -20,7 +20,7 @@ const MAX: Amount = { called: 'max value', list: 'max' };
 const LIMIT: Amount = { called: 'default value', list: 'default' };
 const REQUEST: Amount = { called: 'default request value', list: 'defaultRequest' };
 
-/** The first may not be more than the second. `at` is the list that is blamed, `shown` the one whose value is shown. */
+/** `less` must not exceed `more`. The error is reported on list `at`, with the value from list `shown`. */
 const ORDERED: readonly { less: Amount; more: Amount; at: string; shown: LimitList }[] = [
   { less: MIN, more: MAX, at: 'min', shown: 'min' },
   { less: MIN, more: REQUEST, at: 'defaultRequest', shown: 'defaultRequest' },
@@ -45,7 +45,7 @@ function checkOrder(errors: Errors, path: Path, item: Input<ILimitRangeItem>, na
   }
 }
 
-/** How much more than its request a container's limit may be. */
+/** Validates the maximum ratio of a container's limit to its request. */
 function checkRatio(errors: Errors, path: Path, item: Input<ILimitRangeItem>, name: string): void {
   const ratio = item.maxLimitRequestRatio?.[name];
   if (ratio === undefined) return;
@@ -55,11 +55,11 @@ function checkRatio(errors: Errors, path: Path, item: Input<ILimitRangeItem>, na
   const [min, max] = [item.min?.[name], item.max?.[name]];
   if (min === undefined || max === undefined) return;
   const most = milliOf(max) / milliOf(min);
-  if (!(milliOf(ratio) / 1000 > most)) return; // Zero to zero is no ratio.
+  if (!(milliOf(ratio) / 1000 > most)) return; // Negated so that NaN, from 0/0, passes.
   errors.push(invalid(at, ratio, `ratio ${text} is greater than max/min = ${most.toFixed(6)}`));
 }
 
-/** Pages and devices can't be promised twice. */
+/** Huge pages and extended resources cannot be overcommitted, so their default request and limit must be equal. */
 function checkSame(errors: Errors, path: Path, item: Input<ILimitRangeItem>, name: string): void {
   const [limit, request] = [item.default?.[name], item.defaultRequest?.[name]];
   if (isOvercommittable(name) || limit === undefined || request === undefined) return;
@@ -69,9 +69,9 @@ function checkSame(errors: Errors, path: Path, item: Input<ILimitRangeItem>, nam
   errors.push(invalid(path.child('defaultRequest').key(name), request, why));
 }
 
-/** `path` is that of the entry. */
+/** `path` is that of the item. */
 export function checkAmounts(errors: Errors, path: Path, given: Input<ILimitRangeItem>): void {
-  // Defaults of pods are refused as such, whatever they are.
+  // Defaults on a Pod item are rejected elsewhere, regardless of their values.
   const item = given.type === 'Pod' ? { ...given, default: undefined, defaultRequest: undefined } : given;
   const lists = [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio];
   for (const name of new Set(lists.flatMap((list) => Object.keys(list ?? {})))) {

@@ -1,4 +1,4 @@
-/** v1 LimitRange: the least and the most that one object of a namespace may ask for. */
+/** v1 LimitRange: the minimum and maximum resources that one object in a namespace may request. */
 import type { ILimitRange, ILimitRangeItem } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { duplicate, forbidden, invalid, pushInvalid, required } from '../../meta/field-errors.js';
@@ -19,13 +19,13 @@ const LIMITS = SPEC.child('limits');
 const TYPES: readonly string[] = ['Container', 'PersistentVolumeClaim', 'Pod'];
 const LISTS = ['max', 'min', 'default', 'defaultRequest', 'maxLimitRequestRatio'] as const;
 
-/** The list with what others have and it lacks; itself if that is nothing. */
+/** Fills the list's missing entries from the other lists. Returns the same list if nothing is missing. */
 function filled(list: ResourceList | undefined, ...others: readonly (ResourceList | undefined)[]) {
   const all = Object.assign({}, ...others.toReversed(), list) as ResourceList;
   return Object.keys(all).length === Object.keys(list ?? {}).length ? list : all;
 }
 
-/** Containers that say nothing get the most as their limit, and their limit, or the least, as their request. */
+/** The default limit falls back to `max`. The default request falls back to the default limit, then to `min`. */
 function defaultContainerLimit(item: Input<ILimitRangeItem>): void {
   const limits = filled(item.default, item.max);
   if (limits !== item.default) item.default = limits;

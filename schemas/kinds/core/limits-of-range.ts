@@ -1,4 +1,7 @@
-/** What a LimitRange makes of the objects of its namespace: https://kubernetes.io/docs/concepts/policy/limit-range/. Pure. */
+/**
+ * Applies a LimitRange's defaults and constraints to the objects in its namespace. Pure. See
+ * https://kubernetes.io/docs/concepts/policy/limit-range/.
+ */
 import type { Container, KubeObject, Pod } from '../../meta/object.js';
 import { compareQuantities, milliOf } from '../../meta/quantity.js';
 import { aggregateContainers, type Requirements, type ResourceList } from '../pod/pod-resource-defaults.js';
@@ -16,7 +19,7 @@ interface Limit {
 
 export type LimitRange = KubeObject & { readonly spec?: { readonly limits?: readonly Limit[] } };
 
-/** In place: containers get what they don't say. False where they lack nothing. */
+/** Sets the containers' missing requests and limits in place. Returns false if none were missing. */
 export function giveLimits({ metadata, spec }: Pod, { spec: range }: LimitRange): boolean {
   const limit = range?.limits?.find(({ type }) => type === 'Container');
   if (!limit) return false;
@@ -40,7 +43,7 @@ function givenTo(container: Container, what: string, limit: Limit): string[] {
   });
 }
 
-/** In Kubernetes' words, why a pod or a claim of storage may not be as it is; undefined where it may. */
+/** Returns Kubernetes' message if a pod or PersistentVolumeClaim violates the LimitRange, otherwise undefined. */
 export function whyOutOfRange(type: string, object: KubeObject, { spec }: LimitRange): string | undefined {
   const problems = (spec?.limits ?? []).flatMap((limit) =>
     type === 'pods' ? problemsOfPod(object as Pod, limit) : problemsOfClaim(object, limit),
@@ -57,7 +60,7 @@ function problemsOfPod({ spec }: Pod, limit: Limit): string[] {
   );
 }
 
-/** What the pod says as a whole stands for its containers. */
+/** Pod-level resources take precedence over the sum of the containers' resources. */
 function wholePod(spec: Pod['spec']): Requirements {
   const whole = (which: keyof Requirements): ResourceList => {
     const { cpu, memory } = (spec.resources as Requirements | undefined)?.[which] ?? {};
@@ -66,7 +69,7 @@ function wholePod(spec: Pod['spec']): Requirements {
   return { requests: whole('requests'), limits: whole('limits') };
 }
 
-/** Of a claim only the request counts. */
+/** Only a claim's requests are checked. */
 function problemsOfClaim({ spec }: KubeObject, { type, min, max }: Limit): string[] {
   if (type !== 'PersistentVolumeClaim') return [];
   const requests: ResourceList = spec?.resources?.requests ?? {};

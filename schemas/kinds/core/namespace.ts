@@ -14,7 +14,7 @@ function applyDefaults(namespace: Namespace): void {
   const { metadata, status } = namespace;
   if (!status?.phase) namespace.status = { ...status, phase: 'Active' };
   if (!metadata.name || metadata.labels?.[NAME_LABEL] === metadata.name) return;
-  // Labels may be shared with the object as it was, so they are replaced, never changed.
+  // The labels may be shared with the previous object, so they are replaced instead of mutated.
   namespace.metadata = { ...metadata, labels: { ...metadata.labels, [NAME_LABEL]: metadata.name } };
 }
 
@@ -34,7 +34,7 @@ function keep(next: Namespace, previous: Namespace, field: 'spec' | 'status'): v
   else next[field] = previous[field] as never;
 }
 
-/** The message of a finalizer in `spec.finalizers` that is neither `kubernetes` nor qualified. */
+/** Each entry of `spec.finalizers` must be `kubernetes` or a domain-qualified name. */
 function validateFinalizers(errors: FieldError[], namespace: Namespace): void {
   const path = 'spec.finalizers';
   for (const finalizer of namespace.spec?.finalizers ?? []) {

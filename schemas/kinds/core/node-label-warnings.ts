@@ -1,4 +1,4 @@
-/** Labels of nodes that have better names by now. */
+/** Warnings about deprecated node labels. */
 import type { INodeSelectorTerm } from 'kubernetes-models/v1';
 import type { Input } from '../input.js';
 import type { Path } from '../pod/pod-path.js';
@@ -16,10 +16,10 @@ const OTHERS: Readonly<Record<string, string>> = {
   'node-role.kubernetes.io/master': 'use "node-role.kubernetes.io/control-plane" instead',
 };
 
-/** The stable name of a label that had another one, else the label itself. */
+/** Returns the stable replacement of a deprecated label, or else the label itself. */
 export const stableNodeLabel = (key: string): string => (Object.hasOwn(SUCCESSORS, key) ? SUCCESSORS[key]![1] : key);
 
-/** Kubernetes' words for a label that is better not used any more. */
+/** Returns Kubernetes' warning if the label is deprecated. */
 export function nodeLabelDeprecation(key: string): string | undefined {
   if (Object.hasOwn(OTHERS, key)) return OTHERS[key];
   if (!Object.hasOwn(SUCCESSORS, key)) return undefined;

@@ -1,4 +1,7 @@
-/** Which labels a node may give itself. Others of Kubernetes' domains say where workloads go that no node should draw to itself. Pure. */
+/**
+ * Determines which labels a node may set on itself. Other labels in Kubernetes' domains are forbidden, so that a node
+ * cannot attract workloads that are not meant for it. Pure.
+ */
 
 const KUBELET_LABELS: readonly string[] = [
   'kubernetes.io/hostname',
@@ -21,7 +24,7 @@ const RESTRICTED = 'node-restriction.kubernetes.io';
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
-/** Whether the label's prefix is one of these domains, or lies in one. */
+/** Whether the label's prefix is one of these domains or a subdomain of one. */
 function isOf(key: string, ...domains: readonly string[]): boolean {
   const end = key.indexOf('/');
   const prefix = end < 0 ? '' : key.slice(0, end);
@@ -34,7 +37,7 @@ function isForbidden(key: string): boolean {
   return isOf(key, 'kubernetes.io', 'k8s.io') && !isKnown;
 }
 
-/** Labels that differ and that the node must leave alone, sorted. */
+/** Returns the changed labels that a node is not allowed to modify, sorted. */
 export function forbiddenNodeLabels(next: Labels = {}, previous: Labels = {}): string[] {
   const keys = new Set([...Object.keys(next), ...Object.keys(previous)]);
   return [...keys].filter((key) => next[key] !== previous[key] && isForbidden(key)).sort();

@@ -15,7 +15,7 @@ export const SYSTEM_PRIORITIES: Readonly<Record<string, number>> = {
 const SYSTEM_PREFIX = 'system-';
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 
-/** Undefined for the two classes that Kubernetes itself defines, as it defines them. */
+/** Returns undefined for Kubernetes' two system classes with their standard values, otherwise the error. */
 function whyNotSystemClass({ metadata: { name }, value, globalDefault }: PriorityClass): string | undefined {
   const expected = Object.hasOwn(SYSTEM_PRIORITIES, name) ? SYSTEM_PRIORITIES[name] : undefined;
   if (expected === undefined) return `${name} is not a known system priority class`;

@@ -1,4 +1,4 @@
-/** Which objects a ResourceQuota counts. */
+/** Validation of the scopes that select which objects a ResourceQuota counts. */
 import type { IResourceQuotaSpec, IScopeSelector, IScopedResourceSelectorRequirement } from 'kubernetes-models/v1';
 import { invalid, required } from '../../meta/field-errors.js';
 import type { Input } from '../input.js';
@@ -8,7 +8,7 @@ import { isQuotaResource } from '../resource-names.js';
 
 const POD_COMPUTE = ['cpu', 'memory', 'limits.cpu', 'limits.memory', 'requests.cpu', 'requests.memory'];
 const OF_PODS: readonly string[] = ['pods', ...POD_COMPUTE];
-/** Scope → what can be counted in it. */
+/** The resources that each scope can track. */
 const SCOPES: Readonly<Record<string, readonly string[]>> = {
   Terminating: OF_PODS,
   NotTerminating: OF_PODS,
@@ -18,7 +18,7 @@ const SCOPES: Readonly<Record<string, readonly string[]>> = {
   VolumeAttributesClass: ['persistentvolumeclaims', 'requests.storage'],
   CrossNamespacePodAffinity: OF_PODS,
 };
-/** Nothing more can be said of these than that they apply. */
+/** Scopes that support only the Exists operator. */
 const PLAIN = ['BestEffort', 'NotBestEffort', 'Terminating', 'NotTerminating', 'CrossNamespacePodAffinity'];
 const EXCLUSIVE = [
   ['BestEffort', 'NotBestEffort'],
@@ -61,7 +61,7 @@ function checkExpression(
   } else errors.push(invalid(at, operator, 'not a valid selector operator'));
 }
 
-/** As Kubernetes' messages show it: under the names that it has in Go. */
+/** Returns the selector as Kubernetes' messages print it, with its Go field names. */
 const shownSelector = ({ matchExpressions }: Input<IScopeSelector>) => ({
   MatchExpressions:
     matchExpressions?.map(({ scopeName = '', operator = '', values = null }) => ({

@@ -1,4 +1,4 @@
-/** v1 ResourceQuota: the most that the objects of a namespace may have together. */
+/** v1 ResourceQuota: limits the total resources of a namespace's objects. */
 import type { IResourceQuota, IResourceQuotaStatus } from 'kubernetes-models/v1';
 import type { FieldError } from '../../errors.js';
 import { IMMUTABLE, invalid } from '../../meta/field-errors.js';
@@ -50,7 +50,7 @@ function validateUpdate(next: ResourceQuotaInput, previous: ResourceQuotaInput):
   return [...validate(next), invalid(SPEC.child('scopes'), next.spec?.scopes ?? null, IMMUTABLE)];
 }
 
-/** Requests above limits can't both be used up. */
+/** Warns if a request quota exceeds the limit quota, because it could never be fully used. */
 function warningsOf({ spec }: ResourceQuotaInput, previous?: ResourceQuotaInput): string[] {
   const { hard = {} } = spec ?? {};
   if (previous) return [];

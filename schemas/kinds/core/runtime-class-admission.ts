@@ -1,4 +1,7 @@
-/** What Kubernetes' admission plug-in RuntimeClass does to a pod at its creation: it goes only where its class can run, and counts with what that takes. */
+/**
+ * The logic of Kubernetes' RuntimeClass admission plugin: adds the class's scheduling constraints and overhead to a new
+ * pod.
+ */
 import { ForbiddenError } from '../../errors.js';
 import { deepEqual } from '../../meta/deep-equal.js';
 import type { Pod, Toleration } from '../../meta/object.js';
@@ -7,7 +10,10 @@ import type { RuntimeClass } from './runtime-class.js';
 
 type ResourceList = Readonly<Record<string, string | number>>;
 
-/** `runtimeClass`: the one that the pod names; undefined where there is none. Changes `pod.spec` itself and nothing that hangs on it. Repeatable. Throws ForbiddenError. */
+/**
+ * `runtimeClass` is the class that the pod names, or undefined if it does not exist. Mutates `pod.spec` but none of its
+ * nested objects. Idempotent. Throws ForbiddenError.
+ */
 export function admitRuntimeClass({ metadata, spec }: Pod, runtimeClass: RuntimeClass | undefined): void {
   const forbid = (why: string): never => {
     throw new ForbiddenError({ group: '', resource: 'pods', name: metadata.name ?? '' }, why);
@@ -40,7 +46,7 @@ function sameAmounts(a: ResourceList, b: ResourceList): boolean {
   );
 }
 
-/** Without those that another one covers; of equal ones the first stays. */
+/** Removes tolerations that another one covers. Of equal ones, the first remains. */
 function merged(all: readonly Toleration[]): Toleration[] {
   return all.filter(
     (one, i) => !all.some((other, j) => i !== j && covers(other, one) && (j < i || !covers(one, other))),

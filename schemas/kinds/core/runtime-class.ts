@@ -15,7 +15,7 @@ export type RuntimeClass = Omit<IRuntimeClass, 'metadata'> & KubeObject;
 
 const RULES = { namespaced: false, nameRule: dns1123Subdomain };
 const TOLERATIONS = Path.of('scheduling').child('tolerations');
-/** Labels of nodes that others have replaced. */
+/** Deprecated node labels. */
 const FORMER_LABELS: Readonly<Record<string, string>> = {
   'beta.kubernetes.io/arch': 'deprecated since v1.14; use "kubernetes.io/arch" instead',
   'beta.kubernetes.io/os': 'deprecated since v1.14; use "kubernetes.io/os" instead',

@@ -47,7 +47,7 @@ function validateJsonKey(errors: FieldError[], data: Data, key: string): void {
   }
 }
 
-/** What each well-known type demands. */
+/** Checks the data that each well-known Secret type requires. */
 function validateType(errors: FieldError[], { type, metadata, data = {} }: Secret): void {
   switch (type) {
     case 'kubernetes.io/service-account-token':

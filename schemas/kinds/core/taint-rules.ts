@@ -7,7 +7,7 @@ import { labelValue, qualifiedName } from '../../meta/names.js';
 const TAINT: GoStruct = { Key: '', Value: '', Effect: '', TimeAdded: null };
 const EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 
-/** As a request gives it: nothing is sure to be there. */
+/** A taint from a request, in which any field may be missing. */
 interface GivenTaint {
   readonly key?: string;
   readonly value?: string;
