@@ -33,8 +33,8 @@ export const componentStatus = defineKind<InputObject<IComponentStatus>>({
   columns: [
     NAME_COLUMN,
     column('Status', 'Whether the component is healthy.'),
-    column('Message', 'What the component says.'),
-    column('Error', 'What is wrong with the component.'),
+    column('Message', 'The status message of the component.'),
+    column('Error', 'The error of the component, if any.'),
   ],
   cells: ({ metadata, conditions = [] }) => {
     const { status, message = '', error = '' } = conditions.find(({ type }) => type === 'Healthy') ?? {};

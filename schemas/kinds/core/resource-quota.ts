@@ -97,8 +97,8 @@ export const resourceQuota = defineKind<ResourceQuotaInput>({
   warningsOf,
   columns: [
     NAME_COLUMN,
-    column('Request', 'What is requested, of what may be.'),
-    column('Limit', 'What the limits add up to, of what they may.'),
+    column('Request', 'Used and allowed requests.'),
+    column('Limit', 'Used and allowed limits.'),
     AGE_COLUMN,
   ],
   cells: ({ metadata, status = {} }, nowMs) => [

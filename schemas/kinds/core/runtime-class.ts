@@ -64,6 +64,6 @@ export const runtimeClass = defineKind<RuntimeClass>({
     const labels = Object.keys(scheduling?.nodeSelector ?? {}).filter((label) => Object.hasOwn(FORMER_LABELS, label));
     return labels.map((label) => `scheduling.nodeSelector: ${FORMER_LABELS[label]}`);
   },
-  columns: [NAME_COLUMN, column('Handler', "The runtime's name for the class."), AGE_COLUMN],
+  columns: [NAME_COLUMN, column('Handler', 'The container runtime handler of the class.'), AGE_COLUMN],
   cells: (object: RuntimeClass, nowMs) => [object.metadata.name, object.handler, ageCell(object, nowMs)],
 });
