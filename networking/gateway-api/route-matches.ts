@@ -1,4 +1,4 @@
-/** Compiles the matches of HTTPRoutes and GRPCRoutes to the conditions of proxy rules. Pure. */
+/** Compiles the matches of HTTPRoutes and GRPCRoutes to the conditions of proxy rules. */
 import { whyNoPattern } from '../../schemas/cel/regex/pattern.js';
 import type { EdgeValueMatch } from '../proxy/edge-filters.js';
 import type { EdgePath, EdgeRule } from '../proxy/edge-table.js';
@@ -13,7 +13,10 @@ export type CompiledMatch = Pick<EdgeRule, 'path' | 'method' | 'headers' | 'quer
 const PATH_RANKS = { prefix: 0, regex: 1, exact: 2 } as const;
 const GRPC_METHOD_RANK = 3;
 
-/** Returns why the match cannot be applied. Such a match selects no request: no condition is ever left out of it. */
+/**
+ * Returns why the match is invalid, if it is. An invalid match selects no request, rather than losing one of its
+ * conditions.
+ */
 export function validateMatch({ path, method, headers = [], queryParams = [] }: RouteMatch): string | undefined {
   const { type = 'PathPrefix', value = '/' } = path ?? {};
   const isLiteral = type === 'Exact' || type === 'PathPrefix';

@@ -1,4 +1,4 @@
-/** Compiles the rules of a route to proxy rules, and collects what its status must report. Pure. */
+/** Compiles the rules of a route to proxy rules, and collects what its status must report. */
 import type { PlannedPool } from '../proxy/edge-plan.js';
 import type { EdgeAnswer, EdgeRule, EdgeTarget } from '../proxy/edge-table.js';
 import type { BackendReference, ConditionCause, RouteFilter, RouteItem, RouteRule } from './gateway-objects.js';
@@ -14,7 +14,7 @@ export interface CompiledRoute {
   readonly unresolved: readonly ConditionCause[];
   /** Rules and matches that cannot be applied, each with its field path and the cause. */
   readonly invalid: readonly string[];
-  /** Some part of it is served as written. */
+  /** At least one rule is served as specified. */
   readonly hasValidRule: boolean;
   /** Field paths of settings that have no effect. */
   readonly ignored: readonly string[];
@@ -24,7 +24,7 @@ interface CompiledAction extends Pick<CompiledRoute, 'pools' | 'unresolved'> {
   readonly effect: Pick<EdgeRule, 'action' | 'filters'>;
 }
 
-/** They exist only in the experimental channel. A rule is safe to serve without them. */
+/** These fields exist only in the experimental channel. A rule is safe to serve without them. */
 const IGNORED_FIELDS = ['retry', 'sessionPersistence'] as const;
 
 export function compileRoute(context: RouteContext, route: RouteItem): CompiledRoute {
@@ -40,8 +40,8 @@ export function compileRoute(context: RouteContext, route: RouteItem): CompiledR
 }
 
 /**
- * A rule whose filters cannot be applied keeps its matches and answers with an error. If it were left out, a broader
- * rule could forward the same requests without the filter, which may be a login.
+ * A rule whose filters cannot be applied keeps its matches and responds with an error. If it were dropped, a broader
+ * rule could forward the same requests without the filter, which may perform authentication.
  */
 function compileRule(context: RouteContext, written: RouteRule, index: number): CompiledRoute {
   const { kind, key } = context;
@@ -64,7 +64,10 @@ function compileRule(context: RouteContext, written: RouteRule, index: number): 
 const appliesPerBackend = ({ requestHeaderModifier, responseHeaderModifier, urlRewrite }: RouteFilter): boolean =>
   Boolean(requestHeaderModifier ?? responseHeaderModifier ?? urlRewrite);
 
-/** The proxy applies redirects and CORS only to whole rules. With a single backend, that is the same. */
+/**
+ * The proxy applies redirects and CORS only to whole rules. With a single backend, its filters can be moved to the
+ * rule.
+ */
 function hoistBackendFilters(rule: RouteRule): RouteRule {
   const [only, ...others] = rule.backendRefs ?? [];
   if (!only?.filters || only.weight === 0 || others.length > 0) return rule;
@@ -88,7 +91,7 @@ function validateRule({ filters = [], backendRefs = [], matches = [] }: RouteRul
   return replacesPrefix && hasOtherMatch ? 'ReplacePrefixMatch requires a PathPrefix match' : undefined;
 }
 
-/** gRPC clients read 503 as UNAVAILABLE, which the specification demands, and 500 as UNKNOWN. */
+/** gRPC clients read 503 as UNAVAILABLE, which the specification requires, and 500 as UNKNOWN. */
 const errorAnswer = ({ kind }: RouteContext, reason: string): EdgeAnswer => ({
   status: kind === 'GRPCRoute' ? 503 : 500,
   reason,

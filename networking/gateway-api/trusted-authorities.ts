@@ -1,14 +1,14 @@
-/** Whom a Gateway or a policy trusts, as ConfigMaps have it. Pure. */
+/** Resolves the CA certificates that a Gateway or BackendTLSPolicy refers to in ConfigMaps. */
 import type { ObjectReference } from './gateway-objects.js';
 import { type GatewaySources, isGranted } from './gateway-sources.js';
 
 export interface TrustedAuthorities {
-  /** PEM of those that are good; empty where none is. */
+  /** The valid CA certificates in PEM; empty if there are none. */
   readonly pem: string;
   readonly flaw?: { readonly kind: 'kind' | 'missing' | 'forbidden'; readonly message: string };
 }
 
-/** `from`: who names them. */
+/** `from` identifies the referring object. */
 export function trustedAuthorities(
   { grants, authorities }: Pick<GatewaySources, 'grants' | 'authorities'>,
   from: { readonly group: string; readonly kind: string; readonly namespace: string },

@@ -1,4 +1,4 @@
-/** The settings that hold for a whole host, whichever of its Ingresses specifies them. Pure. */
+/** The settings that apply to a whole host, whichever of its Ingresses specifies them. */
 import { hash } from 'node:crypto';
 import type { EdgeClientCertificate } from '../proxy/edge-filters.js';
 import type { EdgeClientTrust, EdgeServerName } from '../proxy/edge-table.js';
@@ -23,7 +23,7 @@ interface ClientCertificatePolicy {
 export class HostPolicies {
   readonly #hosts = new Map<string, HostPolicy>();
 
-  /** `ingresses`: the oldest first. */
+  /** `ingresses` are sorted oldest first. */
   constructor(
     private readonly draft: IngressDraft,
     ingresses: readonly OwnIngress[],
@@ -50,7 +50,7 @@ export class HostPolicies {
       return serverName(host, { mode: 'http', ...(certificates && { certificates }) });
     };
     for (const [host, { clientCertificate: own }] of this.#hosts) {
-      // A wildcard's handshake would also be used for a host below it that has rules of its own.
+      // Otherwise the wildcard's TLS settings would also apply to a matching host that has its own rules.
       const isBelowWildcard = !byName.has(host) && this.of(wildcardOf(host)).clientCertificate !== undefined;
       if (own) byName.set(host, { ...terminated(host), requested: own.trust, scope: own.scope });
       else if (isBelowWildcard) byName.set(host, terminated(host));
@@ -76,7 +76,7 @@ export class HostPolicies {
     return { clientCertificate: { ...own, check: access.clientCertificate.check }, ...policy };
   }
 
-  /** Returns a string that says why client certificates cannot be verified. */
+  /** Returns an error message if client certificates cannot be verified. */
   #clientCertificate(host: string, ingress: OwnIngress, name: string): Omit<ClientCertificatePolicy, 'check'> | string {
     if (host === '') return 'auth-tls-secret needs a rule with a host';
     const secret = secretOf(this.draft.sources, ingress, name);

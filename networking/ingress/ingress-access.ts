@@ -1,4 +1,4 @@
-/** Resolves the access rules of one path against Secrets and Services. What cannot be resolved closes the path. Pure. */
+/** Resolves the access rules of one path against Secrets and Services. If that fails, the path rejects all requests. */
 import { parseIp } from '../../schemas/meta/ip-address.js';
 import type { EdgeAuthServer, EdgeFilters, EdgeForwardAuth, EdgeUsers } from '../proxy/edge-filters.js';
 import { substitute } from '../proxy/edge-template.js';
@@ -10,10 +10,10 @@ import { targetOf } from './ingress-backend.js';
 import type { RulePlace } from './ingress-rule.js';
 import { type IngressDraft, type OwnIngress, secretOf } from './ingress-sources.js';
 
-/** As in ingress-nginx, a path of cert-manager's solver needs no login. */
+/** As in ingress-nginx, the paths of cert-manager's HTTP-01 solver need no authentication. */
 const ACME_PATH = '/.well-known/acme-challenge/';
 
-/** Undefined if the path is closed. */
+/** Returns undefined if the path must reject all requests. */
 export function accessFilters(
   draft: IngressDraft,
   place: RulePlace,

@@ -1,4 +1,7 @@
-/** Resolves the backend of an Ingress to a pool. Requests for an invalid backend get 503, and an event says why. */
+/**
+ * Resolves the backend of an Ingress to a pool. Requests for an invalid backend get 503, and an event reports the
+ * cause.
+ */
 import { hash } from 'node:crypto';
 import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
 import type { ServicePortItem } from '../../schemas/messages/service-feeds.js';
@@ -43,12 +46,12 @@ export function targetOf(
   return { weight, pool: id };
 }
 
-/** The same ends are another pool where they are spoken to otherwise. */
+/** The same endpoints form a separate pool for each distinct set of connection settings. */
 function suffixOf(settings: PoolSettings): string {
   const text = JSON.stringify(settings);
   return text === PLAIN ? '' : `.${hash('sha1', text).slice(0, 8)}`;
 }
 
-/** It is the Service's port that is named, never that of the pods. */
+/** A backend refers to the Service's port, never to the pods' target port. */
 const isMeant = (port: ServicePortItem, wanted: NonNullable<IIngressBackend['service']>['port'] = {}): boolean =>
   port.protocol === 'TCP' && (wanted.name ? port.name === wanted.name : port.port === wanted.number);

@@ -1,4 +1,4 @@
-/** Shares the requests of a path between an Ingress and its canary: first by a header, then by a cookie, then by chance. Pure. */
+/** Splits the requests for a path between an Ingress and its canary: by header, then by cookie, then by weight. */
 import type { EdgeValueMatch } from '../proxy/edge-filters.js';
 import type { EdgeAction, EdgeRule } from '../proxy/edge-table.js';
 import type { CanarySettings } from './annotations/canary-settings.js';

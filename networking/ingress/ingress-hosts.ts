@@ -10,13 +10,13 @@ import { appRootRule, ruleOf } from './ingress-rule.js';
 import { hostNamesOf, type IngressDraft, type OwnIngress, wwwAliasesOf } from './ingress-sources.js';
 
 interface PathRules {
-  /** Before a guard widened it. It identifies the entry and decides its precedence. */
+  /** The path before `guardedPath` widened it. It identifies the entry and decides its precedence. */
   readonly path: EdgePath;
   /** A canary adds rules that also match headers or cookies. The last one matches the path alone. */
   readonly rules: readonly EdgeRule[];
 }
 
-/** By `keyOf` their path. */
+/** Keyed by `keyOf(path)`. */
 type HostRules = Map<string, PathRules>;
 
 const ROOT = { kind: 'prefix', value: '/' } as const;
@@ -112,8 +112,8 @@ function addCanary(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: 
 }
 
 /**
- * A default backend receives the unmatched requests for the hosts of its own Ingress, never for those of another.
- * Requests for hosts that no Ingress names go to one too, preferably that of an Ingress without rules.
+ * A default backend receives the unmatched requests for the hosts of its own Ingress only. Requests for hosts that no
+ * Ingress names also go to a default backend, preferably that of an Ingress without rules.
  */
 function addDefaultBackends(
   draft: IngressDraft,
@@ -134,7 +134,7 @@ function addDefaultBackends(
   if (catchAll) add(catchAll, '');
 }
 
-/** Redirects `www.a.example` to `a.example`, or the other way round, unless an Ingress serves that name. */
+/** Redirects `www.a.example` to `a.example`, or the reverse, unless an Ingress serves that name. */
 function wwwHosts(hosts: ReadonlyMap<string, HostRules>, ingresses: readonly OwnIngress[]): EdgeHost[] {
   const pairs = ingresses.flatMap(wwwAliasesOf).filter(([alias]) => !hosts.has(alias));
   return Array.from(new Map(pairs), ([name, host]) => ({

@@ -1,9 +1,9 @@
-/** Converts the paths of Ingresses to those of an edge table. Pure. */
+/** Converts the paths of Ingresses to the path matches of a routing table. */
 import { canonicalPath, encodeNonAscii, escapeRegex } from '../proxy/canonical-path.js';
 import type { EdgePath } from '../proxy/edge-table.js';
 import { isToken } from '../proxy/edge-texts.js';
 
-/** Longer than any that a person writes, and short enough for a line of a proxy's file. */
+/** Longer than any real path, and short enough for one line of the proxy's configuration. */
 const PATH_CHARS_MAX = 1_000;
 
 export interface IngressPath {
@@ -11,7 +11,7 @@ export interface IngressPath {
   readonly pathType: string;
 }
 
-/** Returns a string that says what is wrong with an invalid path. */
+/** Returns an error message for an invalid path. */
 export function edgePath({ path = '', pathType }: IngressPath, isRegex: boolean): EdgePath | string {
   const value = encodeNonAscii(path || '/');
   if (value.length > PATH_CHARS_MAX) return `has more than ${PATH_CHARS_MAX} characters`;
@@ -23,7 +23,7 @@ export function edgePath({ path = '', pathType }: IngressPath, isRegex: boolean)
 }
 
 /**
- * Widens a guarded path to what ingress-nginx matches, so that a migration opens nothing. There, an
+ * Widens a guarded path to what ingress-nginx matches, so that migrating exposes nothing. In ingress-nginx, an
  * ImplementationSpecific `/admin` also matches `/admin.php`, and one Ingress with regular expressions turns every path
  * of its host into one.
  */

@@ -1,4 +1,4 @@
-/** What Ingresses ask of the edge (docs/edge.md). Pure. */
+/** Compiles Ingresses into a routing plan (docs/guides/ingress.md). */
 import type { EdgePlan } from '../proxy/edge-plan.js';
 import { describeFlaw } from './annotations/ingress-settings.js';
 import { HostPolicies } from './host-policies.js';

@@ -1,4 +1,4 @@
-/** Converts one path of an Ingress, with its annotations, to a rule. Pure. */
+/** Converts one path of an Ingress, with its annotations, to a proxy rule. */
 import type { IIngressBackend } from 'kubernetes-models/networking.k8s.io/v1';
 import { encodeNonAscii } from '../proxy/canonical-path.js';
 import type { EdgeFilters } from '../proxy/edge-filters.js';
@@ -17,7 +17,7 @@ export interface RulePlace {
   readonly policies: HostPolicies;
   readonly id: string;
   readonly path: EdgePath;
-  /** The path as the Ingress has it. */
+  /** The path as written in the Ingress. */
   readonly written: { readonly path?: string };
 }
 
@@ -42,7 +42,7 @@ export function ruleOf(draft: IngressDraft, place: RulePlace, backend: IIngressB
   };
 }
 
-/** Redirects `/` to the application's root. It has the access rules of `rule`, and is closed with it. */
+/** Redirects `/` to the application root. The new rule has the access rules of `rule`, and fails closed with it. */
 export function appRootRule({ filters, ...rule }: EdgeRule, redirect: EdgeRedirect): EdgeRule {
   const { path: _, host: __, ...kept } = filters ?? {};
   return {
@@ -67,7 +67,7 @@ function actionOf(draft: IngressDraft, place: RulePlace, backend: IIngressBacken
   const { ingress, written } = place;
   const { route, pool } = ingress.settings;
   if (route.redirect) return { ...route.redirect, location: substitute(route.redirect.location!, values) };
-  // Each path has its own cookie, or two Services of one host would overwrite each other's.
+  // Each path has its own cookie. Otherwise two Services on one host would overwrite each other's.
   const path =
     !route.isRegex && /^\/[\w./~-]+$/.test(written.path ?? '') ? written.path!.replace(/\/$/, '') : undefined;
   const settings = pool.affinity && path ? { ...pool, affinity: { path, ...pool.affinity } } : pool;
@@ -76,7 +76,8 @@ function actionOf(draft: IngressDraft, place: RulePlace, backend: IIngressBacken
 
 function otherFilters({ ingress, written }: RulePlace, variables: RuleVariables): EdgeFilters {
   const { limits, cors, route } = ingress.settings;
-  // ingress-nginx skips a rewrite whose target is the path itself: `rewrite-target: /` leaves the paths below `/` alone.
+  // ingress-nginx skips a rewrite whose target is the path itself: `rewrite-target: /` leaves the paths below `/`
+  // alone.
   const rewrite = route.rewrite?.value === (written.path || '/') ? undefined : route.rewrite;
   const prefix = route.forwardedPrefix;
   return {

@@ -1,4 +1,4 @@
-/** What Ingresses are made into a table from, and what is collected on the way. */
+/** The inputs from which Ingresses are compiled, and the draft that collects pools and warnings. */
 import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
 import type { ServiceItem } from '../../schemas/messages/service-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
@@ -13,17 +13,17 @@ import { type IngressSettings, ingressSettings } from './annotations/ingress-set
 
 type Known<Item> = Pick<ReadonlyMap<string, Item>, 'get'>;
 
-/** What is asked of a Service. */
+/** The fields of a Service that routing needs. */
 export type EdgeService = Pick<ServiceItem, 'type' | 'ports' | 'gatewayIP' | 'announcer'>;
 
-/** What a Secret may be for. */
+/** A Secret, parsed for each use that the ingress proxy may have for it. */
 export interface EdgeSecret {
   readonly certificate: ReadCertificate;
   readonly users: EdgeUsers['users'];
   readonly clientTrust: ReadClientTrust;
 }
 
-/** `data` of a Secret, in base64. */
+/** `data` is the Secret's base64-encoded data. */
 export const edgeSecret = (data: Readonly<Record<string, string>> | undefined): EdgeSecret => ({
   certificate: readCertificate(data),
   users: readUsers(data),
@@ -32,7 +32,7 @@ export const edgeSecret = (data: Readonly<Record<string, string>> | undefined): 
 
 export interface IngressSources {
   readonly ingresses: Iterable<readonly [ObjectKey, IngressItem]>;
-  /** The names of those that we serve. */
+  /** The names of the IngressClasses that Troupe serves. */
   readonly classes: Pick<ReadonlySet<string>, 'has'>;
   readonly services: Known<EdgeService>;
   readonly secrets: Known<EdgeSecret>;
@@ -45,7 +45,7 @@ export interface OwnIngress extends IngressItem {
   readonly settings: IngressSettings;
 }
 
-/** Those that we serve, the oldest first. */
+/** The Ingresses that Troupe serves, oldest first. */
 export function ownIngresses({ ingresses, classes }: IngressSources): OwnIngress[] {
   const own = Array.from(ingresses).filter(([, { className }]) => classes.has(className));
   return own.sort(byAge).map(([key, item]) => {
@@ -54,7 +54,7 @@ export function ownIngresses({ ingresses, classes }: IngressSources): OwnIngress
   });
 }
 
-/** The valid hosts of its rules; '' for a rule without a host. */
+/** The valid hosts of the Ingress's rules; '' for a rule without a host. */
 export const hostNamesOf = ({ rules = [] }: OwnIngress): string[] =>
   rules.map(({ host = '' }) => host).filter((host) => host === '' || isHostName(host));
 
@@ -81,7 +81,7 @@ export class IngressDraft {
 
   constructor(readonly sources: IngressSources) {}
 
-  /** Each once. */
+  /** Without duplicates. */
   get notes(): EdgeNote[] {
     return [...this.#notes.values()];
   }

@@ -1,9 +1,9 @@
-/** Where clients reach an Ingress, as its status has it. Pure. */
+/** Computes the addresses in an Ingress's status. */
 import type { IIngress } from 'kubernetes-models/networking.k8s.io/v1';
 import type { Node } from '../../schemas/meta/object.js';
 import { edgeOf, type TakenListener } from '../proxy/node-edge-condition.js';
 
-/** A status that names more is of no use to anybody. */
+/** More addresses than this would not be useful. */
 const ADDRESSES_MAX = 100;
 
 type Address = NonNullable<NonNullable<NonNullable<IIngress['status']>['loadBalancer']>['ingress']>[number];
@@ -12,13 +12,13 @@ type Address = NonNullable<NonNullable<NonNullable<IIngress['status']>['loadBala
 export interface EdgeNode {
   readonly name: string;
   readonly serves: readonly string[];
-  /** Its own, while its agent has said nothing yet: what is said of them stays. */
+  /** The node's addresses, until its agent has reported. Those that are already in a status are kept. */
   readonly undecided: readonly string[];
   readonly problem?: string;
   readonly taken?: readonly TakenListener[];
 }
 
-/** Undefined for one that is away: what it serves, nobody reaches. */
+/** Returns undefined for a node that is not ready or is being deleted, since clients cannot reach it. */
 export function edgeNode(node: Node): EdgeNode | undefined {
   const { metadata, status } = node;
   const isReady = status?.conditions?.some(({ type, status: state }) => type === 'Ready' && state === 'True');
@@ -34,7 +34,10 @@ export function edgeNode(node: Node): EdgeNode | undefined {
   };
 }
 
-/** By its ports: other controllers leave them out. So an Ingress that goes to one of them is given up without taking what that says. */
+/**
+ * Troupe recognizes its own status entries by these ports, which other controllers omit. When an Ingress moves to
+ * another controller, Troupe can thus clear its own entries without erasing that controller's.
+ */
 const PORTS: Address['ports'] = [
   { port: 80, protocol: 'TCP' },
   { port: 443, protocol: 'TCP' },
@@ -43,7 +46,7 @@ const PORTS: Address['ports'] = [
 export const isOwnStatus = (addresses: readonly Address[]): boolean =>
   addresses.length > 0 && addresses.every(({ ports }) => ports?.map(({ port }) => port).join() === '80,443');
 
-/** Where clients reach the nodes. `known`: what was said of it before. */
+/** The addresses at which clients reach the nodes. `known` lists the addresses that were reported before. */
 export function servedAt(nodes: Iterable<EdgeNode>, known: Iterable<string>): string[] {
   const before = [...new Set(known)];
   const all = Array.from(nodes, ({ serves, undecided }) => [
@@ -53,7 +56,7 @@ export function servedAt(nodes: Iterable<EdgeNode>, known: Iterable<string>): st
   return [...new Set(all.flat())].sort();
 }
 
-/** `before`: what the status has now. */
+/** `before` is the current status. */
 export function addressesAt(nodes: Iterable<EdgeNode>, before: readonly Address[]): Address[] {
   const known = before.flatMap(({ ip }) => ip ?? []);
   return servedAt(nodes, known)

@@ -1,4 +1,4 @@
-/** Chooses the certificate of each host: that of the oldest Ingress with a valid one. */
+/** Chooses the certificate for each host: that of the oldest Ingress with a valid one. */
 import type { EdgeCertificate, EdgeServerName } from '../proxy/edge-table.js';
 import { isHostName } from '../proxy/edge-texts.js';
 import { isFor, type ReadCertificate } from '../proxy/read-certificate.js';
@@ -9,7 +9,7 @@ import { hostNamesOf, type IngressDraft, type OwnIngress, wwwAliasesOf } from '.
 export interface IngressTls {
   readonly names: readonly EdgeServerName[];
   readonly certificates: Readonly<Record<string, EdgeCertificate>>;
-  /** The hosts for which any Ingress has provided a certificate. All their paths are redirected to HTTPS. */
+  /** The hosts for which some Ingress provides a certificate. All their paths are redirected to HTTPS. */
   readonly securedHosts: ReadonlySet<string>;
 }
 
@@ -83,7 +83,7 @@ function warnOfNames(
   draft.warn(ingress, 'CertificateForOthers', `the certificate in Secret ${secret} is for ${shown}, not for ${host}`);
 }
 
-/** Connections for its hosts are forwarded without terminating TLS, unless that would bypass an access rule. */
+/** Forwards connections for the Ingress's hosts without terminating TLS, unless that would bypass an access rule. */
 function passThrough(
   draft: IngressDraft,
   names: Map<string, EdgeServerName>,
@@ -103,7 +103,7 @@ function passThrough(
   }
 }
 
-/** Without a valid one, the host has the node's self-signed certificate and HTTP is not redirected. */
+/** Without a valid certificate, the host gets the node's self-signed one and HTTP is not redirected. */
 function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): ReadCertificate | undefined {
   const key = `${ingress.namespace}/${name}`;
   const read = draft.sources.secrets.get(key)?.certificate;

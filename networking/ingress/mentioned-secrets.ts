@@ -1,4 +1,4 @@
-/** The Secrets that an Ingress needs where it is served, as `namespace/name`. Pure. */
+/** Lists the Secrets that an Ingress refers to, as `namespace/name`. */
 import type { IngressItem } from '../../schemas/messages/edge-feeds.js';
 import type { ObjectKey } from '../../schemas/meta/object.js';
 

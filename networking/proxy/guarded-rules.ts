@@ -1,4 +1,7 @@
-/** Rules that restrict access. Dropping one would hand its requests to a shorter, open path, so it fails closed. Pure. */
+/**
+ * Guarded rules are those that restrict access. Dropping one would hand its requests to a shorter, unrestricted path,
+ * so a guarded rule that cannot be served fails closed.
+ */
 import { escapeRegex } from './canonical-path.js';
 import type { EdgeAction, EdgePath, EdgeRule } from './edge-table.js';
 
@@ -6,16 +9,19 @@ export const CLOSED: EdgeAction = { kind: 'answer', status: 503, reason: 'closed
 
 const isClosed = (action: EdgeAction): boolean => action.kind === 'answer' && action.reason === 'closed';
 
-/** Equal for rules that admit the same clients; undefined for a rule that admits everybody. */
+/** Returns a key that is equal for rules that admit the same clients, or undefined for an unrestricted rule. */
 export function guardOf({ filters = {}, action }: Pick<EdgeRule, 'filters' | 'action'>): string | undefined {
-  // A route's filter that cannot be applied may be a login.
+  // A route filter that cannot be applied may be one that authenticates.
   if (isClosed(action) || (action.kind === 'answer' && action.reason === 'invalid-filter')) return 'closed';
   const { allowedSources, deniedSources, users, forwardAuth, clientCertificate, satisfiesAny } = filters;
   const checks = [allowedSources, deniedSources, users, forwardAuth, clientCertificate];
   return checks.some(Boolean) ? JSON.stringify([checks, satisfiesAny]) : undefined;
 }
 
-/** What replaces a rule that cannot be served: nothing if it was open, else a rule that refuses at least its paths. */
+/**
+ * Replaces a rule that cannot be served: with nothing if it was unrestricted, else with a rule that rejects at least
+ * its paths.
+ */
 export function closedInstead(rule: EdgeRule, isPathValid: boolean): EdgeRule[] {
   if (guardOf(rule) === undefined) return [];
   const { id, source, path } = rule;

@@ -1,4 +1,4 @@
-/** The annotations that decide who may use an Ingress. One that cannot be enforced closes the Ingress. */
+/** The annotations that restrict access to an Ingress. If one cannot be enforced, the Ingress rejects all requests. */
 import type { EdgeFilters } from '../../proxy/edge-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 import { type ClientCertificateSettings, clientCertificateSettings } from './client-certificate-settings.js';
@@ -18,7 +18,7 @@ export const accessAnnotations = [...SOURCE_RANGES, 'auth-type', ...LOGIN_DETAIL
 export function accessSettings(values: AnnotationValues): AccessSettings {
   const allowed = values.ranges('allowlist-source-range') ?? values.ranges('whitelist-source-range');
   const denied = values.ranges('denylist-source-range');
-  // An empty list is usually a template value that was forgotten. ingress-nginx closes the site, too.
+  // An empty list is usually a forgotten template value. ingress-nginx denies all requests too.
   for (const name of SOURCE_RANGES.filter((one) => values.names.includes(one) && values.text(one) === undefined))
     if (name === 'denylist-source-range' || !allowed) values.flaw(name, 'is empty');
   const satisfiesAny = values.oneOf('satisfy', ['all', 'any']) === 'any';
@@ -43,7 +43,7 @@ function loginOf(values: AnnotationValues): AccessSettings['login'] {
   if (!values.oneOf('auth-type', ['basic'])) return undefined;
   const secret = values.token('auth-secret');
   if (!secret) return values.flaw('auth-secret', 'must name a Secret');
-  values.oneOf('auth-secret-type', ['auth-file', 'auth-map']); // The keys of the Secret show which it is.
+  values.oneOf('auth-secret-type', ['auth-file', 'auth-map']); // The format is detected from the Secret's keys.
   const realm = values.text('auth-realm')?.replace(/^"(.*)"$/, '$1') || 'Authentication Required';
   return { secret, realm: realm.replaceAll(/[^ -~]/g, '?') };
 }

@@ -1,4 +1,4 @@
-/** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and counts as absent. */
+/** Parses the annotations of one Ingress as ingress-nginx does. An invalid value is recorded and treated as absent. */
 import { ipRangeText, ipText, parseIp, parseIpRange } from '../../../schemas/meta/ip-address.js';
 import { encodeNonAscii } from '../../proxy/canonical-path.js';
 import { isFieldName, isLine, isToken } from '../../proxy/edge-texts.js';
@@ -7,7 +7,7 @@ import { readTemplate } from './template-variables.js';
 const SIZE_UNITS = { '': 1, k: 1_024, m: 1_024 ** 2, g: 1_024 ** 3 } as const;
 
 export class AnnotationValues {
-  /** By annotation: what is wrong with it, as the rest of a sentence. */
+  /** The problem with each invalid annotation, phrased to follow its name. */
   readonly flaws = new Map<string, string>();
 
   constructor(private readonly values: Readonly<Record<string, string>> = {}) {}
@@ -20,7 +20,7 @@ export class AnnotationValues {
     this.flaws.set(name, why);
   }
 
-  /** Records that those of `names` that are set do nothing unless the annotation `needed` is set too. */
+  /** Records a problem for each of `names` that is set without the annotation `needed`. */
   requireFor(needed: string, names: readonly string[]): void {
     if (this.text(needed) !== undefined) return;
     for (const name of names) if (this.text(name) !== undefined) this.flaw(name, `has no effect without ${needed}`);
@@ -43,14 +43,14 @@ export class AnnotationValues {
     return text === undefined || isToken(text) ? text : this.flaw(name, 'contains spaces or non-ASCII characters');
   }
 
-  /** Separated by commas or white space. */
+  /** A list separated by commas or whitespace. */
   list(name: string): readonly string[] | undefined {
     return this.text(name)
       ?.split(/[\s,]+/)
       .filter(Boolean);
   }
 
-  /** Names of headers or methods, or `*`. */
+  /** A list of header or method names, or `*`. */
   fieldNames(name: string): readonly string[] | undefined {
     const names = this.list(name);
     const wrong = names?.find((one) => !isFieldName(one));
@@ -76,7 +76,7 @@ export class AnnotationValues {
     return typeof read === 'string' ? read : this.flaw(name, read.flaw);
   }
 
-  /** As Go's `strconv.ParseBool`, in any case. */
+  /** Like Go's `strconv.ParseBool`, but case-insensitive. */
   flag(name: string): boolean | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
@@ -84,7 +84,7 @@ export class AnnotationValues {
     return /^(?:0|f|false)$/i.test(text) ? false : this.flaw(name, 'must be "true" or "false"');
   }
 
-  /** A whole number that is not negative. Larger ones than `most` count as `most`. Seconds may be written `60s`. */
+  /** A non-negative integer, capped at `most`. Seconds may be written as `60s`. */
   number(name: string, most: number): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;

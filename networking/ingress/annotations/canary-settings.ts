@@ -1,10 +1,10 @@
-/** An Ingress that receives a share of the requests for another one's paths. */
+/** The canary annotations, which give an Ingress a share of the requests for another Ingress's paths. */
 import { isFieldName } from '../../proxy/edge-texts.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export interface CanarySettings {
   readonly header?: string;
-  /** Instead of `always` and `never`. */
+  /** The header value to match, instead of `always` and `never`. */
   readonly value?: { readonly kind: 'exact' | 'regex'; readonly value: string };
   readonly cookie?: string;
   readonly weight: number;

@@ -1,9 +1,9 @@
-/** The `auth-tls-*` annotations: client certificates for the hosts of an Ingress. */
+/** The `auth-tls-*` annotations: client certificate authentication for the hosts of an Ingress. */
 import type { EdgeClientCertificate } from '../../proxy/edge-filters.js';
 import type { AnnotationValues } from './annotation-values.js';
 
 export interface ClientCertificateSettings {
-  /** Has `ca.crt`, and optionally `ca.crl`. */
+  /** The Secret with `ca.crt` and, optionally, `ca.crl`. */
   readonly secret: string;
   readonly check: EdgeClientCertificate;
 }

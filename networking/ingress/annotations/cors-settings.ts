@@ -44,7 +44,7 @@ export function corsSettings(values: AnnotationValues): EdgeCors | undefined {
   };
 }
 
-/** Invalid origins are left out. `$http_origin` is a common way to allow every origin. */
+/** Invalid origins are dropped. `$http_origin` is a common way to allow every origin. */
 function originsOf(values: AnnotationValues): readonly string[] {
   const origins = values.list('cors-allow-origin') ?? ['*'];
   if (origins.includes('*') || origins.includes('$http_origin')) return ['*'];

@@ -1,4 +1,7 @@
-/** Annotations of other Ingress controllers. Troupe applies none, so those that restrict access close the Ingress. Pure. */
+/**
+ * Annotations of other Ingress controllers. Troupe applies none of them, so one that restricts access makes the Ingress
+ * fail closed.
+ */
 import type { AnnotationFlaw } from './ingress-settings.js';
 
 /** Words in the names of annotations that authenticate or filter clients, or that attach arbitrary middleware. */
@@ -9,7 +12,7 @@ const HARMLESS_NAME =
   /(?:lb|load-balanc\w+|ssl|retry|referrer|content-security|feature|permissions)-polic|unauthenticated/i;
 const DISABLED = /^(?:|false|off|none|disabled?|0)$/i;
 
-/** Annotations that keep an Ingress off the public network, with the test of whether a value does so. */
+/** Annotations that keep an Ingress off the public network, each with a predicate for the values that do so. */
 const PRIVATE_NETWORK: readonly (readonly [RegExp, (value: string) => boolean])[] = [
   [/entry-?points$/i, (value) => !value.split(/[\s,]+/).some((name) => /^(?:web|websecure|https?)$/.test(name))],
   [/\/scheme$/, (value) => value === 'internal'],

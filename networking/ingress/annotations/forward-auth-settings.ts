@@ -1,4 +1,4 @@
-/** `auth-url` and its companions: external authentication, as oauth2-proxy, Authelia and authentik use it. */
+/** `auth-url` and related annotations: external authentication, as used by oauth2-proxy, Authelia and authentik. */
 import type { EdgeForwardAuth, EdgeHeader } from '../../proxy/edge-filters.js';
 import { isFieldName, isLine } from '../../proxy/edge-texts.js';
 import type { AnnotationValues } from './annotation-values.js';
@@ -52,7 +52,7 @@ export function forwardAuthSettings(values: AnnotationValues): ForwardAuthSettin
   };
 }
 
-/** Adds the address to return to, unless the URL has that parameter. */
+/** Appends the return URL as a query parameter, unless the sign-in URL already has it. */
 function signInOf(values: AnnotationValues): string | undefined {
   const url = values.template('auth-signin');
   const parameter = encodeURIComponent(values.token('auth-signin-redirect-param') ?? 'rd');
@@ -73,7 +73,7 @@ function headersOf(values: AnnotationValues, host: string): EdgeHeader[] {
     'x-original-method': '${request_method}',
     'x-sent-from': 'nginx-ingress-controller',
     'x-auth-request-redirect': values.template('auth-request-redirect') ?? '${request_uri}',
-    // Authentication servers exempt routes by these two, so a client must not supply them.
+    // Authentication servers exempt routes based on these two headers, so a client must not supply them.
     'x-forwarded-uri': '',
     'x-forwarded-method': '',
     ...snippetHeaders(values),
@@ -81,7 +81,7 @@ function headersOf(values: AnnotationValues, host: string): EdgeHeader[] {
   return Object.entries(headers).map(([name, value]) => ({ name, value }));
 }
 
-/** The manuals of Authelia and authentik set headers with `auth-snippet`, and nothing else. */
+/** The Authelia and authentik manuals use `auth-snippet` only to set headers, so that is supported. */
 function snippetHeaders(values: AnnotationValues): Record<string, string> | undefined {
   const statements = parseSnippet(values.text('auth-snippet') ?? '');
   const headers = new Map<string, string>();

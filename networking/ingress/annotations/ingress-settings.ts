@@ -1,4 +1,4 @@
-/** Everything that the annotations of one Ingress specify, and what is wrong with them. Pure. */
+/** Parses all annotations of one Ingress into settings and a list of problems. */
 import { type IngressItem, NGINX_PREFIX } from '../../../schemas/messages/edge-feeds.js';
 import type { EdgeCors } from '../../proxy/edge-filters.js';
 import { type AccessSettings, accessAnnotations, accessSettings, restrictsAccess } from './access-settings.js';
@@ -25,11 +25,11 @@ export interface IngressSettings {
 
 /** An annotation that is not applied. */
 export interface AnnotationFlaw {
-  /** With its prefix. */
+  /** The full name, including the prefix. */
   readonly name: string;
-  /** The rest of a sentence. */
+  /** The problem, phrased to follow the name. */
   readonly why: string;
-  /** It restricts access, so the paths of its Ingress, or all paths of its hosts, refuse every request. */
+  /** Set if the annotation restricts access. All paths of the Ingress, or of its hosts, then reject every request. */
   readonly closes?: 'ingress' | 'host' | undefined;
 }
 
@@ -66,7 +66,7 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
   return { ...settings, flaws: [...flaws, ...foreignFlaws(item.foreignAnnotations)] };
 }
 
-/** For the warning at the write and for the event. */
+/** The message for the API warning and for the event. */
 export function describeFlaw({ name, why, closes }: AnnotationFlaw): string {
   if (closes === undefined) return `annotation ${name} ${why}`;
   const paths = closes === 'host' ? 'all paths of its hosts' : 'all paths of this Ingress';
@@ -75,6 +75,6 @@ export function describeFlaw({ name, why, closes }: AnnotationFlaw): string {
 
 export const isClosedByFlaw = ({ flaws }: IngressSettings): boolean => flaws.some(({ closes }) => closes !== undefined);
 
-/** Whether the Ingress refuses any clients. */
+/** Whether the Ingress rejects any clients. */
 export const isGuarded = (settings: IngressSettings): boolean =>
   restrictsAccess(settings.access) || isClosedByFlaw(settings);

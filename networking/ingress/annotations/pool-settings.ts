@@ -1,4 +1,4 @@
-/** How the proxy talks to the endpoints of an Ingress: protocol, timeouts, header size and session affinity. */
+/** How the proxy connects to the endpoints of an Ingress: protocol, timeouts, header size and session affinity. */
 import type { EdgeAffinity, EdgePool } from '../../proxy/edge-pool.js';
 import { isFieldName } from '../../proxy/edge-texts.js';
 import type { AnnotationValues } from './annotation-values.js';
@@ -27,7 +27,7 @@ export const poolAnnotations = [
 ];
 
 const SECONDS_MAX = 2 ** 31 - 1;
-/** One Ingress raises the buffer size of all connections of a node, so its influence is limited. */
+/** One Ingress raises the buffer size for all connections on a node, so its value is capped. */
 const HEADER_BYTES_MAX = 128 * 1_024;
 const protocols = { HTTP: 'http', AUTO_HTTP: 'http', HTTPS: 'https', GRPC: 'h2c', GRPCS: 'https' } as const;
 

@@ -10,9 +10,9 @@ export interface RouteSettings {
   readonly rewrite?: EdgePathRewrite;
   /** The value of the request header X-Forwarded-Prefix. */
   readonly forwardedPrefix?: string;
-  /** For all requests. */
+  /** Applies to all requests. */
   readonly redirect?: EdgeRedirect;
-  /** For `/` only. */
+  /** Applies to `/` only. */
   readonly appRoot?: EdgeRedirect;
   readonly joinsWww: boolean;
   /** `force`: HTTP is redirected even if the host has no certificate. */
@@ -103,7 +103,7 @@ function redirectOf(values: AnnotationValues): EdgeRedirect | undefined {
   return temporary ?? permanent;
 }
 
-/** The client's query is kept unless the location has its own, or places the client's by a variable. */
+/** Keeps the client's query unless the location has its own, or inserts the client's through a variable. */
 function redirectTo(location: string, status: number): EdgeRedirect {
   const hasQuery = location.includes('?') || variablesOf(location).some((name) => /args$|request_uri$/.test(name));
   return { kind: 'redirect', status, location, ...(!hasQuery && { keepsQuery: true }) };

@@ -1,4 +1,4 @@
-/** Reads nginx configuration snippets just far enough to recognise their directives. They are never executed. Pure. */
+/** Parses nginx configuration snippets just enough to recognize their directives. Snippets are never executed. */
 
 /** A comment, a quoted string, the end of a statement, or a word, which may contain `${variable}`. */
 const TOKEN = /#.*|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|[;{}]|(?:\$\{\w*\}|[^\s;{}])+/g;
@@ -16,7 +16,7 @@ export function parseSnippet(snippet: string): string[][] {
 const ACCESS_DIRECTIVE =
   /^(?:deny|internal|limit_except|auth_(?!request_set|basic_user_file)\w+|ssl_verify_client|secure_link\w*|modsecurity|include|(?:access|rewrite)_by_lua\w*)$/;
 
-/** Whether nginx could refuse a client because of this snippet. */
+/** Whether nginx could deny a client because of this snippet. */
 export const deniesClients = (snippet: string): boolean =>
   parseSnippet(snippet).some(([directive = '', argument = '', ...rest]) => {
     if (directive === 'return') return /^[45]\d\d$/.test(argument);

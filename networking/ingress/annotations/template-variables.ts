@@ -1,4 +1,4 @@
-/** The nginx variables that annotations may use. Pure. */
+/** The nginx variables that annotations may use. */
 import { headerOfVariable, isCapture, isRequestVariable, substitute, variablesOf } from '../../proxy/edge-template.js';
 
 /** The variables that are constant for one path of an Ingress. */
@@ -29,7 +29,7 @@ const isKnown = (name: string): boolean =>
   headerOfVariable(name) !== undefined ||
   (RULE_VARIABLES as readonly string[]).includes(name);
 
-/** Returns the template with each variable in braces and under its main name. */
+/** Returns the template with each variable in braces and aliases resolved. */
 export function readTemplate(text: string): string | { readonly flaw: string } {
   const template = substitute(text, ALIASES);
   const unknown = variablesOf(template).find((name) => !isKnown(name));

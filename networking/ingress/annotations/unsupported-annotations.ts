@@ -1,10 +1,10 @@
-/** Judges the ingress-nginx annotations that Troupe does not implement. Pure. */
+/** Classifies the ingress-nginx annotations that Troupe does not implement. */
 import type { AnnotationValues } from './annotation-values.js';
 import { deniesClients } from './snippets.js';
 
 const OFF = /^(?:0|f|false|off)$/i;
 
-/** Values that ask for what Troupe does anyway. They need no warning. */
+/** Values that request Troupe's default behavior, and so need no warning. */
 const ALREADY_TRUE: Readonly<Record<string, RegExp>> = {
   'enable-access-log': /^(?:1|t|true)$/i,
   'enable-global-auth': OFF,
@@ -36,13 +36,13 @@ export function flagUnsupported(values: AnnotationValues, supported: ReadonlySet
   }
 }
 
-/** This also matches misspelt names. */
+/** This also matches misspelled names. */
 const ACCESS_NAME = /^(?:allow|white|deny|black|block)-?list|^auth|^satisfy$|^enable-global-auth$/;
 const FIREWALL_NAME = /^(?:enable-modsecurity|enable-owasp-core-rules|modsecurity-snippet)$/;
-/** Ignoring these admits nobody who would otherwise be refused, except for longer certificate chains. */
+/** Ignoring these admits no additional clients, except those with longer certificate chains. */
 const TUNING_NAME = /^auth-(?:cache-|keepalive|tls-verify-depth$)/;
 
-/** What has to be closed because this annotation is invalid or unsupported. */
+/** Returns what must fail closed because this annotation is invalid or unsupported. */
 export function scopeToClose(values: AnnotationValues, name: string, why: string): 'ingress' | 'host' | undefined {
   if (why.startsWith('has no effect') || TUNING_NAME.test(name)) return undefined;
   if (name === 'server-snippet') return deniesClients(values.text(name) ?? '') ? 'host' : undefined;
