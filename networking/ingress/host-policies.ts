@@ -66,11 +66,7 @@ export class HostPolicies {
     if (!access.clientCertificate) return policy;
     const own = this.#clientCertificate(host, ingress, access.clientCertificate.secret);
     if (typeof own === 'string') {
-      this.draft.warn(
-        ingress,
-        'NobodyMayPass',
-        `${own}, so the site is closed: all paths of ${host || '*'} return 503`,
-      );
+      this.draft.warn(ingress, 'NobodyMayPass', `${own}, so all paths of ${host || '*'} return 503`);
       return { closedBy: ingress, ...policy };
     }
     return { clientCertificate: { ...own, check: access.clientCertificate.check }, ...policy };
@@ -78,14 +74,15 @@ export class HostPolicies {
 
   /** Returns an error message if client certificates cannot be verified. */
   #clientCertificate(host: string, ingress: OwnIngress, name: string): Omit<ClientCertificatePolicy, 'check'> | string {
-    if (host === '') return 'auth-tls-secret needs a rule with a host';
+    if (host === '') return 'auth-tls-secret requires a rule with a host';
     const secret = secretOf(this.draft.sources, ingress, name);
     if (typeof secret === 'string') return secret;
     const trust = secret.clientTrust;
     if ('flaw' in trust) return `Secret ${name} ${trust.flaw}`;
     const scope = `ingress-ca.${hash('sha256', JSON.stringify(trust)).slice(0, 32)}`;
     const older = this.of(host).clientCertificate;
-    if (older && older.scope !== scope) return 'an older Ingress of this host trusts other CAs for client certificates';
+    if (older && older.scope !== scope)
+      return 'an older Ingress for this host uses different CAs for client certificates';
     return { trust, scope };
   }
 }

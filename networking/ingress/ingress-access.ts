@@ -23,7 +23,7 @@ export function accessFilters(
   const policy = policies.of(host);
   const { filters, login, forwardAuth: auth } = ingress.settings.access;
   const close = (why: string): undefined => {
-    draft.warn(ingress, 'NobodyMayPass', `${why}, so the site is closed: its paths return 503`);
+    draft.warn(ingress, 'NobodyMayPass', `${why}, so the paths of this Ingress return 503`);
   };
   if (isClosedByFlaw(ingress.settings) || policy.closedBy === ingress) return undefined; // Already reported.
   if (policy.closedBy)
@@ -56,7 +56,7 @@ function usersOf(
   const secret = secretOf(sources, ingress, name);
   if (typeof secret === 'string') return secret;
   const { users } = secret;
-  return users.length > 0 ? { realm, users } : `Secret ${name} has no user in the format of htpasswd`;
+  return users.length > 0 ? { realm, users } : `Secret ${name} contains no user in htpasswd format`;
 }
 
 function forwardAuthOf(
@@ -92,7 +92,7 @@ function authServerOf(
     const backend = { service: { name, port: { number: port } } };
     const target = targetOf(draft, ingress, backend, { protocol: isTls ? 'https' : 'http' }, namespace);
     if ('pool' in target) return { kind: 'pool', pool: target.pool };
-    return `auth-url names port ${port} of Service ${namespace}/${name}, which cannot be used`;
+    return `auth-url refers to port ${port} of Service ${namespace}/${name}, which cannot be used as a backend`;
   }
   if (port === (isTls ? 443 : 80) && policies.isServed(host)) return { kind: 'local' };
   if (parseIp(host) || isHostName(host)) return { kind: 'external', host, port, isTls };

@@ -25,15 +25,19 @@ export function targetOf(
   };
   const { service: wanted, resource } = backend;
   if (!wanted)
-    return unserved('UnservedBackend', 'resource', `nothing serves ${resource?.kind} ${resource?.name} here`);
+    return unserved(
+      'UnservedBackend',
+      'resource',
+      `resource backend ${resource?.kind} ${resource?.name} is not supported; use a Service`,
+    );
   const key = `${namespace}/${wanted.name}`;
   const service = draft.sources.services.get(key);
-  if (!service) return unserved('ServiceNotFound', 'no-service', `there is no Service ${key}`);
+  if (!service) return unserved('ServiceNotFound', 'no-service', `Service ${key} was not found`);
   if (service.type === 'ExternalName') {
     return unserved(
       'UnservedBackend',
       'external-name',
-      `Service ${key} is the name of another host, which isn't served`,
+      `Service ${key} is of type ExternalName, which is not supported as a backend`,
     );
   }
   const port = service.ports.find((one) => isMeant(one, wanted.port));

@@ -103,9 +103,9 @@ function addCanary(draft: IngressDraft, hosts: Map<string, HostRules>, ingress: 
       const [main, canary] = [hosts.get(host)?.get(key)?.rules.at(-1), rules[0]!];
       const where = `${host || '*'}${path.value}`;
       if (!main) {
-        draft.warn(ingress, 'CanaryAlone', `no other Ingress serves ${where}`);
+        draft.warn(ingress, 'CanaryAlone', `the canary has no main Ingress: no other Ingress serves ${where}`);
       } else if (guardOf(canary) !== undefined && guardOf(main) === undefined) {
-        const why = `the canary gets no requests for ${where}: it has access rules, but only those of ${main.source} apply, which has none`;
+        const why = `the canary receives no requests for ${where}: it has access rules, but only those of ${main.source} would apply, and it has none`;
         draft.warn(ingress, 'CanaryRefused', why);
       } else hosts.get(host)!.set(key, { path, rules: withCanary(main, canary, ingress.settings.canary!) });
     }

@@ -72,7 +72,7 @@ export function secretOf(
 ): EdgeSecret | string {
   const key = reference.includes('/') ? reference : `${namespace}/${reference}`;
   if (!key.startsWith(`${namespace}/`)) return `Secret ${key} is not in the namespace of the Ingress`;
-  return secrets.get(key) ?? `Secret ${key} does not exist`;
+  return secrets.get(key) ?? `Secret ${key} was not found`;
 }
 
 export class IngressDraft {

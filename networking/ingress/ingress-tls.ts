@@ -80,7 +80,11 @@ function warnOfNames(
   host: string,
 ): void {
   const shown = names.slice(0, NAMES_SHOWN_MAX).join(', ') || 'no host';
-  draft.warn(ingress, 'CertificateForOthers', `the certificate in Secret ${secret} is for ${shown}, not for ${host}`);
+  draft.warn(
+    ingress,
+    'CertificateForOthers',
+    `the certificate in Secret ${secret} is valid for ${shown}, not for ${host}`,
+  );
 }
 
 /** Forwards connections for the Ingress's hosts without terminating TLS, unless that would bypass an access rule. */
@@ -107,7 +111,7 @@ function passThrough(
 function certificateOf(draft: IngressDraft, ingress: OwnIngress, name: string): ReadCertificate | undefined {
   const key = `${ingress.namespace}/${name}`;
   const read = draft.sources.secrets.get(key)?.certificate;
-  if (!read) draft.warn(ingress, 'CertificateNotFound', `there is no Secret ${key}`);
+  if (!read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} was not found`);
   else if ('flaw' in read) draft.warn(ingress, 'CertificateNotFound', `Secret ${key} ${read.flaw}`);
   return read;
 }

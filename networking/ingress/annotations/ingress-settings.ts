@@ -70,7 +70,7 @@ export function ingressSettings(item: Pick<IngressItem, 'annotations' | 'foreign
 export function describeFlaw({ name, why, closes }: AnnotationFlaw): string {
   if (closes === undefined) return `annotation ${name} ${why}`;
   const paths = closes === 'host' ? 'all paths of its hosts' : 'all paths of this Ingress';
-  return `annotation ${name} ${why}. It restricts access, so the site is closed: ${paths} return 503 until you correct or remove it`;
+  return `annotation ${name} ${why}. It restricts access, so ${paths} return 503 until you correct or remove it`;
 }
 
 export const isClosedByFlaw = ({ flaws }: IngressSettings): boolean => flaws.some(({ closes }) => closes !== undefined);

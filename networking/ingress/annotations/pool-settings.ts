@@ -53,7 +53,7 @@ function timeoutsOf(values: AnnotationValues): EdgePool['timeouts'] {
 function headerBytesOf(values: AnnotationValues): number | undefined {
   const bytes = values.size('proxy-buffer-size');
   if (bytes === undefined || bytes <= HEADER_BYTES_MAX) return bytes;
-  values.flaw('proxy-buffer-size', 'is limited to 128k; the flag --edge-max-header-size allows more');
+  values.flaw('proxy-buffer-size', 'is limited to 128k; use --edge-max-header-size to allow more');
   return HEADER_BYTES_MAX;
 }
 
