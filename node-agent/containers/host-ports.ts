@@ -1,19 +1,19 @@
-/** Ports of the machine that lead to sandboxes (`hostPort`), for a runtime that lets others join these to the network. */
+/** Forwards host ports (`hostPort`) to sandboxes whose network the runtime does not manage. */
 import type { PortMapping } from './container-runtime.js';
 
 export interface OpenPorts {
-  /** The sandbox's own, one of each family. */
+  /** The sandbox's addresses, one per IP family. */
   readonly addresses: readonly string[];
   readonly ports: readonly PortMapping[];
 }
 
 export interface HostPorts {
-  /** Rejects where a program of the machine has one of them, or it can't be opened. */
+  /** Rejects if a host process uses one of the ports or the port cannot be opened. */
   assertFree(ports: readonly PortMapping[]): Promise<void>;
-  /** Repeatable. Nothing happens until `apply`. */
+  /** Idempotent. Takes effect at the next `apply`. */
   open(sandbox: string, ports: OpenPorts): void;
-  /** The same. False where it had none. */
+  /** Idempotent. Takes effect at the next `apply`. Returns false if the sandbox had no ports. */
   close(sandbox: string): boolean;
-  /** The machine has these ports, and no others: so it is first called when all sandboxes are known. */
+  /** Replaces all host port rules, so it must first be called only once all sandboxes are known. */
   apply(): Promise<void>;
 }

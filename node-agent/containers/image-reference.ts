@@ -1,4 +1,7 @@
-/** What an image is called. Docker's rules: no host means docker.io, no path there means `library/`, no tag means `latest`. Pure. */
+/**
+ * Parses image references by Docker's rules: the default host is docker.io, the default namespace there is `library/`,
+ * and the default tag is `latest`. Pure.
+ */
 export interface ImageReference {
   /** `docker.io`, `registry.example:5000`. */
   readonly domain: string;
@@ -26,7 +29,7 @@ function splitDomain(name: string): { domain: string; path: string } {
   return { domain, path: domain === 'docker.io' && !rest.includes('/') ? `library/${rest}` : rest };
 }
 
-/** Undefined for what is no reference: the agent says InvalidImageName. */
+/** Returns undefined for an invalid reference, which the agent reports as InvalidImageName. */
 export function parseImageReference(text: string): ImageReference | undefined {
   if (HEX_ID.test(text)) return undefined;
   const at = text.indexOf('@');
@@ -41,7 +44,7 @@ export function parseImageReference(text: string): ImageReference | undefined {
   return { domain, path, ...(tag ? { tag } : {}), ...(digest ? { digest } : {}) };
 }
 
-/** In Docker's words; undefined for a reference. */
+/** Returns Docker's error message for an invalid reference, or undefined for a valid one. */
 export function whyNoReference(text: string): string | undefined {
   if (parseImageReference(text)) return undefined;
   const lower = parseImageReference(text.toLowerCase());

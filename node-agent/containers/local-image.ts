@@ -1,4 +1,4 @@
-/** Images made on this machine from its own static busybox: what tests and the demo run where no registry answers. */
+/** Builds images from the machine's static busybox. Tests and the demo use them when no registry is reachable. */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -9,11 +9,14 @@ import type Docker from 'dockerode';
 import { type TarEntry, tarArchive } from './tar-archive.js';
 
 export interface BusyboxImageOptions {
-  /** Where the static busybox is; default `/bin/busybox` (Debian's busybox-static). */
+  /** The path of the static busybox. Defaults to `/bin/busybox` (Debian's busybox-static). */
   readonly busybox?: string;
-  /** More files of the image, or others than usual: absolute path → content. Scripts need `executable`. */
+  /** Additional or replacement files, by absolute path. Scripts need `executable`. */
   readonly files?: Readonly<Record<string, { readonly content: string | Uint8Array; readonly executable?: boolean }>>;
-  /** Dockerfile instructions that `docker import` takes: CMD, ENTRYPOINT, ENV, EXPOSE, USER, WORKDIR, LABEL, VOLUME, ONBUILD. */
+  /**
+   * Dockerfile instructions that `docker import` takes: CMD, ENTRYPOINT, ENV, EXPOSE, USER, WORKDIR, LABEL, VOLUME,
+   * ONBUILD.
+   */
   readonly changes?: readonly string[];
 }
 
@@ -46,7 +49,7 @@ function filesOf(files: BusyboxImageOptions['files'] = {}): TarEntry[] {
   return entries;
 }
 
-/** The file system of a busybox image as a tar archive. Throws where there is no busybox. */
+/** Returns the filesystem of a busybox image as a tar archive. Throws if busybox is missing. */
 async function busyboxArchive(options: BusyboxImageOptions = {}): Promise<Buffer> {
   const busybox = options.busybox ?? '/bin/busybox';
   const [content, applets] = await Promise.all([readFile(busybox), appletsOf(busybox)]);
@@ -61,7 +64,7 @@ async function busyboxArchive(options: BusyboxImageOptions = {}): Promise<Buffer
 const PASSWD = 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/:/bin/false\n';
 const GROUP = 'root:x:0:\nnogroup:x:65534:\n';
 
-/** Makes the image `tag` (`name:tag`) and answers with its id. Repeatable: where the tag has this content already, nothing is done. */
+/** Builds the image `tag` (`name:tag`) and returns its ID. Does nothing if the tag already has this content. */
 export async function buildBusyboxImage(
   docker: Docker,
   tag: string,

@@ -1,27 +1,36 @@
-/** Pods' own interfaces, for a runtime that lets others join its sandboxes to the network. */
+/** Manages pods' network interfaces, for a runtime that leaves this to the agent. */
 export interface PodInterfaces {
-  /** An address for a new sandbox; undefined where it has to have the runtime's own network. Throws one line where none is free. */
+  /**
+   * Allocates an address for a new sandbox. Returns undefined if the sandbox must use the runtime's network. Throws if
+   * no address is free.
+   */
   take(): string | undefined | Promise<string | undefined>;
-  /** The address of the other family that goes with it, in a cluster that has both. */
+  /** Returns the matching address of the other IP family in a dual-stack cluster. */
   pairOf?(address: string): string | undefined;
-  /** No sandbox has come of it. */
+  /** Returns an address for which no sandbox was created. */
   giveBack(address: string): void;
-  /** A sandbox has this address, whoever has given it one. Repeatable. */
+  /** Records that a sandbox has this address, regardless of who assigned it. Idempotent. */
   hold(sandbox: string, address: string): void;
-  /** It was stopped, or is gone. Repeatable. */
+  /** Releases the address of a sandbox that was stopped or removed. Idempotent. */
   release(sandbox: string): void;
-  /** `pid`: a process of the sandbox; `isRunning` asks the runtime whether it still is. Rejects where the machine refuses; then the sandbox is of no use. */
+  /**
+   * Connects a sandbox to the network. `pid` is a process of the sandbox, and `isRunning` checks with the runtime that
+   * it still exists. Rejects on failure, which leaves the sandbox unusable.
+   */
   join(pid: number, address: string, isRunning: () => Promise<boolean>): Promise<void>;
-  /** Does nothing where all is there already. */
+  /** Like `join`, but does nothing if the sandbox is fully connected. */
   rejoin(pid: number, address: string): Promise<void>;
-  /** Tells for any address whether `rejoin` has nothing to do now, by one look at the machine. */
+  /**
+   * Inspects the host's interfaces once and returns a predicate for whether an address is fully connected, so that
+   * `rejoin` can be skipped.
+   */
   wholeOnes?(): Promise<((address: string) => boolean) | undefined>;
-  /** For a pod that is about to end: whether it should wait, since new connections still come. */
+  /** Whether new connections still arrive at a terminating pod, so that it should wait. */
   getsClients?(address: string): boolean;
-  /** From `hold` until `release` what the pod's network policies forbid is held back there. Repeatable. */
+  /** Enforces the pod's network policies on these addresses until `release`. Idempotent. */
   guard?(sandbox: string, addresses: readonly string[], pod: string): void;
-  /** `guard` was called for every pod that ran before this agent started. */
+  /** Signals that `guard` has been called for every pod that ran before this agent started. */
   adopted?(): void;
-  /** Resolves when the pod's containers may begin. Rejects where the machine can't hold back what policies forbid. */
+  /** Resolves when the pod's containers may start. Rejects if the node cannot enforce its network policies. */
   untilGuarded?(pod: string): Promise<void>;
 }

@@ -1,6 +1,9 @@
-/** Which images a name such as `*.registry.example/team` stands for, in logins and in what credential providers are asked for. Pure. */
+/**
+ * Matches images against patterns such as `*.registry.example/team`, for registry credentials and credential providers.
+ * Pure.
+ */
 
-/** The registry of a reference, as Docker reads it: `docker.io` where none is named. */
+/** Splits a reference into registry and path as Docker does. The default registry is `docker.io`. */
 export function registryOf(image: string): { host: string; path: string } {
   const slash = image.indexOf('/');
   const first = slash < 0 ? '' : image.slice(0, slash);
@@ -8,7 +11,7 @@ export function registryOf(image: string): { host: string; path: string } {
   return { host: first, path: image.slice(slash + 1) };
 }
 
-/** The length of the pattern's path, by which the better of two is told; undefined where it doesn't fit. */
+/** Returns the length of the pattern's path, which ranks matches, or undefined if the pattern does not match. */
 export function fitOf(pattern: string, image: string): number | undefined {
   const { host, path } = registryOf(image);
   const [patternHost = '', ...rest] = pattern
@@ -19,7 +22,7 @@ export function fitOf(pattern: string, image: string): number | undefined {
   return isSameHost(patternHost, host) && path.startsWith(prefix) ? prefix.length : undefined;
 }
 
-/** A star stands for any text within one label of the name, and never for a port. */
+/** A `*` matches any text within one DNS label and never matches a port. */
 function isSameHost(pattern: string, host: string): boolean {
   if (host === 'docker.io' && /^(index\.|registry-1\.)?docker\.io$/.test(pattern)) return true;
   const [wanted, labels] = [pattern.split(/([.:])/), host.split(/([.:])/)];
@@ -27,7 +30,7 @@ function isSameHost(pattern: string, host: string): boolean {
   return wanted.length === labels.length && wanted.every(fits);
 }
 
-/** Not by a regular expression: anybody may write a Secret, and many stars would keep one busy for ever. */
+/** Avoids regular expressions: any user may write a Secret, and many stars would cause catastrophic backtracking. */
 function globs(pattern: string, text: string): boolean {
   const [first = '', ...rest] = pattern.split('*');
   const last = rest.pop();

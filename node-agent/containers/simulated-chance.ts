@@ -1,16 +1,18 @@
-/** How long simulated containers take to start and to stop, and which starts fail. */
+/** Random start and stop delays and start failures of simulated containers. */
 import type { Random } from '../../runtime/process/random.js';
 
-/** In ms; a range is drawn from evenly. */
+/** Milliseconds. A range is sampled uniformly. */
 export type Delay = number | { readonly minMs: number; readonly maxMs: number };
 
 export interface SimulatedChanceOptions {
-  /** Of each container, drawn anew each time; a pod's annotations take precedence. */
+  /** Sampled for each container. A pod's annotations take precedence. */
   readonly startDelayMs?: Delay;
   readonly stopDelayMs?: Delay;
-  /** Of how many starts (0…1) the container ends with code 1 at once. */
+  /** The fraction of starts (0 to 1) after which the container exits immediately with code 1. */
   readonly failureRate?: number;
-  /** What all this is drawn from, in [0, 1): with the same numbers a machine behaves the same. By chance where absent. */
+  /**
+   * The source of random numbers in [0, 1). The same sequence gives the same behavior. Defaults to the `Random` port.
+   */
   readonly draw?: () => number;
 }
 

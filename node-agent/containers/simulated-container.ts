@@ -1,15 +1,15 @@
-/** What a simulated container does, told by its labels; and what it prints. Pure. */
+/** The behavior and output of a simulated container, as configured by its labels. Pure. */
 import { parseDurationMs } from '../../schemas/go/duration.js';
 import { controllerOf, type Pod } from '../../schemas/meta/object.js';
 import type { ContainerSpec } from './container-runtime.js';
 
-/** Annotations of a pod with this prefix reach its containers as labels. */
+/** Pod annotations with this prefix are copied to its containers as labels. */
 export const SIMULATED_PREFIX = 'simulated.troupe.dev/';
 
 export interface SimulatedBehaviour {
   readonly startDelayMs: number | undefined;
   readonly stopDelayMs: number | undefined;
-  /** Undefined: runs until it is stopped. */
+  /** If undefined, the container runs until it is stopped. */
   readonly exitAfterMs: number | undefined;
   readonly exitCode: number;
   readonly neverReady: boolean;
@@ -18,7 +18,11 @@ export interface SimulatedBehaviour {
   readonly startError: string | undefined;
 }
 
-/** `simulated.troupe.dev/{start-delay,stop-delay,exit-after,exit-code,init-exit-code,never-ready,start-error}`; init containers end by themselves, and so do those of Jobs. */
+/**
+ * Reads the labels
+ * `simulated.troupe.dev/{start-delay,stop-delay,exit-after,exit-code,init-exit-code,never-ready,start-error}`. Init
+ * containers and the containers of Jobs exit by themselves.
+ */
 export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehaviour {
   const label = (name: string) => spec.labels[SIMULATED_PREFIX + name];
   const ends = spec.kind === 'init' && spec.labels[SIDECAR_LABEL] !== 'true';
@@ -33,15 +37,15 @@ export function behaviourOf(spec: ContainerSpec, initMs: number): SimulatedBehav
   };
 }
 
-/** On restartable init containers, which don't end by themselves. */
+/** Marks restartable init containers, which do not exit by themselves. */
 const SIDECAR_LABEL = 'io.troupe.sidecar';
 const UNREADY_PORTS_LABEL = 'io.troupe.unready-ports';
-/** On the containers of pods that run to completion. */
+/** Marks the containers of pods that run to completion. */
 const JOB_LABEL = 'io.troupe.job';
 
 const usualLife = ({ labels }: ContainerSpec): string | undefined => (labels[JOB_LABEL] === 'true' ? '1s' : undefined);
 
-/** What the agent tells of a container by labels, for `behaviourOf`. */
+/** Returns the labels that the agent sets on a container for `behaviourOf`. */
 export function simulatedLabels(pod: Pod, isSidecar: boolean): Readonly<Record<string, string>> {
   const told = Object.entries(pod.metadata.annotations ?? {}).filter(([name]) => name.startsWith(SIMULATED_PREFIX));
   const isNeverReady = pod.metadata.annotations?.[`${SIMULATED_PREFIX}never-ready`] === 'true';
@@ -71,7 +75,7 @@ function portsOf({ spec }: Pod): readonly number[] {
 const durationOf = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : parseDurationMs(text);
 
-/** A few commands that people and probes try; everything else succeeds and says what it was. */
+/** Simulates a few commands that users and probes commonly run. Any other command succeeds and echoes itself. */
 export function simulatedExec(
   spec: ContainerSpec,
   neverReady: boolean,

@@ -1,4 +1,4 @@
-/** The log of a simulated container: made when it is read, and nothing is kept. Pure. */
+/** Generates a simulated container's log on demand, without storing anything. Pure. */
 import type { LogOptions } from '../../schemas/messages/node-link.js';
 import type { ContainerState } from './container-runtime.js';
 
@@ -7,7 +7,7 @@ interface Line {
   readonly text: string;
 }
 
-/** The bytes that a reader with these options gets. */
+/** Returns the log as a reader with these options sees it. */
 export function simulatedLog(state: ContainerState, options: LogOptions, nowMs: number): Uint8Array {
   if (options.stream === 'Stderr') return new Uint8Array();
   let lines = linesOf(state);

@@ -1,6 +1,6 @@
-/** The addresses of simulated pods of one process, so that probes between nodes find whom they ask. */
+/** Registers the addresses of all simulated pods in one process, so that probes find them from any node. */
 export interface SimulatedListener {
-  /** Does the pod with this address answer on the port? */
+  /** Whether the pod with this address responds. */
   healthy(): boolean;
 }
 
@@ -11,7 +11,7 @@ export class SimulatedNetwork {
   readonly #listeners = new Map<string, SimulatedListener>();
   #next = 0;
 
-  /** A free address. Throws RangeError once four million are taken. */
+  /** Allocates a free address. Throws RangeError once all four million are taken. */
   take(listener: SimulatedListener): string {
     for (let tries = 0; tries <= COUNT; tries++) {
       const n = FIRST + (this.#next++ % COUNT);
@@ -23,7 +23,7 @@ export class SimulatedNetwork {
     throw new RangeError('no simulated address is free');
   }
 
-  /** A known address again, after the process that simulates has restarted. False if another has it by now. */
+  /** Reclaims a known address after the process has restarted. Returns false if another pod has it by now. */
   claim(ip: string, listener: SimulatedListener): boolean {
     if (this.#listeners.has(ip)) return false;
     this.#listeners.set(ip, listener);

@@ -1,8 +1,8 @@
-/** What listens on every port of a simulated pod. */
+/** The server that listens on every port of a simulated pod. */
 import type { BusStream } from '../../bus/stream.js';
 import { streamChannel } from '../../schemas/messages/node-link.js';
 
-/** Answers the first bytes with one line over HTTP, and ends. */
+/** Replies to the first bytes received with a one-line HTTP response and closes. */
 export async function answerHttp(pod: string, port: number, stream: BusStream): Promise<void> {
   for await (const frame of stream.frames) {
     if (frame.data.length === 0) break;

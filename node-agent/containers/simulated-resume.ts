@@ -1,4 +1,4 @@
-/** What a pod's status says of its simulated containers → the containers. Pure. */
+/** Reconstructs a pod's simulated containers from its status. Pure. */
 import type { ContainerStatus, Pod } from '../../schemas/meta/object.js';
 import { parseTime } from '../../schemas/meta/time.js';
 import type { ContainerSpec, ContainerState, SandboxSpec } from './container-runtime.js';
@@ -13,7 +13,7 @@ export interface ResumedPod {
   readonly containers: readonly { readonly spec: ContainerSpec; readonly state: ContainerState }[];
 }
 
-/** Undefined for a pod of which nothing ran, or whose containers were not simulated. */
+/** Returns undefined if nothing of the pod ran or its containers were not simulated. */
 export function resumedPod(pod: Pod, nowMs: number): ResumedPod | undefined {
   const { status, metadata } = pod;
   if (status?.phase !== 'Running' && status?.phase !== 'Pending') return undefined;

@@ -1,6 +1,7 @@
 /**
- * A ContainerRuntime without containers: pods walk through their life on the port clock. It is the machine, so it outlives the agent that uses it.
- * With delays of 0 nothing waits for a timer, so that thousands of pods start in one turn.
+ * A ContainerRuntime without real containers: pods go through their lifecycle on the Clock port. It represents the
+ * machine, so it outlives the agent that uses it. With delays of 0 no timers are involved, so thousands of pods start
+ * in one event loop turn.
  */
 import type { BusStream } from '../../bus/stream.js';
 import type { Clock, Timer } from '../../runtime/process/clock.js';
@@ -102,7 +103,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     if (known) return known.state;
     if (this.options.sandboxDelayMs) await sleep(this.options.clock, this.options.sandboxDelayMs);
     const made = this.#sandboxes.get(this.#byIdentity.get(identity) ?? '');
-    if (made) return made.state; // An agent that died while it asked, and the one after it, ask for the same.
+    if (made) return made.state; // An agent that died during the call and its successor request the same sandbox.
     if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
     const id = this.#newId();
     const ips = spec.hostNetwork ? [] : [this.#network.take({ healthy: () => this.#healthy(id) })];
@@ -225,7 +226,10 @@ export class SimulatedRuntime implements ContainerRuntime {
     this.#remove(id);
   }
 
-  /** Every image is here, unless its name begins with `missing` (after the last slash). It has a non-root user, unless its name begins with `root`. */
+  /**
+   * Every image exists unless its last path segment starts with `missing`. It has a non-root user unless that segment
+   * starts with `root`.
+   */
   async image(reference: string): Promise<ImageInfo | undefined> {
     this.#reachable();
     if (isMissing(reference)) return undefined;
@@ -250,7 +254,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     );
   }
 
-  /** Nobody reads its files. */
+  /** Does nothing, since simulated containers read no files. */
   async unpackImage(): Promise<void> {}
 
   async listImages(): Promise<readonly { id: string; names: readonly string[]; sizeBytes: number }[]> {
@@ -286,7 +290,7 @@ export class SimulatedRuntime implements ContainerRuntime {
       await Promise.race([stream.closed, this.#endOf(container)]);
   }
 
-  /** Answers every request with one line of HTTP. */
+  /** Replies to every request with a one-line HTTP response. */
   async portForward(sandboxId: string, port: number, stream: BusStream): Promise<void> {
     const sandbox = this.#sandboxes.get(sandboxId);
     if (!sandbox) throw new RuntimeError('not-found', `sandbox ${sandboxId} not found`);
@@ -303,8 +307,9 @@ export class SimulatedRuntime implements ContainerRuntime {
   }
 
   /**
-   * Simulated containers live in this process: after its restart those that the control plane knows to run are made again, with their ids, addresses and
-   * start times, as a machine would have kept them. Does nothing for pods that are here.
+   * Simulated containers live in this process. After a restart, this recreates those that the control plane considers
+   * running, with their IDs, addresses and start times, as a real machine would have kept them. Skips pods that already
+   * exist.
    */
   resume(pods: readonly Pod[]): {
     readonly sandboxes: readonly Sandbox[];
@@ -347,7 +352,10 @@ export class SimulatedRuntime implements ContainerRuntime {
     container.timer = this.options.clock.after(Math.max(0, leftMs), () => this.#exit(state.id, behaviour.exitCode));
   }
 
-  /** What answers at a port of the node itself: its hostNetwork pods. Undefined if none of them runs. */
+  /**
+   * Returns the listener on a port of the node itself, which is served by its hostNetwork pods. Undefined if none is
+   * running.
+   */
   hostListener(port: number): SimulatedListener | undefined {
     const running = [...this.#sandboxes.values()]
       .flatMap(({ spec, containers }) => (spec.hostNetwork ? [...containers] : []))
@@ -357,19 +365,19 @@ export class SimulatedRuntime implements ContainerRuntime {
     return { healthy: () => !running.some(({ behaviour }) => behaviour.unreadyHostPorts.includes(port)) };
   }
 
-  // What tests and the chaos of the simulation do to the machine.
+  // Fault injection for tests and the simulation.
 
-  /** While down every call is refused as `unavailable`; containers run on. */
+  /** While down, every call fails as `unavailable`. Containers keep running. */
   setDown(down: boolean): void {
     this.#down = down;
   }
 
-  /** Ends a running container from outside, as `docker kill` would. */
+  /** Kills a running container externally, like `docker kill`. */
   crash(id: string, exitCode = 137, oomKilled = false): void {
     this.#exit(id, exitCode, exitCode > 128 ? exitCode - 128 : undefined, oomKilled);
   }
 
-  /** Ends a sandbox from outside. */
+  /** Kills a sandbox externally. */
   crashSandbox(id: string): void {
     const sandbox = this.#sandboxes.get(id);
     if (!sandbox?.state.running) return;
@@ -377,7 +385,7 @@ export class SimulatedRuntime implements ContainerRuntime {
     for (const watcher of this.#watchers) watcher({ kind: 'sandbox-exited', id, pod: sandbox.spec.pod });
   }
 
-  /** The machine went down and up again: nothing runs any more, what was created is still there. */
+  /** Simulates a reboot: all sandboxes and containers stop but still exist. */
   reboot(): void {
     for (const id of this.#containers.keys()) this.#exit(id, 255);
     for (const sandbox of this.#sandboxes.values()) sandbox.state = { ...sandbox.state, running: false };
@@ -439,14 +447,14 @@ export class SimulatedRuntime implements ContainerRuntime {
     for (const watcher of this.#watchers) watcher({ kind, id: state.id, pod: state.pod });
   }
 
-  /** 64 hexadecimal digits, as Docker's: a number of this machine's, then what makes the machine's its own. */
+  /** Returns 64 hexadecimal digits, like Docker's IDs: a serial number followed by the machine's ID. */
   #newId(): string {
     this.#serial++;
     return this.#serial.toString(16).padStart(8, '0') + this.#machineId;
   }
 }
 
-/** That of distroless images. */
+/** The user of distroless images. */
 const NON_ROOT_USER = '65532';
 const NEWEST_LINE: LogOptions = { follow: false, previous: false, timestamps: false, tailLines: 1 };
 const identityOf = (spec: ContainerSpec): string => `${spec.pod.uid}/${spec.name}/${spec.attempt}`;

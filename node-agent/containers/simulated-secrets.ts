@@ -5,7 +5,7 @@
 import type { Container, Pod } from '../../schemas/meta/object.js';
 import { SIMULATED_PREFIX } from './simulated-container.js';
 
-/** The annotation `simulated.troupe.dev/missing-secrets` (`ignore` or `wait`) decides for any pod. */
+/** The annotation `simulated.troupe.dev/missing-secrets` (`ignore` or `wait`) overrides this for any pod. */
 export function ignoresMissingSecrets({ metadata }: Pod): boolean {
   const choice = metadata.annotations?.[`${SIMULATED_PREFIX}missing-secrets`];
   if (choice !== undefined) return choice === 'ignore';

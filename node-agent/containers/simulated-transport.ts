@@ -1,10 +1,13 @@
-/** Probes of simulated pods: found by address, and healthy while their containers run. */
+/** Probes simulated pods. They are found by address and are healthy while their containers run. */
 import type { HttpProbeRequest, ProbeTransport } from '../probes/probe-transport.js';
 import type { SimulatedListener, SimulatedNetwork } from './simulated-network.js';
 import type { SimulatedRuntime } from './simulated-runtime.js';
 
 export class SimulatedTransport implements ProbeTransport {
-  /** `node` answers for every address that is no pod's: hostNetwork pods are probed at the node's, or at localhost. */
+  /**
+   * `node` serves every address that is not a pod's, because hostNetwork pods are probed at the node's address or at
+   * localhost.
+   */
   constructor(
     private readonly network: SimulatedNetwork,
     private readonly node?: Pick<SimulatedRuntime, 'hostListener'>,

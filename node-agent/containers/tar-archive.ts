@@ -1,4 +1,7 @@
-/** The smallest tar writer that `docker import` and `docker load` take: ustar, names up to 100 bytes, no owners but root. */
+/**
+ * A minimal tar writer for `docker import` and `docker load`: ustar format, names up to 100 bytes, everything owned by
+ * root.
+ */
 export type TarEntry =
   | { readonly kind: 'file'; readonly name: string; readonly content: Uint8Array; readonly mode: number }
   | { readonly kind: 'directory'; readonly name: string; readonly mode: number }
@@ -19,7 +22,7 @@ function header(entry: TarEntry): Buffer {
   block.write(octal(0, 7), 108);
   block.write(octal(0, 7), 116);
   block.write(octal(entry.kind === 'file' ? entry.content.length : 0, 11), 124);
-  block.write(octal(0, 11), 136); // A fixed time keeps the archive, and so the image, the same each time.
+  block.write(octal(0, 11), 136); // A fixed time makes the archive, and so the image, reproducible.
   block.write('        ', 148);
   block.write(TYPE_FLAGS[entry.kind], 156);
   if (entry.kind === 'symlink') block.write(entry.target, 157);
@@ -30,7 +33,7 @@ function header(entry: TarEntry): Buffer {
   return block;
 }
 
-/** The archive's bytes. Throws RangeError for a name over 100 bytes. */
+/** Returns the archive's bytes. Throws RangeError for a name over 100 bytes. */
 export function tarArchive(entries: readonly TarEntry[]): Buffer {
   const parts: Uint8Array[] = [];
   for (const entry of entries) {

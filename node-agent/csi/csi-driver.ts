@@ -1,24 +1,24 @@
-/** One storage driver on this node. Repeatable, all of it, as CSI demands of drivers. Throws GrpcError. */
+/** The client for one CSI driver on this node. All calls are idempotent, as CSI requires, and throw GrpcError. */
 import type { NodeDriver } from '../../schemas/messages/csi-volumes.js';
 import type { Method } from '../../runtime/grpc/grpc-call.js';
 import type { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import type { Fields, Message } from '../../runtime/grpc/protobuf.js';
 import { getCapabilities, getNode, nodeCan } from './csi-messages.js';
 
-/** As the kubelet's. */
+/** The same timeout as the kubelet's. */
 const CALL_MS = 120_000;
 
 export class CsiDriver {
   private constructor(
     readonly name: string,
     private readonly client: GrpcClient,
-    /** Numbers of `nodeCan`. */
+    /** Values of `nodeCapabilities`. */
     readonly can: ReadonlySet<number>,
     readonly node: NodeDriver,
     readonly topology: Readonly<Record<string, string>>,
   ) {}
 
-  /** Asks it what it can do. */
+  /** Queries the driver's capabilities and node information. */
   static async meet(name: string, client: GrpcClient): Promise<CsiDriver> {
     const [{ capabilities = [] }, { id = '', volumesMax = 0, topology }] = await Promise.all([
       client.call(getCapabilities, {}, CALL_MS),
@@ -34,7 +34,7 @@ export class CsiDriver {
     return new CsiDriver(name, client, new Set(capabilities.map(({ rpc }) => rpc?.type ?? 0)), node, segments);
   }
 
-  /** Volumes are prepared once per node, and then given to pods. */
+  /** Whether volumes are staged once per node before they are published to pods. */
   get stages(): boolean {
     return this.can.has(nodeCan.stage);
   }

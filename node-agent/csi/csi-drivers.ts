@@ -1,4 +1,4 @@
-/** The storage drivers that run on this node, and what the API is told of them. */
+/** Tracks the CSI drivers on this node and reports them to the API. */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
@@ -8,7 +8,7 @@ import type { ToldDrivers } from './node-plugins.js';
 import type { PluginKind } from './plugin-registry.js';
 
 const TELL_AGAIN_MS = 10_000;
-/** Whoever deletes the Node deletes what it says of drivers. */
+/** Drivers are reported again periodically, because deleting the Node also deletes that information. */
 const REMIND_MS = 300_000;
 
 export class CsiDrivers implements PluginKind {
@@ -22,7 +22,7 @@ export class CsiDrivers implements PluginKind {
     private readonly tell: (drivers: ToldDrivers) => Promise<void>,
   ) {}
 
-  /** Throws VolumeError where it isn't there: it may come. */
+  /** Throws VolumeError if the driver is not registered (yet). */
   get(name: string): CsiDriver {
     const driver = this.#drivers.get(name);
     if (driver) return driver;
@@ -54,7 +54,7 @@ export class CsiDrivers implements PluginKind {
     for (const driver of this.#drivers.values()) driver.close();
   }
 
-  /** Never rejects: while nobody can be told, pods here can be served all the same. */
+  /** Never rejects: pods can use the drivers even while the API is unreachable. */
   async #tellAll(): Promise<void> {
     this.#telling?.cancel();
     const all = [...this.#drivers.values()];

@@ -1,4 +1,7 @@
-/** What a node asks of a storage driver, and of the sidecar that registers it: https://github.com/container-storage-interface/spec, and the kubelet's `pluginregistration`. */
+/**
+ * The gRPC messages that a node sends to a CSI driver and to its registrar sidecar. See
+ * https://github.com/container-storage-interface/spec and the kubelet's `pluginregistration`.
+ */
 import { flag, list, message, text, textMap, whole } from '../../runtime/grpc/protobuf.js';
 
 const nothing = {} as const;

@@ -1,15 +1,15 @@
-/** What a node asks of a storage driver to mount a volume. Pure. */
+/** Builds the CSI requests that mount a volume. Pure. */
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import { capabilityOf, type CsiVolume } from './csi-volume.js';
 
 export interface Mounting {
   readonly volume: CsiVolume;
   readonly facts: CsiFacts;
-  /** Numbers of `nodeCan`. */
+  /** Values of `nodeCapabilities`. */
   readonly can: ReadonlySet<number>;
-  /** Who may write: the pod's fsGroup. */
+  /** The pod's fsGroup, which gets write access. */
   readonly gid?: number | undefined;
-  /** Absent where the driver prepares nothing for the whole node. */
+  /** Absent if the driver does not stage volumes. */
   readonly stagingPath?: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export const stageRequest = (mounting: Mounting) => ({
   context: mounting.volume.attributes,
 });
 
-/** `told`: as `volumeContext` says. */
+/** `podContext` is the result of `volumeContext`. */
 export const publishRequest = (
   mounting: Mounting,
   targetPath: string,

@@ -1,6 +1,7 @@
 /**
- * The process of a sandbox: an ELF file of some 250 bytes, so that it needs no download and runs on any Linux. As process 1 it ignores SIGCHLD, by
- * which the kernel reaps orphans for it (pods that share a process namespace), ends on SIGTERM, and otherwise waits.
+ * Generates the pause executable of sandboxes: an ELF file of about 250 bytes that needs no download and runs on any
+ * Linux. As PID 1 it ignores SIGCHLD, so that the kernel reaps orphans in a shared process namespace. It exits on
+ * SIGTERM and otherwise sleeps.
  */
 const BASE = 0x400000n;
 const HEADERS = 120; // ELF header (64) and one program header (56).
@@ -78,7 +79,7 @@ function codeArm64(ignoreOffset: number, endOffset: number): Buffer {
   syscall();
   const wait = words.length;
   for (const register of [0, 1, 2, 3]) mov(register, 0);
-  mov(8, 73); // ppoll of nothing: there is no pause here
+  mov(8, 73); // ppoll with no descriptors: arm64 has no pause syscall
   syscall();
   words.push(0x14000000 | ((wait - words.length) & 0x3ffffff));
   mov(0, 0); // handler
@@ -89,7 +90,7 @@ function codeArm64(ignoreOffset: number, endOffset: number): Buffer {
   return code;
 }
 
-/** The executable's bytes, the same each time. */
+/** Returns the executable's bytes. The result is deterministic. */
 export function pauseElf(architecture: PauseArchitecture): Buffer {
   const x86 = architecture === 'x86_64';
   const codeSize = x86 ? codeX86(0, 0).length : codeArm64(0, 0).length;

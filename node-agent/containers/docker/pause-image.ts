@@ -1,4 +1,4 @@
-/** The image of all sandboxes, made on the machine: nothing is downloaded for it. */
+/** Builds the sandbox image locally, so that nothing has to be downloaded. */
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { tarArchive } from '../tar-archive.js';
@@ -8,7 +8,7 @@ import { pauseElf } from './pause-elf.js';
 
 export const PAUSE_IMAGE = 'troupe/pause:1';
 
-/** Makes the image where it is absent. Repeatable; throws RuntimeError. */
+/** Builds the image if it is missing. Idempotent. Throws RuntimeError. */
 export async function ensurePauseImage(engine: Engine): Promise<void> {
   if (await engine.find((docker) => docker.getImage(PAUSE_IMAGE).inspect())) return;
   const { Architecture } = (await engine.call((docker) => docker.info())) as { Architecture: string };

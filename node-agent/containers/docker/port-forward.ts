@@ -1,4 +1,4 @@
-/** Connections into a sandbox's network. */
+/** Opens connections into a sandbox's network namespace, for port-forward. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -12,13 +12,16 @@ import type { RootProcess, StartAsRoot } from '../docker-root-process.js';
 const CONNECT_MS = 5_000;
 
 export interface ForwardTarget {
-  /** The sandbox's process, as this machine counts. */
+  /** The PID of the sandbox's process on the host. */
   readonly pid: number;
   readonly hostNetwork: boolean;
   readonly ips: readonly string[];
 }
 
-/** Runs inside the sandbox's network: joins its stdin and stdout to the port; says why it can't, and ends with 1. */
+/**
+ * Runs in the sandbox's network namespace and connects its stdin and stdout to the port. On failure it prints the error
+ * and exits with 1.
+ */
 const HELPER = `
 const net = require('node:net');
 const port = Number(process.argv[1]);
@@ -65,7 +68,10 @@ async function dialFirst(hosts: readonly string[], port: number, clock: Clock): 
   throw failure;
 }
 
-/** A server that listens on the pod's own loopback can only be reached from inside: setns is not Node's, so a helper process enters by nsenter. */
+/**
+ * A server on the pod's loopback interface is reachable only from inside the namespace. Node has no setns, so a helper
+ * process enters it with nsenter.
+ */
 async function dialInside(pid: number, port: number, startAsRoot?: StartAsRoot): Promise<Duplex> {
   const command = ['nsenter', '-t', String(pid), '-n', process.execPath, '-e', HELPER, String(port)];
   return joined(startAsRoot ? await startAsRoot(command) : await started(command));
@@ -77,7 +83,7 @@ async function started([program = '', ...args]: readonly string[]): Promise<Root
   return helper;
 }
 
-/** The helper's connection, once it has one. */
+/** Resolves with the helper's stdio as a stream once it has connected. */
 function joined(helper: RootProcess): Promise<Duplex> {
   const { stdin, stdout, stderr } = helper;
   return new Promise((resolve, reject) => {
@@ -93,7 +99,10 @@ function joined(helper: RootProcess): Promise<Duplex> {
   });
 }
 
-/** `localhost` of the pod first where that is cheap, as kubelet has it. Throws RuntimeError `start-failed` with kubelet's words. */
+/**
+ * Tries the pod's IP addresses first, which is cheap, and then its `localhost`, which is what the kubelet uses. Throws
+ * RuntimeError `start-failed` with the kubelet's message.
+ */
 export async function dialSandbox(
   target: ForwardTarget,
   port: number,
@@ -134,7 +143,7 @@ async function pumpOut(connection: Duplex, stream: BusStream): Promise<void> {
   stream.end(streamChannel.data);
 }
 
-/** Both ways until the server has ended or the client is gone; each side's end is passed on as such. */
+/** Copies data in both directions until the server closes or the client disconnects. Half-closes are propagated. */
 export async function forward(connection: Duplex, stream: BusStream): Promise<void> {
   connection.on('error', () => {});
   pumpIn(stream, connection).catch(() => {});

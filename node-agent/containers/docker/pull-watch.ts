@@ -1,22 +1,22 @@
-/** Tells pulls that have stalled from those that wait for their turn: Docker downloads only a few layers at a time, of all pulls together. */
+/** Distinguishes stalled pulls from queued ones. Docker downloads only a few layers at a time across all pulls. */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 
-/** A pull that says nothing for so long has stalled. */
+/** A pull that reports no progress for this long has stalled. */
 export const PULL_SILENCE_MS = 120_000;
 
 export interface PullProgress {
   readonly status?: string;
-  /** The layer's. */
+  /** The layer ID. */
   readonly id?: string;
 }
 
 export class PullWatch {
-  /** Monotonic: when any pull last said something. */
+  /** The monotonic time at which any pull last reported progress. */
   #heardMs = 0;
 
   constructor(private readonly clock: Clock) {}
 
-  /** `stalled` is called once, unless the pull ends before. */
+  /** Watches one pull. Calls `stalled` once if it stalls before it finishes. */
   begin(stalled: () => void): { heard(progress: PullProgress): void; end(): void } {
     const queued = new Map<string, string>();
     let timer: Timer;
@@ -36,7 +36,10 @@ export class PullWatch {
     };
   }
 
-  /** Not every engine says of a layer that it waits. Then it does while others move on. */
+  /**
+   * Whether the pull is active rather than queued. Not every engine reports waiting layers; a layer then counts as
+   * queued while other pulls make progress.
+   */
   #isInTurn(queued: ReadonlyMap<string, string>): boolean {
     if ([...queued.values()].includes('Waiting')) return false;
     return queued.size === 0 || this.clock.monotonic() - this.#heardMs >= PULL_SILENCE_MS;

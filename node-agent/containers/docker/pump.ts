@@ -1,4 +1,4 @@
-/** Moves bytes between a hijacked connection to Docker and a BusStream, at the pace of the slower. */
+/** Copies bytes between a hijacked Docker connection and a BusStream, with backpressure. */
 import type { Socket } from 'node:net';
 import type { BusStream } from '../../../bus/stream.js';
 import { streamChannel } from '../../../schemas/messages/node-link.js';
@@ -6,9 +6,12 @@ import { FrameParser, RawParser } from './frames.js';
 
 export interface PumpOptions {
   readonly tty: boolean;
-  /** Whether the client's input is for the process. */
+  /** Whether to forward the client's input to the process. */
   readonly stdin: boolean;
-  /** The terminal's new size, in characters. What is typed after it waits for it, so that a program started with a size sees it. */
+  /**
+   * Resizes the terminal, in characters. Later input waits for the resize, so that a command started afterwards sees
+   * the new size.
+   */
   readonly onResize: (size: { readonly w: number; readonly h: number }) => Promise<unknown>;
   readonly onOutput?: () => void;
 }
@@ -24,7 +27,7 @@ function whenDrained(socket: Socket, data: Uint8Array): Promise<void> {
   });
 }
 
-/** `{"Width":80,"Height":24}`; what is not that is ignored. */
+/** Parses `{"Width":80,"Height":24}`. Anything else is ignored. */
 function sizeOf(data: Uint8Array): { w: number; h: number } | undefined {
   try {
     const { Width: w, Height: h } = JSON.parse(Buffer.from(data).toString()) as { Width?: number; Height?: number };
@@ -57,13 +60,16 @@ async function pumpOut(socket: Socket, stream: BusStream, { tty, onOutput }: Pum
   }
 }
 
-/** Resolves when the process's output has ended (`output-ended`) or the client is gone (`client-gone`); the connection is closed then. */
+/**
+ * Resolves when the process's output has ended (`output-ended`) or the client has disconnected (`client-gone`), and
+ * closes the connection.
+ */
 export async function pump(
   socket: Socket,
   stream: BusStream,
   options: PumpOptions,
 ): Promise<'output-ended' | 'client-gone'> {
-  socket.on('error', () => {}); // It shows as the output's end.
+  socket.on('error', () => {}); // An error shows as the end of the output.
   pumpIn(stream, socket, options).catch(() => {});
   const ended = pumpOut(socket, stream, options).then(
     () => 'output-ended' as const,

@@ -1,6 +1,6 @@
 import { type Engine, messageOf } from './engine.js';
 
-/** Kills and removes a container with its anonymous volumes. Succeeds for one that is gone or going. */
+/** Kills and removes a container with its anonymous volumes. Succeeds if it is already gone or being removed. */
 export async function removeForcibly(engine: Engine, id: string): Promise<void> {
   try {
     await engine.heavy((docker) => docker.getContainer(id).remove({ force: true, v: true }));

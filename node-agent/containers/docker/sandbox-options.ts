@@ -1,9 +1,9 @@
-/** SandboxSpec → what Docker's create takes: pure. */
+/** Translates a SandboxSpec into Docker's create options. Pure. */
 import type { ContainerCreateOptions } from 'dockerode';
 import type { PortMapping, SandboxSpec } from '../container-runtime.js';
 import { labels, type Owner, sandboxLabels, sandboxNameOf } from './identity.js';
 
-/** Below every container of a pod, so that memory pressure takes the pod's containers first. */
+/** Lower than any container's, so that the OOM killer picks a pod's containers before its sandbox. */
 const OOM_SCORE_ADJ = -998;
 
 const portKey = ({ containerPort, protocol }: PortMapping) => `${containerPort}/${protocol.toLowerCase()}`;
@@ -22,21 +22,24 @@ function dnsOptions(dns: SandboxSpec['dns']) {
   return { Dns: [...dns.servers], DnsSearch: [...dns.searches], DnsOptions: [...dns.options] };
 }
 
-/** What the machine offers to sandboxes. */
+/** The node-specific inputs for creating a sandbox. */
 export interface SandboxSurroundings {
-  /** Holds the waiting process. */
+  /** The pause image. */
   readonly image: string;
-  /** The Docker network of pods that don't use the host's. */
+  /** The Docker network for pods that do not use the host network. */
   readonly network: string;
   readonly oomScoreAdjMin: number;
-  /** Given to it by the agent, which joins it to the network itself. */
+  /** Set if the agent assigns the address and connects the sandbox itself. */
   readonly address?: string | undefined;
   readonly secondAddress?: string | undefined;
-  /** The machine knows IPv6. */
+  /** The kernel supports IPv6. */
   readonly hasIpv6?: boolean;
 }
 
-/** A new network may take these over from a machine that has switched IPv6 off, and the pod's own ::1 would go with them. */
+/**
+ * A new network namespace may inherit these settings from a host that has disabled IPv6, and the pod would then lose
+ * its ::1.
+ */
 const IPV6_ON = { 'net.ipv6.conf.all.disable_ipv6': '0', 'net.ipv6.conf.default.disable_ipv6': '0' };
 
 export function sandboxOptions(
@@ -57,7 +60,8 @@ export function sandboxOptions(
     },
     ...(spec.hostNetwork ? {} : { Hostname: spec.hostname }),
     ExposedPorts: ports.exposed,
-    // Also with the mode `none` Docker would set up a network, by a process of its own that takes half of a sandbox's start.
+    // Even in mode `none`, Docker would set up a network with a separate process, which takes half of a sandbox's start
+    // time.
     ...(address && { NetworkDisabled: true }),
     HostConfig: {
       NetworkMode: spec.hostNetwork ? 'host' : address ? 'none' : network,

@@ -1,4 +1,4 @@
-/** Sandboxes: one waiting container per pod that holds its network, IPC and (if asked) process namespace. */
+/** Manages sandboxes: one pause container per pod that holds its network, IPC and optionally its PID namespace. */
 import { existsSync } from 'node:fs';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { RootWork } from '../../root-work/root-tasks.js';
@@ -47,10 +47,13 @@ function namespacesOf(found: ContainerInspectInfo): SandboxNamespaces {
   };
 }
 
-/** Other runtimes of containers look at the network only when they begin. */
+/**
+ * Whether Docker must set up the network. Alternative low-level runtimes read the network configuration only at
+ * startup.
+ */
 const needsDocker = ({ hostNetwork, runtimeHandler }: SandboxSpec) => hostNetwork || runtimeHandler !== undefined;
 
-/** Undefined where it has none, or Docker has opened them. */
+/** Returns the host ports that the agent manages, or undefined if there are none or Docker has published them. */
 function portsOf({ labels: known }: Sandbox): readonly PortMapping[] | undefined {
   const text = known[labels.ports];
   return text === undefined ? undefined : JSON.parse(text);
@@ -60,7 +63,7 @@ function startFailed(error: unknown): never {
   throw new RuntimeError('start-failed', messageOf(error));
 }
 
-/** The kernel knows it: pods have their own `::1` also where the machine has switched IPv6 off for itself. */
+/** The kernel supports IPv6. Pods then get their own `::1` even if the host has disabled IPv6 for itself. */
 const hasIpv6 = existsSync('/proc/sys/net/ipv6/conf');
 
 export class DockerSandboxes {
@@ -78,14 +81,14 @@ export class DockerSandboxes {
   ) {}
 
   async create(spec: SandboxSpec, isWanted = () => true): Promise<Sandbox> {
-    // Docker maps users for all of its containers or for none.
+    // Docker remaps users for all containers or for none.
     if (spec.ownUsers)
       throw new RuntimeError('invalid', "can't set `spec.hostUsers: false`, runtime does not support user namespaces");
     await this.prepare();
     if (spec.runtimeHandler !== undefined) await this.checkHandler(spec.runtimeHandler);
     const id = await this.createOnce(spec, isWanted);
     const before = id.existed ? await this.inspect(id.id) : undefined;
-    // One that has run and ended stays ended: the agent asks for the next attempt.
+    // A sandbox that has exited stays exited; the agent then requests the next attempt.
     if (before && before.State.Status !== 'created') return this.opened(await this.joined(before, 'rejoin'));
     await this.start(id.id);
     const found = await this.inspect(id.id);
@@ -93,7 +96,10 @@ export class DockerSandboxes {
     return this.opened(await this.joined(found, 'join'));
   }
 
-  /** With its ports and policies, which one on the machine's own network hasn't. It stays for the next try, which finds it. */
+  /**
+   * Waits for the sandbox's network policies and host ports, which a host-network sandbox does not have. On failure the
+   * sandbox stays, and the next attempt finds it.
+   */
   private async opened(sandbox: Sandbox): Promise<Sandbox> {
     if (!sandbox.running || sandbox.ips.length === 0) return sandbox;
     await this.interfaces?.untilGuarded?.(sandbox.pod.uid);
@@ -101,13 +107,15 @@ export class DockerSandboxes {
     return sandbox;
   }
 
-  /** For one that is there already: its agent may have ended before it was joined to the network. */
+  /** Adopts an existing sandbox. The previous agent may have exited before connecting it to the network. */
   async adopt(id: string): Promise<Sandbox | undefined> {
     const found = await this.inspect(id);
     return found && this.joined(found, 'rejoin');
   }
 
-  /** Where it has an address of the agent's. One that can't be joined is of no use to anybody, and removed. */
+  /**
+   * Connects a sandbox whose address the agent assigned. A sandbox that cannot be connected is useless and is removed.
+   */
   private async joined(found: ContainerInspectInfo, how: 'join' | 'rejoin'): Promise<Sandbox> {
     const address = (found.Config.Labels as Labels)[labels.address];
     const sandbox = this.noted(found);
@@ -124,7 +132,10 @@ export class DockerSandboxes {
     return sandbox;
   }
 
-  /** The waiting process itself runs as any: it holds the network, and does nothing that anybody would have to be kept from. */
+  /**
+   * Checks that Docker has the runtime. The pause container itself uses the default one: it only holds the network and
+   * needs no isolation.
+   */
   private async checkHandler(handler: string): Promise<void> {
     const { Runtimes = {} } = (await this.engine.call((docker) => docker.info())) as { Runtimes?: object };
     if (!Object.hasOwn(Runtimes, handler))
@@ -136,7 +147,7 @@ export class DockerSandboxes {
     return found && this.noted(found);
   }
 
-  /** What a container of this sandbox joins. Throws `not-found`. */
+  /** Returns the namespaces that the sandbox's containers join. Throws `not-found`. */
   async namespaces(id: string): Promise<SandboxNamespaces> {
     const known = this.known.get(id);
     if (known) return known;
@@ -146,14 +157,17 @@ export class DockerSandboxes {
     return namespacesOf(found);
   }
 
-  /** The sandbox's process on this machine and its addresses, for who connects into it. Throws `not-found`. */
+  /** Returns the sandbox's host PID and addresses, for port-forward. Throws `not-found`. */
   async target(id: string): Promise<{ pid: number; hostNetwork: boolean; ips: readonly string[] }> {
     const found = await this.inspect(id);
     if (!found?.State.Running) throw new RuntimeError('not-found', `sandbox ${id} is not running`);
     return { pid: found.State.Pid, hostNetwork: namespacesOf(found).hostNetwork, ips: sandboxOf(found).ips };
   }
 
-  /** The waiting process has nothing to save, so it is killed at once. Its address is free then: a pod that has ended may stay for months. */
+  /**
+   * Kills the pause process immediately, since it has no state, and releases the address, since a terminated pod may
+   * stay for months.
+   */
   async stop(id: string): Promise<void> {
     await this.closePorts(id);
     await this.engine
@@ -164,7 +178,10 @@ export class DockerSandboxes {
     this.interfaces?.release(id);
   }
 
-  /** Before its interface goes, since a client that is led nowhere waits in vain. What fails is tried again with the next list. */
+  /**
+   * Closes host ports before the interface is removed, because clients would otherwise hang. A failure is retried at
+   * the next listing.
+   */
   private async closePorts(id: string): Promise<void> {
     if (this.hostPorts?.close(id)) await this.hostPorts.apply().catch(() => {});
   }
@@ -179,7 +196,7 @@ export class DockerSandboxes {
     if (isLeftToUs(parent)) await this.asRoot({ kind: 'cgroup', parent }).catch(() => {});
   }
 
-  /** The lowest oom_score_adj that Docker may give on this machine. */
+  /** The lowest oom_score_adj that Docker can set on this machine. */
   oomScoreAdjMin(): Promise<number> {
     this.oomScoreMin ??= lowestOomScoreAdj();
     return this.oomScoreMin;
@@ -194,7 +211,7 @@ export class DockerSandboxes {
     this.known.set(found.Id, namespacesOf(found));
     const sandbox = sandboxOf(found);
     if (found.State.Status === 'exited') this.hostPorts?.close(found.Id);
-    // One that has ended by itself keeps what it holds until it is stopped, since its containers may still run.
+    // A sandbox that exited by itself keeps its address until it is stopped, since its containers may still be running.
     if (sandbox.running || found.State.Status === 'created') this.hold(sandbox);
     return sandbox;
   }
@@ -219,11 +236,13 @@ export class DockerSandboxes {
         if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
         return docker.createContainer(createRequest(options));
       });
-      if (address !== undefined) this.interfaces?.hold(made.id, address); // It is free again also where the start fails.
+      // Ensures that the address is released even if the start fails.
+      if (address !== undefined) this.interfaces?.hold(made.id, address);
       return { id: made.id, existed: false };
     } catch (error) {
       if (address !== undefined) this.interfaces?.giveBack(address);
-      if ((error as RuntimeError).kind === 'not-found') this.ready = undefined; // The image was pruned: made again at the next try.
+      // The pause image was pruned. The next attempt rebuilds it.
+      if ((error as RuntimeError).kind === 'not-found') this.ready = undefined;
       const existing = await this.engine.find((docker) => docker.getContainer(sandboxNameOf(spec)).inspect());
       if (!existing) throw error;
       return { id: existing.Id, existed: true };
@@ -238,13 +257,13 @@ export class DockerSandboxes {
     try {
       await this.engine.urgent((docker) => docker.getContainer(id).start(), 'start-failed');
     } catch (error) {
-      // e.g. its host port is taken. What is left of it would be found by its name and never run.
+      // For example, its host port is taken. A leftover container would be found by name and never run.
       if ((error as RuntimeError).kind === 'start-failed') await this.remove(id).catch(() => {});
       throw error;
     }
   }
 
-  /** Makes what all sandboxes need. Repeatable; throws RuntimeError. */
+  /** Creates the pause image and the network. Idempotent. Throws RuntimeError. */
   prepare(): Promise<void> {
     this.ready ??= Promise.all([ensurePauseImage(this.engine), ensureNetwork(this.engine, this.network, this.owner)])
       .then(() => {})

@@ -1,4 +1,7 @@
-/** What Docker says that a container uses: for machines whose own counters can't be read from here, such as Docker Desktop's. Pure. */
+/**
+ * Converts Docker's container statistics, for machines whose cgroups cannot be read locally, such as Docker Desktop's
+ * VM. Pure.
+ */
 import type { ContainerStats } from 'dockerode';
 import type { DiskTraffic, MemoryDetails, NetworkTraffic, PacketCounts, Usage } from '../../kubelet-api/usage.js';
 
@@ -7,10 +10,10 @@ export interface EngineStats {
   readonly network: readonly NetworkTraffic[];
 }
 
-/** The kernel's `memory.stat`, whose names differ between versions of cgroups. */
+/** The kernel's `memory.stat`, whose keys differ between cgroup versions. */
 type Values = Readonly<Record<string, number>>;
 
-/** Version 2 of cgroups leaves some out. */
+/** cgroup v2 omits some fields. */
 type MemoryStats = Partial<ContainerStats['memory_stats']>;
 
 export function engineStats(stats: ContainerStats): EngineStats {

@@ -1,4 +1,7 @@
-/** Stops containers: one signal, then one KILL when the grace is over. A repeated stop may only shorten the grace, and signals nobody twice. */
+/**
+ * Stops containers with one stop signal and, after the grace period, one SIGKILL. A repeated stop can only shorten the
+ * grace period and sends no second signal.
+ */
 import type { Clock, Timer } from '../../../runtime/process/clock.js';
 import type { RuntimeError } from '../container-runtime.js';
 import { type Engine, messageOf } from './engine.js';
@@ -9,7 +12,7 @@ interface Stopping {
   timer: Timer;
 }
 
-/** Also the most that a grace period may be: a day. */
+/** One day, which is also the longest possible grace period. */
 const WAIT_MAX_MS = 86_400_000;
 
 export class Stopper {
@@ -20,7 +23,7 @@ export class Stopper {
     private readonly clock: Clock,
   ) {}
 
-  /** Resolves when the container has exited, or is gone. Throws RuntimeError. */
+  /** Resolves when the container has exited or is gone. Throws RuntimeError. */
   async stop(id: string, graceSeconds: number): Promise<void> {
     const found = await this.engine.find((docker) => docker.getContainer(id).inspect());
     if (!found?.State.Running) return;
