@@ -83,6 +83,7 @@ export async function buildBusyboxImage(
   const target = { repo: tag.slice(0, colon), tag: tag.slice(colon + 1), changes };
   const answer = await text(await docker.importImage(Readable.from([archive]), target));
   const last = JSON.parse(answer.trim().split('\n').at(-1) ?? '{}') as { status?: string; error?: string };
-  if (!last.status?.startsWith('sha256:')) throw new Error(last.error ?? `docker import answered ${answer}`);
+  if (!last.status?.startsWith('sha256:'))
+    throw new Error(last.error ?? `unexpected response from docker import: ${answer}`);
   return last.status;
 }

@@ -20,7 +20,7 @@ export class SimulatedNetwork {
       this.#listeners.set(ip, listener);
       return ip;
     }
-    throw new RangeError('no simulated address is free');
+    throw new RangeError('no simulated pod IP address is available');
   }
 
   /** Reclaims a known address after the process has restarted. Returns false if another pod has it by now. */

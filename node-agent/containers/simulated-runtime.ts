@@ -104,7 +104,8 @@ export class SimulatedRuntime implements ContainerRuntime {
     if (this.options.sandboxDelayMs) await sleep(this.options.clock, this.options.sandboxDelayMs);
     const made = this.#sandboxes.get(this.#byIdentity.get(identity) ?? '');
     if (made) return made.state; // An agent that died during the call and its successor request the same sandbox.
-    if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
+    if (!isWanted())
+      throw new RuntimeError('unwanted', `pod ${spec.pod.name} was terminated while its sandbox was queued`);
     const id = this.#newId();
     const ips = spec.hostNetwork ? [] : [this.#network.take({ healthy: () => this.#healthy(id) })];
     const state: Sandbox = {

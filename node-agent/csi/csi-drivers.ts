@@ -31,7 +31,7 @@ export class CsiDrivers implements PluginKind {
 
   async add(name: string, endpoint: string, versions: readonly string[]): Promise<void> {
     if (!versions.some((version) => /^v?1(\.|$)/.test(version)))
-      throw new Error(`driver ${name} speaks CSI ${versions.join(', ')}, and this node 1.x`);
+      throw new Error(`driver ${name} supports CSI versions ${versions.join(', ')}, but this node requires 1.x`);
     const client = new GrpcClient(endpoint, this.clock);
     const driver = await CsiDriver.meet(name, client).catch((error: unknown) => {
       client.close();
@@ -63,7 +63,7 @@ export class CsiDrivers implements PluginKind {
     try {
       await this.tell({ drivers: all.map(({ node }) => node), topology });
     } catch (error) {
-      this.logger.warn({ error: (error as Error).message }, 'the API could not be told of storage drivers');
+      this.logger.warn({ error: (error as Error).message }, 'failed to report CSI drivers to the API; will retry');
       againMs = TELL_AGAIN_MS;
     }
     this.#telling?.cancel();

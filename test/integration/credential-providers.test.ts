@@ -87,10 +87,10 @@ for (const [said, asked] of [
 
 test('a provider that fails or says something else gives no login, and the log says why without its password', async (t) => {
   for (const [answer, said] of [
-    ['', /^it ended with \d+: .*no role$/],
-    ['open-sesame', /^its answer is no JSON$/],
-    [answerOf({ cacheKeyType: 'Pod' }), /^its answer is no CredentialProviderResponse/],
-    [answerOf({ apiVersion: 'v0' }), /^its answer is no CredentialProviderResponse/],
+    ['', /^the provider exited with \d+: .*no role$/],
+    ['open-sesame', /^the provider's output is not valid JSON$/],
+    [answerOf({ cacheKeyType: 'Pod' }), /^the provider's output is not a CredentialProviderResponse/],
+    [answerOf({ apiVersion: 'v0' }), /^the provider's output is not a CredentialProviderResponse/],
   ] as const) {
     const { providers, warnings } = opened(aProvider(t, answer));
     t.deepEqual(await providers.loginsFor('eu.shop.example/app'), ['']);

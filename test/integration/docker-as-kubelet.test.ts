@@ -51,7 +51,7 @@ check('a pod may have an environment of more than a megabyte', async (t, { k }) 
 check('a memory limit that Docker can’t give is refused with what to do', async (t, { k }) => {
   await k.apply(aPod('tiny', { container: { ...idle, resources: { limits: { memory: '4Mi' } } } }));
   const { state } = await waitingFor(k, 'tiny', 'CreateContainerError');
-  t.regex(state.waiting.message, /less than 6Mi of memory.*raise resources\.limits\.memory$/);
+  t.regex(state.waiting.message, /below Docker's minimum of 6Mi: increase resources\.limits\.memory$/);
 });
 
 check('a pod on the machine’s network knows the machine’s names and its own aliases', async (t, { k }) => {

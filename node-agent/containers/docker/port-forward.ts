@@ -57,7 +57,7 @@ function dial(host: string, port: number, clock: Clock): Promise<Socket> {
 }
 
 async function dialFirst(hosts: readonly string[], port: number, clock: Clock): Promise<Socket> {
-  let failure: unknown = new Error('the pod has no address');
+  let failure: unknown = new Error('the pod has no IP address');
   for (const host of hosts) {
     try {
       return await dial(host, port, clock);
@@ -88,7 +88,7 @@ function joined(helper: RootProcess): Promise<Duplex> {
   const { stdin, stdout, stderr } = helper;
   return new Promise((resolve, reject) => {
     let said = '';
-    stderr.once('end', () => reject(new Error(said || 'the helper ended')));
+    stderr.once('end', () => reject(new Error(said || 'the port-forward helper exited unexpectedly')));
     stderr.setEncoding('utf8').on('data', (text: string) => {
       said += text;
       if (said !== 'ok') return;

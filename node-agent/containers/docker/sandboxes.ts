@@ -92,7 +92,7 @@ export class DockerSandboxes {
     if (before && before.State.Status !== 'created') return this.opened(await this.joined(before, 'rejoin'));
     await this.start(id.id);
     const found = await this.inspect(id.id);
-    if (!found) throw new RuntimeError('not-found', `sandbox ${id.id} is gone`);
+    if (!found) throw new RuntimeError('not-found', `sandbox ${id.id} no longer exists`);
     return this.opened(await this.joined(found, 'join'));
   }
 
@@ -152,7 +152,7 @@ export class DockerSandboxes {
     const known = this.known.get(id);
     if (known) return known;
     const found = await this.inspect(id);
-    if (!found) throw new RuntimeError('not-found', `sandbox ${id} is gone`);
+    if (!found) throw new RuntimeError('not-found', `sandbox ${id} no longer exists`);
     this.noted(found);
     return namespacesOf(found);
   }
@@ -233,7 +233,8 @@ export class DockerSandboxes {
     try {
       if (address !== undefined) await this.hostPorts?.assertFree(spec.ports).catch(startFailed);
       const made = await this.engine.heavy((docker) => {
-        if (!isWanted()) throw new RuntimeError('unwanted', `pod ${spec.pod.name} has ended while it waited`);
+        if (!isWanted())
+          throw new RuntimeError('unwanted', `pod ${spec.pod.name} was terminated while its sandbox was queued`);
         return docker.createContainer(createRequest(options));
       });
       // Ensures that the address is released even if the start fails.
