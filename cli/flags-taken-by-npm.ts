@@ -1,11 +1,14 @@
-/** `npm start --demo` gives `--demo` to npm and not to Troupe, which would start without it and say nothing. */
+/**
+ * Detects flags that npm consumed: `npm start --demo` passes `--demo` to npm, and Troupe would silently start without
+ * it.
+ */
 import type { Command } from 'commander';
 import { commandLine } from '../server/process/command-line.js';
 
-/** npm has a flag of this name itself, which may also come from its configuration. */
+/** npm has its own flag of this name, which may also come from its configuration. */
 const ofNpm = ['--yes'];
 
-/** What to say, or nothing. npm hands such flags on as `npm_config_NAME`. */
+/** Returns a warning, or undefined. npm exposes the flags it consumed as `npm_config_NAME`. */
 export function flagsTakenByNpm(
   command: Command | undefined,
   environment: Readonly<Record<string, string | undefined>>,

@@ -1,4 +1,7 @@
-/** Whoever reads what a command prints may leave before its end, as `head` does. The command goes on with its work: a server must, and half a change helps nobody. */
+/**
+ * Ignores EPIPE, which occurs when a reader such as `head` exits early. The command carries on, because a server must
+ * keep running and a change must not stop halfway.
+ */
 export function outlivesItsReader(stream: NodeJS.WritableStream): void {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;

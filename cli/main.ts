@@ -1,4 +1,4 @@
-/** `troupe`: starts processes of a cluster and talks to one. Each command's code is loaded when it is chosen. */
+/** The `troupe` entry point. Each command's code is loaded only when that command runs. */
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Argument, Command, Option } from 'commander';
@@ -32,7 +32,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const words = helpAsFlag(argv.slice(2));
   const [word = 'up', ...rest] = words;
   try {
-    // The client reads its own command line: commander would take the `--` before a command to run for its own.
+    // The client parses its own arguments, because commander would consume the `--` in `exec POD -- COMMAND`.
     if (word === 'k' || word === 'kubectl') process.exitCode = await (await import('./commands/k/main.js')).k(rest);
     else await (await commandFor(word, rest[0])).parseAsync(words, { from: 'user' });
   } catch (error) {
@@ -43,7 +43,7 @@ async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** Throws for a word that is none of them, which commander would hand to `up`. */
+/** Throws for an unknown command, which commander would otherwise pass to `up` as an argument. */
 async function commandFor(word: string, next?: string): Promise<Command> {
   const program = commandsFor(word);
   const chosen = word.startsWith('-') ? 'up' : word;
@@ -57,7 +57,7 @@ async function commandFor(word: string, next?: string): Promise<Command> {
   throw new Error((await import('./commands/completion/unknown-command.js')).whyUnknown(word, names, next));
 }
 
-/** A start needs no other commands, which would take a fiftieth of its time. */
+/** For `up`, the other commands are not defined: that would add 2% to the startup time. */
 function commandsFor(word: string): Command {
   const program = new Command('troupe')
     .description('A container orchestrator that speaks the Kubernetes API.')

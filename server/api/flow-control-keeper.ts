@@ -1,11 +1,14 @@
-/** FlowSchemas and priority levels that every cluster has are made again when they are deleted, and mended when they are changed, unless their annotation says that they are somebody's own. */
+/**
+ * Restores the default FlowSchemas and priority levels when they are deleted or changed, unless their auto-update
+ * annotation is off.
+ */
 import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-control-objects.js';
 import { type KeeperParts, keepObjects } from '../control-plane/object-keeper.js';
 
 const TYPES = ['flowschemas', 'prioritylevelconfigurations'].map((plural) => `${plural}.flowcontrol.apiserver.k8s.io`);
 const NAMES = new Set(flowControlObjects.map(({ metadata }) => metadata.name));
 
-/** Resolves with what ends it. */
+/** Resolves with the function that stops it. */
 export const keepFlowControl = (parts: KeeperParts): Promise<() => void> =>
   keepObjects(parts, {
     types: TYPES,

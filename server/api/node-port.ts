@@ -1,11 +1,11 @@
-/** The port on which Kubernetes' tools look for a node's kubelet. A gateway in the node's process serves it. */
+/** The kubelet port, which Kubernetes tools expect on every node. A gateway in the node's process serves it. */
 import type { GatewayServer } from '../../gateway/gateway-server.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { listen } from './api-server.js';
 
 const kubeletPort = 10250;
 
-/** Opens a node's port at an address of its machine, another than usual where that is taken. Resolves with undefined where none can be opened. */
+/** Opens a node's kubelet port at an address, or any free port if that is taken. Resolves with undefined on failure. */
 export type OpenNodePort = (node: string, address: string) => Promise<number | undefined>;
 
 export const nodePortsOf =

@@ -1,4 +1,7 @@
-/** What the API asks of the auctioneer: explanations, and the binds of other schedulers, so that one actor decides about every node's room. */
+/**
+ * Forwards API requests to the auctioneer: placement explanations, and bindings from other schedulers, so that a single
+ * actor accounts for every node's capacity.
+ */
 import type { PlacementExplainer, PodBinder } from '../../gateway/pod-ports.js';
 import { podIdentityOf } from '../../actors/scheduler/facts/pod-identity.js';
 import { podRequestOf } from '../../actors/scheduler/facts/pod-request.js';
@@ -18,12 +21,14 @@ export class PodAwards implements PodBinder, PlacementExplainer {
     private readonly caches: ResourceCaches,
   ) {}
 
-  /** Throws ServiceUnavailableError where nobody runs the auctioneer now. */
+  /** Throws ServiceUnavailableError if no host is running the auctioneer. */
   explain(key: ObjectKey): Promise<Explanation> {
     return this.directory.ref<AuctioneerProtocol>('auctioneer', 'main').explain({ key }, EXPLANATION_MS);
   }
 
-  /** Throws ConflictError where the pod can't be bound, was bound to another node meanwhile, or the node doesn't take it. */
+  /**
+   * Throws ConflictError if the pod cannot be bound, was bound to another node meanwhile, or does not fit on the node.
+   */
   async bind({ key, uid, object }: CacheEntry, node: string, binding: AdmittedBinding): Promise<void> {
     const pod = object as Pod;
     const about = { group: '', resource: 'pods', name: pod.metadata.name };
@@ -35,7 +40,8 @@ export class PodAwards implements PodBinder, PlacementExplainer {
       BUDGET_MS,
     );
     if (outcome.kind === 'refused') throw new ConflictError(about, outcome.why);
-    // If an award to another node was under way, its outcome was the answer. Our view may know of neither yet.
+    // If an award to another node was in flight, the outcome is that award's. The cache may not show either binding
+    // yet.
     const cache = await this.caches.of('pods');
     const bound = () => cache.get(key)?.object as Pod | undefined;
     if (bound()?.spec.nodeName !== node) await cache.fresh();

@@ -12,7 +12,7 @@ import { tlsOf } from '../auth/served-certificates.js';
 
 const usualPort = 6443;
 
-/** Resolves with the port, or with undefined where none can be opened. */
+/** Resolves with the port, or with undefined if none could be opened. */
 export type OpenPodsApi = (address: string) => Promise<number | undefined>;
 
 type Listener = NonNullable<BootstrapFacts['podListener']>;

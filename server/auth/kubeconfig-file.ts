@@ -1,4 +1,4 @@
-/** The administrator's kubeconfig in the data folder. */
+/** Writes the admin kubeconfig in the data directory. */
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
@@ -6,17 +6,20 @@ import { trustedPem } from '../../gateway/access/kept-authority.js';
 import { kubeconfig, leadsTo } from '../../gateway/access/kubeconfig.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
-/** Of the cluster in ./.troupe, and of one on NATS and Redis that nobody named. */
+/** The name of the cluster in ./.troupe, and of an unnamed cluster on NATS and Redis. */
 const defaultName = 'troupe';
 
 export interface ServedCluster {
-  /** Where clients on this machine reach it. */
+  /** The API's URL for clients on this machine. */
   readonly url: string;
-  /** What `--cluster` says; the folder gives the name where it is absent. */
+  /** The value of `--cluster`. Derived from the data directory if absent. */
   readonly cluster?: string | undefined;
 }
 
-/** Readable by its owner alone: it holds the administrator's key. One that still leads there stays as it is, with the namespace and the contexts that people gave it. Returns its path. */
+/**
+ * Returns the file's path. Only its owner can read it, since it holds the admin key. An existing file that still
+ * matches the cluster is kept, with any namespace and contexts that the user added.
+ */
 export function writeKubeconfig(
   dataFolder: string,
   { url, cluster }: ServedCluster,
@@ -30,7 +33,10 @@ export function writeKubeconfig(
   return file;
 }
 
-/** What its context is called, so that those of several clusters fit into one file: `troupe` for `.troupe`, `hundred` for `/tmp/hundred`. */
+/**
+ * Derives a context name, so that several clusters fit in one kubeconfig: `troupe` for `.troupe`, `hundred` for
+ * `/tmp/hundred`.
+ */
 export function nameOfFolder(dataFolder: string): string {
   const name = path.basename(dataFolder).replaceAll(/[\s!-,/:-@[-^`{-~]+/g, '-');
   return name.replaceAll(/^[._-]+|-+$/g, '') || defaultName;

@@ -1,4 +1,7 @@
-/** Issues tokens for pods and Secrets. Who asks for one names the service account, and a pod's node, and the signer also needs their uids, which are looked up here. */
+/**
+ * Issues tokens for pods and Secrets. Callers name the service account and the pod's node; the UIDs that the token also
+ * needs are looked up here.
+ */
 import type { SecretTokens } from '../../actors/controllers/access/secret-tokens-controller.js';
 import type { TokenIssuer } from '../../actors/node-links/token-issuer.js';
 import type { ServiceAccountTokens } from '../../gateway/access/service-account-tokens.js';

@@ -1,4 +1,7 @@
-/** Whether Ingresses lead to their Services. Earlier versions only stored them, and ports of the machine would open with an update: their owner says when. */
+/**
+ * The cluster-wide `--edge` setting. Older versions only stored Ingresses. Serving them opens ports on the machine, so
+ * an upgraded cluster waits until its administrator opts in.
+ */
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { EDGE_RECORD, type EdgeSwitch, edgeSwitchIn } from '../../networking/proxy/edge-record.js';
 import { shownNames } from './policy-switch.js';
@@ -8,11 +11,11 @@ export interface EdgeFlag {
   readonly edge?: EdgeSwitch;
 }
 
-/** A cluster without an authority is new. */
+/** A cluster that has no CA yet is new. */
 export const isFounded = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
   (await store.getRecord('certificates/ca')) !== undefined;
 
-/** Call before the cluster has its authority. `asked`: the `--edge` of this start. */
+/** Call this before the CA is created. `asked` is the value of `--edge`. */
 export async function keepEdgeSwitch(
   store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>,
   asked: EdgeSwitch | undefined,
@@ -24,7 +27,7 @@ export async function keepEdgeSwitch(
 export const edgeIsOff = async (store: Pick<SnapshotStore, 'getRecord'>): Promise<boolean> =>
   (await edgeSwitchIn(store)) === 'off';
 
-/** `stored`: the keys of Ingresses. */
+/** Warns if the cluster has Ingresses but `--edge` was never set. `stored` returns their keys. */
 export async function tellOfStoredIngresses(
   store: Pick<SnapshotStore, 'getRecord'>,
   stored: () => Promise<readonly string[]>,

@@ -1,4 +1,4 @@
-/** The file of `--encryption-config`, in YAML or JSON. */
+/** Reads the `--encryption-config` file, in YAML or JSON. */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { encryptionConfiguration } from '../../runtime/snapshots/encryption/encryption-configuration.js';
@@ -9,7 +9,7 @@ import { readSettings } from '../../schemas/encoding/yaml/read-settings.js';
 /** A key's name and secret may look like numbers. */
 const texts = ['name', 'secret'];
 
-/** Its methods throw an Error with one line for each problem, the file's name before the first. */
+/** The returned methods throw an Error with one line per problem, the first prefixed with the file's name. */
 export function encryptionFile(name: string): EncryptionFile {
   const file = path.resolve(name);
   return {

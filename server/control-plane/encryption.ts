@@ -1,4 +1,4 @@
-/** `--encryption-config FILE`: what a store keeps is encrypted as an EncryptionConfiguration of Kubernetes says. */
+/** Encryption at rest, configured by a Kubernetes EncryptionConfiguration (`--encryption-config`). */
 import { encryptedLimits, isEncrypted } from '../../runtime/snapshots/encryption/is-encrypted.js';
 import type { EncryptionPorts } from '../../runtime/snapshots/encryption/open-encryption.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
@@ -9,13 +9,16 @@ export interface EncryptionOptions {
 }
 
 export interface StoreEncryption {
-  /** The store is to be opened with these. */
+  /** The limits to open the store with. */
   readonly limits: Partial<StoreLimits>;
-  /** The same store, encrypted; the store itself where nothing is or is to be encrypted, and then no more code is loaded. Throws StoreUnusableError. Repeatable. */
+  /**
+   * Wraps the store with encryption. If encryption is neither configured nor in use, returns the store itself and loads
+   * no more code. Idempotent. Throws StoreUnusableError.
+   */
   before<S extends SnapshotStore>(store: S, ports: EncryptionPorts): Promise<S>;
 }
 
-/** Throws one line for a file that can't be used, so that no store is opened for it. */
+/** Validates the file first, so that no store is opened if it is invalid. */
 export async function encryptionOf({ encryptionConfig }: EncryptionOptions): Promise<StoreEncryption> {
   const opening = () => import('../../runtime/snapshots/encryption/open-encryption.js');
   if (encryptionConfig === undefined)

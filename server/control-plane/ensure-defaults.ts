@@ -1,4 +1,7 @@
-/** The roles and bindings of RBAC, the APIServices and the priority levels that every cluster has: more than a hundred objects, which a start doesn't wait for. */
+/**
+ * Creates the default RBAC roles and bindings, APIServices and priority levels. They are over a hundred objects, so
+ * startup does not wait for them.
+ */
 import type { Authorization } from '../auth/authorization.js';
 import { ensureDnsService } from './ensure-dns-service.js';
 import type { Draft } from '../../runtime/writes/resource-client.js';
@@ -9,7 +12,7 @@ import { flowControlObjects } from '../../schemas/kinds/flow-control/flow-contro
 import { localApiServices } from '../../schemas/kinds/extensions/local-api-services.js';
 import { groupVersions } from '../../schemas/kinds/registry.js';
 
-/** Begins after this turn, in which the cluster says that it is ready. What fails is made at the next start. */
+/** Starts after the current turn, in which the cluster reports ready. Whatever fails is created at the next start. */
 export function ensureDefaults(
   { turn, logger }: { readonly turn: Turn; readonly logger: Logger },
   ensure: (objects: readonly Draft[]) => Promise<void>,

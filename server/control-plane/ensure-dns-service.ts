@@ -1,4 +1,7 @@
-/** Makes the Service of the cluster's DNS. In a cluster that is older than it, somebody may have its address: DNS answers there all the same, and the log says so. */
+/**
+ * Creates the kube-dns Service. In an upgraded cluster, another Service may already have its address; DNS still answers
+ * there, and a warning is logged.
+ */
 import type { Draft } from '../../runtime/writes/resource-client.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { dnsServiceObjects } from '../../schemas/kinds/core/dns-service-objects.js';

@@ -1,4 +1,6 @@
-/** Creates what is missing of the objects that exist from the first start, completes the roles among them, and says in the others where the API is now. */
+/**
+ * Creates missing bootstrap objects, reconciles the default roles, and updates objects that contain the API's address.
+ */
 import type { Draft, ResourceClient } from '../../runtime/writes/resource-client.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
 import { AlreadyExistsError, ConflictError } from '../../schemas/errors.js';
@@ -10,10 +12,10 @@ import { withSecondRange } from '../../schemas/kinds/networking/service-cidr.js'
 import { kindByGvk } from '../../schemas/kinds/registry.js';
 import { type KubeObject, keyOf } from '../../schemas/meta/object.js';
 
-/** What others need comes first: namespaces, and the range that Services get addresses from. */
+/** Created first because other objects depend on them. */
 const FIRST = ['Namespace', 'ServiceCIDR'];
 
-/** All of a kind in one commit. Repeatable, also by several processes at once. */
+/** Objects of one kind share a commit. Idempotent, and safe to run in several processes at once. */
 export async function ensureObjects(
   caches: ResourceCaches,
   client: ResourceClient,
@@ -34,7 +36,8 @@ async function ensure(caches: ResourceCaches, client: ResourceClient, object: Dr
     if (existing) await update(client, definition.type, existing, object);
     else await client.create(definition.type, object);
   } catch (error) {
-    if (!(error instanceof AlreadyExistsError || error instanceof ConflictError)) throw error; // Another process was faster.
+    // Another process did it first.
+    if (!(error instanceof AlreadyExistsError || error instanceof ConflictError)) throw error;
   }
 }
 

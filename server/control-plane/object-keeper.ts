@@ -26,11 +26,11 @@ interface Kept {
   readonly types: readonly string[];
   readonly isTouched: (change: ChangeEvent) => boolean;
   readonly objects: () => readonly Draft[];
-  /** What the log says while they can't be made. */
+  /** The log message for a failed attempt. */
   readonly failure: string;
 }
 
-/** Resolves with what ends it. */
+/** Resolves with the function that stops it. */
 export async function keepObjects(
   { caches, clock, turn, logger, ensure }: KeeperParts,
   { types, isTouched, objects, failure }: Kept,

@@ -1,4 +1,7 @@
-/** One cluster in one process: LMDB, memory bus, control plane, gateway and the machine's agent. Starts in order, stops in reverse. */
+/**
+ * A whole cluster in one process: LMDB, in-memory bus, control plane, gateway and node agent. They stop in the reverse
+ * of their start order.
+ */
 import path from 'node:path';
 import type { SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
@@ -49,7 +52,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly progress: Progress;
   readonly onFatal: (error: Error) => void;
   readonly scheduler?: SchedulerConfiguration | undefined;
-  /** What its kubeconfig calls it; the data folder gives the name where it is absent. */
+  /** The cluster's name in its kubeconfig. Derived from the data directory if absent. */
   readonly cluster?: string | undefined;
   readonly authorizationMode?: AuthorizationMode | undefined;
   readonly access?: AccessFlags | undefined;
@@ -58,7 +61,7 @@ export interface EmbeddedOptions extends EncryptionOptions {
   readonly balancerPool?: BalancerSetting | undefined;
   readonly nodeGraceMs?: number | undefined;
   readonly serviceRanges?: ServiceRanges | undefined;
-  /** See writes after the cluster's own. */
+  /** Admission plugins that run after the built-in ones. */
   readonly plugIns?: readonly AdmissionPlugIn[];
 }
 
@@ -68,12 +71,12 @@ export interface EmbeddedCluster {
   readonly kubeconfigPath: string;
   readonly controlPlane: ControlPlane;
   readonly caches: ResourceCaches;
-  /** What the user must know of who may do what. */
+  /** A warning to print if RBAC is not enforced. */
   readonly notice: string | undefined;
   stop(): Promise<void>;
 }
 
-/** Throws StoreUnusableError or ListenError, each one clear line; nothing is left running then. */
+/** Throws StoreUnusableError or ListenError, after stopping whatever was started. */
 export async function startEmbeddedCluster(options: EmbeddedOptions): Promise<EmbeddedCluster> {
   const { dataFolder, logger, progress } = options;
   const life: Life = { ...processPorts(logger, progress), dataFolder, ends: [] };
@@ -92,7 +95,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const gates = await openGates(options.access ?? {}, life);
   const [bus, incarnation] = [new MemoryBus(), random.uuid()];
   const store = await openStore(options, life, incarnation);
-  loadMachine(options.machine).catch(() => undefined); // What fails is said by startMachine.
+  loadMachine(options.machine).catch(() => undefined); // startMachine reports any failure.
   await keepEdgeSwitch(store, options.edge);
   const { range: asked, range6: serviceRange6 } = options.serviceRanges ?? {};
   const serviceRange = await foundServiceRange({ store, asked, progress: options.progress });
@@ -130,7 +133,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   const policies = await policiesAreOn({ store, asked: options.network, stored, progress: options.progress });
   await tellOfStoredIngresses(store, storedOf('ingresses.networking.k8s.io'), options.progress);
   const openPort = nodePortsOf(served.server, life.logger);
-  // Where whoever is authenticated may do everything, no pod gets there unless the user has opened a way.
+  // If every authenticated user may do anything, pods get no route to the API unless the administrator opens one.
   const openPodsApi = authorization?.isClosed
     ? podsApiOf(served.server, life.logger, (listener) => publishPodListener(served, listener, ensureCertificates))
     : undefined;
@@ -156,7 +159,7 @@ async function started(options: EmbeddedOptions, life: Life): Promise<Omit<Embed
   return { url: served.url, port: served.port, controlPlane, caches, kubeconfigPath, notice };
 }
 
-/** Comes when the cluster has said that it is ready: the code of all controllers is a fifth of a server's. */
+/** Runs after the cluster has reported ready, because the controllers are a fifth of the server's code. */
 async function control(controlPlane: ControlPlane, facts: ClusterFacts): Promise<void> {
   const { clusterControllers } = await import('../wiring/cluster-controllers.js');
   await controlPlane.control(clusterControllers(controlPlane.wiring, facts).flatMap(({ create }) => create()));
@@ -196,7 +199,10 @@ async function startControlPlane(ports: WiringPorts, { dataFolder, ends }: Life)
   return controlPlane;
 }
 
-/** Chosen at the first start; also in a file, so that `down` can tell this cluster's containers without opening the store. */
+/**
+ * Generates the ID on the first start. It is also written to a file, so that `troupe down` can find the cluster's
+ * containers without opening the store.
+ */
 async function keptClusterId(store: LmdbStore, fresh: string, dataFolder: string) {
   const kept = await store.getRecord('cluster/id');
   const id = kept ? Buffer.from(kept).toString() : fresh;
@@ -205,7 +211,7 @@ async function keptClusterId(store: LmdbStore, fresh: string, dataFolder: string
   return { clusterId: id, isNew: !kept };
 }
 
-/** Simulated nodes of an earlier start exist no more: nothing may wait for them, and their pods go with them. */
+/** Deletes simulated nodes left from an earlier start, so that nothing waits for them and their pods are removed. */
 async function forgetSimulated(controlPlane: ControlPlane, nodeNames: readonly string[]): Promise<void> {
   const nodes = (await controlPlane.caches.of('nodes')).list();
   const gone = nodes.filter(

@@ -1,4 +1,4 @@
-/** `npm run down`: ends the cluster of a data folder and removes what it has on this machine. */
+/** `troupe down`: stops the cluster in a data directory and removes its containers and network from this machine. */
 import { existsSync, lstatSync, readdirSync, realpathSync, rmdirSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -15,22 +15,22 @@ import { type RunFile, removeRunFile, runningCluster } from '../process/run-file
 export interface DownOptions {
   readonly data: string;
   readonly purge: boolean;
-  /** Only the process ends. */
+  /** Stop only the Troupe process. */
   readonly keepPods?: boolean;
-  /** Deletes what runs, and what has containers that can't be reached, without asking. */
+  /** Purge without asking, even if the cluster is running or its Docker Engine is unreachable. */
   readonly yes: boolean;
 }
 
 const stopDeadlineMs = 30_000;
 const stopPollMs = 100;
 
-/** Repeatable, also where it stopped halfway. Throws an Error of one line when something can't be removed. */
+/** Idempotent, and safe to repeat after an interruption. Throws a one-line Error if something cannot be removed. */
 export async function down(options: DownOptions): Promise<void> {
   const progress = new Progress();
   progress.say(await takeDown(options, progress));
 }
 
-/** The same for a command that goes on: answers what came of it instead of saying so. */
+/** Like `down`, for use by other commands: returns the summary instead of printing it. */
 export async function takeDown({ data, purge, keepPods, yes }: DownOptions, progress: Progress): Promise<string> {
   const dataFolder = path.resolve(data);
   const shown = shownPath(dataFolder);
@@ -51,7 +51,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
     return `Pods run on. \`${commandLine('up', dataFlag(dataFolder))}\` takes them over, also with other flags.`;
   await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
   const traces = new DockerTraces(dataFolder, progress);
-  await traces.remove(purge && !yes, purge); // What is deleted with its volumes has nothing to save.
+  await traces.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
   try {
     await traces.asRoot({ kind: 'unmount', path: path.join(dataFolder, 'pods') });
     await leavePlugins(dataFolder, purge);
@@ -63,7 +63,7 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   }
 }
 
-/** Only root's clusters have anything in the kubelet's directory. */
+/** Only a cluster run by root has files in the kubelet directory. */
 async function leavePlugins(dataFolder: string, purge: boolean | undefined): Promise<void> {
   if (process.geteuid?.() !== 0) return;
   const { removePodDirectories } = await import('../../node-agent/csi/kubelet-pod-directories.js');
@@ -72,7 +72,7 @@ async function leavePlugins(dataFolder: string, purge: boolean | undefined): Pro
   if (purge) await leaveKubeletFolder(kubeletFolder, dataFolder);
 }
 
-/** Asks whoever sits at the terminal. Throws where nobody does. */
+/** Asks for confirmation. Throws in a non-interactive session. */
 async function mayDelete({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
   const cluster = `cluster in ${shownPath(dataFolder)} runs (process ${pid}, ${url})`;
   if (isAnybodyThere()) return agreed(`The ${cluster}. Stop it and delete its state?`, false);
@@ -86,11 +86,11 @@ function whatStays(dataFolder: string): string {
   return `The state stays in ${shownPath(dataFolder)}: \`${again}\` runs it again, \`${purge}\` deletes it.`;
 }
 
-/** Answers what was done. */
+/** Returns a summary for the user. */
 async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string> {
   const names = readdirSync(dataFolder);
   const own = deletionOrder(names).map((name) => path.join(dataFolder, name));
-  // The store has the cluster's keys, so it is emptied also where it is a mount point or a link to another disk.
+  // The store holds the cluster's keys, so it is emptied even if it is a mount point or a link to another disk.
   const store = path.join(dataFolder, 'store');
   const isStoreElsewhere =
     existsSync(store) && (lstatSync(store).isSymbolicLink() || isMountPoint(realpathSync(store)));
@@ -107,7 +107,7 @@ async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string
     : `The cluster in ${shownPath(dataFolder)} is deleted.`;
 }
 
-/** False where the folder has to stay: something may be mounted there, or it is in a folder of somebody else's. */
+/** Returns false if the directory cannot be removed, because it is a mount point or its parent is not writable. */
 function removedEmpty(folder: string): boolean {
   try {
     rmdirSync(folder);
@@ -117,7 +117,7 @@ function removedEmpty(folder: string): boolean {
   }
 }
 
-/** What is mounted inside belongs to others and would be deleted as well. */
+/** A recursive delete would descend into mounts, whose data is not the cluster's. */
 async function refuseMounts(paths: readonly string[]): Promise<void> {
   const inside = (await Promise.all(paths.map((one) => mountsBelow(one)))).flat();
   if (inside.length > 0) throw new Error(`${inside.join(', ')} is still mounted, so nothing was deleted`);
@@ -132,7 +132,7 @@ function isWithin(folder: string, outer: string): boolean {
   return folder === outer || folder.startsWith(outer.endsWith('/') ? outer : `${outer}/`);
 }
 
-/** Asks once, waits, and kills what doesn't end: what was acknowledged is on disk either way. */
+/** Sends SIGTERM, then SIGKILL after the deadline. Acknowledged writes are on disk either way. */
 async function stop({ pid }: RunFile, dataFolder: string): Promise<void> {
   process.kill(pid, 'SIGTERM');
   for (let waitedMs = 0; runningCluster(dataFolder); waitedMs += stopPollMs) {

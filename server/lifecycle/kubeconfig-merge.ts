@@ -1,4 +1,7 @@
-/** `--kubeconfig-merge`: adds a cluster to the kubeconfig that the user's kubectl reads. Everything else in that file stays, comments and the current context among it. */
+/**
+ * `--kubeconfig-merge`: adds a cluster to the user's kubeconfig. Everything else in that file is preserved, including
+ * comments and the current context.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
@@ -13,7 +16,7 @@ type Section = keyof typeof sections;
 
 export const authority = 'certificate-authority-data';
 
-/** Everything is text to it, so that numbers and dates stay as they were written. */
+/** This schema parses every scalar as a string, so that numbers and dates keep their spelling. */
 const asWritten = { schema: 'failsafe' } as const;
 
 export interface Merged {
@@ -21,7 +24,7 @@ export interface Merged {
   readonly context: string;
 }
 
-/** Says what is wrong instead of throwing: the cluster runs all the same. */
+/** Prints failures instead of throwing, because the cluster runs either way. */
 export async function mergeSaying(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const { file, context } = await mergeKubeconfig(clusterFile);
@@ -31,7 +34,10 @@ export async function mergeSaying(clusterFile: string, progress: Progress): Prom
   }
 }
 
-/** Repeatable: the entries of the same cluster are brought up to date. Throws an Error of one line where the user's file can't be read or changed, which leaves it as it is. */
+/**
+ * Idempotent: existing entries of the same cluster are updated. If the user's file cannot be read or written, throws a
+ * one-line Error and leaves it unchanged.
+ */
 export async function mergeKubeconfig(clusterFile: string, environment = process.env): Promise<Merged> {
   const source = parseDocument(readFileSync(clusterFile, 'utf8'), asWritten);
   const file = userFile(environment);
@@ -45,14 +51,14 @@ export async function mergeKubeconfig(clusterFile: string, environment = process
   return { file, context };
 }
 
-/** The first file of KUBECONFIG that isn't a cluster's own, else kubectl's default. */
+/** Returns the first file in KUBECONFIG that is not a cluster's admin.kubeconfig, or else kubectl's default. */
 export function userFile({ KUBECONFIG, HOME }: NodeJS.ProcessEnv): string {
   const named = (KUBECONFIG ?? '').split(path.delimiter).filter(Boolean);
   const own = named.filter((file) => path.basename(file) !== 'admin.kubeconfig');
   return own.find((file) => existsSync(file)) ?? own[0] ?? path.join(HOME || homedir(), '.kube', 'config');
 }
 
-/** kubectl writes lists without indentation. */
+/** Serializes `config` with the list indentation of `text`. kubectl does not indent lists. */
 export const writtenLike = (text: string, config: Document): string =>
   config.toString({ lineWidth: 0, indentSeq: text !== '' && !/^- /m.test(text) });
 
@@ -64,7 +70,7 @@ export function readConfig(text: string, file: string): Document {
   return config;
 }
 
-/** Answers the name under which the cluster is there now. */
+/** Returns the name under which the cluster was added. */
 function add(source: Document, target: Document): string {
   const name = freeName(source, target);
   const names: Readonly<Record<Section, string>> = { clusters: name, contexts: name, users: `${name}-admin` };
@@ -76,7 +82,7 @@ function add(source: Document, target: Document): string {
   return name;
 }
 
-/** Its own, unless another cluster has that. Clusters are told apart by their certificate authority. */
+/** Returns the cluster's own name, with a suffix if another cluster has it. Clusters are identified by their CA. */
 function freeName(source: Document, target: Document): string {
   const wanted = String(source.get('current-context'));
   const ca = source.getIn(['clusters', 0, 'cluster', authority]);
@@ -87,7 +93,7 @@ function freeName(source: Document, target: Document): string {
   }
 }
 
-/** Fields of an existing entry that the cluster's own kubeconfig doesn't have stay, such as the namespace of a context. */
+/** Preserves fields of an existing entry that the source lacks, such as a context's namespace. */
 function put(section: Section, name: string, source: Document, target: Document): void {
   const part = sections[section];
   const given = source.getIn([section, 0]);

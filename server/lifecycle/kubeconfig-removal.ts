@@ -1,11 +1,11 @@
-/** `down --purge`: takes a deleted cluster out of the kubeconfig that the user's kubectl reads. Everything else in that file stays. */
+/** `troupe down --purge`: removes the deleted cluster from the user's kubeconfig, preserving everything else. */
 import { existsSync, readFileSync } from 'node:fs';
 import { type Document, isMap, isSeq, type YAMLMap } from 'yaml';
 import { authority, readConfig, userFile, writtenLike } from './kubeconfig-merge.js';
 import { changeFile, readText } from '../process/locked-file.js';
 import type { Progress } from '../process/progress.js';
 
-/** Says what is wrong instead of throwing: the cluster is deleted all the same. */
+/** Prints failures instead of throwing, because the cluster is deleted either way. */
 export async function removeSaying(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const contexts = await removeFromKubeconfig(clusterFile);
@@ -15,7 +15,7 @@ export async function removeSaying(clusterFile: string, progress: Progress): Pro
   }
 }
 
-/** Answers the names of the contexts that are gone. The cluster is known by its certificate authority, whatever it is called there. */
+/** Returns the names of the removed contexts. The cluster is identified by its CA, not by its name. */
 export async function removeFromKubeconfig(clusterFile: string, environment = process.env): Promise<string[]> {
   const file = userFile(environment);
   if (!existsSync(clusterFile) || !existsSync(file)) return [];
@@ -31,7 +31,7 @@ export async function removeFromKubeconfig(clusterFile: string, environment = pr
   return contexts;
 }
 
-/** A user whom a context of another cluster names stays. */
+/** Keeps a user that another cluster's context refers to. */
 function remove(config: Document, ca: string): string[] {
   const clusters = take(config, 'clusters', (entry) => entry.getIn(['cluster', authority]) === ca).map(nameOf);
   const contexts = take(config, 'contexts', (entry) => clusters.includes(String(entry.getIn(['context', 'cluster']))));
@@ -51,7 +51,7 @@ function entries(config: Document, section: string): YAMLMap[] {
   return isSeq(list) ? list.items.filter((item) => isMap(item)) : [];
 }
 
-/** Removes the entries that match, and answers them. */
+/** Removes and returns the matching entries. */
 function take(config: Document, section: string, matches: (entry: YAMLMap) => boolean): YAMLMap[] {
   const list = config.get(section);
   const taken = entries(config, section).filter(matches);

@@ -1,4 +1,4 @@
-/** `down`: the pods of a cluster whose process has ended get to end in order. */
+/** `troupe down`: gracefully terminates a cluster's pods after its process has stopped. */
 import path from 'node:path';
 import { FileAgentState } from '../../node-agent/node/agent-state.js';
 import type { KillerServices } from '../../node-agent/pod/container-killer.js';
@@ -18,14 +18,14 @@ export interface PodShutdownOptions {
   readonly clock: Clock;
   readonly asRoot: RootWork;
   readonly progress: Progress;
-  /** Where the agent has kept what it knows of its pods. */
+  /** The directory with the agent's saved pod state. */
   readonly dataFolder: string;
 }
 
 const tellEveryMs = 5_000;
 const namedMax = 5;
 
-/** Says beforehand how long it may take, and every few seconds for whom it waits. Throws RuntimeError. */
+/** Prints the longest possible wait, and every few seconds the pods that remain. Throws RuntimeError. */
 export async function endPods(options: PodShutdownOptions): Promise<void> {
   const { docker, clusterId, clock, asRoot, dataFolder, progress } = options;
   const known = (await new FileAgentState(path.join(dataFolder, 'agent.json')).load())?.pods ?? [];
@@ -44,7 +44,7 @@ export async function endPods(options: PodShutdownOptions): Promise<void> {
 async function told(shutdown: NodeShutdown, progress: Progress): Promise<void> {
   const { length } = shutdown.left;
   if (length === 0) return;
-  // It also keeps this process alive, which the clock's timers don't.
+  // This interval also keeps the process alive, which the clock's timers do not.
   const telling = setInterval(() => progress.say(`Still ending: ${shortened(shutdown.left)}`), tellEveryMs);
   const what = length === 1 ? 'Ending 1 pod' : `Ending ${length} pods`;
   await progress.step(`${what} (${shutdown.secondsMax} s at most)`, () => shutdown.run());

@@ -1,13 +1,13 @@
-/** What a client sees whose host has no certificate: one that this machine has signed itself. */
+/** The ingress proxy's self-signed default certificate, served for hosts that have none. */
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Random } from '../../runtime/process/random.js';
 
 const DAY_MS = 86_400_000;
-/** Some clients take none that is good for longer. */
+/** Some clients reject certificates with a longer validity. */
 const DAYS = 825;
 
-/** PEM, with its key. */
+/** Returns the certificate and its key as PEM. */
 export function edgeCertificate(
   node: string,
   { clock, random }: { readonly clock: Clock; readonly random: Random },

@@ -1,4 +1,4 @@
-/** HAProxy, which serves Ingresses: the machine's own, or Debian's, installed when an Ingress first needs it. */
+/** Finds HAProxy, or installs Debian's package when an Ingress first needs it. */
 import { installDebianPackages } from '../process/debian-install.js';
 import { onPath, programOnPath } from './docker-engine.js';
 import { Progress } from '../process/progress.js';
@@ -6,7 +6,7 @@ import { agreed, isAnybodyThere } from '../process/question.js';
 
 const MISSING = 'Ingresses lead nowhere until HAProxy is installed';
 
-/** Somebody who has said no isn't asked again. */
+/** The user is asked only once. */
 let hasAsked = false;
 
 export async function haproxyProgram(

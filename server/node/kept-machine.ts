@@ -1,4 +1,7 @@
-/** `machine.json` in the data folder: what ran its pods and where its API listened, so that the next start without flags goes on with that, and `down` finds the containers. */
+/**
+ * `machine.json` in the data directory records the runtime and the API address, so that the next start needs no flags
+ * and `troupe down` can find the containers.
+ */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -8,24 +11,24 @@ import type { MachineChoice } from './choose-machine.js';
 import type { MachineOptions } from './machine.js';
 
 export interface KeptMachine extends KeptApi {
-  /** Absent while nobody has chosen one: simulated nodes that only stand in give way to Docker. */
+  /** Absent if simulated nodes were only a fallback, so that a later start can switch to Docker. */
   readonly runtime?: 'docker' | 'simulated';
   readonly nodes?: number;
-  /** The nodes are as the copy of their file says. */
+  /** The nodes are defined by the saved copy of the shapes file. */
   readonly isShaped?: boolean;
-  /** Where its containers are, or were last. */
+  /** The engine that has, or last had, the cluster's containers. */
   readonly docker?: DockerAddress;
 }
 
-/** How the cluster's API was served last. Absent for an agent alone, and in a cluster of an earlier version. */
+/** The API settings of the last start. Absent for a standalone agent, and in clusters of older versions. */
 export interface KeptApi {
   readonly apiHost?: string;
   readonly apiPort?: number;
-  /** A start that leaves the flag out must not open a cluster that was closed. */
+  /** Persisted so that omitting the flag cannot turn RBAC off. */
   readonly authorizationMode?: AuthorizationMode | undefined;
 }
 
-/** What a data folder has of this. */
+/** The files that this module writes to the data directory. */
 export const machineFiles = ['machine.json', 'node-shapes.yaml'] as const;
 const [machineFile, shapesCopy] = machineFiles;
 
@@ -33,11 +36,11 @@ export function keptMachine(dataFolder: string): KeptMachine | undefined {
   try {
     return JSON.parse(readFileSync(path.join(dataFolder, machineFile), 'utf8'));
   } catch {
-    return undefined; // A cluster of an earlier version has none.
+    return undefined; // Older versions did not write this file.
   }
 }
 
-/** To be called once the cluster runs: a start that fails changes nothing. */
+/** Call this once the cluster is running, so that a failed start changes nothing. */
 export function keepMachine(dataFolder: string, machine: MachineOptions, api: KeptApi = {}): void {
   const file = path.join(dataFolder, machineFile);
   const kept: KeptMachine = { ...toKeep(machine, keptMachine(dataFolder)), ...api };
@@ -54,7 +57,9 @@ function toKeep(machine: MachineOptions, before: KeptMachine = {}): KeptMachine 
   return isStandIn ? { ...docker } : { runtime: 'simulated', nodes, ...(shapes && { isShaped: true }), ...docker };
 }
 
-/** Flags decide; what they leave open stays as it was. A number of nodes without shapes means plain ones. */
+/**
+ * Fills in flags that were not given from the last start. `--nodes` without `--node-shapes` discards the saved shapes.
+ */
 export function withKept(choice: MachineChoice, kept: KeptMachine | undefined, dataFolder: string): MachineChoice {
   if (!kept?.runtime || choice.nodeShapes !== undefined) return choice;
   const runtime = choice.runtime ?? ((choice.nodes ?? 1) > 1 ? 'simulated' : kept.runtime);

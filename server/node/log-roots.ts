@@ -1,4 +1,7 @@
-/** Below which folder containers' logs are linked: `/var/log`, where collectors look, belongs to the machine's own engine. */
+/**
+ * Chooses where container logs are linked. `/var/log`, where log collectors look, is used only with the system's Docker
+ * Engine.
+ */
 import path from 'node:path';
 import { logsFolder } from '../../node-agent/housekeeping/care-files.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -6,14 +9,14 @@ import type { Clock } from '../../runtime/process/clock.js';
 
 const machinesSocket = /^(\/var)?\/run\/docker\.sock$/;
 
-/** The second one is for a machine where another kubelet has the first. */
+/** The second directory is the fallback for when another kubelet uses the first. */
 export function logRootsOf(docker: DockerAddress, dataFolder: string): readonly [wanted: string, spare: string] {
   const spare = path.join(dataFolder, logsFolder);
   const isMachines = 'socketPath' in docker && machinesSocket.test(docker.socketPath) && process.geteuid?.() === 0;
   return [isMachines ? '/var/log' : spare, spare];
 }
 
-/** Those to containers that are gone. Never rejects. */
+/** Removes links to the logs of deleted containers. Never rejects. */
 export async function removeLogLinks(docker: DockerAddress, dataFolder: string, clock: Clock): Promise<void> {
   const [{ removeDeadLinks }, { logFolderIn }] = await Promise.all([
     import('../../node-agent/housekeeping/log-links.js'),

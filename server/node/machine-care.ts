@@ -1,4 +1,7 @@
-/** How an agent looks after its machine: as a kubelet does, but on the machine of `troupe up`, which is its user's own, too. */
+/**
+ * Configures the agent's housekeeping. It follows the kubelet, with laxer limits under `troupe up`, where the machine
+ * is often the user's own.
+ */
 import type { OpenCare } from '../../node-agent/node/late-care.js';
 import type { UpkeepOptions } from '../../node-agent/housekeeping/machine-upkeep.js';
 import { type Threshold, thresholdsIn } from '../../node-agent/housekeeping/thresholds.js';
@@ -7,7 +10,7 @@ import { evictionDefaults } from './eviction-defaults.js';
 import { logRootsOf } from './log-roots.js';
 import type { Progress } from '../process/progress.js';
 
-/** A laptop's disk of which little is free is nothing special. */
+/** A laptop's disk is often nearly full. */
 const LAPTOP_FREE_BYTES = { least: 2 * 1024 ** 3, enough: 3 * 1024 ** 3 };
 
 export const defaultThresholds = (isControlPlane = false): readonly Threshold[] =>
@@ -19,7 +22,7 @@ export interface CaredMachine {
   readonly progress: Pick<Progress, 'say'>;
 }
 
-/** Its code is loaded when there is something to look at. */
+/** The housekeeping code is loaded lazily. */
 export function careOf(
   docker: DockerAddress,
   { dataFolder, isControlPlane, progress }: CaredMachine,

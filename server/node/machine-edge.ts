@@ -1,4 +1,7 @@
-/** Where this machine takes HTTP from outside, and where its HAProxy has its files (`edge.json` of the data folder). */
+/**
+ * Sets up this node's ingress proxy. Its flags and HAProxy's directory are persisted in `edge.json` in the data
+ * directory.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import path from 'node:path';
@@ -12,7 +15,7 @@ import type { MachineParts } from './machine.js';
 import { machineAddress } from '../process/machine-address.js';
 
 interface KeptEdge {
-  /** The folder of HAProxy's files. */
+  /** The directory of HAProxy's files. */
   readonly folder: string;
   /** The value of `--edge-ports`. */
   readonly ports?: string;
@@ -21,13 +24,13 @@ interface KeptEdge {
 }
 
 export const edgeFile = 'edge.json';
-/** Where nobody but root has a folder in memory. */
+/** HAProxy's directory inside the data directory, for users who cannot write to /run. */
 export const edgeFolder = 'edge';
 
 const LOG_LIMITS = { bytesMax: 16 * 1024 * 1024, oldFilesMax: 3, daysMax: 0 };
 const LOOPBACK = '127.0.0.1';
 
-/** What the flag leaves open is as at the last start. */
+/** Flags that are not given keep their values from the last start. */
 export function openEdge(
   node: string,
   { yes = false, ...options }: EdgeFlags & { readonly yes?: boolean },
@@ -61,7 +64,7 @@ export function openEdge(
   );
 }
 
-/** Lines that a full disk doesn't take are lost. */
+/** Lines are dropped if the disk is full. */
 function requestLogIn(dataFolder: string, clock: Clock): LogPlace {
   const file = path.join(dataFolder, 'edge-access.log');
   return {
@@ -69,19 +72,19 @@ function requestLogIn(dataFolder: string, clock: Clock): LogPlace {
     async open() {
       const { RotatingFile } = await import('../process/rotating-file.js');
       const log = new RotatingFile(file, LOG_LIMITS, { clock, lossLine: () => '', lost: () => {} });
-      await log.open().catch(() => {}); // Each later line tries again.
+      await log.open().catch(() => {}); // Each later write tries again.
       return log;
     },
   };
 }
 
-/** Its files hold keys, so they are in memory where they can be. */
+/** HAProxy's files contain private keys, so they go on a tmpfs if possible. */
 const folderOf = (dataFolder: string, clusterId: string): string =>
   process.geteuid?.() === 0 && existsSync('/run')
     ? `/run/troupe-edge-${clusterId}`
     : path.resolve(dataFolder, edgeFolder);
 
-/** Nobody listens any more. Repeatable. */
+/** Stops HAProxy and removes its files. Idempotent. */
 export async function removeEdgeOf(dataFolder: string): Promise<void> {
   const folder = keptEdge(dataFolder)?.folder;
   if (folder === undefined || !existsSync(folder)) return;

@@ -1,8 +1,8 @@
-/** What the agent tells of the machine that it runs on. */
+/** Facts about this machine that the agent reports in the Node's status. */
 import { readFileSync, statfsSync } from 'node:fs';
 import { machineAddress } from '../process/machine-address.js';
 
-/** What tells this machine, and this run of it, from others; as far as they are told. */
+/** The IDs of this machine and of the current boot, where they are readable. */
 export const machineIds = () => ({
   machineId: textIn('/etc/machine-id'),
   systemUuid: textIn('/sys/class/dmi/id/product_uuid'),
@@ -17,13 +17,16 @@ function textIn(file: string): string | undefined {
   }
 }
 
-/** As a kubelet tells it. */
+/** Returns the file system's size, formatted as the kubelet reports it. */
 export function diskOf(folder: string): string {
   const { bsize, blocks } = statfsSync(folder);
   return `${Math.floor((bsize * blocks) / 1_024)}Ki`;
 }
 
-/** A pod of one container costs 26 MB besides what runs in it; half the memory may go there. Never below Kubernetes' 110; a bridge ends at 1,023. */
+/**
+ * A single-container pod has 26 MB of overhead, and half the memory may go to that. The result is at least Kubernetes'
+ * default of 110, and well below a bridge's limit of 1,023 ports.
+ */
 export function podsMaxOf(memoryBytes: number): number {
   return Math.min(500, Math.max(110, Math.floor(memoryBytes / 2 / (26 * 1_024 * 1_024))));
 }

@@ -1,6 +1,7 @@
 /**
- * Whether pods have a network of their own and Services lead to them, and its part of the data folder (`network.json`). New clusters have it from the first start; older
- * ones once their owner says so, since ports of the machine would open that were closed.
+ * Sets up the pod network and Service routing, and persists their settings in `network.json` in the data directory. New
+ * clusters have them on. Upgraded clusters wait until the administrator opts in, because they open ports on the
+ * machine.
  */
 import { existsSync, rmSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -22,21 +23,21 @@ export type NetworkSwitch = 'on' | 'off';
 
 interface KeptFile {
   readonly network: NetworkSwitch;
-  /** The range of this machine's pods, once they have had one. */
+  /** This node's pod CIDR, once it has had one. */
   readonly pods?: string;
-  /** The range of Services; an earlier version had the usual one, and kept none. */
+  /** The Service CIDR. Older versions always used the default and did not store it. */
   readonly services?: string;
-  /** Pods that have a range without it are those of a version that knew nftables alone. */
+  /** If `pods` is set but this is not, the file is from a version that supported only nftables. */
   readonly driver?: ServiceDriver;
-  /** The range of Services with IPv6, and that of pods where the control plane has said it. */
+  /** The IPv6 Service CIDR, and the IPv6 pod CIDR if the control plane has assigned one. */
   readonly services6?: string | undefined;
   readonly pods6?: string | undefined;
 }
 
 interface NetworkParts {
-  /** Absent where a machine takes no part in it. */
+  /** Absent if this node takes no part in the pod network. */
   readonly network?: NetworkSwitch | 'undecided';
-  /** The cluster may have other machines, so its control plane says which addresses pods have here. */
+  /** The cluster may have other nodes, so the control plane assigns this node's pod CIDR. */
   readonly isOneOfMany?: boolean;
   readonly serviceRange: string;
   readonly services6?: string | undefined;
@@ -47,29 +48,32 @@ interface NetworkParts {
   readonly progress: Pick<Progress, 'say'>;
 }
 
-/** That of this machine's pods. */
+/** The network of this node's pods. */
 export interface MachineNetwork {
   readonly links: PodInterfaces;
-  /** Those of the Node. */
+  /** Annotations for the Node. */
   readonly annotations?: Readonly<Record<string, string>>;
-  /** Ports of Services that programs of the machine have. */
+  /** Service ports that other processes on this machine are using. */
   readonly taken: readonly string[];
-  /** For who runs the cluster. */
+  /** The status that `troupe network` shows. */
   readonly told: NodeNetwork['told'];
-  /** From now on Services lead where the control plane says. `placeOf` is given the machine's address for its pods alone, and whether they have IPv6. */
+  /**
+   * Starts routing Services as the control plane specifies. `placeOf` receives the pods' gateway address, and whether
+   * they have IPv6.
+   */
   follow(
     feeds: HeardFeeds,
     node: string,
     placeOf: (network: Pick<NodeNetwork, 'gateway' | 'hasIpv6'>) => Promise<NodePlace>,
   ): Promise<void>;
-  /** Everything stays on the machine as it is. */
+  /** Leaves interfaces and rules in place. */
   stop(): Promise<void>;
 }
 
 export const networkFile = 'network.json';
 export const policyCheckpointFile = 'network-policies.json';
 
-/** What was asked for, now or once; `undecided` in a cluster that an earlier version founded. */
+/** Returns the setting from the flag or the last start, or `undecided` in a cluster created by an older version. */
 export function networkSwitch(
   dataFolder: string,
   asked: NetworkSwitch | undefined,
@@ -82,14 +86,17 @@ export function networkSwitch(
   return network;
 }
 
-/** Undefined where pods get Docker's own network, and Services lead nowhere; then one line has said why. */
+/**
+ * Returns undefined if pods use Docker's default network and Services are not routed. Unless that was requested, prints
+ * why.
+ */
 export async function openNetwork(
   parts: NetworkParts,
   askedDriver?: ServiceDriver,
 ): Promise<MachineNetwork | undefined> {
   const { network, dataFolder, progress, serviceRange: services } = parts;
   const kept = keptFile(dataFolder);
-  // Where it was on once, pods that run need what leads them out, but Services must not lead to pods that are gone.
+  // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
   if (network === undefined || (network === 'off' && kept?.pods === undefined)) return undefined;
   const without = (why: string): undefined => {
     progress.say(`Addresses of Services lead nowhere: ${why} (docs/network.md).`);
@@ -98,7 +105,7 @@ export async function openNetwork(
   if (process.geteuid?.() !== 0) return without('that takes root');
   const { NodeNetwork: Network, NoNetworkError } = await import('../../node-agent/network/node-network.js');
   const driver = askedDriver ?? kept?.driver ?? (kept?.pods === undefined ? await usualDriver() : 'nftables');
-  // Among other machines the control plane says it later.
+  // In a multi-node cluster, the control plane provides this later.
   const { services6 = kept?.services6 } = parts;
   const pods6 = kept?.pods6;
   const options = { ...parts, pods: kept?.pods, pods6, services, services6, driver };
@@ -153,14 +160,14 @@ export async function guardedLinksOf(
   const checkpointFile = path.join(parts.dataFolder, policyCheckpointFile);
   const isEnforced = network ? true : parts.network === 'on' && existsSync(checkpointFile);
   if (!parts.policies || !isEnforced) {
-    rmSync(checkpointFile, { force: true }); // It would be outdated at a later start.
+    rmSync(checkpointFile, { force: true }); // It would be stale at a later start.
     return undefined;
   }
   const { GuardedLinks: Links } = await import('../../node-agent/network/policies/guarded-links.js');
   return Links.open(network?.links, { ...parts, checkpointFile });
 }
 
-/** Also where the network is off by now: the ports of pods that still have it must close with them. */
+/** Also needed after the network was switched off: the host ports of existing pods must be closed when they stop. */
 export async function hostPortsOf(
   { dataFolder, clusterId, clock, logger }: NetworkParts,
   network: MachineNetwork | undefined,
@@ -173,7 +180,7 @@ export async function hostPortsOf(
   return new Ports(portTableOf(clusterId), clock, logger);
 }
 
-/** After the cluster's containers are gone. Repeatable. */
+/** Call this after the cluster's containers are removed. Idempotent. */
 export async function removeNetworkOf(dataFolder: string, clusterId: string): Promise<void> {
   const kept = keptFile(dataFolder);
   if (kept?.pods === undefined || process.geteuid?.() !== 0) return;
@@ -183,7 +190,10 @@ export async function removeNetworkOf(dataFolder: string, clusterId: string): Pr
 
 export const serviceRangeIn = (dataFolder: string): string | undefined => keptFile(dataFolder)?.services;
 
-/** For the next start. Nothing is kept while the network is undecided: such a cluster has the usual range. */
+/**
+ * Persists the Service CIDR for the next start. Does nothing while the network is undecided, since such a cluster uses
+ * the default.
+ */
 export function keepServiceRange(dataFolder: string, services: string): void {
   const kept = keptFile(dataFolder);
   if (kept) keep(dataFolder, { ...kept, services });

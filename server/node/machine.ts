@@ -1,4 +1,4 @@
-/** The node or nodes of this process: the machine's agent over Docker, or simulated ones. */
+/** Starts this process's nodes: one agent on Docker, or any number of simulated ones. */
 import { hostname } from 'node:os';
 import { type Bus, NoResponderError } from '../../bus/bus.js';
 import type { NodeAgentOptions } from '../../node-agent/node/agent-parts.js';
@@ -31,13 +31,13 @@ export type MachineOptions =
       readonly seccompDefault?: boolean | undefined;
       readonly reserved?: Readonly<Record<string, string>> | undefined;
       readonly providers?: readonly CredentialProvider[] | undefined;
-      /** Where they are absent, by the command that runs the agent. */
+      /** The default depends on the command that runs the agent. */
       readonly thresholds?: readonly Threshold[] | undefined;
       readonly shutdownSeconds?: number | undefined;
       readonly upstream?: UpstreamChoice | undefined;
       readonly dns?: DnsChoice | undefined;
       readonly serviceDriver?: ServiceDriver | undefined;
-      /** `yes`: what it lacks is installed without asking. */
+      /** With `yes`, HAProxy is installed without asking. */
       readonly edge?: EdgeFlags & { readonly yes?: boolean };
     }
   | {
@@ -45,9 +45,9 @@ export type MachineOptions =
       readonly nodes: number;
       /** One per node. */
       readonly shapes?: readonly SimulatedShape[];
-      /** Where the shapes were read. */
+      /** The file that the shapes were read from. */
       readonly shapesFile?: string;
-      /** Nobody asked for it: there is no Docker Engine. */
+      /** Simulated only as a fallback, because there is no Docker Engine. */
       readonly isStandIn?: boolean;
     };
 
@@ -59,46 +59,49 @@ export interface MachineParts {
   readonly turn: Turn;
   readonly logger: Logger;
   readonly dataFolder: string;
-  /** Of the node, or what simulated ones are called after; the machine's where absent. */
+  /** The node's name, or the prefix of simulated nodes' names. Defaults to the hostname. */
   readonly name?: string;
   readonly clusterId: string;
-  /** The addresses of IPv4 that Services have, among them those of the API and of the DNS. */
+  /** The IPv4 Service CIDR, which includes the addresses of the API and of DNS. */
   readonly serviceRange: string;
-  /** This process is the control plane, too: its machine's Node says so. */
+  /** This process also runs the control plane, so its Node gets that role label. */
   readonly isControlPlane?: boolean;
   /** The labels and taints that its nodes register with. */
   readonly registration?: Pick<NodeAgentOptions, 'labels' | 'taints'>;
-  /** Absent where its pods have Docker's network alone. */
+  /** Absent if pods use only Docker's default network. */
   readonly network?: NetworkSwitch | 'undecided';
-  /** The range of Services' addresses of IPv6; absent where the cluster has IPv4 alone. */
+  /** The IPv6 Service CIDR. Absent in an IPv4-only cluster. */
   readonly services6?: string | undefined;
-  /** It gets its pods' addresses from the control plane. */
+  /** The control plane assigns this node's pod CIDR. */
   readonly isOneOfMany?: boolean;
-  /** Where Ingresses come in; the machine's own address where no host is said. */
+  /** Where the ingress proxy listens. `host` defaults to the machine's address. */
   readonly edge?: { readonly host?: string; readonly isOff?: boolean };
-  /** Network policies are not only stored. */
+  /** Whether NetworkPolicies are enforced. */
   readonly policies?: boolean;
-  /** Absent where nobody can listen for the node. */
+  /** Absent if this process has no gateway to serve the kubelet port. */
   readonly openPort?: OpenNodePort;
-  /** Absent where its pods have no way to the API but the one of its Service's endpoints. */
+  /** Absent if pods can reach the API only through the endpoints of its Service. */
   readonly openPodsApi?: OpenPodsApi | undefined;
 }
 
 export interface Machine {
   readonly nodeNames: readonly string[];
-  /** Resolves when the control plane has taken up all of them. */
+  /** Resolves when all nodes are registered. */
   readonly registered: Promise<void>;
-  /** Ends the agents; containers run on. */
+  /** Stops the agents. Containers keep running. */
   stop(): Promise<void>;
 }
 
-/** Resolves when its nodes are registered, or it has said why they are not yet: they go on trying, and nothing else has to wait. Throws where a name can't be a node's. */
+/**
+ * Resolves once the nodes are registered, or after printing why they are not yet; they keep retrying in the background.
+ * Throws if a node name is invalid.
+ */
 export async function startMachine(options: MachineOptions, parts: MachineParts): Promise<Machine> {
   const nodeNames = nodeNamesOf(options, parts.name);
   const { bus, progress } = parts;
   const apiService = apiServiceOf(parts.serviceRange);
   const refusal = Promise.withResolvers<Error>();
-  // Who connects the bus says itself that it is away.
+  // The code that connects the bus reports an outage itself.
   const onRefusal = (error: Error) => void (bus.isConnected() && refusal.resolve(error));
   const labels = { ...parts.registration?.labels, ...labelsOf(options, nodeNames, parts) };
   const keys = Object.keys(parts.registration?.labels ?? {}).join();
@@ -117,10 +120,12 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
   return machine;
 }
 
-/** What `kubectl get nodes` shows as a role. Nothing else comes of it: no taint, and none of the labels by which load balancers pass a node over. */
+/**
+ * Only sets the role that `kubectl get nodes` shows. The node gets no taint, and is not excluded from load balancers.
+ */
 const CONTROL_PLANE_ROLE = 'node-role.kubernetes.io/control-plane';
 
-/** A single simulated node stands for this machine, too, but no more than one can. */
+/** A single simulated node represents this machine and gets the role label. Several do not. */
 function labelsOf(options: MachineOptions, nodeNames: readonly string[], parts: MachineParts): Record<string, string> {
   const isStandIn = options.runtime === 'simulated' && options.isStandIn;
   return {
@@ -132,7 +137,7 @@ function labelsOf(options: MachineOptions, nodeNames: readonly string[], parts: 
 export const whyNotRegistered = (error: Error): string =>
   error instanceof NoResponderError ? 'no host answers' : error.message;
 
-/** One, or as many as are simulated. Throws where one can't be a node's name. */
+/** Returns one name, or one per simulated node. Throws if a name is invalid. */
 export function nodeNamesOf(options: MachineOptions, name?: string): readonly string[] {
   const names =
     options.runtime === 'docker'
@@ -145,14 +150,16 @@ export function nodeNamesOf(options: MachineOptions, name?: string): readonly st
   );
 }
 
-/** What it is called where nothing else is said: its host name, made one that a node can have. */
+/** The default node name: the hostname, converted to a valid node name. */
 export function machineName(host = hostname()): string {
   const labels = host.toLowerCase().slice(0, 63).split('.');
   const fit = labels.map((label) => label.replaceAll(/[^a-z0-9]+/g, '-').replaceAll(/^-|-$/g, ''));
   return fit.filter(Boolean).join('.') || 'node';
 }
 
-/** Reads the machine's code, which costs as much as opening the store and can go on while that waits for its disk. Repeatable. */
+/**
+ * Preloads the agent's modules. That takes as long as opening the store, and can overlap with its disk I/O. Idempotent.
+ */
 export async function loadMachine({ runtime }: MachineOptions): Promise<unknown> {
   return runtime === 'docker'
     ? (await import('./docker-machine.js')).loadDocker()

@@ -1,4 +1,4 @@
-/** Opens the cluster's DNS on this machine, where its agent can have it: others say what is missing, and their pods use the machine's own. */
+/** Starts cluster DNS on this node. If the agent cannot run it, pods use the machine's resolver. */
 import type { NodeDns } from '../../node-agent/dns/node-dns.js';
 import type { UpstreamChoice } from '../../node-agent/dns/upstream-servers.js';
 import type { DockerAddress } from '../../node-agent/containers/docker-address.js';
@@ -8,10 +8,10 @@ import type { MachineParts } from './machine.js';
 
 export const CLUSTER_DOMAIN = 'cluster.local';
 
-/** `external`: the node has no server, and the pods behind kube-system/kube-dns answer. */
+/** With `external`, the node runs no DNS server, and the pods behind kube-system/kube-dns answer. */
 export type DnsChoice = 'node' | 'external';
 
-/** What pods are told where others answer: the Service's address. Undefined where it leads nowhere; then one line has said so. */
+/** Returns the kube-dns Service's address. If Services are not routed, prints a warning and returns undefined. */
 export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolean): Promise<string | undefined> {
   if (!hasNetwork) {
     parts.progress.say(
@@ -23,7 +23,10 @@ export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolea
   return dnsAddress(apiServiceOf(parts.serviceRange).host);
 }
 
-/** An engine that is reached by the network may have its pods on another machine, and an agent that isn't root may add no address. */
+/**
+ * Returns undefined for an engine reached over TCP, whose pods may be on another machine, and without root, which is
+ * needed to add an address.
+ */
 export async function openNodeDns(
   docker: DockerAddress,
   parts: MachineParts,

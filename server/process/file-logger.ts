@@ -1,17 +1,20 @@
-/** The process's log: JSON lines in a file of the data folder, by pino, which is loaded with the first line. */
+/** The process log: JSON lines in a file in the data directory. pino is loaded when the first line is written. */
 import { appendFileSync } from 'node:fs';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Logger as Pino } from 'pino';
 import { rotateLog } from './log-rotation.js';
 
-/** Lines before pino is loaded wait for it; those that can't be written are lost, because a full disk must end nobody. `TROUPE_LOG_LEVEL=debug` shows more. */
+/**
+ * Lines are queued until pino is loaded. Lines that cannot be written are dropped, because a full disk must not crash
+ * the process. `TROUPE_LOG_LEVEL=debug` enables debug output.
+ */
 export function fileLogger(file: string): Logger {
   let opening: Promise<Pino> | undefined;
   const open = async (): Promise<Pino> => {
-    const { default: pino } = await import('pino'); // Bundled, a CommonJS package has no other export.
+    const { default: pino } = await import('pino'); // A bundled CommonJS package has only a default export.
     return pino.pino(
       { level: process.env['TROUPE_LOG_LEVEL'] ?? 'info', base: { pid: process.pid } },
-      // Pino's own destination keeps what it can't write, and gives up for good once it has kept too much.
+      // pino's own destination buffers what it cannot write, and stops permanently once that buffer is full.
       {
         write(line) {
           rotateLog(file);

@@ -1,4 +1,4 @@
-/** What this installation is: a checkout, whose commands npm starts, or the package, which has no sources. */
+/** Detects whether Troupe runs from a checkout, through npm scripts, or from a package without sources. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
@@ -10,12 +10,12 @@ export const isCheckout = existsSync(path.join(folder, 'cli', 'bootstrap.cjs'));
 
 const examples = path.join('deploy', 'examples');
 
-/** The whole path of a file that comes with Troupe, `hello.yaml`. */
+/** Returns the absolute path of a bundled example, such as `hello.yaml`. */
 export function exampleFile(name: string): string {
   return path.join(folder, examples, name);
 }
 
-/** As help texts name it: below a checkout's folder, where npm starts its commands. */
+/** Returns an example's path for help texts: relative in a checkout, where npm runs commands from the root. */
 export function shownExample(name: string): string {
   return isCheckout ? path.join(examples, name) : exampleFile(name);
 }

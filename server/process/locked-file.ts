@@ -1,4 +1,4 @@
-/** Changes a file that other programs change, too: under kubectl's lock, and as a whole or not at all. */
+/** Atomically edits a file that other processes edit too, using kubectl's lock file. */
 import { closeSync, openSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
@@ -8,7 +8,10 @@ const lockTriesMax = 60;
 const lockPauseMs = 50;
 const ownerOnly = 0o600;
 
-/** `change` gets the text, empty where there is no file. Links, owner and rights stay. Throws what `change` throws, and an Error of one line where another program keeps the lock. */
+/**
+ * `change` receives the file's text, or an empty string if it does not exist. Symlinks, owner and mode are preserved.
+ * Throws what `change` throws, or a one-line Error if the lock is not released.
+ */
 export async function changeFile(file: string, change: (text: string) => string): Promise<void> {
   const lock = `${file}.lock`;
   await take(lock);
@@ -23,7 +26,7 @@ export async function changeFile(file: string, change: (text: string) => string)
   }
 }
 
-/** In every encoding that kubectl reads. Throws an Error of one line that names the file. */
+/** Supports every encoding that kubectl reads. Throws a one-line Error that names the file. */
 export function readText(file: string): string {
   const bytes = readFileSync(file);
   try {

@@ -9,7 +9,7 @@ export interface LogLimits {
 const LIMITS: LogLimits = { bytesMax: 10 * 1024 * 1024, oldFilesMax: 3 };
 const CHECK_EVERY_MS = 30_000;
 
-/** False for links and devices, which belong to whoever has put them there. */
+/** False for symlinks and devices, which the administrator manages. */
 function isFull(file: string, { bytesMax }: LogLimits): boolean {
   const stats = lstatSync(file, { throwIfNoEntry: false });
   return stats?.isFile() === true && stats.size >= bytesMax;
@@ -27,7 +27,7 @@ export function rotateLog(file: string, limits = LIMITS): void {
     shiftOldFiles(file, limits);
     renameSync(file, `${file}.1`);
   } catch {
-    // Another process that shares the file was faster, or the directory is read-only.
+    // Another process rotated the file first, or the directory is read-only.
   }
 }
 
@@ -42,7 +42,7 @@ export function rotateOutput(file: string, limits = LIMITS): void {
     try {
       copyFileSync(file, `${file}.1`);
     } finally {
-      truncateSync(file); // Also when the disk has no room for the copy.
+      truncateSync(file); // Even if the disk has no room for the copy.
     }
   } catch {
     // The next check tries again.

@@ -1,17 +1,17 @@
-/** The machine's place in its network. */
+/** Finds this machine's IP addresses. */
 import { networkInterfaces } from 'node:os';
 
-/** Ends of containers, tunnels between their machines, and the bridges that join them. */
+/** Loopback, container and tunnel interfaces. The second pattern also matches container bridges. */
 const END = /^(lo|veth|vxlan|wg-[\da-f]{7}$)/;
 const INSIDE = /^(lo|veth|vxlan|docker|br-|wg-[\da-f]{7}$)/;
 
-/** Its first outside address, which pods can reach too; undefined where it has none. */
+/** Returns the machine's first external IPv4 address, which pods can reach too, or undefined if it has none. */
 export const machineAddress = (): string | undefined => addressBeside(INSIDE);
 
-/** Where pods of this machine reach it: also without a network, at a bridge. */
+/** Returns an address at which local pods reach the machine: a bridge's, if the machine is offline. */
 export const addressForPods = (): string | undefined => machineAddress() ?? addressBeside(END);
 
-/** Its first address of IPv6 that is known beyond its own link. */
+/** Returns the machine's first IPv6 address that is not link-local. */
 export const machineAddress6 = (): string | undefined => addressBeside(INSIDE, 'IPv6');
 
 function addressBeside(names: RegExp, wanted: 'IPv4' | 'IPv6' = 'IPv4'): string | undefined {

@@ -1,4 +1,4 @@
-/** Where a cluster is, and what to try with it: the end of every start. */
+/** Prints how to reach the cluster and what to try next, at the end of every start. */
 import path from 'node:path';
 import { commandLine, dataFlag, shellWord, shownPath } from '../../../server/process/command-line.js';
 import { onPath } from '../../../server/node/docker-engine.js';
@@ -22,17 +22,17 @@ export function sayNextSteps({ url, kubeconfigPath, runtime }: ClusterPlace, pro
     );
 }
 
-/** Each can be pasted into a shell, whatever the folder is called. */
+/** Each command is quoted so that it can be pasted into a shell. */
 function commandsFor(kubeconfigPath: string, runtime: string): string[] {
   const ofCluster = dataFlag(path.dirname(kubeconfigPath));
   const hasKubectl = onPath('kubectl');
   const client = (...args: string[]) =>
     hasKubectl ? ['kubectl', ...args.map(shellWord)].join(' ') : commandLine('k', [...args, ...ofCluster]);
   return [
-    // The whole path, because it must lead there from every folder that the shell enters later.
+    // An absolute path keeps working after the user changes directory.
     hasKubectl ? `export KUBECONFIG=${shellWord(kubeconfigPath)}` : client('describe', 'node'),
     client('get', 'nodes,pods', '-A'),
-    // In Docker the example needs its image, which the demo makes.
+    // With Docker, the example needs the image that the demo builds.
     runtime === 'docker'
       ? commandLine('up', ['--demo', ...ofCluster])
       : client('apply', '-f', shownExample('hello.yaml')),
