@@ -21,5 +21,5 @@ export function flagsTakenByNpm(
   if (flags.length === 0) return undefined;
   const asked = flags.map(({ flags: text }) => text.replace(/^-\w, /, '')).join(' ');
   const taken = flags.map(({ long }) => long).join(' ');
-  return `npm took ${taken} for itself: put -- before Troupe's own flags, as in ${commandLine(command.name())} -- ${asked}`;
+  return `npm consumed ${taken}: put -- before Troupe's flags, as in ${commandLine(command.name())} -- ${asked}`;
 }

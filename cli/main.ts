@@ -60,7 +60,7 @@ async function commandFor(word: string, next?: string): Promise<Command> {
 /** For `up`, the other commands are not defined: that would add 2% to the startup time. */
 function commandsFor(word: string): Command {
   const program = new Command('troupe')
-    .description('A container orchestrator that speaks the Kubernetes API.')
+    .description('A container orchestrator that implements the Kubernetes API')
     .version(troupeVersion, '-v, --version')
     .helpCommand(false);
   addUp(program);
@@ -88,21 +88,19 @@ function commandsFor(word: string): Command {
 function addRights(program: Command): void {
   program
     .command('rights')
-    .description(
-      'Makes users, passwords and rights on NATS and Redis for the processes of a cluster; again, to add or remove some.',
+    .description('Generate or update the NATS and Redis credentials and ACLs of a manually installed cluster')
+    .requiredOption('--out <dir>', 'Output directory; use one per NATS and Redis pair, for all clusters on them')
+    .option('--cluster <name>', 'Cluster name', 'troupe')
+    .option('--hosts <list>', 'Comma-separated host names, or a count: 3 means host-1 to host-3')
+    .option('--gateways <list>', 'Comma-separated gateway names, or a count')
+    .option('--nodes <list>', 'Comma-separated node names, or a count; sim:50 is one agent with 50 simulated nodes')
+    .option(
+      '--operators <list>',
+      'Comma-separated names of operators, who may inspect hosts (the first run creates admin)',
     )
-    .requiredOption(
-      '--out <dir>',
-      'where they are kept: one folder for a NATS and a Redis, whatever clusters they serve',
-    )
-    .option('--cluster <name>', 'which cluster', 'troupe')
-    .option('--hosts <list>', 'names by commas, or how many: 3 makes host-1 to host-3')
-    .option('--gateways <list>', 'likewise')
-    .option('--nodes <list>', 'likewise; sim:50 is an agent of 50 simulated nodes')
-    .option('--operators <list>', 'who may ask for what hosts run: names by commas (the first run makes admin)')
-    .option('--remove <list>', 'who loses their rights: host.host-3,node.a')
-    .option('--allow-chaos', 'operators may make faults on purpose')
-    .option('--no-allow-chaos', 'they may not (any more)')
+    .option('--remove <list>', 'Users to remove, e.g. host.host-3,node.a')
+    .option('--allow-chaos', 'Allow operators to inject faults')
+    .option('--no-allow-chaos', 'Revoke the permission to inject faults')
     .addHelpText(
       'after',
       examples('rights', [
@@ -116,15 +114,15 @@ function addRights(program: Command): void {
 function addDown(program: Command): void {
   program
     .command('down')
-    .description('Stops the cluster of the data folder and removes its containers and network.')
-    .option('--data <dir>', 'the data folder', folderName, './.troupe')
-    .option('--purge', 'deletes the data folder as well', false)
+    .description('Stop a single-node cluster and remove its containers and network')
+    .option('--data <dir>', 'Data directory of the cluster', folderName, './.troupe')
+    .option('--purge', "Also delete the cluster's data", false)
     .addOption(
-      new Option('--keep-pods', 'ends Troupe alone: pods run on, and the next start takes them over').conflicts(
+      new Option('--keep-pods', 'Stop only Troupe; pods keep running and the next start adopts them').conflicts(
         'purge',
       ),
     )
-    .option('--yes', 'deletes a running cluster without asking', false)
+    .option('--yes', 'With --purge, do not ask for confirmation', false)
     .addHelpText('after', examples('down', ['', '--keep-pods', '--purge']))
     .action(async (options) => (await import('../server/lifecycle/down.js')).down(options));
 }
@@ -132,9 +130,9 @@ function addDown(program: Command): void {
 function addStatus(program: Command): void {
   program
     .command('status')
-    .description('Lists the clusters that run on this machine: folder, API, nodes, since when.')
-    .option('--data <dir>', 'only the cluster of this folder')
-    .option('-o, --output <format>', 'json', jsonOnly)
+    .description('List the clusters running on this machine')
+    .option('--data <dir>', 'Show only the cluster in this data directory')
+    .option('-o, --output <format>', 'Output format: json', jsonOnly)
     .action(async (options) => (await import('./commands/status/main.js')).status(options));
 }
 
@@ -142,19 +140,19 @@ function addClient(program: Command): void {
   program
     .command('k')
     .alias('kubectl')
-    .description('A small client: get, describe, apply, create, delete, logs, exec, scale, wait, rollout status.')
+    .description('Built-in client with a subset of kubectl: get, apply, logs, exec and more')
     .argument('[args...]');
 }
 
 function addAboutTroupe(program: Command): void {
   program
     .command('completion')
-    .description('Prints what makes a shell complete these commands.')
-    .addArgument(new Argument('<shell>', 'whose').choices(['bash', 'zsh', 'fish']))
+    .description('Print a shell completion script')
+    .addArgument(new Argument('<shell>', 'Shell to generate the script for').choices(['bash', 'zsh', 'fish']))
     .addHelpText('after', '\nExamples:\n  source <(troupe completion bash)\n  troupe completion fish | source\n')
     .action(async (shell) => (await import('./commands/completion/main.js')).completion(shell, program));
   program
     .command('version')
-    .description('Prints the versions of Troupe, of the API that it serves, and of Node.')
+    .description('Print the versions of Troupe, the Kubernetes API and Node.js')
     .action(async () => (await import('../server/process/version.js')).printVersions());
 }

@@ -14,5 +14,5 @@ export const keepFlowControl = (parts: KeeperParts): Promise<() => void> =>
     types: TYPES,
     isTouched: ({ key }) => NAMES.has(key),
     objects: () => flowControlObjects,
-    failure: 'default FlowSchemas or priority levels are missing',
+    failure: 'failed to restore the default FlowSchemas and priority levels',
   });

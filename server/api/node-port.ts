@@ -12,6 +12,6 @@ export const nodePortsOf =
   (server: Pick<GatewayServer, 'serverOfNode'>, logger: Logger): OpenNodePort =>
   (node, address) =>
     listen(server.serverOfNode(node), address, [kubeletPort, 0]).catch((error: Error) => {
-      logger.warn({ node, address, error: error.message }, "the node's own port could not be opened");
+      logger.warn({ node, address, error: error.message }, 'failed to open the kubelet port');
       return undefined;
     });

@@ -47,7 +47,7 @@ export class PodAwards implements PodBinder, PlacementExplainer {
     if (bound()?.spec.nodeName !== node) await cache.fresh();
     const now = bound();
     if (outcome.kind === 'gone' || (now?.metadata.uid === uid && now.spec.nodeName !== node)) {
-      throw new ConflictError(about, (now && whyUnbindable(now)) ?? `pod ${about.name} is gone`);
+      throw new ConflictError(about, (now && whyUnbindable(now)) ?? `pod ${about.name} no longer exists`);
     }
   }
 }

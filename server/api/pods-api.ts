@@ -26,7 +26,7 @@ export const podsApiOf =
   ): OpenPodsApi =>
   async (address) => {
     const port = await listen(server.serverForPods(), address, [usualPort, 0]).catch((error: Error) => {
-      logger.warn({ address, error: error.message }, 'pods of this machine do not reach the API');
+      logger.warn({ address, error: error.message }, 'failed to open the API listener for pods on this node');
       return undefined;
     });
     if (port === undefined) return undefined;

@@ -37,6 +37,6 @@ export async function tellOfStoredIngresses(
   const names = await stored();
   if (names.length === 0) return;
   progress.say(
-    `Ingresses lead nowhere, as an earlier version only stored them: ${shownNames(names)}. --edge on changes that.`,
+    `These Ingresses are not served, because an older version created this cluster: ${shownNames(names)}. Start with --edge on to serve them.`,
   );
 }

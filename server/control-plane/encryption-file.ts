@@ -18,7 +18,7 @@ export function encryptionFile(name: string): EncryptionFile {
       try {
         return readFileSync(file, 'utf8');
       } catch (error) {
-        throw new Error(`--encryption-config ${name} can't be read: ${(error as Error).message}`);
+        throw new Error(`failed to read --encryption-config ${name}: ${(error as Error).message}`);
       }
     },
     parse(text) {

@@ -24,7 +24,7 @@ export function ensureDefaults(
     ensure([...defaultRoles(), ...flowControlObjects, ...localApiServices(groupVersions())]).then(
       () => authorization?.rolesMade(true),
       (error: Error) => {
-        logger.warn({ error: error.message }, 'default roles are missing');
+        logger.warn({ error: error.message }, 'failed to create the default roles');
         authorization?.rolesMade(false);
       },
     );

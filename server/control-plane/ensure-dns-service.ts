@@ -13,6 +13,6 @@ export async function ensureDnsService(
   serviceRange: string,
 ) {
   await ensure(dnsServiceObjects(apiServiceOf(serviceRange).host)).catch((error: Error) =>
-    logger.warn({ error: error.message }, 'the Service kube-system/kube-dns is missing'),
+    logger.warn({ error: error.message }, 'failed to create the Service kube-system/kube-dns'),
   );
 }

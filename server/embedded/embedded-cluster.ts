@@ -193,7 +193,9 @@ async function startControlPlane(ports: WiringPorts, { dataFolder, ends }: Life)
   await controlPlane.start(actorTypes).catch((error: unknown) => {
     if (!(error instanceof StoreUnusableError)) throw error;
     const file = path.join(storeFolder(dataFolder), 'data.mdb');
-    throw new StoreUnusableError(`${file}: ${error.message}. Restore a copy of it, or start with another --data`);
+    throw new StoreUnusableError(
+      `${file}: ${error.message}. Restore it from a backup, or start a new cluster with another --data`,
+    );
   });
   ends.push(() => controlPlane.stop());
   return controlPlane;

@@ -35,20 +35,21 @@ export async function takeDown({ data, purge, keepPods, yes }: DownOptions, prog
   const dataFolder = path.resolve(data);
   const shown = shownPath(dataFolder);
   if (existsSync(dataFolder)) refuseForeign(dataFolder);
-  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn)) return `There is no cluster in ${shown}.`;
-  if (!isClusterFolder(dataFolder)) throw new Error(`${shown} is no data folder of Troupe; nothing was touched`);
+  if (!existsSync(dataFolder) || !readdirSync(dataFolder).some(isOwn)) return `No cluster found in ${shown}.`;
+  if (!isClusterFolder(dataFolder)) throw new Error(`${shown} is not a Troupe data directory; nothing was changed`);
   if (purge && isWithin(process.cwd(), dataFolder))
-    throw new Error(`${shown} can't be deleted from inside; nothing was touched`);
+    throw new Error(`cannot delete ${shown} while it contains the working directory; nothing was changed`);
   const running = runningCluster(dataFolder);
   const claims = purge ? claimsWithVolumes(dataFolder) : [];
-  if (claims.length > 0) progress.say(`The state has the volumes of these claims: ${shortList(claims)}.`);
-  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return 'Nothing was touched.';
+  if (claims.length > 0)
+    progress.say(`The data directory holds the volumes of these PersistentVolumeClaims: ${shortList(claims)}.`);
+  if (running && purge && !yes && !(await mayDelete(running, dataFolder))) return 'Nothing was changed.';
   if (!running && claims.length > 0 && !yes && isAnybodyThere() && !(await agreed('Delete them too?', false)))
-    return 'Nothing was touched.';
+    return 'Nothing was changed.';
   if (running) await progress.step(`Stopping Troupe (process ${running.pid})`, () => stop(running, dataFolder));
   removeRunFile(dataFolder);
   if (keepPods)
-    return `Pods run on. \`${commandLine('up', dataFlag(dataFolder))}\` takes them over, also with other flags.`;
+    return `Pods keep running. \`${commandLine('up', dataFlag(dataFolder))}\` manages them again, with the same or different flags.`;
   await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(dataFolder);
   const traces = new DockerTraces(dataFolder, progress);
   await traces.remove(purge && !yes, purge); // A purge deletes the volumes, so pods need no graceful stop.
@@ -74,16 +75,16 @@ async function leavePlugins(dataFolder: string, purge: boolean | undefined): Pro
 
 /** Asks for confirmation. Throws in a non-interactive session. */
 async function mayDelete({ pid, url }: RunFile, dataFolder: string): Promise<boolean> {
-  const cluster = `cluster in ${shownPath(dataFolder)} runs (process ${pid}, ${url})`;
-  if (isAnybodyThere()) return agreed(`The ${cluster}. Stop it and delete its state?`, false);
+  const cluster = `cluster in ${shownPath(dataFolder)} is running (process ${pid}, ${url})`;
+  if (isAnybodyThere()) return agreed(`The ${cluster}. Stop it and delete its data?`, false);
   const stopping = commandLine('down', dataFlag(dataFolder));
-  throw new Error(`the ${cluster}: stop it first (${stopping}), or add --yes; nothing was touched`);
+  throw new Error(`the ${cluster}: stop it first (${stopping}), or add --yes; nothing was changed`);
 }
 
 function whatStays(dataFolder: string): string {
   const ofCluster = dataFlag(dataFolder);
   const [again, purge] = [commandLine('up', ofCluster), commandLine('down', [...ofCluster, '--purge'])];
-  return `The state stays in ${shownPath(dataFolder)}: \`${again}\` runs it again, \`${purge}\` deletes it.`;
+  return `The data is kept in ${shownPath(dataFolder)}: \`${again}\` starts the cluster again, \`${purge}\` deletes it.`;
 }
 
 /** Returns a summary for the user. */
@@ -101,10 +102,10 @@ async function deleteState(dataFolder: string, asRoot: RootWork): Promise<string
   for (const file of own) await asRoot({ kind: 'remove', path: file });
   const others = names.filter((name) => !isOwn(name) && name !== LOST_AND_FOUND);
   if (others.length > 0)
-    return `The cluster is deleted. In ${shownPath(dataFolder)} stays what isn't its: ${others.join(', ')}.`;
+    return `Deleted the cluster. Kept unrelated files in ${shownPath(dataFolder)}: ${others.join(', ')}.`;
   return removedEmpty(dataFolder)
-    ? `${shownPath(dataFolder)} is deleted.`
-    : `The cluster in ${shownPath(dataFolder)} is deleted.`;
+    ? `Deleted ${shownPath(dataFolder)}.`
+    : `Deleted the cluster in ${shownPath(dataFolder)}.`;
 }
 
 /** Returns false if the directory cannot be removed, because it is a mount point or its parent is not writable. */
@@ -137,7 +138,7 @@ async function stop({ pid }: RunFile, dataFolder: string): Promise<void> {
   process.kill(pid, 'SIGTERM');
   for (let waitedMs = 0; runningCluster(dataFolder); waitedMs += stopPollMs) {
     if (waitedMs === stopDeadlineMs) process.kill(pid, 'SIGKILL');
-    if (waitedMs > stopDeadlineMs * 2) throw new Error(`process ${pid} doesn't end, not even by SIGKILL`);
+    if (waitedMs > stopDeadlineMs * 2) throw new Error(`process ${pid} did not exit, even after SIGKILL`);
     await pause(stopPollMs);
   }
 }

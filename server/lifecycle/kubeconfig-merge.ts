@@ -28,9 +28,9 @@ export interface Merged {
 export async function mergeSaying(clusterFile: string, progress: Progress): Promise<void> {
   try {
     const { file, context } = await mergeKubeconfig(clusterFile);
-    progress.say(`\n${file} has the cluster now: kubectl --context ${shellWord(context)} get nodes`);
+    progress.say(`\nAdded the cluster to ${file}: kubectl --context ${shellWord(context)} get nodes`);
   } catch (error) {
-    progress.say(`\nYour kubeconfig stays as it is: ${(error as Error).message}`);
+    progress.say(`\nFailed to update your kubeconfig: ${(error as Error).message}`);
   }
 }
 
@@ -65,8 +65,8 @@ export const writtenLike = (text: string, config: Document): string =>
 export function readConfig(text: string, file: string): Document {
   const config = parseDocument(text.trim() === '' ? 'apiVersion: v1\nkind: Config\n' : text, asWritten);
   const [error] = config.errors;
-  if (error) throw new Error(`${file} can't be read: ${error.message.split('\n')[0]}`);
-  if (!isMap(config.contents)) throw new Error(`${file} is no kubeconfig`);
+  if (error) throw new Error(`failed to parse ${file}: ${error.message.split('\n')[0]}`);
+  if (!isMap(config.contents)) throw new Error(`${file} is not a valid kubeconfig`);
   return config;
 }
 

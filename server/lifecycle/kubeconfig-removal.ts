@@ -11,7 +11,7 @@ export async function removeSaying(clusterFile: string, progress: Progress): Pro
     const contexts = await removeFromKubeconfig(clusterFile);
     if (contexts.length > 0) progress.say(`Removed from ${userFile(process.env)}: context ${contexts.join(', ')}.`);
   } catch (error) {
-    progress.say(`Your kubeconfig stays as it is: ${(error as Error).message}`);
+    progress.say(`Failed to update your kubeconfig: ${(error as Error).message}`);
   }
 }
 

@@ -45,11 +45,11 @@ async function told(shutdown: NodeShutdown, progress: Progress): Promise<void> {
   const { length } = shutdown.left;
   if (length === 0) return;
   // This interval also keeps the process alive, which the clock's timers do not.
-  const telling = setInterval(() => progress.say(`Still ending: ${shortened(shutdown.left)}`), tellEveryMs);
-  const what = length === 1 ? 'Ending 1 pod' : `Ending ${length} pods`;
-  await progress.step(`${what} (${shutdown.secondsMax} s at most)`, () => shutdown.run());
+  const telling = setInterval(() => progress.say(`Still terminating: ${shortened(shutdown.left)}`), tellEveryMs);
+  const what = length === 1 ? 'Terminating 1 pod' : `Terminating ${length} pods`;
+  await progress.step(`${what} (at most ${shutdown.secondsMax} s)`, () => shutdown.run());
   clearInterval(telling);
-  if (shutdown.left.length > 0) progress.say(`Killing what has not ended: ${shortened(shutdown.left)}`);
+  if (shutdown.left.length > 0) progress.say(`Killing pods that did not terminate: ${shortened(shutdown.left)}`);
 }
 
 const shortened = (names: readonly string[]): string =>

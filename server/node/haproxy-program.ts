@@ -4,7 +4,7 @@ import { onPath, programOnPath } from './docker-engine.js';
 import { Progress } from '../process/progress.js';
 import { agreed, isAnybodyThere } from '../process/question.js';
 
-const MISSING = 'Ingresses lead nowhere until HAProxy is installed';
+const MISSING = 'Ingresses are not served until HAProxy is installed';
 
 /** The user is asked only once. */
 let hasAsked = false;
@@ -17,7 +17,7 @@ export async function haproxyProgram(
   const why = `${MISSING} (Debian: apt-get install haproxy)`;
   if (hasAsked || process.getuid?.() !== 0 || !onPath('apt-get')) return { why };
   hasAsked = true;
-  const question = "An Ingress wants HTTP from outside, which takes HAProxy. Install Debian's haproxy with apt-get?";
+  const question = 'Serving Ingresses requires HAProxy. Install the Debian package haproxy with apt-get?';
   if (!assumeYes && !(isAnybodyThere() && (await agreed(question, true)))) return { why };
   await installDebianPackages(['haproxy'], new Progress());
   const installed = programOnPath('haproxy');

@@ -99,10 +99,11 @@ export async function openNetwork(
   // If the network was on before, running pods still need their outbound rules, but stale Service rules must go.
   if (network === undefined || (network === 'off' && kept?.pods === undefined)) return undefined;
   const without = (why: string): undefined => {
-    progress.say(`Addresses of Services lead nowhere: ${why} (docs/network.md).`);
+    progress.say(`Service routing is disabled: ${why} (see docs/guides/services-and-dns.md).`);
   };
-  if (network === 'undecided') return without('an earlier version founded this cluster. --network on changes that');
-  if (process.geteuid?.() !== 0) return without('that takes root');
+  if (network === 'undecided')
+    return without('an older version created this cluster; start with --network on to enable it');
+  if (process.geteuid?.() !== 0) return without('it requires root');
   const { NodeNetwork: Network, NoNetworkError } = await import('../../node-agent/network/node-network.js');
   const driver = askedDriver ?? kept?.driver ?? (kept?.pods === undefined ? await usualDriver() : 'nftables');
   // In a multi-node cluster, the control plane provides this later.

@@ -116,7 +116,7 @@ export async function startMachine(options: MachineOptions, parts: MachineParts)
         })
       : await startSimulated(options, nodeNames, parts, agents);
   const error = await Promise.race([machine.registered, refusal.promise]);
-  if (error) progress.say(`Waiting: the node can't register: ${whyNotRegistered(error)}`);
+  if (error) progress.say(`Waiting: failed to register the node: ${whyNotRegistered(error)}`);
   return machine;
 }
 
@@ -135,7 +135,7 @@ function labelsOf(options: MachineOptions, nodeNames: readonly string[], parts: 
 }
 
 export const whyNotRegistered = (error: Error): string =>
-  error instanceof NoResponderError ? 'no host answers' : error.message;
+  error instanceof NoResponderError ? 'no host is responding' : error.message;
 
 /** Returns one name, or one per simulated node. Throws if a name is invalid. */
 export function nodeNamesOf(options: MachineOptions, name?: string): readonly string[] {
@@ -146,7 +146,7 @@ export function nodeNamesOf(options: MachineOptions, name?: string): readonly st
   const bad = names.find((one) => dns1123Subdomain(one).length + labelValue(one).length > 0);
   if (bad === undefined) return names;
   throw new Error(
-    `${JSON.stringify(bad)} can't be a node's name: use lower-case letters, digits, dashes and dots in --name, at most 63 in all`,
+    `${JSON.stringify(bad)} is not a valid node name: use at most 63 lowercase letters, digits, dashes and dots in --name`,
   );
 }
 

@@ -14,9 +14,7 @@ export type DnsChoice = 'node' | 'external';
 /** Returns the kube-dns Service's address. If Services are not routed, prints a warning and returns undefined. */
 export async function externalDnsAddress(parts: MachineParts, hasNetwork: boolean): Promise<string | undefined> {
   if (!hasNetwork) {
-    parts.progress.say(
-      "Pods don't find Services by name: --dns external takes addresses of Services that lead to pods.",
-    );
+    parts.progress.say('Cluster DNS is disabled: --dns external requires Service routing (--network on, as root).');
     return undefined;
   }
   await (await import('../../node-agent/dns/left-address.js')).removeLeftAddress(parts.dataFolder);
@@ -42,7 +40,7 @@ export async function openNodeDns(
       upstream,
     });
   } catch (error) {
-    parts.progress.say(`Pods don't find Services by name: ${(error as Error).message}.`);
+    parts.progress.say(`Cluster DNS is disabled: ${(error as Error).message}.`);
     return undefined;
   }
 }

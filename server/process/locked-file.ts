@@ -32,7 +32,7 @@ export function readText(file: string): string {
   try {
     return decodeText(bytes);
   } catch (error) {
-    throw new Error(`${file} can't be read: ${(error as Error).message}`, { cause: error });
+    throw new Error(`failed to read ${file}: ${(error as Error).message}`, { cause: error });
   }
 }
 
@@ -43,7 +43,9 @@ async function take(lock: string): Promise<void> {
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
       if (tries === lockTriesMax)
-        throw new Error(`${lock} is there: another program changes that file, or has left it`);
+        throw new Error(
+          `lock file ${lock} exists: another process is editing the file; if none is, delete the lock file`,
+        );
     }
     await pause(lockPauseMs);
   }

@@ -18,7 +18,7 @@ export function sayNextSteps({ url, kubeconfigPath, runtime }: ClusterPlace, pro
   for (const command of commandsFor(kubeconfigPath, runtime)) progress.say(`  ${command}`);
   if (!onPath('kubectl'))
     progress.say(
-      `\nkubectl is not installed; \`${commandLine('k')}\` is a small client of Troupe's own. kubectl: https://kubernetes.io/docs/tasks/tools/`,
+      `\nkubectl is not installed. Use the built-in client, \`${commandLine('k')}\`, or install kubectl: https://kubernetes.io/docs/tasks/tools/`,
     );
 }
 
