@@ -1,14 +1,15 @@
 #!/bin/sh
-# Troupe in one file: unpacks itself where it first runs, and becomes the program. What it has unpacked may be deleted while nothing of it runs.
+# Self-extracting Troupe: unpacks itself on first use, then execs the program. The unpacked files can be deleted while
+# Troupe is not running.
 folder=/usr/local/lib/troupe
-# Others take what root has unpacked, since the users of systemd's units have no home.
+# Other users share root's copy, because the users of systemd units have no home directory.
 if [ "$(id -u)" != 0 ] && [ ! -x $folder/@CONTENT@/cli/troupe.sh ]; then folder=${XDG_CACHE_HOME:-${HOME:?}/.cache}/troupe; fi
 program=$folder/@CONTENT@
 if [ ! -e "$program" ]; then
   new=$program.$$
-  # Programs of a cluster have users of their own, who read it, too.
+  # The cluster's processes run as separate users, which must be able to read the files.
   (umask 022 && mkdir -p "$new" && tail -n +@LINE@ "$0" | gzip -dc | tar -x --no-same-owner -C "$new") || exit
-  # Somebody else may have been faster.
+  # Another process may have unpacked it meanwhile.
   mv -T "$new" "$program" 2> /dev/null || rm -r "$new"
 fi
 exec "$program/cli/troupe.sh" "$@"

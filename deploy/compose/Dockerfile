@@ -1,10 +1,10 @@
-# One image for all of a cluster: Troupe, nats-server and redis-server, from Debian's packages and npm. From the root of a checkout:
+# One image with Troupe, nats-server and redis-server. Build it from the root of a checkout:
 #     docker build -f deploy/compose/Dockerfile -t troupe:local .
 FROM debian:bookworm-slim AS built
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates nodejs npm
 WORKDIR /opt/troupe
 COPY . .
-# Installs by the lock file (Node 24 is among it), compiles and bundles.
+# Installs the locked dependencies, including Node 24, then compiles and bundles.
 RUN node cli/bootstrap.cjs build
 
 FROM debian:bookworm-slim
@@ -13,8 +13,8 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=built /opt/troupe /opt/troupe
 
-# Whoever runs the containers may write here: a new volume takes these rights over.
+# Writable by any user. A new volume inherits this mode.
 RUN mkdir -m 1777 /data
 
-# It becomes the server itself, so that `docker stop` is a leave and not a crash.
+# The script execs the server, so `docker stop` shuts it down gracefully.
 ENTRYPOINT ["/opt/troupe/cli/troupe.sh"]

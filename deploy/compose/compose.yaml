@@ -5,26 +5,26 @@
 #     docker compose -f deploy/compose/compose.yaml exec -T gateway-1 cat /data/admin.kubeconfig > admin.kubeconfig
 #     kubectl --kubeconfig admin.kubeconfig get nodes
 #
-# Debian 12's is called docker-compose, and takes -d in the place of --wait. It knows no `name`, so .env names the project.
-# Without a network, load what `npm run package -- image` makes, tag it troupe:local, and leave out --build.
-# docs/operations.md explains the rest.
+# On Debian 12, use docker-compose, with -d instead of --wait. It does not support `name`, so .env names the project.
+# Without a network, load the image from `npm run package -- image`, tag it troupe:local, and omit --build.
+# See docs/install/manual.md.
 
 x-process: &process
   image: troupe:local
   build:
     context: ../..
     dockerfile: deploy/compose/Dockerfile
-  # Who may read the keys of deploy/compose/rights: the user who made them.
+  # Only the user who generated the keys in deploy/compose/rights can read them.
   user: "${TROUPE_UID:-0}"
   restart: always
-  # Leaving takes as long as what is under way, and shards are handed over.
+  # Allow time to finish requests and hand over shards.
   stop_grace_period: 30s
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 
-# `up --wait` ends when there is a kubeconfig to be copied.
+# `up --wait` returns when the kubeconfig exists.
 x-served: &served
   test: [CMD, test, -e, /data/admin.kubeconfig]
   interval: 2s
@@ -40,7 +40,7 @@ services:
     volumes:
       - ./nats-server.conf:/etc/troupe/nats-server.conf:ro
       - ./rights/nats.d:/etc/troupe/nats.d:ro
-    # Agents on other machines dial in here.
+    # For node agents on other machines.
     ports: ["4222:4222"]
 
   redis:
@@ -134,7 +134,7 @@ services:
     ports: ["6444:6443"]
     healthcheck: *served
 
-  # Nodes to try it with. Real ones are machines of their own: `troupe node` beside a Docker Engine (deploy/systemd/troupe-node@.service).
+  # Simulated nodes. For real ones, run `troupe node` on machines with Docker (deploy/systemd/troupe-node@.service).
   sim:
     <<: *process
     command:

@@ -1,12 +1,12 @@
-# What an audit log is asked for most: who changed what, and who read secrets. `troupe up --audit-policy FILE`.
-# The first rule that matches a request counts. Bodies of secrets and tokens are never logged: no rule may come before the first two that would.
+# Logs who changed what, and who read Secrets: troupe up --audit-policy FILE
+# The first matching rule applies. The first two rules keep Secrets and tokens out of the log, so keep them first.
 apiVersion: audit.k8s.io/v1
 kind: Policy
-# Each request gets one line, when it is answered. What goes on for long, such as exec, gets one at its beginning too.
+# One event per request, when it completes. Long-running requests, such as exec, also get one when they start.
 omitStages: [RequestReceived]
 omitManagedFields: true
 rules:
-  # Who, when and which one, but never what is in them.
+  # Log access to sensitive objects, but never their content.
   - level: Metadata
     resources:
       - group: ''
@@ -15,10 +15,10 @@ rules:
   - level: Metadata
     resources:
       - group: ''
-        # What goes through them is in no event, but their URLs may hold commands.
+        # Stream content is never logged, but the URLs can contain commands.
         resources: [pods/exec, pods/attach, pods/portforward, pods/proxy, services/proxy, nodes/proxy]
 
-  # What only looks, or says that it is alive.
+  # Skip reads, health checks, events and leases.
   - level: None
     nonResourceURLs: ['/healthz*', '/livez*', '/readyz*', /version, /metrics, '/openapi*', '/api*']
   - level: None
@@ -31,7 +31,7 @@ rules:
       - group: coordination.k8s.io
         resources: [leases]
       - group: authorization.k8s.io
-  # What nodes, controllers and the scheduler report of how things are.
+  # Skip status updates by nodes, controllers and the scheduler.
   - level: None
     userGroups: [system:nodes, system:serviceaccounts:kube-system]
     resources: [{ group: '*', resources: ['*/status'] }]
@@ -39,13 +39,13 @@ rules:
     users: [system:kube-scheduler]
     resources: [{ group: '', resources: [pods/status] }]
 
-  # Who may do what, whole.
+  # Log changes to permissions and certificates in full.
   - level: RequestResponse
     resources:
       - group: rbac.authorization.k8s.io
       - group: certificates.k8s.io
 
-  # All other changes, as they were asked for. Custom types may hold anything, so only known groups say what they are asked for.
+  # Log request bodies for built-in groups only, because custom resources can contain secrets.
   - level: Request
     resources:
       - group: ''

@@ -1,4 +1,4 @@
-# A plan for `troupe chaos run`: a minute in which about everything is broken once, and everything must hold.
+# A one-minute plan for `troupe chaos run` with several kinds of faults. See docs/operations/chaos-testing.md.
 for: 60s
 calm: 20s
 load:

@@ -1,13 +1,13 @@
-# Encrypts Secrets and the cluster's private keys in the store: troupe up --encryption-config encryption.yaml
-# Make a key of your own first: head -c 32 /dev/urandom | base64
-# Without the key nobody reads them again, you neither: keep a copy of this file elsewhere, readable to you alone.
+# Encrypts Secrets and the cluster's private keys at rest: troupe up --encryption-config encryption.yaml
+# First replace the key below with your own: head -c 32 /dev/urandom | base64
+# The data cannot be read without the key. Keep a private copy of this file elsewhere.
 apiVersion: apiserver.config.k8s.io/v1
 kind: EncryptionConfiguration
 resources:
   - resources:
       - secrets
     providers:
-      # The first provider writes, all read. To change the key: docs/access.md.
+      # The first provider encrypts, and all decrypt. To rotate the key, see docs/security/encryption-at-rest.md.
       - aesgcm:
           keys:
             - name: key1

@@ -1,4 +1,4 @@
-# Three pods that say who they are: a start with `--demo` builds their image on this machine and serves a page that shows which of them answered.
+# Three web server pods whose page shows which pod responded. `troupe up --demo` builds the image and applies this file.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,13 +1,13 @@
-# Simulated nodes of several sizes, for `--nodes 1000 --node-shapes FILE`; docs/operations.md explains each field.
-seed: 7 # of delays and failures: with the same file each node behaves the same again
+# Simulated nodes of several sizes: troupe up --nodes 1000 --node-shapes FILE. See docs/guides/simulated-nodes.md.
+seed: 7 # makes delays and failures reproducible
 shapes:
   - name: general
-    weight: 8 # of what the counted shapes leave of --nodes
+    weight: 8 # share of the nodes that remain after the shapes with a count
     cpu: 8
     memory: 32Gi
     pods: 110
-    zones: [zone-a, zone-b, zone-c] # by turns
-    startDelay: 200ms-2s # of each container; a range is drawn from evenly
+    zones: [zone-a, zone-b, zone-c] # assigned round-robin
+    startDelay: 200ms-2s # per container, uniformly distributed
     stopDelay: 0ms-500ms
   - name: large
     weight: 2
@@ -26,4 +26,4 @@ shapes:
     taints:
       - { key: example.com/gpu, value: 'true', effect: NoSchedule }
     startDelay: 2s-10s
-    failureRate: 0.01 # of the starts: the container ends with code 1 at once
+    failureRate: 0.01 # fraction of container starts that exit immediately with code 1

@@ -1,12 +1,12 @@
-# Scheduling profiles, for `--scheduler-config FILE` of a start; in a cluster of many processes the same file for all hosts.
-# A pod chooses a profile by spec.schedulerName. docs/scheduling.md says what a profile may say.
+# Scheduling profiles: troupe up --scheduler-config FILE. In a multi-process cluster, give all hosts the same file.
+# A pod selects a profile with spec.schedulerName. See docs/guides/scheduling.md.
 apiVersion: kubescheduler.config.k8s.io/v1
 kind: KubeSchedulerConfiguration
 podInitialBackoffSeconds: 1
 podMaxBackoffSeconds: 10
 profiles:
   - schedulerName: default-scheduler
-  # Fills nodes before it takes new ones: for clusters whose empty nodes are turned off.
+  # Bin packing: fills nodes before it uses new ones, for clusters that shut down empty nodes.
   - schedulerName: packer
     percentageOfNodesToScore: 100
     plugins:

@@ -1,5 +1,6 @@
-# A page that outlives its pod, on a disk of the node: `kubectl exec deploy/notebook -- sh -c "date >> /notes/log; cat /notes/log"`, delete the pod, and look again. The directory is of the node where
-# the pod runs: with several nodes give the volume a nodeAffinity (kubernetes.io/hostname), so that the next pod comes to the same one.
+# A statically provisioned volume on the node's disk. Run the following, delete the pod, and run it again:
+#   kubectl exec deploy/notebook -- sh -c "date >> /notes/log; cat /notes/log"
+# With several nodes, give the volume a nodeAffinity (kubernetes.io/hostname), so that the next pod uses the same node.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
