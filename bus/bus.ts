@@ -29,7 +29,7 @@ export interface AskOptions {
 export type AskHandler = (ask: Ask) => Promise<unknown>;
 
 /** One reply to a request that was sent to several handlers. */
-export type Gathered =
+export type GatherReply =
   | { readonly kind: 'answer'; readonly answer: unknown }
   | { readonly kind: 'refusal'; readonly error: Error };
 
@@ -90,7 +90,7 @@ export interface Bus {
    * Sends a request to every handler registered with `serveGather`. Resolves when `expect` of them have replied,
    * immediately if there are none, or with the replies received so far when the budget expires.
    */
-  gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]>;
+  gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]>;
   serveGather(subject: string, handler: AskHandler): Subscription;
 
   /**

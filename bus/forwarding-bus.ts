@@ -1,5 +1,5 @@
 /** A base class for bus decorators. It delegates every call to another bus; subclasses override what they change. */
-import type { Ask, AskHandler, AskOptions, Bus, EventHandler, Gathered, Subscription } from './bus.js';
+import type { Ask, AskHandler, AskOptions, Bus, EventHandler, GatherReply, Subscription } from './bus.js';
 import type { BusStream } from './stream.js';
 
 export class ForwardingBus implements Bus {
@@ -17,7 +17,7 @@ export class ForwardingBus implements Bus {
     return this.bus.serveQueue(subject, handler);
   }
 
-  gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     return this.bus.gather(subject, ask, expect);
   }
 

@@ -1,5 +1,5 @@
 /** Sends one request to several handlers in this process and collects their replies. */
-import type { Ask, AskHandler, Gathered } from './bus.js';
+import type { Ask, AskHandler, GatherReply } from './bus.js';
 import type { BusClock } from './ports.js';
 
 /**
@@ -11,14 +11,14 @@ export function gatherFrom(
   ask: Ask,
   expect: number,
   clock?: BusClock,
-): Promise<readonly Gathered[]> {
+): Promise<readonly GatherReply[]> {
   return new Promise((resolve) => {
-    const gathered: Gathered[] = [];
+    const gathered: GatherReply[] = [];
     const targets = [...handlers];
     const wanted = Math.min(expect, targets.length);
     if (wanted === 0) return resolve(gathered);
     const timer = clock?.after(ask.budgetMs, () => resolve(gathered));
-    const add = (reply: Gathered) => {
+    const add = (reply: GatherReply) => {
       if (gathered.length >= wanted) return;
       gathered.push(reply);
       if (gathered.length === wanted) {
@@ -31,9 +31,9 @@ export function gatherFrom(
 }
 
 /** Calls the handler and returns its result or its error, whether that was thrown or rejected. */
-export function callHandler(handler: AskHandler, ask: Ask): Promise<Gathered> {
+export function callHandler(handler: AskHandler, ask: Ask): Promise<GatherReply> {
   return new Promise<unknown>((resolve) => resolve(handler(ask))).then(
-    (answer): Gathered => ({ kind: 'answer', answer }),
-    (error: Error): Gathered => ({ kind: 'refusal', error }),
+    (answer): GatherReply => ({ kind: 'answer', answer }),
+    (error: Error): GatherReply => ({ kind: 'refusal', error }),
   );
 }

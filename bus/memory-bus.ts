@@ -6,13 +6,13 @@ import {
   AskTimeoutError,
   type Bus,
   type EventHandler,
-  type Gathered,
+  type GatherReply,
   NoResponderError,
   type Subscription,
 } from './bus.js';
 import { LocalEvents } from './local-events.js';
 import { gatherFrom } from './local-gather.js';
-import { streamPair } from './memory-stream.js';
+import { createStreamPair } from './memory-stream.js';
 import type { BusClock } from './ports.js';
 import type { BusStream } from './stream.js';
 
@@ -50,7 +50,7 @@ export class MemoryBus implements Bus {
     return this.serve(subject, handler);
   }
 
-  gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     return gatherFrom(this.#gatherers.get(subject) ?? [], ask, expect, this.clock);
   }
 
@@ -75,7 +75,7 @@ export class MemoryBus implements Bus {
   openStream(subject: string, open: unknown): Promise<BusStream> {
     const handler = this.#streamServers.get(subject);
     if (!handler) return Promise.reject(new NoResponderError(`no responder for ${subject}`));
-    const [near, far] = streamPair();
+    const [near, far] = createStreamPair();
     handler(open, far);
     return Promise.resolve(near);
   }

@@ -5,7 +5,7 @@ const frameBytesMax = 64 * 1024;
 /** Writers wait while more than this is queued at the reader. */
 const windowBytes = 256 * 1024;
 
-export function streamPair(): [BusStream, BusStream] {
+export function createStreamPair(): [BusStream, BusStream] {
   const a = new MemoryStream();
   const b = new MemoryStream();
   a.join(b);

@@ -9,7 +9,7 @@ import {
   type AskOptions,
   type Bus,
   type EventHandler,
-  type Gathered,
+  type GatherReply,
   MessageTooLargeError,
   type Subscription,
 } from './bus.js';
@@ -113,9 +113,9 @@ export class NatsBus implements Bus {
     return combine(this.#local.serve(subject, handler), this.#servers.serve(subject, handler, 'members'));
   }
 
-  async gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  async gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const own = this.#local.gatherers(subject);
-    const others: Gathered[] = [];
+    const others: GatherReply[] = [];
     const [ours] = await Promise.all([
       gatherFrom(own, ask, expect, this.dependencies.clock),
       this.#requester.gather(subject, ask, expect - own.length, (reply) => others.push(reply)),

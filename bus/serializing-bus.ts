@@ -2,7 +2,7 @@
  * A bus decorator that encodes and decodes every message, so that tests on a MemoryBus detect values that would not
  * survive serialization.
  */
-import type { Ask, AskHandler, AskOptions, EventHandler, Gathered, Subscription } from './bus.js';
+import type { Ask, AskHandler, AskOptions, EventHandler, GatherReply, Subscription } from './bus.js';
 import { decode, encode } from './codec.js';
 import { decodeError, encodeError } from './error-record.js';
 import { ForwardingBus } from './forwarding-bus.js';
@@ -21,7 +21,7 @@ export class SerializingBus extends ForwardingBus {
     return this.bus.serveQueue(subject, reencodeReplies(handler));
   }
 
-  override gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  override gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     return this.bus.gather(subject, reencode(ask), expect);
   }
 

@@ -108,7 +108,7 @@ function addRights(program: Command): void {
         '--cluster prod --out /etc/troupe/rights --nodes d --remove node.a',
       ]),
     )
-    .action(async (options) => (await import('./commands/permissions/rights.js')).rights(options));
+    .action(async (options) => (await import('./commands/permissions/main.js')).runPermissionsCommand(options));
 }
 
 function addDown(program: Command): void {

@@ -7,7 +7,7 @@ import {
   type Ask,
   type AskOptions,
   AskTimeoutError,
-  type Gathered,
+  type GatherReply,
   MessageTooLargeError,
   NoResponderError,
 } from '../bus.js';
@@ -27,7 +27,7 @@ interface PendingRequest {
   readonly ask: Ask;
   readonly sinceMs: number;
   /** Receives a reply. Returns true if no more replies are expected. */
-  readonly onReply: (reply: Gathered) => boolean;
+  readonly onReply: (reply: GatherReply) => boolean;
   timer: BusTimer | undefined;
   /** The home subject to which the request was sent, if it was not sent to the shard's subject. */
   home: string | undefined;
@@ -69,7 +69,7 @@ export class Requester {
     const why = this.#unavailableReason();
     if (why) return Promise.reject(new NoResponderError(why));
     return new Promise((resolve, reject) => {
-      const onReply = (reply: Gathered) => {
+      const onReply = (reply: GatherReply) => {
         if (reply.kind === 'answer') resolve(reply.answer);
         else reject(reply.error);
         return true;
@@ -81,7 +81,7 @@ export class Requester {
   /**
    * Calls `onAnswer` for each reply from another process. Resolves after `expect` replies, or when no more can arrive.
    */
-  gather(subject: string, ask: Ask, expect: number, onAnswer: (reply: Gathered) => void): Promise<void> {
+  gather(subject: string, ask: Ask, expect: number, onAnswer: (reply: GatherReply) => void): Promise<void> {
     if (expect <= 0 || this.#unavailableReason()) return Promise.resolve();
     return new Promise((resolve) => {
       let left = expect;
@@ -102,7 +102,7 @@ export class Requester {
     for (const [number, isRefusal, value] of records) {
       const request = this.#sent.get(number);
       if (!request) continue;
-      const reply: Gathered = isRefusal ? refusal(decodeError(value)) : { kind: 'answer', answer: value };
+      const reply: GatherReply = isRefusal ? refusal(decodeError(value)) : { kind: 'answer', answer: value };
       if (!isRedirectable(reply)) this.#homes.record(request.subject, home);
       this.#deliver(request, reply);
     }
@@ -130,7 +130,7 @@ export class Requester {
     return this.#pendingCount >= natsLimits.pendingAsksMax ? 'too many asks are under way' : undefined;
   }
 
-  #enqueue(subject: string, ask: Ask, waitMs: number, onReply: (reply: Gathered) => boolean): void {
+  #enqueue(subject: string, ask: Ask, waitMs: number, onReply: (reply: GatherReply) => boolean): void {
     const { clock, subscribeToReplies, subjects } = this.dependencies;
     subscribeToReplies(subjects.replyPattern(subject));
     const sinceMs = clock.monotonic();
@@ -184,7 +184,7 @@ export class Requester {
     }
   }
 
-  #deliver(request: PendingRequest, reply: Gathered): void {
+  #deliver(request: PendingRequest, reply: GatherReply): void {
     if (request.isDone || (request.home !== undefined && isRedirectable(reply) && this.#resendToShard(request))) return;
     if (!request.onReply(reply)) return;
     request.isDone = true;
@@ -223,10 +223,10 @@ export class Requester {
 }
 
 /** Whether the receiver did not execute the request, so that it can be sent elsewhere. */
-function isRedirectable(reply: Gathered): boolean {
+function isRedirectable(reply: GatherReply): boolean {
   return (
     reply.kind === 'refusal' && reply.error instanceof NoResponderError && !(reply.error instanceof AnswerLostError)
   );
 }
 
-const refusal = (error: Error): Gathered => ({ kind: 'refusal', error });
+const refusal = (error: Error): GatherReply => ({ kind: 'refusal', error });

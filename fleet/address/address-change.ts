@@ -1,8 +1,8 @@
 /** The rules for moving a control-plane node to another IP address. Pure. */
 import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { leftBehindBy } from '../supervisor/fleet-news.js';
-import { controlOf, hasOnlyMaster } from '../maintenance/sparing-rules.js';
+import { findExcludingPeer } from '../supervisor/peer-reports.js';
+import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
 
 export interface AddressChange {
   readonly address: string;
@@ -37,7 +37,7 @@ const sharedAddressesOf = ({ storeAddress, apiAddress }: Fleet): readonly string
   [storeAddress, apiAddress].flatMap((one) => one?.address ?? []);
 
 /** Returns the cause and the fix if the move is not allowed. `peers` holds the other control-plane nodes' responses. */
-export function whyNotMoved(
+export function findMoveProblem(
   fleet: Fleet,
   change: AddressChange,
   peers: ReadonlyMap<string, Fleet>,
@@ -54,7 +54,7 @@ export function whyNotMoved(
     return "the node's address, the store address and the API address must all differ";
   if (given.length > 0 && controlMachines.length > 1)
     return 'virtual IPs can be changed only while the cluster has one control-plane node';
-  const ahead = leftBehindBy(fleet, peers);
+  const ahead = findExcludingPeer(fleet, peers);
   if (ahead !== undefined)
     return `${ahead} reports that this node was replaced or removed. Run \`${commandLine('reset')}\` here and join again`;
   const recover = `\`${commandLine('store', ['recover', '--address', address])}\``;
@@ -65,17 +65,17 @@ export function whyNotMoved(
       : 'Choose a free address there';
     return `the virtual IP ${outside} is not on the subnet of ${address}. ${fix}`;
   }
-  if (peers.size > 0 || hasOnlyMaster(machine, controlOf(fleet))) return undefined;
+  if (peers.size > 0 || isFixedPrimary(machine, controlPlaneOf(fleet))) return undefined;
   const first = commandLine('change-address', ['ADDRESS', '--node', controlMachines[0]!.name]);
   const fix = hasKeepers(fleet) ? `run ${recover} here and join them again` : `run \`${first}\` here first`;
   return `no other control-plane node answers. Start them, or, if they have moved too, ${fix}`;
 }
 
 /** What the operator must still do after the move. `fleet` has the new address. */
-export function followUp(fleet: Fleet, kubeconfig: string, isOnSubnet: SubnetTest): string {
+export function formatMoveInstructions(fleet: Fleet, kubeconfig: string, isOnSubnet: SubnetTest): string {
   const { machine, ports, apiAddress } = fleet;
   const { address } = ownControl(fleet)!;
-  const others = hasOnlyMaster(machine, controlOf(fleet))
+  const others = isFixedPrimary(machine, controlPlaneOf(fleet))
     ? `On every other machine that has lost contact with the cluster, run:\n\n  ${commandLine('change-address', [address, '--node', machine])}`
     : 'The other machines learn the new address automatically.';
   const kubeconfigs =

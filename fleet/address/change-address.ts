@@ -12,17 +12,23 @@ import { onPath } from '../../server/node/docker-engine.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import { Progress } from '../../server/process/progress.js';
 import { runningCluster } from '../../server/process/run-file.js';
-import { type AddressChange, followUp, whyNotMoved, withAddress, withOwnAddress } from './address-change.js';
-import { askForFacts } from '../join/ask-to-join.js';
-import { restartMachine } from '../install/begin-machine.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { askOthers, eraOf, takeNews } from '../supervisor/fleet-news.js';
+import {
+  type AddressChange,
+  formatMoveInstructions,
+  findMoveProblem,
+  withAddress,
+  withOwnAddress,
+} from './address-change.js';
+import { fetchFleetFacts } from '../join/join-client.js';
+import { restartMachine } from '../install/machine-lifecycle.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { queryPeers, eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
 import { cidrOf, describeLostAddress, interfaceOf, ownAddress } from '../state/own-address.js';
 import { publishAddress } from './publish-address.js';
 import { hostIn } from '../supervisor/server-files.js';
 import { poolProblems, sharedAddressProblems, subnetProblem } from '../install/shared-addresses.js';
-import { controlOf, hasOnlyMaster } from '../maintenance/sparing-rules.js';
-import { moveVoter } from '../store/voters.js';
+import { controlPlaneOf, isFixedPrimary } from '../maintenance/quorum-rules.js';
+import { moveEtcdMember } from '../store/etcd-members.js';
 
 const LOOPBACK = '127.0.0.1';
 const KUBECONFIG_WAIT_MS = 10_000;
@@ -35,7 +41,7 @@ export interface ChangeAddressOptions extends Pick<AddressChange, 'storeAddress'
 
 /** Idempotent, even after an interruption. Throws one line with the cause and the fix. */
 export async function changeAddress(given: string | undefined, options: ChangeAddressOptions): Promise<void> {
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
   const progress = new Progress();
   if (process.getuid?.() !== 0) throw new Error('changing an address requires root: run the command with sudo');
@@ -51,22 +57,24 @@ export async function changeAddress(given: string | undefined, options: ChangeAd
   progress.say(advice);
 }
 
-async function moveOwnNode(change: AddressChange, folder: FleetFolder, progress: Progress): Promise<void> {
+async function moveOwnNode(change: AddressChange, folder: FleetDirectory, progress: Progress): Promise<void> {
   const fleet = folder.read();
   const { address } = change;
   const clock = new SystemClock();
-  const peers = await askOthers(fleet, folder.secret('ca'));
+  const peers = await queryPeers(fleet, folder.secret('ca'));
   const isOnSubnet = (other: string) => subnetProblem(other, cidrOf(address)) === undefined;
-  const why = whyNotMoved(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
+  const why = findMoveProblem(fleet, change, peers, isOnSubnet) ?? (await newSharedAddressProblem(change, folder));
   if (why !== undefined) throw new Error(`cannot move ${fleet.machine} to ${address}: ${why}`);
-  const hasStore = hasOnlyMaster(fleet.machine, controlOf(fleet));
+  const hasStore = isFixedPrimary(fleet.machine, controlPlaneOf(fleet));
   const publish = (hosts: readonly string[]) =>
     progress.step('Updating the address in the cluster', () => publishAddress(folder, address, hosts, clock));
   // The other nodes must know the address before this one restarts. Without them, only its own API can record it.
   if (!hasStore) await publish(fleet.controlMachines.flatMap((one) => (peers.has(one.name) ? one.address : [])));
   else if (peers.size > 0 && isRunning(fleet) && describeLostAddress(fleet) === undefined) await publish([LOOPBACK]);
   if (hasKeepers(fleet))
-    await progress.step('Updating the etcd member', () => moveVoter(address, { folder, fleet: () => fleet, clock }));
+    await progress.step('Updating the etcd member', () =>
+      moveEtcdMember(address, { folder, fleet: () => fleet, clock }),
+    );
   const moved = (from: Fleet) => withOwnAddress(from, change, interfaceOf(address));
   if (!isRunning(fleet) || JSON.stringify({ ...moved(fleet), revision: fleet.revision }) !== JSON.stringify(fleet))
     await restartMachine(folder, progress, () => folder.write(moved(folder.read())));
@@ -77,11 +85,11 @@ async function moveOwnNode(change: AddressChange, folder: FleetFolder, progress:
     existsSync(folder.kubeconfig) &&
     readFileSync(folder.kubeconfig, 'utf8').includes(oldServer);
   for (const endMs = clock.monotonic() + KUBECONFIG_WAIT_MS; isStale() && clock.monotonic() < endMs; ) await pause(200);
-  process.stdout.write(followUp(folder.read(), folder.kubeconfig, isOnSubnet));
+  process.stdout.write(formatMoveInstructions(folder.read(), folder.kubeconfig, isOnSubnet));
 }
 
 /** Validates virtual IPs given as flags, as `init` does. */
-async function newSharedAddressProblem(change: AddressChange, folder: FleetFolder): Promise<string | undefined> {
+async function newSharedAddressProblem(change: AddressChange, folder: FleetDirectory): Promise<string | undefined> {
   if (change.storeAddress !== undefined && !onPath('etcd'))
     return '--store-address requires etcd: run `apt-get install etcd-server`, then `systemctl disable --now etcd`';
   const none = { storeAddress: undefined, apiAddress: undefined };
@@ -94,14 +102,14 @@ async function newSharedAddressProblem(change: AddressChange, folder: FleetFolde
 async function followOtherNode(
   node: string,
   address: string | undefined,
-  folder: FleetFolder,
+  folder: FleetDirectory,
   progress: Progress,
 ): Promise<void> {
   const fleet = folder.read();
   if (address === undefined)
     throw new Error(`--node needs the new address: \`${commandLine('change-address', ['ADDRESS', '--node', node])}\``);
   const refusal = (why: string) => new Error(`cannot use ${address} for ${node}: ${why}`);
-  const facts = await askForFacts(`${hostIn(address)}:${fleet.ports.join}`, folder.secret('ca')).catch(
+  const facts = await fetchFleetFacts(`${hostIn(address)}:${fleet.ports.join}`, folder.secret('ca')).catch(
     (error: Error) => {
       throw refusal(`${error.message}. Check the address, and run \`${commandLine('change-address')}\` there first`);
     },
@@ -112,10 +120,10 @@ async function followOtherNode(
     throw refusal(`it has not moved yet. Run \`${commandLine('change-address', [address])}\` there first`);
   if (eraOf(theirs) < eraOf(fleet)) throw refusal('the cluster was restored or recovered without that node');
   const isControl = ownControl(fleet) !== undefined;
-  if (isControl && (eraOf(theirs) > eraOf(fleet) || !controlOf(fleet).names.includes(node)))
+  if (isControl && (eraOf(theirs) > eraOf(fleet) || !controlPlaneOf(fleet).names.includes(node)))
     throw refusal(`the two nodes no longer share a control plane. Run \`${commandLine('reset')}\` here and join again`);
   const write = () =>
-    isControl ? folder.write(withAddress(folder.read(), node, address)) : void takeNews(folder, facts);
+    isControl ? folder.write(withAddress(folder.read(), node, address)) : void applyFleetFacts(folder, facts);
   if (describeLostAddress(fleet) === undefined) {
     await restartMachine(folder, progress, write);
     return progress.say(`${fleet.machine} now reaches ${node} at ${address}.`);

@@ -6,7 +6,7 @@ import type { Clock } from '../../runtime/process/clock.js';
 import { type MachineRecord, machineSecretName } from '../../schemas/fleet/machine-record.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { ClusterClient } from '../../client/cluster-client.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
 import { hostIn } from '../supervisor/server-files.js';
 
@@ -16,7 +16,7 @@ const RETRY_MS = 500;
 
 /** Uses the first working API server among `hosts`. Idempotent. Throws one line on failure. */
 export async function publishAddress(
-  folder: FleetFolder,
+  folder: FleetDirectory,
   address: string,
   hosts: readonly string[],
   clock: Clock,
@@ -53,7 +53,7 @@ async function update(records: FleetRecords, own: MachineRecord | undefined, add
 
 async function withRecordsAt<T>(
   host: string,
-  folder: FleetFolder,
+  folder: FleetDirectory,
   work: (records: FleetRecords) => Promise<T>,
 ): Promise<T> {
   const server = `server: https://${hostIn(host)}:${folder.read().ports.api}`;

@@ -12,9 +12,9 @@ import type { FleetSettings } from '../../schemas/fleet/settings.js';
 import type { AuditFiles } from '../settings/audit-files.js';
 
 /** The secrets that a restored node needs so that existing machines and clients still trust it. */
-export const keptSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
+export const backedUpSecrets = ['ca', 'caKey', 'redisAdmin', 'redisReplica'] as const;
 
-export interface BackupFacts {
+export interface BackupMetadata {
   /** RFC 3339. */
   readonly made: string;
   /** The Troupe version. */
@@ -24,16 +24,16 @@ export interface BackupFacts {
   /** The fleet configuration of the machine that made the backup. */
   readonly fleet: Fleet;
   readonly machines: readonly MachineRecord[];
-  readonly secrets: Readonly<Record<(typeof keptSecrets)[number], string>>;
+  readonly secrets: Readonly<Record<(typeof backedUpSecrets)[number], string>>;
   readonly audit?: AuditFiles;
   /** Absent in backups from releases without fleet settings. */
   readonly settings?: FleetSettings;
 }
 
 export interface Backup {
-  readonly facts: BackupFacts;
+  readonly metadata: BackupMetadata;
   /** Byte offset of the RDB snapshot in the file. */
-  readonly storeAt: number;
+  readonly storeOffset: number;
 }
 
 /** The message is one line that includes the fix. */
@@ -43,22 +43,22 @@ class BackupError extends Error {
 
 const FORMAT = 1;
 const SIZE_DIGITS = 15;
-const headOf = (sum: string, bytes: number): string =>
+const formatHeader = (sum: string, bytes: number): string =>
   `troupe-backup ${FORMAT} ${sum} ${String(bytes).padStart(SIZE_DIGITS, '0')}\n`;
-const HEAD_BYTES = headOf('0'.repeat(64), 0).length;
-const FACTS_BYTES_MAX = 64 * 1024 * 1024;
+const HEADER_BYTES = formatHeader('0'.repeat(64), 0).length;
+const METADATA_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Creates `file` with mode 0600. Fails if it already exists. */
-export async function writeBackup(file: string, facts: BackupFacts, storeFile: string): Promise<void> {
+export async function writeBackup(file: string, facts: BackupMetadata, storeFile: string): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {
     const hash = createHash('sha256');
     const line = Buffer.from(`${JSON.stringify(facts)}\n`);
     hash.update(line);
-    await handle.write(line, 0, line.length, HEAD_BYTES);
-    const rest = createWriteStream(file, { flags: 'r+', start: HEAD_BYTES + line.length });
-    await pipeline(noted(createReadStream(storeFile), hash), rest);
-    await handle.write(headOf(hash.digest('hex'), line.length + rest.bytesWritten), 0);
+    await handle.write(line, 0, line.length, HEADER_BYTES);
+    const rest = createWriteStream(file, { flags: 'r+', start: HEADER_BYTES + line.length });
+    await pipeline(hashChunks(createReadStream(storeFile), hash), rest);
+    await handle.write(formatHeader(hash.digest('hex'), line.length + rest.bytesWritten), 0);
     await handle.sync();
   } finally {
     await handle.close();
@@ -66,29 +66,29 @@ export async function writeBackup(file: string, facts: BackupFacts, storeFile: s
 }
 
 /** Reads the whole file to verify it. Throws BackupError if it is not a backup, is damaged or has a newer format. */
-export async function checkedBackup(file: string): Promise<Backup> {
+export async function verifyBackup(file: string): Promise<Backup> {
   const handle = await open(file, 'r').catch((error: Error) => {
     throw new BackupError(`failed to read backup ${file}: ${error.message}`);
   });
   try {
-    const { sum, bytes } = await headIn(file, handle);
-    const found = (await handle.stat()).size - HEAD_BYTES;
+    const { sum, bytes } = await readHeader(file, handle);
+    const found = (await handle.stat()).size - HEADER_BYTES;
     if (found < bytes)
       throw new BackupError(
         `backup ${file} is truncated: it has ${found} of ${bytes} bytes. Copy it again from its source`,
       );
     const hash = createHash('sha256');
-    for await (const _ of noted(createReadStream(file, { start: HEAD_BYTES }), hash));
+    for await (const _ of hashChunks(createReadStream(file, { start: HEADER_BYTES }), hash));
     if (hash.digest('hex') !== sum)
       throw new BackupError(`backup ${file} is damaged: checksum mismatch. Use another copy`);
-    return await factsIn(handle);
+    return await readMetadata(handle);
   } finally {
     await handle.close();
   }
 }
 
-async function headIn(file: string, handle: FileHandle): Promise<{ sum: string; bytes: number }> {
-  const { buffer, bytesRead } = await handle.read(Buffer.alloc(HEAD_BYTES), 0, HEAD_BYTES, 0);
+async function readHeader(file: string, handle: FileHandle): Promise<{ sum: string; bytes: number }> {
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(HEADER_BYTES), 0, HEADER_BYTES, 0);
   const [, format, sum = '', bytes] =
     /^troupe-backup (\d+) (\S+) (\d+)\n$/.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
   if (format === undefined && !buffer.toString('latin1').startsWith('troupe-backup '))
@@ -99,18 +99,18 @@ async function headIn(file: string, handle: FileHandle): Promise<{ sum: string; 
   return { sum, bytes: Number(bytes) };
 }
 
-async function factsIn(handle: FileHandle): Promise<Backup> {
+async function readMetadata(handle: FileHandle): Promise<Backup> {
   let text = '';
-  for await (const part of handle.createReadStream({ start: HEAD_BYTES, encoding: 'utf8', autoClose: false })) {
+  for await (const part of handle.createReadStream({ start: HEADER_BYTES, encoding: 'utf8', autoClose: false })) {
     text += part;
-    if (text.includes('\n') || text.length > FACTS_BYTES_MAX) break;
+    if (text.includes('\n') || text.length > METADATA_BYTES_MAX) break;
   }
   const line = text.slice(0, text.indexOf('\n') + 1);
-  return { facts: JSON.parse(line), storeAt: HEAD_BYTES + Buffer.byteLength(line) };
+  return { metadata: JSON.parse(line), storeOffset: HEADER_BYTES + Buffer.byteLength(line) };
 }
 
 /** Passes the chunks through and adds them to `hash`. */
-async function* noted(source: ReadStream, hash: Hash): AsyncGenerator<Buffer> {
+async function* hashChunks(source: ReadStream, hash: Hash): AsyncGenerator<Buffer> {
   for await (const part of source as AsyncIterable<Buffer>) {
     hash.update(part);
     yield part;

@@ -3,8 +3,8 @@ import { closeSync, existsSync, mkdtempSync, openSync, readSync, rmSync, statSyn
 import path from 'node:path';
 import { renameDurablySync } from '../../runtime/process/atomic-file.js';
 import { ownControl } from '../../schemas/fleet/machines.js';
-import { askStore } from '../store/ask-store.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { runRedisCommand } from '../store/redis-command.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import { describeLostAddress } from '../state/own-address.js';
 import { adminStoreHost, storeAccess, withFormat } from '../store/store-access.js';
 import { Progress } from '../../server/process/progress.js';
@@ -17,7 +17,7 @@ export interface BackupOptions {
 
 /** Replaces an existing file only if it is a backup, and only once the new backup is complete. */
 export async function backup(name: string, options: BackupOptions): Promise<void> {
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
   if (!ownControl(fleet))
     throw new Error(`${fleet.machine} is a worker node: run this command on a control-plane node`);
@@ -27,12 +27,12 @@ export async function backup(name: string, options: BackupOptions): Promise<void
   const progress = new Progress();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) progress.say(`Warning: ${lostAddress}`);
-  const own = privateBeside(file);
+  const own = createPrivateDirectory(file);
   try {
     const copy = path.join(own, 'store.rdb');
     const made = new Date().toISOString();
     // A replication snapshot, which includes every write acknowledged so far.
-    await progress.step('Copying the store', () => askStore(folder, adminStoreHost(fleet), ['--rdb', copy]));
+    await progress.step('Copying the store', () => runRedisCommand(folder, adminStoreHost(fleet), ['--rdb', copy]));
     const secrets = {
       ca: folder.secret('ca'),
       caKey: folder.secret('caKey'),
@@ -56,7 +56,7 @@ export async function backup(name: string, options: BackupOptions): Promise<void
 }
 
 /** Creates a temporary directory with mode 0700 next to `file`. */
-function privateBeside(file: string): string {
+function createPrivateDirectory(file: string): string {
   try {
     return mkdtempSync(`${file}.`);
   } catch (error) {

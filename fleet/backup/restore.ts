@@ -11,21 +11,27 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { UNSAID_FORMAT, whyOtherFormat } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
-import { prepareMachine, startMachine } from '../install/begin-machine.js';
-import { keepCertificates } from '../state/fleet-authority.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { eraOf } from '../supervisor/fleet-news.js';
-import { type BeginOptions, firstToken, fleetOf, recordSettings, refuse } from '../install/init.js';
+import { prepareMachine, startMachine } from '../install/machine-lifecycle.js';
+import { ensureFleetCertificates } from '../state/fleet-ca.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { eraOf } from '../supervisor/peer-reports.js';
+import {
+  type MachineSetupOptions,
+  createInitialToken,
+  buildFleetConfig,
+  recordSettings,
+  assertNoProblems,
+} from '../install/init.js';
 import { emptyDirectory } from '../install/machine-directories.js';
-import { planMachine, summaryOf } from '../install/machine-plan.js';
-import { ownProcesses } from '../state/own-keys.js';
-import { programUsers } from '../supervisor/programs.js';
+import { planMachine, formatPlan } from '../install/machine-plan.js';
+import { ensureProcessKeys } from '../state/own-keys.js';
+import { serviceUsers } from '../supervisor/process-specs.js';
 import { Progress } from '../../server/process/progress.js';
-import { type Backup, type BackupFacts, checkedBackup, keptSecrets } from './backup-file.js';
+import { type Backup, type BackupMetadata, verifyBackup, backedUpSecrets } from './backup-file.js';
 
 const run = promisify(execFile);
 
-export interface RestoreOptions extends BeginOptions {
+export interface RestoreOptions extends MachineSetupOptions {
   readonly storeAddress?: string;
   readonly apiAddress?: string;
 }
@@ -34,62 +40,67 @@ export interface RestoreOptions extends BeginOptions {
 export async function restore(name: string, options: RestoreOptions): Promise<void> {
   const progress = new Progress();
   const file = path.resolve(name);
-  const backup = await progress.step(`Reading ${file}`, () => checkedBackup(file));
-  const { facts } = backup;
-  const why = whyOtherFormat(facts.format ?? UNSAID_FORMAT);
+  const backup = await progress.step(`Reading ${file}`, () => verifyBackup(file));
+  const { metadata } = backup;
+  const why = whyOtherFormat(metadata.format ?? UNSAID_FORMAT);
   if (why !== undefined) throw new Error(`the cluster in ${file} ${why}`);
-  const fleet = fleetAfter(facts, options);
-  const folder = new FleetFolder(options.fleet);
+  const fleet = createRestoredFleet(metadata, options);
+  const folder = new FleetDirectory(options.fleet);
   const plan = await planMachine({
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: folder.folder,
+    folder: folder.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
-  refuse(plan.problems);
+  assertNoProblems(plan.problems);
   progress.say(
-    `Restoring cluster ${fleet.cluster} as of ${facts.made}, with ${fleet.machine} as its first control-plane node:\n${summaryOf(plan)}`,
+    `Restoring cluster ${fleet.cluster} as of ${metadata.made}, with ${fleet.machine} as its first control-plane node:\n${formatPlan(plan)}`,
   );
   if (options.dryRun) return progress.say('No changes were made (--dry-run).');
-  await prepareMachine(plan, folder.folder, progress);
+  await prepareMachine(plan, folder.directory, progress);
   await progress.step('Restoring the store', () => writeStore(file, backup, fleet));
-  writeFolder(folder, facts, fleet, options.runtime);
+  writeFleetDirectory(folder, metadata, fleet, options.runtime);
   await startMachine({ ...options, progress }, true);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
-  process.stdout.write(farewell(facts, folder, fleet, await firstToken(folder, fleet, ports)));
+  process.stdout.write(formatNextSteps(metadata, folder, fleet, await createInitialToken(folder, fleet, ports)));
 }
 
 /** The restored fleet gets a new ID, so that etcd members on the old machines cannot interfere. */
-function fleetAfter({ fleet: before }: BackupFacts, options: RestoreOptions): Fleet {
+function createRestoredFleet({ fleet: before }: BackupMetadata, options: RestoreOptions): Fleet {
   const shared = {
     storeAddress: options.storeAddress ?? before.storeAddress?.address,
     apiAddress: options.apiAddress ?? before.apiAddress?.address,
   };
-  const fleet = fleetOf({ ...options, ...shared, cluster: before.cluster });
+  const fleet = buildFleetConfig({ ...options, ...shared, cluster: before.cluster });
   const { ports, certificateYears, authorizationMode } = before;
   return { ...fleet, ports, certificateYears, authorizationMode, era: eraOf(before) + 1 };
 }
 
-function writeFolder(folder: FleetFolder, facts: BackupFacts, fleet: Fleet, runtime: string): void {
+function writeFleetDirectory(folder: FleetDirectory, facts: BackupMetadata, fleet: Fleet, runtime: string): void {
   const clock = new SystemClock();
-  for (const name of keptSecrets) folder.writeSecret(name, facts.secrets[name]);
+  for (const name of backedUpSecrets) folder.writeSecret(name, facts.secrets[name]);
   if (facts.settings) folder.writeSettings(facts.settings);
   else folder.writeAudit(facts.audit);
-  keepCertificates(folder, fleet, { clock, random: new SystemRandom() });
+  ensureFleetCertificates(folder, fleet, { clock, random: new SystemRandom() });
   const since = new Date(clock.now()).toISOString();
   const settings = recordSettings(facts.machines.find(({ name }) => name === fleet.machine)?.settings ?? {});
-  const own = { ...fleet.controlMachines[0]!, since, ...ownProcesses(folder.folder, true, runtime), ...settings };
+  const own = {
+    ...fleet.controlMachines[0]!,
+    since,
+    ...ensureProcessKeys(folder.directory, true, runtime),
+    ...settings,
+  };
   const others = facts.machines.filter(({ name, address }) => address === undefined && name !== own.name);
   folder.writeMachines([own, ...others]);
-  folder.isDecided = true;
+  folder.isAuthoritative = true;
   folder.write(fleet);
 }
 
 /** Installs the snapshot as the base file of Redis' append-only directory. */
-async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): Promise<void> {
+async function writeStore(file: string, { storeOffset }: Backup, { data }: Fleet): Promise<void> {
   const own = path.join(data, 'redis');
   const folder = path.join(own, 'appendonlydir');
   const name = 'appendonly.aof.1.base.rdb';
@@ -97,10 +108,10 @@ async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): P
   makeFolder(folder, 0o700);
   try {
     const base = path.join(folder, name);
-    await pipeline(createReadStream(file, { start: storeAt }), createWriteStream(base, { mode: 0o600 }));
+    await pipeline(createReadStream(file, { start: storeOffset }), createWriteStream(base, { mode: 0o600 }));
     await run('redis-check-rdb', [base]);
     writeFileSync(path.join(folder, 'appendonly.aof.manifest'), `file ${name} seq 1 type b\n`, { mode: 0o600 });
-    await run('chown', ['-R', `${programUsers.redis}:`, own]);
+    await run('chown', ['-R', `${serviceUsers.redis}:`, own]);
     flushTreeSync(own);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.
@@ -112,7 +123,12 @@ async function writeStore(file: string, { storeAt }: Backup, { data }: Fleet): P
   }
 }
 
-function farewell({ fleet: before, made }: BackupFacts, folder: FleetFolder, fleet: Fleet, token: string): string {
+function formatNextSteps(
+  { fleet: before, made }: BackupMetadata,
+  folder: FleetDirectory,
+  fleet: Fleet,
+  token: string,
+): string {
   const own = fleet.controlMachines[0]!;
   const others = before.controlMachines.map(({ name }) => name).filter((name) => name !== own.name);
   const isKnown = before.controlMachines.some(({ address }) => address === own.address);

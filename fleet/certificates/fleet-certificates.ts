@@ -2,20 +2,20 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Fleet } from '../../schemas/fleet/machines.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
-import type { SeenCertificate } from './end-of-certificate.js';
-import { type Place, shownBy } from './shown-certificate.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import type { ObservedCertificate } from './certificate-status.js';
+import { type TlsEndpoint, fetchServerCertificate } from './server-certificate.js';
 
-const itself = 'its node, after two thirds of its lifetime';
+const renewedByNode = 'its node, after two thirds of its lifetime';
 
-export async function fleetCertificates(folder: FleetFolder): Promise<readonly SeenCertificate[]> {
+export async function fleetCertificates(folder: FleetDirectory): Promise<readonly ObservedCertificate[]> {
   const fleet = folder.read();
   const servers = fleet.controlMachines.flatMap((machine) => serversOf(machine, fleet));
   const seen = servers.map(async ({ what, place }) => ({
     what,
     where: `${place.host}:${place.port}`,
-    renewedBy: itself,
-    seen: await shownBy(place),
+    renewedBy: renewedByNode,
+    seen: await fetchServerCertificate(place),
   }));
   const authority = {
     what: 'authority of the fleet',
@@ -27,7 +27,7 @@ export async function fleetCertificates(folder: FleetFolder): Promise<readonly S
 }
 
 /** A server that is down presents no certificate, so the file is the only evidence of the cause. */
-function notYetValidOnDisk(folder: FleetFolder): readonly SeenCertificate[] {
+function notYetValidOnDisk(folder: FleetDirectory): readonly ObservedCertificate[] {
   const where = folder.path('certificate');
   const seen = existsSync(where) ? new X509Certificate(folder.secret('certificate')) : undefined;
   if (!seen || seen.validFromDate.getTime() <= Date.now()) return [];
@@ -35,10 +35,13 @@ function notYetValidOnDisk(folder: FleetFolder): readonly SeenCertificate[] {
 }
 
 function serversOf({ name, address: host }: Fleet['controlMachines'][0], { ports }: Fleet) {
-  const on = (what: string, place: Omit<Place, 'host'>) => ({ what: `${what} on ${name}`, place: { host, ...place } });
+  const on = (what: string, place: Omit<TlsEndpoint, 'host'>) => ({
+    what: `${what} on ${name}`,
+    place: { host, ...place },
+  });
   return [
     on('API server', { port: ports.api }),
-    on('NATS', { port: ports.nats, isGreeted: true }),
+    on('NATS', { port: ports.nats, sendsGreeting: true }),
     on('Redis', { port: ports.redis }),
     on('joining', { port: ports.join }),
   ];

@@ -12,12 +12,12 @@ import { hasKeepers } from '../../schemas/fleet/machines.js';
 import { AUTHORITY_LOOK_MS, AUTHORITY_RECORD } from '../../server/cluster/follow-authority.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { type EncryptionOptions, encryptionOf } from '../../server/control-plane/encryption.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { encryptionConfigOf } from '../supervisor/programs.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { encryptionConfigOf } from '../supervisor/process-specs.js';
 import { type StoreAccess, type StoreOptions, storeAccess, withFormat } from '../store/store-access.js';
 import { type ProcessPorts, processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
-import { afterStep, dueStep, type RotationStep, rotationStatus } from './rotation-steps.js';
+import { applyRotationStep, nextRotationStep, type RotationStep, rotationStatus } from './rotation-steps.js';
 
 /** The first storage format in which all processes can trust two CAs. */
 const ROTATION_FORMAT = 2;
@@ -25,7 +25,7 @@ const ROTATION_FORMAT = 2;
  * Covers three polls: a host signs the admin certificate, a gateway writes it to its kubeconfig, and the machine's
  * supervisor publishes that.
  */
-const followMs = 3.5 * AUTHORITY_LOOK_MS;
+const propagationMs = 3.5 * AUTHORITY_LOOK_MS;
 
 /** `data` and `kubeconfig` are inherited from `troupe certs`. */
 export interface RotateOptions extends StoreOptions, EncryptionOptions {
@@ -40,27 +40,29 @@ export async function rotateCa(step: RotationStep | undefined, options: RotateOp
       `CA rotation requires a fleet or --store: convert a data directory to a fleet with \`${commandLine('init', ['--from', 'DIR'])}\``,
     );
   const access = storeAccess(options);
-  await assertFollowed(access, step);
+  await assertCanRotate(access, step);
   const ports = processPorts(silentLogger, new Progress());
   const after = await withRecords(access, options, ports, async (store) => {
     const bytes = await store.getRecord(AUTHORITY_RECORD);
     if (!bytes) throw new Error(`cluster ${access.cluster} has no CA yet: start a host first`);
     const kept: KeptAuthority = JSON.parse(Buffer.from(bytes).toString());
     if (step === undefined) return kept;
-    if (step !== dueStep(kept))
+    if (step !== nextRotationStep(kept))
       throw new Error(
-        `the next rotation step is ${dueStep(kept)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
+        `the next rotation step is ${nextRotationStep(kept)}, not ${step}: run \`${commandLine('certs', ['rotate-ca'])}\` for instructions`,
       );
     const days = lifetimesOf(access.fleet?.certificateYears).authority;
-    const changed = afterStep(kept, () => datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports));
+    const changed = applyRotationStep(kept, () =>
+      datedCertificate({ commonName: 'troupe-ca', use: 'ca' }, days, ports),
+    );
     await store.putRecord(AUTHORITY_RECORD, Buffer.from(JSON.stringify(changed)));
-    await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(followMs));
+    await ports.progress.step('Waiting for hosts and gateways to load the change', () => pause(propagationMs));
     return changed;
   });
   process.stdout.write(`${rotationStatus(after)}\n`);
 }
 
-function assertFollowed(access: StoreAccess, step: RotationStep | undefined): Promise<void> {
+function assertCanRotate(access: StoreAccess, step: RotationStep | undefined): Promise<void> {
   return withFormat(access, async (store) => {
     const format = await store.inUse();
     if (step === undefined) return;
@@ -80,7 +82,8 @@ async function withRecords<T>(
   work: (store: RedisStore) => Promise<T>,
 ): Promise<T> {
   const encryption = await encryptionOf({
-    encryptionConfig: options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetFolder(options.fleet))),
+    encryptionConfig:
+      options.encryptionConfig ?? (access.fleet && encryptionConfigOf(new FleetDirectory(options.fleet))),
   });
   // If a failover lost this write, certificates already signed with the new key would become invalid.
   const durability: Durability =

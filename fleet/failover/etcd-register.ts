@@ -23,11 +23,11 @@ interface KeyValue {
   readonly mod_revision: string;
 }
 
-interface Found {
+interface RangeResponse {
   readonly kvs?: readonly KeyValue[];
 }
 
-interface Voter {
+interface EtcdMember {
   readonly ID: string;
   /** Absent until the member has started. */
   readonly name?: string;
@@ -41,11 +41,11 @@ const viewIn = (found: KeyValue | undefined): FleetView | undefined =>
  * Requests sent while etcd has no leader are never answered, so a short timeout and a retry find the new leader sooner.
  * A slower write would be too late to renew an address anyway.
  */
-const ANSWER_MAX_MS = 400;
-const ANSWER_BYTES_MAX = 1_048_576;
+const REQUEST_TIMEOUT_MS = 400;
+const RESPONSE_BYTES_MAX = 1_048_576;
 
 /** The server responded with an error. Another server would do no better. */
-class RefusedError extends Error {}
+class EtcdResponseError extends Error {}
 
 export class EtcdRegister implements ViewRegister {
   readonly #key: string;
@@ -60,12 +60,12 @@ export class EtcdRegister implements ViewRegister {
   }
 
   async read(): Promise<ReadView> {
-    const { kvs } = (await this.#ask('/v3/kv/range', { key: this.#key })) as Found;
+    const { kvs } = (await this.#request('/v3/kv/range', { key: this.#key })) as RangeResponse;
     return { view: viewIn(kvs?.[0]), version: kvs?.[0]?.mod_revision ?? '0' };
   }
 
   async swap(version: string, view: FleetView): Promise<boolean> {
-    const { succeeded } = (await this.#ask('/v3/kv/txn', {
+    const { succeeded } = (await this.#request('/v3/kv/txn', {
       compare: [{ key: this.#key, target: 'MOD', result: 'EQUAL', mod_revision: version }],
       success: [{ request_put: { key: this.#key, value: base64(JSON.stringify(view)) } }],
     })) as { succeeded?: boolean };
@@ -74,7 +74,7 @@ export class EtcdRegister implements ViewRegister {
 
   /** Reads the view from the local member's disk, which works without a quorum. */
   async lastKnown(): Promise<FleetView | undefined> {
-    const { kvs } = (await this.#ask('/v3/kv/range', { key: this.#key, serializable: true })) as Found;
+    const { kvs } = (await this.#request('/v3/kv/range', { key: this.#key, serializable: true })) as RangeResponse;
     return viewIn(kvs?.[0]);
   }
 
@@ -82,36 +82,40 @@ export class EtcdRegister implements ViewRegister {
    * Makes the `voters` peer URLs the members of the etcd cluster. `newMember` can then start with an empty disk.
    * Idempotent; retry it if it throws.
    */
-  async letIn(beginner: string, voters: readonly string[]): Promise<void> {
-    const { members = [] } = (await this.#ask('/v3/cluster/member/list', {})) as { members?: readonly Voter[] };
-    const isAt = (voter: Voter, url: string) => voter.peerURLs?.includes(url) === true;
+  async addMember(newMember: string, voters: readonly string[]): Promise<void> {
+    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
+      members?: readonly EtcdMember[];
+    };
+    const isAt = (voter: EtcdMember, url: string) => voter.peerURLs?.includes(url) === true;
     // A member with a name at the new member's URL has run before, and its disk is gone.
-    const gone = members.find((one) => !voters.some((url) => isAt(one, url)) || (isAt(one, beginner) && one.name));
+    const gone = members.find((one) => !voters.some((url) => isAt(one, url)) || (isAt(one, newMember) && one.name));
     if (gone) {
-      await this.#ask('/v3/cluster/member/remove', { ID: gone.ID });
-      return this.letIn(beginner, voters);
+      await this.#request('/v3/cluster/member/remove', { ID: gone.ID });
+      return this.addMember(newMember, voters);
     }
-    if (!members.some((one) => isAt(one, beginner)))
-      await this.#ask('/v3/cluster/member/add', { peerURLs: [beginner] });
+    if (!members.some((one) => isAt(one, newMember)))
+      await this.#request('/v3/cluster/member/add', { peerURLs: [newMember] });
   }
 
   /** Changes the peer URL of the named member. Idempotent; retry it if it throws. */
   async moveMember(name: string, peerUrl: string): Promise<void> {
-    const { members = [] } = (await this.#ask('/v3/cluster/member/list', {})) as { members?: readonly Voter[] };
+    const { members = [] } = (await this.#request('/v3/cluster/member/list', {})) as {
+      members?: readonly EtcdMember[];
+    };
     const member = members.find((one) => one.name === name);
     if (!member) throw new Error(`etcd has no member ${name}`);
     if (member.peerURLs?.includes(peerUrl) !== true)
-      await this.#ask('/v3/cluster/member/update', { ID: member.ID, peerURLs: [peerUrl] });
+      await this.#request('/v3/cluster/member/update', { ID: member.ID, peerURLs: [peerUrl] });
   }
 
-  async #ask(path: string, body: object): Promise<unknown> {
+  async #request(path: string, body: object): Promise<unknown> {
     const [own, ...others] = this.options.servers;
     const failures = this.#failures;
     const server = failures % 3 < 2 ? own : (others[Math.floor(failures / 3) % others.length] ?? own);
     try {
       return await this.#post(new URL(path, server), JSON.stringify(body));
     } catch (error) {
-      if (!(error instanceof RefusedError)) this.#failures++;
+      if (!(error instanceof EtcdResponseError)) this.#failures++;
       throw error;
     }
   }
@@ -125,18 +129,18 @@ export class EtcdRegister implements ViewRegister {
         response.setEncoding('utf8');
         response.on('data', (piece: string) => {
           text += piece;
-          if (text.length > ANSWER_BYTES_MAX)
+          if (text.length > RESPONSE_BYTES_MAX)
             request.destroy(new Error(`the response from etcd at ${url.host} is too large`));
         });
         response.on('end', () => {
           if (response.statusCode === 200) resolve(JSON.parse(text));
           else
             reject(
-              new RefusedError(`etcd at ${url.host} responded with ${response.statusCode}: ${text.slice(0, 200)}`),
+              new EtcdResponseError(`etcd at ${url.host} responded with ${response.statusCode}: ${text.slice(0, 200)}`),
             );
         });
       });
-      const timer = clock.after(ANSWER_MAX_MS, () =>
+      const timer = clock.after(REQUEST_TIMEOUT_MS, () =>
         request.destroy(new Error(`request to etcd at ${url.host} timed out`)),
       );
       request.on('error', reject);

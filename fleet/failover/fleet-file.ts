@@ -3,12 +3,12 @@ import { existsSync, statSync } from 'node:fs';
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Fleet, secretsBeside } from '../../schemas/fleet/machines.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 
-const LOOK_EVERY_MS = 2_000;
+const POLL_INTERVAL_MS = 2_000;
 
 export class FleetFile {
-  readonly #folder: FleetFolder;
+  readonly #folder: FleetDirectory;
   #fleet: Fleet;
   /** The modification time at the last read. It starts at 0, so the first poll reads the file again. */
   #changedMs = 0;
@@ -19,9 +19,9 @@ export class FleetFile {
     private readonly clock: Clock,
     private readonly logger: Logger,
   ) {
-    this.#folder = new FleetFolder(file);
+    this.#folder = new FleetDirectory(file);
     this.#fleet = this.#folder.read();
-    this.#again();
+    this.#schedulePoll();
   }
 
   get fleet(): Fleet {
@@ -33,14 +33,14 @@ export class FleetFile {
     return existsSync(this.#folder.path(name)) ? this.#folder.secret(name) : undefined;
   }
 
-  #again(): void {
-    this.clock.after(LOOK_EVERY_MS, () => {
+  #schedulePoll(): void {
+    this.clock.after(POLL_INTERVAL_MS, () => {
       try {
         this.#read();
       } catch (error) {
         this.logger.warn({ file: this.#folder.file, error: (error as Error).message }, 'failed to read the fleet file');
       }
-      this.#again();
+      this.#schedulePoll();
     });
   }
 

@@ -3,8 +3,8 @@ import { Redis } from 'ioredis';
 import type { Mark } from './view.js';
 import type { Clock } from '../../runtime/process/clock.js';
 import { NOWHERE } from './nowhere.js';
-import { MARK_KEY, sightOf } from './redis-sight.js';
-import { ServerGoneError, type StoreServer, type StoreServerSight } from './store-server.js';
+import { MARK_KEY, parseRedisState } from './redis-state.js';
+import { ServerGoneError, type StoreServer, type StoreServerState } from './store-server.js';
 
 export interface RedisStoreServerOptions {
   readonly host: string;
@@ -19,13 +19,13 @@ export interface RedisStoreServerOptions {
 }
 
 const CONNECTION = 'troupe-keeper';
-const ANSWER_MAX_MS = 300;
+const RESPONSE_TIMEOUT_MS = 300;
 const RETRY_MS = 20;
 
 export class RedisStoreServer implements StoreServer {
   readonly #redis: Redis;
   #lastError = '';
-  #looking: Promise<StoreServerSight> | undefined;
+  #pendingState: Promise<StoreServerState> | undefined;
 
   constructor(private readonly options: RedisStoreServerOptions) {
     const { host, port, username, password, ca } = options;
@@ -35,7 +35,7 @@ export class RedisStoreServer implements StoreServer {
       ...(username === undefined ? {} : { username }),
       ...(password === undefined ? {} : { password }),
       ...(ca === undefined ? {} : { tls: { ca } }),
-      connectTimeout: ANSWER_MAX_MS,
+      connectTimeout: RESPONSE_TIMEOUT_MS,
       retryStrategy: () => RETRY_MS,
       autoResendUnfulfilledCommands: false,
       enableOfflineQueue: false,
@@ -65,33 +65,33 @@ export class RedisStoreServer implements StoreServer {
       if (name === CONNECTION && Number(other) !== id) await redis.call('CLIENT', 'KILL', 'ID', other!);
   }
 
-  async look(): Promise<StoreServerSight> {
+  async observe(): Promise<StoreServerState> {
     if (this.#redis.status !== 'ready') {
       if (this.#lastError === 'ECONNREFUSED') throw new ServerGoneError('Redis refused the connection');
       throw new Error(`Redis is not connected: ${this.#lastError}`);
     }
-    this.#looking ??= this.#look().finally(() => {
-      this.#looking = undefined;
+    this.#pendingState ??= this.#readState().finally(() => {
+      this.#pendingState = undefined;
     });
-    return this.#inTime(this.#looking);
+    return this.#withTimeout(this.#pendingState);
   }
 
-  async #look(): Promise<StoreServerSight> {
+  async #readState(): Promise<StoreServerState> {
     const [info, mark] = await Promise.all([
       this.#redis.call('INFO', 'replication', 'persistence') as Promise<string>,
       this.#redis.call('GET', MARK_KEY) as Promise<string | null>,
     ]);
-    return sightOf(info, mark, this.options.machines());
+    return parseRedisState(info, mark, this.options.machines());
   }
 
   detach(): Promise<void> {
     return this.#do('REPLICAOF', NOWHERE.host, NOWHERE.port);
   }
 
-  follow(master: string): Promise<void> {
-    const place = this.options.machines().get(master);
-    if (!place) return Promise.reject(new Error(`${master} is not a control-plane node of this fleet`));
-    return this.#do('REPLICAOF', place.host, place.port);
+  follow(primary: string): Promise<void> {
+    const endpoint = this.options.machines().get(primary);
+    if (!endpoint) return Promise.reject(new Error(`${primary} is not a control-plane node of this fleet`));
+    return this.#do('REPLICAOF', endpoint.host, endpoint.port);
   }
 
   promote(): Promise<void> {
@@ -111,14 +111,14 @@ export class RedisStoreServer implements StoreServer {
   }
 
   async #do(command: string, ...args: (string | number)[]): Promise<void> {
-    await this.#inTime(this.#redis.call(command, ...args));
+    await this.#withTimeout(this.#redis.call(command, ...args));
   }
 
   /** A timeout keeps the connection open: a late command still runs, and must do so before any later one. */
-  #inTime<T>(answer: Promise<T>): Promise<T> {
+  #withTimeout<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const late = () => reject(new Error(`Redis did not respond within ${ANSWER_MAX_MS} ms`));
-      const timer = this.options.clock.after(ANSWER_MAX_MS, late);
+      const onTimeout = () => reject(new Error(`Redis did not respond within ${RESPONSE_TIMEOUT_MS} ms`));
+      const timer = this.options.clock.after(RESPONSE_TIMEOUT_MS, onTimeout);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });
   }

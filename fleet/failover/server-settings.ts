@@ -23,7 +23,7 @@ export const redisSettings: Readonly<Record<string, string>> = {
 };
 
 /** etcd holds about a kilobyte that changes several times a second. Old revisions are compacted after a few minutes. */
-const VOTER_SETTINGS = {
+const ETCD_SETTINGS = {
   'heartbeat-interval': 100,
   'election-timeout': 700,
   // Otherwise a member that returns from a partition forces an election, which blocks decisions for a second: long
@@ -38,21 +38,21 @@ const VOTER_SETTINGS = {
   'log-level': 'warn',
 } as const;
 
-export interface VoterFiles {
+export interface EtcdFiles {
   readonly data: string;
   /** This machine's certificates. Without them, traffic is unencrypted, which is only for tests. */
   readonly tls?: { readonly ca: string; readonly certificate: string; readonly key: string };
 }
 
 /** The peer URL. etcd listens for clients on the `keeper` port and for peers on the next one. */
-export const voterUrl = (address: string, { keeper }: FleetPorts, isSecret = true): string =>
-  `${isSecret ? 'https' : 'http'}://${address}:${keeper + 1}`;
+export const etcdPeerUrl = (address: string, { keeper }: FleetPorts, usesTls = true): string =>
+  `${usesTls ? 'https' : 'http'}://${address}:${keeper + 1}`;
 
 /** This machine's etcd configuration file. The member list applies only at the first start. */
-export function voterConfig(fleet: Fleet, { data, tls }: VoterFiles): string {
+export function etcdConfig(fleet: Fleet, { data, tls }: EtcdFiles): string {
   const { controlMachines, clusterId, ports } = fleet;
   const { name, address } = ownControl(fleet)!;
-  const peer = (one: string) => voterUrl(one, ports, tls !== undefined);
+  const peer = (one: string) => etcdPeerUrl(one, ports, tls !== undefined);
   const clients = `${tls ? 'https' : 'http'}://${address}:${ports.keeper}`;
   const security = tls && {
     'client-cert-auth': true,
@@ -70,7 +70,7 @@ export function voterConfig(fleet: Fleet, { data, tls }: VoterFiles): string {
     'initial-cluster': controlMachines.map((one) => `${one.name}=${peer(one.address)}`).join(','),
     'initial-cluster-state': fleet.joinsVoters ? 'existing' : 'new',
     'initial-cluster-token': clusterId,
-    ...VOTER_SETTINGS,
+    ...ETCD_SETTINGS,
     ...(security && { 'client-transport-security': security, 'peer-transport-security': security }),
   };
   return `${JSON.stringify(settings, undefined, 2)}\n`;

@@ -1,7 +1,7 @@
 /** The port through which the failover manager observes and controls the local Redis. */
 import type { Mark } from './view.js';
 
-export interface StoreServerSight {
+export interface StoreServerState {
   readonly role: 'master' | 'follower';
   /** The name of the node that it replicates from, if any. */
   readonly follows?: string | undefined;
@@ -21,7 +21,7 @@ export interface StoreServerSight {
 
 export interface StoreServer {
   /** Returns its current state. Throws ServerGoneError if nothing is listening, and another error on timeout. */
-  look(): Promise<StoreServerSight>;
+  observe(): Promise<StoreServerState>;
   detach(): Promise<void>;
   follow(master: string): Promise<void>;
   promote(): Promise<void>;

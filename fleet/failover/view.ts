@@ -4,14 +4,14 @@
  */
 
 /** A lease. The owner holds it for as long as `beat` keeps changing. */
-export interface Holding {
+export interface OwnerLease {
   readonly owner: string;
   /** Incremented by each heartbeat of the owner. */
   readonly beat: number;
 }
 
 /** A term in which the owner's Redis is the primary, or is being promoted. */
-export interface Reign extends Holding {
+export interface PrimaryTerm extends OwnerLease {
   readonly kind: 'reign';
   /**
    * The term of the data that the owner was elected with. With other data, such as an empty disk, it must not start
@@ -42,11 +42,11 @@ export interface Election {
    */
   readonly fenceMs: number;
   /** Votes by machine name. Each machine stops replicating from the old primary before it votes. */
-  readonly answers: Readonly<Record<string, Answer>>;
+  readonly answers: Readonly<Record<string, ElectionVote>>;
 }
 
 /** Describes how current the data in a machine's Redis is. */
-export interface Answer {
+export interface ElectionVote {
   /** The view number of the primary that wrote the newest data; 0 for data from before the first view. */
   readonly term: number;
   /** The replication offset within that term. Absent if Redis has restarted since and the offset is unknown. */
@@ -58,8 +58,8 @@ export interface FleetView {
   readonly number: number;
   /** The machines whose data counts in an election; at most three. */
   readonly members: readonly string[];
-  readonly store: Reign | Election;
-  readonly api?: Holding | undefined;
+  readonly store: PrimaryTerm | Election;
+  readonly api?: OwnerLease | undefined;
 }
 
 /**

@@ -13,20 +13,20 @@ import { settingCatalog, type SettingOptions } from '../settings/setting-flags.j
 import { ClusterClient } from '../../client/cluster-client.js';
 import { Progress } from '../../server/process/progress.js';
 import { askedServiceRanges } from '../../server/control-plane/service-ranges.js';
-import { prepareMachine, startMachine } from './begin-machine.js';
+import { prepareMachine, startMachine } from './machine-lifecycle.js';
 import { checkSettings } from '../settings/check-settings.js';
-import { authorityHash, keepCertificates } from '../state/fleet-authority.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { hashCaKey, ensureFleetCertificates } from '../state/fleet-ca.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetRecords } from '../state/fleet-records.js';
-import { newToken } from '../join/join-tokens.js';
-import { planMachine, summaryOf } from './machine-plan.js';
+import { createJoinToken } from '../join/join-tokens.js';
+import { planMachine, formatPlan } from './machine-plan.js';
 import { interfaceOf, ownAddress } from '../state/own-address.js';
-import { ownProcesses } from '../state/own-keys.js';
+import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { poolProblems } from './shared-addresses.js';
 
-export interface BeginOptions {
+export interface MachineSetupOptions {
   readonly fleet: string;
   readonly data: string;
   readonly name?: string;
@@ -35,7 +35,7 @@ export interface BeginOptions {
   readonly dryRun?: boolean;
 }
 
-export interface InitOptions extends BeginOptions, SettingOptions {
+export interface InitOptions extends MachineSetupOptions, SettingOptions {
   readonly cluster: string;
   readonly api?: { readonly host: string; readonly port: number };
   readonly kubeconfigMerge?: boolean;
@@ -59,7 +59,7 @@ const agentToken = { isControl: false, uses: 100, hours: 1 };
 const passwordBytes = 32;
 
 /** Existing data that a new cluster starts with. */
-export interface Contents {
+export interface InitialData {
   /** One line each, including the fix. */
   readonly problems: readonly string[];
   /** Printed after the plan. */
@@ -68,28 +68,28 @@ export interface Contents {
   write(progress: Progress): Promise<void>;
 }
 
-export const init = (options: InitOptions): Promise<void> => beginFleet(fleetOf(options), options);
+export const init = (options: InitOptions): Promise<void> => createFleet(buildFleetConfig(options), options);
 
-export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: Contents): Promise<void> {
+export async function createFleet(fleet: Fleet, options: InitOptions, contents?: InitialData): Promise<void> {
   const progress = new Progress();
   assertClusterName(options.cluster);
   const settings = embedFiles(withAuthorizationMode(options.settings ?? {}, fleet));
   await checkSettings(settings, options.settings);
   if (!contents) await checkServiceRange(settings);
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const plan = await planMachine({
     ...options,
     ...fleet,
     newFleet: fleet,
-    folder: folder.folder,
+    folder: folder.directory,
     name: fleet.machine,
     isControl: true,
     hasVoter: fleet.storeAddress !== undefined,
   });
-  refuse([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
+  assertNoProblems([...plan.problems, ...poolProblems(fleet, settings.flags), ...(contents?.problems ?? [])]);
   const [{ address }] = fleet.controlMachines as [Fleet['controlMachines'][0]];
   progress.say(
-    `Creating cluster ${fleet.cluster} with ${fleet.machine} (${address}) as its first control-plane node:\n${summaryOf(plan)}`,
+    `Creating cluster ${fleet.cluster} with ${fleet.machine} (${address}) as its first control-plane node:\n${formatPlan(plan)}`,
   );
   if (contents) progress.say(contents.notice);
   const isHalfShared = (fleet.storeAddress === undefined) !== (fleet.apiAddress === undefined);
@@ -97,7 +97,7 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   if ((options.certificateYears ?? 1) > 1)
     progress.say(`Warning: a stolen key of this cluster stays valid for up to ${options.certificateYears} years.`);
   if (options.dryRun) return progress.say('No changes were made (--dry-run).');
-  await prepareMachine(plan, folder.folder, progress);
+  await prepareMachine(plan, folder.directory, progress);
   await contents?.write(progress);
   const ports = { clock: new SystemClock(), random: new SystemRandom() };
   const isPerMachine = (flag: string) => settingCatalog().get(flag)!.isPerMachine;
@@ -107,12 +107,12 @@ export async function beginFleet(fleet: Fleet, options: InitOptions, contents?: 
   folder.write(fleet);
   for (const name of ['redisAdmin', 'redisReplica'] as const)
     folder.writeSecret(name, randomBytes(passwordBytes).toString('base64url'));
-  keepCertificates(folder, fleet, ports);
+  ensureFleetCertificates(folder, fleet, ports);
   const since = new Date(ports.clock.now()).toISOString();
-  const processes = ownProcesses(folder.folder, true, options.runtime);
+  const processes = ensureProcessKeys(folder.directory, true, options.runtime);
   folder.writeMachines([{ name: fleet.machine, address, since, ...processes, ...recordSettings(own) }]);
   await startMachine({ ...options, progress }, true);
-  const token = await firstToken(folder, fleet, ports);
+  const token = await createInitialToken(folder, fleet, ports);
   if (options.kubeconfigMerge)
     await (await import('../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(folder.kubeconfig, progress);
   process.stdout.write(
@@ -131,8 +131,8 @@ function withAuthorizationMode(flags: SettingFlags, { authorizationMode: mode }:
 
 /** Throws if the Service range overlaps a network of this machine, as the first host would at startup. */
 async function checkServiceRange({ flags }: SettingValues): Promise<void> {
-  const asked = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
-  if (asked !== undefined) await chooseServiceRange({ asked, progress: { say: () => {} } });
+  const requested = askedServiceRanges(flags['--service-cidr']?.at(-1))?.range;
+  if (requested !== undefined) await chooseServiceRange({ asked: requested, progress: { say: () => {} } });
 }
 
 /** The port of `--api`. Throws one line for an address or a port that a fleet cannot use. */
@@ -151,7 +151,7 @@ function apiPortOf({ api }: InitOptions): number {
 }
 
 /** Builds the configuration of a new cluster on this machine. Throws one line for an invalid address. */
-export function fleetOf(options: InitOptions): Fleet {
+export function buildFleetConfig(options: InitOptions): Fleet {
   const { cluster, name, address, data, storeAddress, apiAddress } = options;
   const machine = name ?? hostname().split('.')[0]!.toLowerCase();
   const own = ownAddress(address);
@@ -176,22 +176,22 @@ export function fleetOf(options: InitOptions): Fleet {
 }
 
 /** Reports all problems at once, so that the user need not fix them one run at a time. */
-export function refuse(problems: readonly string[]): void {
+export function assertNoProblems(problems: readonly string[]): void {
   if (problems.length > 0)
     throw new Error(
       `preflight checks failed, and no changes were made:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
     );
 }
 
-export async function firstToken(
-  folder: FleetFolder,
+export async function createInitialToken(
+  folder: FleetDirectory,
   fleet: Fleet,
   { clock, random }: { clock: SystemClock; random: SystemRandom },
 ): Promise<string> {
   const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
   try {
-    const authority = authorityHash(readFileSync(folder.path('ca'), 'utf8'));
-    return await newToken(agentToken, { fleet, authority, records: new FleetRecords(client), random }, clock.now());
+    const caHash = hashCaKey(readFileSync(folder.path('ca'), 'utf8'));
+    return await createJoinToken(agentToken, { fleet, caHash, records: new FleetRecords(client), random }, clock.now());
   } finally {
     client.close();
   }

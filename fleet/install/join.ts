@@ -5,69 +5,69 @@ import { type Fleet, hasKeepers, ownControl, type SharedAddress } from '../../sc
 import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from '../settings/setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
-import { askToJoin, type Door, findDoor } from '../join/ask-to-join.js';
-import { prepareMachine, restartMachine, startMachine } from './begin-machine.js';
+import { requestJoin, type JoinTarget, findJoinServer } from '../join/join-client.js';
+import { prepareMachine, restartMachine, startMachine } from './machine-lifecycle.js';
 import { checkSettings } from '../settings/check-settings.js';
-import { authorityHash } from '../state/fleet-authority.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { eraOf, takeNews } from '../supervisor/fleet-news.js';
-import { type BeginOptions, recordSettings, refuse } from './init.js';
+import { hashCaKey } from '../state/fleet-ca.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { eraOf, applyFleetFacts } from '../supervisor/peer-reports.js';
+import { type MachineSetupOptions, recordSettings, assertNoProblems } from './init.js';
 import { settingHashes } from '../settings/join-settings.js';
-import { planMachine, summaryOf } from './machine-plan.js';
-import { natsVersion, riskOfSeveral } from './nats-version.js';
+import { planMachine, formatPlan } from './machine-plan.js';
+import { natsVersion, natsClusteringWarning } from './nats-version.js';
 import { interfaceOf, ownAddress } from '../state/own-address.js';
-import { ownProcesses } from '../state/own-keys.js';
+import { ensureProcessKeys } from '../state/own-keys.js';
 import { pickSettings } from '../settings/process-settings.js';
 import { embedFiles } from '../settings/setting-files.js';
 import { availabilityWarning, sharedAddressProblems } from './shared-addresses.js';
 
-const untouched = 'No changes were made (--dry-run).';
+const dryRunNotice = 'No changes were made (--dry-run).';
 
-export async function join(text: string, options: BeginOptions & SettingOptions): Promise<void> {
+export async function join(text: string, options: MachineSetupOptions & SettingOptions): Promise<void> {
   const progress = new Progress();
   const token = joinTokenIn(text);
   const machine = options.name ?? hostname().split('.')[0]!.toLowerCase();
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const given = embedFiles(options.settings ?? {});
   const ownSettings = pickSettings(given, isNodeSetting);
   await checkSettings(ownSettings);
-  const door = await findDoor(token, Date.now());
-  if (options.settings && !door.facts.hasSettings)
-    refuse([
-      `${door.place} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
+  const target = await findJoinServer(token, Date.now());
+  if (options.settings && !target.facts.hasSettings)
+    assertNoProblems([
+      `${target.address} runs a version that does not support settings: run \`${commandLine('upgrade')}\` there first`,
     ]);
-  if (belongsTo(token, folder)) {
+  if (isWorkerOf(token, folder)) {
     const change = commandLine('settings', ['set', '--machine', folder.read().machine]);
-    if (options.settings) refuse([`this machine has already joined: change its settings with \`${change}\``]);
-    refuse(inTheWayOfFinding(token, folder.read(), door.facts.fleet));
-    if (!options.dryRun) return findAgain(door, folder, progress);
+    if (options.settings) assertNoProblems([`this machine has already joined: change its settings with \`${change}\``]);
+    assertNoProblems(findRejoinProblems(token, folder.read(), target.facts.fleet));
+    if (!options.dryRun) return rejoin(target, folder, progress);
     return progress.say(
-      `${folder.read().machine} would reconnect to its cluster at ${door.place} and restart its processes.\n${untouched}`,
+      `${folder.read().machine} would reconnect to its cluster at ${target.address} and restart its processes.\n${dryRunNotice}`,
     );
   }
-  const { ports, cluster, storeAddress } = door.facts.fleet;
+  const { ports, cluster, storeAddress } = target.facts.fleet;
   const { isControl, id, secret } = token;
-  const own = ownAddress(options.address ?? door.localAddress);
+  const own = ownAddress(options.address ?? target.localAddress);
   const plan = await planMachine({
     ...options,
-    folder: folder.folder,
+    folder: folder.directory,
     name: machine,
     ports,
     isControl,
     hasVoter: storeAddress !== undefined,
   });
-  refuse([...plan.problems, ...(await addressProblems(door.facts.fleet, own, token))]);
-  progress.say(`Adding ${machine} to cluster ${cluster}:\n${summaryOf(plan)}`);
-  const controlPlaneNodes = door.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
-  const warning = isControl ? availabilityWarning(door.facts.fleet, controlPlaneNodes) : undefined;
+  assertNoProblems([...plan.problems, ...(await addressProblems(target.facts.fleet, own, token))]);
+  progress.say(`Adding ${machine} to cluster ${cluster}:\n${formatPlan(plan)}`);
+  const controlPlaneNodes = target.facts.fleet.controlMachines.length + (token.isReplacing ? 0 : 1);
+  const warning = isControl ? availabilityWarning(target.facts.fleet, controlPlaneNodes) : undefined;
   if (warning !== undefined) progress.say(`Warning: ${warning}.`);
-  if (options.dryRun) return progress.say(untouched);
-  await prepareMachine(plan, folder.folder, progress);
-  const risk = isControl ? riskOfSeveral(natsVersion()) : undefined;
+  if (options.dryRun) return progress.say(dryRunNotice);
+  await prepareMachine(plan, folder.directory, progress);
+  const risk = isControl ? natsClusteringWarning(natsVersion()) : undefined;
   if (risk !== undefined) progress.say(risk);
   const address = isControl ? { address: own } : {};
-  const processes = ownProcesses(folder.folder, isControl, options.runtime);
-  const answer = await askToJoin(door, {
+  const processes = ensureProcessKeys(folder.directory, isControl, options.runtime);
+  const answer = await requestJoin(target, {
     id,
     secret,
     machine: { name: machine, ...address, ...processes, ...recordSettings(ownSettings.flags) },
@@ -106,15 +106,15 @@ async function addressProblems(cluster: Fleet, own: string, { isControl }: JoinT
 }
 
 /** Whether this is a worker of the token's cluster, which may have been restored at other addresses. */
-function belongsTo({ authority }: JoinToken, folder: FleetFolder): boolean {
-  return folder.exists && !ownControl(folder.read()) && authorityHash(folder.secret('ca')) === authority;
+function isWorkerOf({ authority }: JoinToken, folder: FleetDirectory): boolean {
+  return folder.exists && !ownControl(folder.read()) && hashCaKey(folder.secret('ca')) === authority;
 }
 
 /**
  * Returns why a worker cannot use a token of its own cluster. Such a token can only update the control plane's
  * addresses. Pure.
  */
-export function inTheWayOfFinding(
+export function findRejoinProblems(
   token: Pick<JoinToken, 'isControl' | 'isReplacing'>,
   own: Fleet,
   theirs: Fleet,
@@ -128,8 +128,8 @@ export function inTheWayOfFinding(
   ];
 }
 
-async function findAgain({ facts }: Door, folder: FleetFolder, progress: Progress): Promise<void> {
-  takeNews(folder, facts);
+async function rejoin({ facts }: JoinTarget, folder: FleetDirectory, progress: Progress): Promise<void> {
+  applyFleetFacts(folder, facts);
   const { machine, cluster } = folder.read();
   await restartMachine(folder, progress);
   progress.say(`${machine} reconnected to cluster ${cluster}.`);

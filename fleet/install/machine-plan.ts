@@ -12,8 +12,8 @@ import { commandLine } from '../../server/process/command-line.js';
 import { enginePrograms, onPath } from '../../server/node/docker-engine.js';
 import { userExists } from '../upgrade/launcher.js';
 import { dataDirectoryProblem, entriesIn, mountOf } from './machine-directories.js';
-import { type Made, readMade } from './made-list.js';
-import { programUsers } from '../supervisor/programs.js';
+import { type InstallManifest, readInstallManifest } from './install-manifest.js';
+import { serviceUsers } from '../supervisor/process-specs.js';
 import { sharedAddressProblems } from './shared-addresses.js';
 
 export const unitFile = '/etc/systemd/system/troupe-machine.service';
@@ -43,7 +43,7 @@ const packagesOf = {
 const memoryMinBytes = 500_000_000;
 
 export interface MachinePlan {
-  readonly made: Made;
+  readonly made: InstallManifest;
   /** One line each, including the fix. */
   readonly problems: readonly string[];
   /** Port numbers by purpose. */
@@ -61,23 +61,23 @@ export function missingPackages(
     ...(runtime === 'docker' ? packagesOf.docker : {}),
   };
   // Pods can run without these, so their absence does not block a machine that has no apt-get.
-  const isSpared = (program: string) => ['busybox', 'ipvsadm'].includes(program) && !has('apt-get');
-  return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isSpared(program) ? [] : [name]));
+  const isOptional = (program: string) => ['busybox', 'ipvsadm'].includes(program) && !has('apt-get');
+  return Object.entries(wanted).flatMap(([name, program]) => (has(program) || isOptional(program) ? [] : [name]));
 }
 
 export async function planMachine(options: PlanOptions): Promise<MachinePlan> {
   const { folder, data, isControl, newFleet } = options;
   const packages = missingPackages(options, onPath);
-  const users = isControl ? Object.values(programUsers).filter((name) => !userExists(name)) : [];
+  const users = isControl ? Object.values(serviceUsers).filter((name) => !userExists(name)) : [];
   const units = hasSystemd() ? [unitFile] : [];
   const ports = isControl ? portsOf(options.ports) : {};
-  const earlier = readMade(folder)?.folders ?? [];
+  const earlier = readInstallManifest(folder)?.folders ?? [];
   const existing = [folder, data].filter((one) => existsSync(one) && !earlier.includes(one));
   const addressProblems = newFleet ? await sharedAddressProblems(newFleet, newFleet.controlMachines[0]!.address) : [];
   return {
     made: { packages, users, units, folders: [folder, data], existing, mounts: { [data]: mountOf(data).point } },
     ports,
-    problems: [...problemsOf(options, packages), ...addressProblems, ...(await takenPorts(ports))],
+    problems: [...findProblems(options, packages), ...addressProblems, ...(await findPortConflicts(ports))],
   };
 }
 
@@ -88,7 +88,7 @@ const portsOf = ({ api, join, nats, redis }: FleetPorts) => ({
   Redis: redis,
 });
 
-function problemsOf(
+function findProblems(
   { fleet, folder, data, name, isControl }: PlanOptions,
   packages: readonly string[],
 ): readonly string[] {
@@ -100,7 +100,7 @@ function problemsOf(
     // Without the fleet file, an earlier attempt was rejected or interrupted. The next attempt reuses its keys.
     existsSync(fleet)
       ? `this machine already belongs to a cluster: run \`${reset}\` to leave it`
-      : !readMade(folder) && entriesIn(folder).length > 0
+      : !readInstallManifest(folder) && entriesIn(folder).length > 0
         ? `${folder} contains files that Troupe did not create: choose another directory with --fleet /etc/NAME/fleet.json`
         : undefined,
     dataDirectoryProblem(data, isControl),
@@ -117,7 +117,7 @@ function problemsOf(
   ].flatMap((problem) => problem ?? []);
 }
 
-async function takenPorts(ports: Readonly<Record<string, number>>): Promise<readonly string[]> {
+async function findPortConflicts(ports: Readonly<Record<string, number>>): Promise<readonly string[]> {
   const taken: string[] = [];
   for (const [what, port] of Object.entries(ports)) {
     const server = createServer().listen(port);
@@ -131,7 +131,7 @@ async function takenPorts(ports: Readonly<Record<string, number>>): Promise<read
   return taken;
 }
 
-export function summaryOf({ made, ports }: MachinePlan): string {
+export function formatPlan({ made, ports }: MachinePlan): string {
   const rows: readonly (readonly [string, readonly string[]])[] = [
     ['packages', made.packages],
     ['users', made.users],

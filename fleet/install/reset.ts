@@ -10,11 +10,11 @@ import { removeSaying } from '../../server/lifecycle/kubeconfig-removal.js';
 import { Progress } from '../../server/process/progress.js';
 import { agreed, isAnybodyThere } from '../../server/process/question.js';
 import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
-import { stopPrograms } from './begin-machine.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { stopMachineProcesses } from './machine-lifecycle.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import { userExists } from '../upgrade/launcher.js';
 import { emptyDirectory, entriesIn, isMountPoint } from './machine-directories.js';
-import { type Made, MADE_FILE, missingMount, readMade } from './made-list.js';
+import { type InstallManifest, INSTALL_MANIFEST_FILE, missingMount, readInstallManifest } from './install-manifest.js';
 
 export interface ResetOptions {
   readonly fleet: string;
@@ -31,8 +31,8 @@ const isOwnEntry = (name: string): boolean => dataEntries.includes(name) || name
 /** Removes the keys even if another step fails, then throws with a list of what remains. Idempotent. */
 export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetFolder(file);
-  const made = readMade(folder.folder);
+  const folder = new FleetDirectory(file);
+  const made = readInstallManifest(folder.directory);
   if (!made)
     return progress.say(
       `Nothing to reset: this machine was not set up by \`${commandLine('init')}\` or \`${commandLine('join')}\`.`,
@@ -48,15 +48,15 @@ export async function reset({ fleet: file, yes }: ResetOptions): Promise<void> {
   }
   process.chdir('/'); // The current directory may be about to be deleted.
   if (existsSync(folder.kubeconfig)) await removeSaying(folder.kubeconfig, progress);
-  const problems = await removeMade(made, folder.folder, progress);
+  const problems = await removeInstalled(made, folder.directory, progress);
   if (problems.length > 0)
     throw new Error(
       `the reset is incomplete. Fix these problems and run \`${commandLine('reset')}\` again:\n${problems.map((one) => `  - ${one}`).join('\n')}`,
     );
-  progress.say(farewell(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));
+  progress.say(formatSummary(made, fleet && !ownControl(fleet) ? fleet.machine : undefined));
 }
 
-function readableFleet(folder: FleetFolder): Fleet | undefined {
+function readableFleet(folder: FleetDirectory): Fleet | undefined {
   try {
     return folder.read();
   } catch {
@@ -65,7 +65,11 @@ function readableFleet(folder: FleetFolder): Fleet | undefined {
 }
 
 /** Returns one line for each item that remains. The manifest is then kept, so that the reset can be retried. */
-async function removeMade(made: Made, listFolder: string, progress: Progress): Promise<readonly string[]> {
+async function removeInstalled(
+  made: InstallManifest,
+  manifestDirectory: string,
+  progress: Progress,
+): Promise<readonly string[]> {
   const problems: string[] = [];
   const attempt: Attempt = (what, work) =>
     work().then(
@@ -75,29 +79,34 @@ async function removeMade(made: Made, listFolder: string, progress: Progress): P
   const units = made.units.filter((unit) => existsSync(unit));
   for (const unit of units)
     await attempt(`stop ${unit}`, () => runVisibly('systemctl', ['disable', '--now', path.basename(unit)]));
-  for (const data of made.folders.filter((one) => one !== listFolder)) {
+  for (const data of made.folders.filter((one) => one !== manifestDirectory)) {
     const left = await removeData(data, made, attempt, progress);
     problems.push(...left);
   }
-  problems.push(...emptyDirectory(listFolder, [MADE_FILE]));
+  problems.push(...emptyDirectory(manifestDirectory, [INSTALL_MANIFEST_FILE]));
   for (const unit of units)
     await attempt(`remove ${unit}`, () => rm(unit).then(() => runVisibly('systemctl', ['daemon-reload'])));
   for (const user of made.users.filter(userExists))
     await attempt(`remove the user ${user}`, () => runVisibly('userdel', [user]));
   if (problems.length > 0) return problems;
-  rmSync(path.join(listFolder, MADE_FILE));
-  if (!made.existing?.includes(listFolder)) removeIfPossible(listFolder);
+  rmSync(path.join(manifestDirectory, INSTALL_MANIFEST_FILE));
+  if (!made.existing?.includes(manifestDirectory)) removeIfPossible(manifestDirectory);
   return [];
 }
 
-async function removeData(data: string, made: Made, attempt: Attempt, progress: Progress): Promise<readonly string[]> {
+async function removeData(
+  data: string,
+  made: InstallManifest,
+  attempt: Attempt,
+  progress: Progress,
+): Promise<readonly string[]> {
   const mount = missingMount(made, data);
   if (mount !== undefined)
     return [
-      `${mount} is not mounted, and that disk still has the cluster's data and keys: mount it, or delete ${MADE_FILE} beside the fleet file if the disk is gone`,
+      `${mount} is not mounted, and that disk still has the cluster's data and keys: mount it, or delete ${INSTALL_MANIFEST_FILE} beside the fleet file if the disk is gone`,
     ];
   if (!existsSync(data)) return [];
-  await attempt('stop the processes', () => progress.step('Stopping the processes', () => stopPrograms(data)));
+  await attempt('stop the processes', () => progress.step('Stopping the processes', () => stopMachineProcesses(data)));
   const node = path.join(data, 'node');
   const hasRun = existsSync(node) && isClusterFolder(node);
   const isNodeDown =
@@ -126,7 +135,7 @@ function removeIfPossible(directory: string): void {
   }
 }
 
-function farewell({ packages }: Made, machine: string | undefined): string {
+function formatSummary({ packages }: InstallManifest, machine: string | undefined): string {
   const forget =
     machine &&
     `The cluster still lists this machine: run \`${commandLine('machines', ['remove', machine])}\` on a control-plane node.`;

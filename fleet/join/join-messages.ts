@@ -33,7 +33,7 @@ export interface ControlSecrets {
   readonly audit?: AuditFiles;
 }
 
-export interface JoinAnswer extends FleetFacts {
+export interface JoinResult extends FleetFacts {
   /** True if the existing etcd cluster has added this node as a member. */
   readonly joinsVoters?: boolean;
   readonly secrets?: ControlSecrets;

@@ -11,28 +11,36 @@ import type { TokenRecord } from './join-messages.js';
 import { hostIn } from '../supervisor/server-files.js';
 import { hashOf } from './token-rules.js';
 
-export interface WantedToken {
+export interface TokenOptions {
   readonly isControl: boolean;
   readonly uses: number;
   readonly hours: number;
   readonly replaces?: string;
 }
 
-interface Place {
+interface TokenContext {
   readonly fleet: Pick<Fleet, 'controlMachines' | 'ports'>;
   /** The hash of the CA's public key. */
-  readonly authority: string;
+  readonly caHash: string;
   readonly records: FleetRecords;
   readonly random: Random;
 }
 
-export async function newToken(wanted: WantedToken, place: Place, nowMs: number): Promise<string> {
-  const { fleet, authority, records, random } = place;
+export async function createJoinToken(wanted: TokenOptions, context: TokenContext, nowMs: number): Promise<string> {
+  const { fleet, caHash, records, random } = context;
   const { isControl, uses, hours, replaces } = wanted;
   const hex = (bytes: number) => Buffer.from(random.bytes(bytes)).toString('hex');
   const [id, secret, untilMs] = [hex(6), hex(16), nowMs + hours * 3_600_000];
   const record: TokenRecord = { hash: hashOf(secret), isControl, untilMs, usesLeft: uses, usedBy: [], replaces };
   await records.add(tokenSecretName(id), 'token', record);
   const places = fleet.controlMachines.map(({ address }) => `${hostIn(address)}:${fleet.ports.join}`);
-  return joinTokenText({ isControl, isReplacing: replaces !== undefined, id, secret, authority, untilMs, places });
+  return joinTokenText({
+    isControl,
+    isReplacing: replaces !== undefined,
+    id,
+    secret,
+    authority: caHash,
+    untilMs,
+    places,
+  });
 }

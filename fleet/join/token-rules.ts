@@ -7,14 +7,14 @@ const lifeMaxMs = (24 * 7 + 1) * 3_600_000;
 
 export const hashOf = (secret: string): string => createHash('sha256').update(secret).digest('hex');
 
-export function whyRefused(
+export function findTokenProblem(
   token: TokenRecord | undefined,
   { secret, machine }: JoinRequest,
   nowMs: number,
 ): string | undefined {
   const isKnown = token !== undefined && timingSafeEqual(Buffer.from(token.hash), Buffer.from(hashOf(secret)));
   if (!isKnown) return 'unknown token: it was revoked or belongs to another cluster';
-  if (token.untilMs <= nowMs) return endedSentence(token.untilMs, nowMs);
+  if (token.untilMs <= nowMs) return describeExpiry(token.untilMs, nowMs);
   if (token.untilMs > nowMs + lifeMaxMs) return "the token was created while the cluster's clock was ahead";
   if (token.usesLeft <= 0 && !hasUsed(token, machine))
     return `the token was already used by ${token.usedBy.join(', ')}`;
@@ -25,23 +25,23 @@ export function whyRefused(
  * Returns the record after this machine's use. Undefined if the machine has used it before and is retrying after a lost
  * response.
  */
-export function afterUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
+export function recordTokenUse(token: TokenRecord, machine: JoinRequest['machine']): TokenRecord | undefined {
   if (hasUsed(token, machine)) return undefined;
   const { usesLeft, usedBy, usedWith = [] } = token;
   return {
     ...token,
     usesLeft: usesLeft - 1,
     usedBy: [...usedBy, machine.name],
-    usedWith: [...usedWith, markOf(machine)],
+    usedWith: [...usedWith, fingerprintOf(machine)],
   };
 }
 
-const markOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
+const fingerprintOf = ({ name, keys }: JoinRequest['machine']): string => hashOf(JSON.stringify([name, keys]));
 
 const hasUsed = ({ usedWith = [] }: TokenRecord, machine: JoinRequest['machine']): boolean =>
-  usedWith.includes(markOf(machine));
+  usedWith.includes(fingerprintOf(machine));
 
-export function endedSentence(untilMs: number, nowMs: number): string {
+export function describeExpiry(untilMs: number, nowMs: number): string {
   const minutes = Math.max(1, Math.round((nowMs - untilMs) / 60_000));
   return `the token expired ${minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`} ago`;
 }

@@ -5,14 +5,14 @@ import { commandLine } from '../../server/process/command-line.js';
 import { type ClusterClient, ServerError } from '../../client/cluster-client.js';
 import type { ApiObject } from '../../client/session.js';
 import { Progress } from '../../server/process/progress.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import type { FleetRecords } from '../state/fleet-records.js';
-import { assertSpared, handOver, hasWholeStore, setLeaving } from '../store/hand-over.js';
-import { controlIn, machineCalled, type MachinesOptions, withCluster } from '../../cli/commands/fleet/machines.js';
-import { type Control, hasOnlyMaster } from './sparing-rules.js';
+import { assertCanDrain, handOver, waitForReplication, setLeaving } from '../store/handover.js';
+import { readControlPlane, getMachine, type MachinesOptions, withCluster } from '../../cli/commands/fleet/machines.js';
+import { type ControlPlaneMembers, isFixedPrimary } from './quorum-rules.js';
 
-const lookEveryMs = 500;
-const sayEveryMs = 10_000;
+const pollIntervalMs = 500;
+const reportIntervalMs = 10_000;
 
 export interface DrainOptions extends MachinesOptions {
   readonly force: boolean;
@@ -22,21 +22,21 @@ export interface DrainOptions extends MachinesOptions {
 export async function drainMachine(name: string, options: DrainOptions): Promise<void> {
   const progress = new Progress();
   const control = await withCluster(options, async (records, client) => {
-    const machine = await machineCalled(name, records);
-    const around = await controlAround(machine, records, options);
-    if (around?.hasKeepers) await assertSpared(name, options);
+    const machine = await getMachine(name, records);
+    const around = await getControlPlaneOf(machine, records, options);
+    if (around?.hasFailover) await assertCanDrain(name, options);
     const nodes = nodesOf(machine);
-    const bare = (await podsOn(nodes, client)).filter((pod) => !isLasting(pod) && !controllerOf(pod)).map(keyOf);
+    const bare = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod) && !controllerOf(pod)).map(keyOf);
     if (bare.length > 0 && !options.force)
       throw new Error(`cannot drain pods without a controller: ${bare.join(', ')}. Use --force to delete them`);
     await setCordoned(nodes, true, client);
-    await progress.step(`Evicting pods from ${name}`, () => emptied(nodes, client, progress));
+    await progress.step(`Evicting pods from ${name}`, () => evictAllPods(nodes, client, progress));
     return around;
   });
   // The handover checks the other nodes again, because eviction may have taken hours.
-  if (control?.hasKeepers) await progress.step('Handing over control-plane roles', () => handOver(name, options));
+  if (control?.hasFailover) await progress.step('Handing over control-plane roles', () => handOver(name, options));
   const verdict =
-    control && hasOnlyMaster(name, control)
+    control && isFixedPrimary(name, control)
       ? `${name} is drained, but it runs the only Redis primary: while it is off, writes fail and pods are not replaced`
       : `${name} is drained and can be shut down`;
   progress.say(`${verdict}. To schedule pods on it again, run \`${commandLine('machines', ['uncordon', name])}\`.`);
@@ -45,45 +45,45 @@ export async function drainMachine(name: string, options: DrainOptions): Promise
 /** Resolves once the node has caught up, so that another control-plane node can be shut down. */
 export async function uncordonMachine(name: string, options: MachinesOptions): Promise<void> {
   const control = await withCluster(options, async (records) =>
-    controlAround(await machineCalled(name, records), records, options),
+    getControlPlaneOf(await getMachine(name, records), records, options),
   );
-  if (control?.hasKeepers) await hasWholeStore(name, new FleetFolder(options.fleet));
+  if (control?.hasFailover) await waitForReplication(name, new FleetDirectory(options.fleet));
   await withCluster(options, async (records, client) => {
     await setLeaving(name, false, records);
-    await setCordoned(nodesOf(await machineCalled(name, records)), false, client);
+    await setCordoned(nodesOf(await getMachine(name, records)), false, client);
   });
 }
 
 /** Undefined for a worker node. */
-async function controlAround(
+async function getControlPlaneOf(
   { address }: MachineRecord,
   records: FleetRecords,
   options: MachinesOptions,
-): Promise<Control | undefined> {
-  return address === undefined ? undefined : controlIn(records, options);
+): Promise<ControlPlaneMembers | undefined> {
+  return address === undefined ? undefined : readControlPlane(records, options);
 }
 
 async function setCordoned(nodes: readonly string[], isOn: boolean, client: ClusterClient): Promise<void> {
   const call = { body: { spec: { unschedulable: isOn || null } }, contentType: 'application/merge-patch+json' };
-  for (const node of nodes) await client.json('PATCH', `/api/v1/nodes/${node}`, call).catch(unlessGone);
+  for (const node of nodes) await client.json('PATCH', `/api/v1/nodes/${node}`, call).catch(ignoreNotFound);
 }
 
 async function podsOn(nodes: readonly string[], client: ClusterClient): Promise<readonly ApiObject[]> {
-  const ask = (node: string) =>
+  const listPods = (node: string) =>
     client.get<{ items: readonly ApiObject[] }>('/api/v1/pods', { fieldSelector: `spec.nodeName=${node}` });
-  return (await Promise.all(nodes.map(ask))).flatMap(({ items }) => items);
+  return (await Promise.all(nodes.map(listPods))).flatMap(({ items }) => items);
 }
 
 const controllerOf = ({ metadata }: ApiObject) => metadata.ownerReferences?.find(({ controller }) => controller);
 const keyOf = ({ metadata }: ApiObject): string => `${metadata.namespace}/${metadata.name}`;
 /** Drain skips DaemonSet pods, which tolerate cordoned nodes, and pods that have finished. */
-const isLasting = (pod: ApiObject): boolean =>
+const isSkippedByDrain = (pod: ApiObject): boolean =>
   controllerOf(pod)?.kind === 'DaemonSet' || ['Succeeded', 'Failed'].includes(pod.status?.phase);
 
 /** Respects PodDisruptionBudgets, so it may wait as long as replacement pods take to become ready. */
-async function emptied(nodes: readonly string[], client: ClusterClient, progress: Progress): Promise<void> {
-  for (let saidMs = Date.now(); ; await pause(lookEveryMs)) {
-    const left = (await podsOn(nodes, client)).filter((pod) => !isLasting(pod));
+async function evictAllPods(nodes: readonly string[], client: ClusterClient, progress: Progress): Promise<void> {
+  for (let reportedMs = Date.now(); ; await pause(pollIntervalMs)) {
+    const left = (await podsOn(nodes, client)).filter((pod) => !isSkippedByDrain(pod));
     if (left.length === 0) return;
     let why = 'terminating';
     for (const pod of left.filter(({ metadata }) => metadata.deletionTimestamp === undefined))
@@ -91,8 +91,8 @@ async function emptied(nodes: readonly string[], client: ClusterClient, progress
         if (!(error instanceof ServerError) || error.status.code !== 429) throw error;
         why = error.status.message ?? why;
       });
-    if (Date.now() - saidMs < sayEveryMs) continue;
-    saidMs = Date.now();
+    if (Date.now() - reportedMs < reportIntervalMs) continue;
+    reportedMs = Date.now();
     progress.say(`  waiting for ${left.map(keyOf).join(', ')} (${why})`);
   }
 }
@@ -100,9 +100,9 @@ async function emptied(nodes: readonly string[], client: ClusterClient, progress
 async function evict({ metadata }: ApiObject, client: ClusterClient): Promise<void> {
   const { name, namespace } = metadata;
   const body = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace } };
-  await client.json('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, { body }).catch(unlessGone);
+  await client.json('POST', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, { body }).catch(ignoreNotFound);
 }
 
-function unlessGone(error: unknown): void {
+function ignoreNotFound(error: unknown): void {
   if (!(error instanceof ServerError) || error.status.code !== 404) throw error;
 }

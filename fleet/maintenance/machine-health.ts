@@ -16,6 +16,6 @@ export function machineProblems(fleet: Fleet): readonly string[] {
   if (lostAddress !== undefined) return [lostAddress];
   const { ready, last } = readTold(fleet.data);
   const processes = ownControl(fleet) ? ['host', ...(servesApi(fleet) ? ['gateway'] : []), 'node'] : ['node'];
-  const late = processes.filter((name) => !ready.includes(name));
-  return late.map((name) => `the ${name} process is not ready: ${last[name] ?? 'no output yet'}`);
+  const pending = processes.filter((name) => !ready.includes(name));
+  return pending.map((name) => `the ${name} process is not ready: ${last[name] ?? 'no output yet'}`);
 }

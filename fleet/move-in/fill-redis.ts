@@ -13,9 +13,9 @@ import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
 
 export interface NewRedis {
-  readonly program: string;
+  readonly executable: string;
   /** An existing, empty directory. */
-  readonly folder: string;
+  readonly directory: string;
   /** A free port. */
   readonly port: number;
   readonly cluster: string;
@@ -40,7 +40,7 @@ export async function fillRedis(redis: NewRedis, from: LmdbStore, rewrite: Rewri
   });
 }
 
-async function closedAfter<T>(store: RedisStore, work: (store: RedisStore) => Promise<T>): Promise<T> {
+async function useAndClose<T>(store: RedisStore, work: (store: RedisStore) => Promise<T>): Promise<T> {
   try {
     return await work(store);
   } finally {
@@ -49,16 +49,16 @@ async function closedAfter<T>(store: RedisStore, work: (store: RedisStore) => Pr
 }
 
 async function withServer<T>(redis: NewRedis, work: (store: RedisStore) => Promise<T>): Promise<T> {
-  const { program, folder, port, cluster } = redis;
+  const { executable, directory, port, cluster } = redis;
   const ports = processPorts(silentLogger, new Progress());
   const password = Buffer.from(ports.random.bytes(32)).toString('hex');
-  const server = spawn('setpriv', ['--pdeathsig', 'TERM', program, '-'], {
-    cwd: folder,
+  const server = spawn('setpriv', ['--pdeathsig', 'TERM', executable, '-'], {
+    cwd: directory,
     stdio: ['pipe', 'pipe', 'ignore'],
   });
-  let said = '';
-  server.stdout.on('data', (text) => (said = String(text)));
-  const ended = once(server, 'close');
+  let lastOutput = '';
+  server.stdout.on('data', (text) => (lastOutput = String(text)));
+  const exited = once(server, 'close');
   server.stdin.on('error', () => {}); // The server may have exited already, which is reported below.
   server.stdin.end(
     `bind 127.0.0.1\nport ${port}\nrequirepass ${password}\nappendonly yes\nappendfsync always\nsave ""\n`,
@@ -70,12 +70,12 @@ async function withServer<T>(redis: NewRedis, work: (store: RedisStore) => Promi
   try {
     for (let tries = 1; ; tries++, await pause(tryEveryMs)) {
       const store = await open().catch((error: Error) => error);
-      if (!(store instanceof Error)) return await closedAfter(store, work);
-      if (server.exitCode !== null) throw new Error(`failed to start Redis: ${said.trim().split('\n').at(-1)}`);
+      if (!(store instanceof Error)) return await useAndClose(store, work);
+      if (server.exitCode !== null) throw new Error(`failed to start Redis: ${lastOutput.trim().split('\n').at(-1)}`);
       if (tries === triesMax) throw store;
     }
   } finally {
     server.kill('SIGTERM');
-    await ended;
+    await exited;
   }
 }

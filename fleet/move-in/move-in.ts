@@ -13,15 +13,15 @@ import type { Fleet } from '../../schemas/fleet/machines.js';
 import { commandLine, shownPath } from '../../server/process/command-line.js';
 import { programOnPath } from '../../server/node/docker-engine.js';
 import { down } from '../../server/lifecycle/down.js';
-import { beginFleet, fleetOf, type InitOptions } from '../install/init.js';
+import { createFleet, buildFleetConfig, type InitOptions } from '../install/init.js';
 import { emptyDirectory } from '../install/machine-directories.js';
-import { programUsers } from '../supervisor/programs.js';
+import { serviceUsers } from '../supervisor/process-specs.js';
 import type { Progress } from '../../server/process/progress.js';
 import { askedServiceRanges, keptServiceRange } from '../../server/control-plane/service-ranges.js';
 import { fillRedis } from './fill-redis.js';
-import { inTheWayOfMoving } from './move-rules.js';
-import { movedTo } from './moved-objects.js';
-import { type OldCluster, type OldFacts, withOldCluster } from './old-cluster.js';
+import { findMigrationProblems } from './migration-rules.js';
+import { createMigrationRewrite } from './migration-rewrite.js';
+import { type OldCluster, type OldClusterInfo, withOldCluster } from './old-cluster.js';
 
 const run = promisify(execFile);
 /**
@@ -30,12 +30,15 @@ const run = promisify(execFile);
  */
 const atBoot = { folder: '/var/lib/troupe', link: '/etc/systemd/system/multi-user.target.wants/troupe.service' };
 
-export function moveIn(from: string, options: InitOptions): Promise<void> {
+export function migrateToFleet(from: string, options: InitOptions): Promise<void> {
   return withOldCluster(from, async (old) => {
-    const askedRange = askedServiceRanges(options.settings?.['--service-cidr']?.at(-1))?.range;
-    if (!old.facts.isEncrypted) await keptServiceRange(old.store, askedRange);
+    const requestedRange = askedServiceRanges(options.settings?.['--service-cidr']?.at(-1))?.range;
+    if (!old.facts.isEncrypted) await keptServiceRange(old.store, requestedRange);
     const { node, apiPort, authorizationMode } = old.facts;
-    const fresh = fleetOf({ ...options, name: options.name ?? (node && isMachineName(node) ? node : undefined) });
+    const fresh = buildFleetConfig({
+      ...options,
+      name: options.name ?? (node && isMachineName(node) ? node : undefined),
+    });
     // Keep the API port, because existing kubeconfigs contain it.
     const fleet = {
       ...fresh,
@@ -44,43 +47,43 @@ export function moveIn(from: string, options: InitOptions): Promise<void> {
     };
     const nodes = [options.runtime === 'simulated' ? `${fleet.machine}-1` : fleet.machine];
     const isStarted = from === atBoot.folder && existsSync(atBoot.link);
-    return beginFleet(fleet, options, {
+    return createFleet(fleet, options, {
       problems: [
-        ...inTheWayOfMoving(old.facts, nodes).map((problem) => `${shownPath(from)}: ${problem}`),
+        ...findMigrationProblems(old.facts, nodes).map((problem) => `${shownPath(from)}: ${problem}`),
         ...(isStarted
           ? [`the cluster in ${from} would also start at the next boot: run \`systemctl disable troupe\``]
           : []),
       ],
       notice: noticeOf(old.facts),
-      write: (progress) => write(old, fleet, nodes, progress),
+      write: (progress) => copyData(old, fleet, nodes, progress),
     });
   });
 }
 
-function noticeOf({ folder, isOpen }: OldFacts): string {
+function noticeOf({ folder, isOpen }: OldClusterInfo): string {
   const open = `\nWarning: authorization is off, so every authenticated user and every pod has full access. See docs/security/rbac.md to enable RBAC.`;
   return `The objects, keys and volumes in ${shownPath(folder)} will be migrated, and their pods restarted.${isOpen ? open : ''}`;
 }
 
-async function write(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
+async function copyData(old: OldCluster, fleet: Fleet, nodes: readonly string[], progress: Progress): Promise<void> {
   const { data, cluster, ports } = fleet;
   const { folder } = old.facts;
   // Containers outlive a Ctrl-C, and would keep writing to their volumes.
   await down({ data: folder, purge: false, yes: false });
-  const [volumesThen, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
-  const volumes = new Set(existsSync(volumesThen) ? readdirSync(volumesThen) : []);
-  const program = programOnPath('redis-server') ?? 'redis-server';
-  const redis = { program, folder: path.join(data, 'redis'), port: ports.redis, cluster };
+  const [oldVolumes, volumesFolder] = [path.join(folder, claimedVolumes), path.join(data, 'node', claimedVolumes)];
+  const volumes = new Set(existsSync(oldVolumes) ? readdirSync(oldVolumes) : []);
+  const executable = programOnPath('redis-server') ?? 'redis-server';
+  const redis = { executable, directory: path.join(data, 'redis'), port: ports.redis, cluster };
   makeFolder(data, 0o711);
   try {
-    for (const own of [redis.folder, path.dirname(volumesFolder)]) makeFolder(own, 0o700);
+    for (const own of [redis.directory, path.dirname(volumesFolder)]) makeFolder(own, 0o700);
     if (volumes.size > 0)
       await progress.step('Copying volumes', () =>
-        run('cp', ['-a', '--reflink=auto', `${volumesThen}/.`, volumesFolder]),
+        run('cp', ['-a', '--reflink=auto', `${oldVolumes}/.`, volumesFolder]),
       );
-    const rewrite = movedTo({ nodes, volumesFolder, volumes });
+    const rewrite = createMigrationRewrite({ nodes, volumesFolder, volumes });
     const count = await progress.step('Copying the store', () => fillRedis(redis, old.store, rewrite));
-    await run('chown', ['-R', `${programUsers.redis}:`, redis.folder]);
+    await run('chown', ['-R', `${serviceUsers.redis}:`, redis.directory]);
     progress.say(`Migrated ${count} objects.`);
   } catch (error) {
     emptyDirectory(data); // It was empty before, and may be a mount point.

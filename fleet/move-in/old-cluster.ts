@@ -16,9 +16,9 @@ import { type KeptMachine, keptMachine } from '../../server/node/kept-machine.js
 import { machineName } from '../../server/node/machine.js';
 import { POLICIES_RECORD } from '../../server/control-plane/policy-switch.js';
 import { runningCluster } from '../../server/process/run-file.js';
-import { isSimulated } from './moved-objects.js';
+import { isSimulated } from './migration-rewrite.js';
 
-export interface OldFacts extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {
+export interface OldClusterInfo extends Pick<KeptMachine, 'apiPort' | 'authorizationMode'> {
   readonly folder: string;
   /** The node that ran its containers. Absent if all nodes were simulated. */
   readonly node?: string | undefined;
@@ -30,7 +30,7 @@ export interface OldFacts extends Pick<KeptMachine, 'apiPort' | 'authorizationMo
 }
 
 export interface OldCluster {
-  readonly facts: OldFacts;
+  readonly facts: OldClusterInfo;
   readonly store: LmdbStore;
 }
 
@@ -53,7 +53,7 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
       throw new Error(error.message.replace(directory, path.dirname(file)));
     });
     try {
-      return await work({ store, facts: await factsOf(folder, store) });
+      return await work({ store, facts: await inspectCluster(folder, store) });
     } finally {
       await store.close();
     }
@@ -62,7 +62,7 @@ export async function withOldCluster<T>(folder: string, work: (old: OldCluster) 
   }
 }
 
-async function factsOf(folder: string, store: LmdbStore): Promise<OldFacts> {
+async function inspectCluster(folder: string, store: LmdbStore): Promise<OldClusterInfo> {
   const { apiPort, authorizationMode } = keptMachine(folder) ?? {};
   const kept = { folder, apiPort, authorizationMode };
   if (await isEncrypted(store)) return { ...kept, isEncrypted: true, hasIdlePolicies: false, isOpen: false };

@@ -16,21 +16,21 @@ export function natsAccount(
   publicKeyOf: (member: Member) => string,
 ): string {
   const users = members.map((member) =>
-    user(memberId(member), publicKeyOf(member), rights(cluster, member, allowChaos)),
+    user(memberId(member), publicKeyOf(member), memberPermissions(cluster, member, allowChaos)),
   );
   return `${JSON.stringify(cluster)}: {\n  users: [\n${users.join('')}  ]\n}\n`;
 }
 
-function rights(cluster: string, member: Member, allowChaos: boolean): BusRights {
+function memberPermissions(cluster: string, member: Member, allowChaos: boolean): BusRights {
   const { role, name, simulated = 0 } = member;
   const identities: BusIdentity[] = [
     { role, name },
     ...Array.from({ length: simulated }, (_, i) => ({ role, name: `${name}-${i + 1}` })),
   ];
-  return identities.map((identity) => rightsOf(cluster, identity, { allowChaos })).reduce(both);
+  return identities.map((identity) => rightsOf(cluster, identity, { allowChaos })).reduce(mergePermissions);
 }
 
-const both = (one: BusRights, other: BusRights): BusRights => ({
+const mergePermissions = (one: BusRights, other: BusRights): BusRights => ({
   publish: { allow: [...new Set([...one.publish.allow, ...other.publish.allow])] },
   subscribe: { allow: [...new Set([...one.subscribe.allow, ...other.subscribe.allow])] },
 });

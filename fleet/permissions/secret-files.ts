@@ -5,38 +5,38 @@ import path from 'node:path';
 import { newUserKey, type UserKey, userKeyOf } from '../../bus/user-keys.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { makeFolder } from '../../runtime/process/make-folder.js';
-import { RightsError } from './members.js';
+import { PermissionsError } from './members.js';
 
 /** Creates a directory with mode 0700 for secrets. */
-export function privateFolder(folder: string): string {
+export function makePrivateDirectory(folder: string): string {
   makeFolder(folder, 0o700);
   return folder;
 }
 
 /** A new password has 256 bits, in characters that need no quoting. */
-export function keptPassword(file: string): string {
-  return kept(file, () => randomBytes(32).toString('base64url'));
+export function ensurePassword(file: string): string {
+  return ensureSecret(file, () => randomBytes(32).toString('base64url'));
 }
 
 /** Throws PermissionsError if the file does not contain a NATS user seed. */
-export function keptUserKey(file: string): UserKey {
-  const seed = kept(file, () => newUserKey().seed);
+export function ensureUserKey(file: string): UserKey {
+  const seed = ensureSecret(file, () => newUserKey().seed);
   try {
     return userKeyOf(seed);
   } catch {
-    throw new RightsError(`${file} does not contain a NATS user seed (SU…): delete it to generate a new one`);
+    throw new PermissionsError(`${file} does not contain a NATS user seed (SU…): delete it to generate a new one`);
   }
 }
 
-function kept(file: string, make: () => string): string {
+function ensureSecret(file: string, make: () => string): string {
   if (!existsSync(file)) writeFileAtomicSync(file, `${make()}\n`, 0o600);
   const text = readFileSync(file, 'utf8').trim();
-  if (!text) throw new RightsError(`${file} is empty: delete it to generate a new secret`);
+  if (!text) throw new PermissionsError(`${file} is empty: delete it to generate a new secret`);
   return text;
 }
 
 /** Deletes the secrets of former members. */
-export function removeOthers(folder: string, names: ReadonlySet<string>): void {
+export function removeStaleSecrets(folder: string, names: ReadonlySet<string>): void {
   for (const entry of readdirSync(folder, { withFileTypes: true }))
     if (entry.isDirectory() && !names.has(entry.name)) rmSync(path.join(folder, entry.name), { recursive: true });
 }

@@ -16,7 +16,7 @@ export type AuditFiles = Readonly<Record<string, string>>;
 
 export const isAuditFlag = (flag: string): boolean => flag.startsWith('--audit-');
 
-export function settingsInAuditFiles({ [auditFiles.flags]: lines = '', ...files }: AuditFiles): SettingValues {
+export function parseAuditFiles({ [auditFiles.flags]: lines = '', ...files }: AuditFiles): SettingValues {
   const flags: Record<string, string[]> = {};
   let values: string[] = [];
   for (const line of lines.split('\n').filter(Boolean)) {

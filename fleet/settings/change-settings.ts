@@ -5,8 +5,8 @@ import { commandLine } from '../../server/process/command-line.js';
 import { isNodeSetting, settingCatalog, type SettingOptions } from './setting-flags.js';
 import { Progress } from '../../server/process/progress.js';
 import { checkSettings } from './check-settings.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { refuse } from '../install/init.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { assertNoProblems } from '../install/init.js';
 import { changeMachineSettings } from './machine-settings.js';
 import type { MachinesOptions } from '../../cli/commands/fleet/machines.js';
 import { changedFlags, mergeSettings, pickSettings } from './process-settings.js';
@@ -16,7 +16,7 @@ import { fetchStatus, pushSettings } from './settings-client.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
 import { rollOut } from './settings-rollout.js';
 import { poolProblems } from '../install/shared-addresses.js';
-import { type NodeState, nodeStates, settingNamed } from '../../cli/commands/fleet/show-settings.js';
+import { type NodeState, nodeStates, resolveSettingName } from '../../cli/commands/fleet/show-settings.js';
 
 export interface ChangeOptions extends MachinesOptions, SettingOptions {
   readonly machine?: string;
@@ -36,7 +36,7 @@ export function setSettings(options: ChangeOptions): Promise<void> {
 }
 
 export const unsetSettings = (names: readonly string[], options: ChangeOptions): Promise<void> =>
-  change({ set: {}, unset: names.map(settingNamed) }, options);
+  change({ set: {}, unset: names.map(resolveSettingName) }, options);
 
 function change(wanted: SettingsChange, options: ChangeOptions): Promise<void> {
   const apply = (before: SettingValues) =>
@@ -47,7 +47,7 @@ function change(wanted: SettingsChange, options: ChangeOptions): Promise<void> {
   const flags = [...Object.keys(wanted.set), ...wanted.unset];
   if (options.machine !== undefined) return changeMachineSettings(options.machine, flags, apply, options);
   const own = flags.filter((flag) => settingCatalog().get(flag)!.isPerMachine);
-  refuse(own.map((flag) => `${flag} is a per-machine setting: add --machine NAME`));
+  assertNoProblems(own.map((flag) => `${flag} is a per-machine setting: add --machine NAME`));
   return changeClusterSettings(apply, options);
 }
 
@@ -56,7 +56,7 @@ async function changeClusterSettings(
   options: ChangeOptions,
 ): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const states = await nodeStates(folder);
   const all = states.flatMap(({ status }) => status?.settings ?? []);
   const before = all.reduce((newest, one) => (isNewer(one, newest) ? one : newest), folder.readSettings());
@@ -64,7 +64,7 @@ async function changeClusterSettings(
   const changed = changedFlags(before, values);
   if (changed.length === 0) return progress.say('These settings are already applied.');
   await checkSettings(values, options.settings);
-  refuse([
+  assertNoProblems([
     ...changeProblems(before, values, states.length),
     ...poolProblems(folder.read(), values.flags),
     ...availabilityProblems(states, changed),
@@ -97,9 +97,9 @@ function availabilityProblems(states: readonly NodeState[], changed: readonly st
   );
   if (outdated.length > 0)
     return outdated.map(({ name }) => `${name} runs a version without this setting: run \`troupe upgrade\` there`);
-  const away = states.filter(({ status }) => !status);
+  const unavailable = states.filter(({ status }) => !status);
   const needed = changed.includes(ENCRYPTION_FLAG) ? states.length : Math.floor(states.length / 2) + 1;
-  if (states.length - away.length >= needed) return [];
-  const causes = away.map(({ name, error }) => `${name} (${error})`).join(' and ');
+  if (states.length - unavailable.length >= needed) return [];
+  const causes = unavailable.map(({ name, error }) => `${name} (${error})`).join(' and ');
   return [`this change needs ${needed} of ${states.length} control-plane nodes: start ${causes}`];
 }

@@ -29,7 +29,7 @@ export function unsupportedFlags(flags: SettingFlags, fleet: Fleet, knownFlags?:
 }
 
 /** Returns why the machine cannot join with these settings, or undefined if it can. */
-export function settingsRefusal(
+export function findSettingsMismatch(
   { knownFlags, expectedSettings = {} }: JoinRequest,
   isControl: boolean,
   settings: FleetSettings,

@@ -7,9 +7,9 @@ import { type ClusterClient, ServerError } from '../../client/cluster-client.js'
 import { Progress } from '../../server/process/progress.js';
 import type { ChangeOptions } from './change-settings.js';
 import { checkSettings } from './check-settings.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { refuse } from '../install/init.js';
-import { machineCalled, withCluster } from '../../cli/commands/fleet/machines.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { assertNoProblems } from '../install/init.js';
+import { getMachine, withCluster } from '../../cli/commands/fleet/machines.js';
 import { changedFlags, pickSettings, withoutFiles } from './process-settings.js';
 import { changeProblems } from './setting-changes.js';
 import { SETTINGS_POLL_MS } from './settings-follower.js';
@@ -23,24 +23,24 @@ export function changeMachineSettings(
   options: ChangeOptions,
 ): Promise<void> {
   const progress = new Progress();
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const isHere = folder.read().machine === name;
   const isCheckable = (flag: string) => isHere || settingCatalog().get(flag)?.isPath === false;
-  refuse(
+  assertNoProblems(
     flags.flatMap((flag) => {
       if (!isNodeSetting(flag)) return `${flag} applies to all control-plane nodes: omit --machine`;
       return isCheckable(flag) ? [] : `${flag} names a path on ${name}: run this command there, with --kubeconfig`;
     }),
   );
   return withCluster(options, async (records, client) => {
-    const machine = await machineCalled(name, records);
+    const machine = await getMachine(name, records);
     const before = withoutFiles(machine.settings);
     const after = apply(before);
     const changed = changedFlags(before, after);
     if (changed.length === 0) return progress.say(`${name} already has these settings.`);
     await checkSettings(pickSettings(after, isCheckable));
     const inEffect = (own: SettingValues) => withoutFiles({ ...folder.readSettings().flags, ...own.flags });
-    refuse(changeProblems(inEffect(before), inEffect(after), 1));
+    assertNoProblems(changeProblems(inEffect(before), inEffect(after), 1));
     if (options.dryRun) return progress.say(`${changed.join(', ')} would change. No changes were made (--dry-run).`);
     // Update the Node first: until the record changes, a retried command still knows which labels and taints to remove.
     for (const node of nodesOf(machine)) await updateNode(client, node, before.flags, after.flags);

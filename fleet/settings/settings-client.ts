@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import { hostIn } from '../supervisor/server-files.js';
 
 const timeoutMs = 5_000;
@@ -24,26 +24,26 @@ export interface SettingsStatus {
 export class SettingsNotServedError extends Error {}
 
 /** Only control-plane nodes have the password that this is derived from. */
-export const settingsCredential = (folder: FleetFolder): string =>
+export const settingsCredential = (folder: FleetDirectory): string =>
   `Bearer ${createHmac('sha256', folder.secret('redisAdmin')).update('fleet settings').digest('hex')}`;
 
-export async function fetchStatus(folder: FleetFolder, address: string): Promise<SettingsStatus> {
+export async function fetchStatus(folder: FleetDirectory, address: string): Promise<SettingsStatus> {
   return (await call(folder, address, '/settings', settingsCredential(folder))) as SettingsStatus;
 }
 
 /** The node ignores settings that are older than its own. */
-export async function pushSettings(folder: FleetFolder, address: string, settings: FleetSettings): Promise<void> {
+export async function pushSettings(folder: FleetDirectory, address: string, settings: FleetSettings): Promise<void> {
   await call(folder, address, '/settings', settingsCredential(folder), JSON.stringify(settings));
 }
 
 /** The settings of this machine's node agent. They contain no secret. */
-export async function fetchNodeSettings(folder: FleetFolder, address: string): Promise<FleetSettings> {
+export async function fetchNodeSettings(folder: FleetDirectory, address: string): Promise<FleetSettings> {
   const settings = await call(folder, address, `/settings/nodes/${folder.read().machine}`);
   if (!isFleetSettings(settings)) throw new Error(`${address} sent invalid settings`);
   return settings;
 }
 
-function call(folder: FleetFolder, address: string, path: string, credential?: string, body?: string) {
+function call(folder: FleetDirectory, address: string, path: string, credential?: string, body?: string) {
   const url = `https://${hostIn(address)}:${folder.read().ports.join}${path}`;
   const options = {
     method: body === undefined ? 'GET' : 'PUT',

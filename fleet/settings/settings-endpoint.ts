@@ -2,33 +2,33 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { isFleetSettings, SETTINGS_BYTES_MAX } from '../../schemas/fleet/settings.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import { workerSettings } from './join-settings.js';
 import { settingsCredential } from './settings-client.js';
 import type { SettingsFollower } from './settings-follower.js';
 
 type Answer = readonly [status: number, body: unknown];
 
-const refusal = (status: number, message: string): Answer => [status, { message }];
+const rejection = (status: number, message: string): Answer => [status, { message }];
 const digest = (text: string) => hash('sha256', text, 'buffer');
 
-export async function answerSettings(
+export async function handleSettingsRequest(
   request: IncomingMessage,
-  folder: FleetFolder,
+  folder: FleetDirectory,
   follower: Pick<SettingsFollower, 'status' | 'accept'>,
 ): Promise<Answer> {
   const { method, url = '', headers } = request;
   const [, name] = /^\/settings\/nodes\/(.+)$/.exec(url) ?? [];
   if (method === 'GET' && name !== undefined) {
     const machine = folder.readMachines().find((one) => one.name === name);
-    if (!machine) return refusal(404, 'machine not found');
+    if (!machine) return rejection(404, 'machine not found');
     return [200, workerSettings(folder.readSettings(), folder.read(), machine.settings)];
   }
   if (!timingSafeEqual(digest(headers.authorization ?? ''), digest(settingsCredential(folder))))
-    return refusal(403, 'only control-plane nodes of this cluster may read or change its settings');
+    return rejection(403, 'only control-plane nodes of this cluster may read or change its settings');
   if (method === 'GET') return [200, follower.status()];
   const settings = method === 'PUT' ? await readJson(request) : undefined;
-  if (!isFleetSettings(settings)) return refusal(400, 'the request body does not contain valid settings');
+  if (!isFleetSettings(settings)) return rejection(400, 'the request body does not contain valid settings');
   follower.accept(settings);
   return [200, {}];
 }

@@ -5,7 +5,7 @@ import { type FleetSettings, isFleetSettings, isNewer } from '../../schemas/flee
 import { deepEqual } from '../../schemas/meta/deep-equal.js';
 import { processRoles, settingCatalog } from './setting-flags.js';
 import type { Life } from '../../server/process/process-ports.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
 import { fetchNodeSettings, fetchStatus, type SettingsStatus } from './settings-client.js';
 import { readTold } from '../supervisor/told.js';
 
@@ -18,7 +18,7 @@ export class SettingsFollower {
   #isStopped = false;
 
   constructor(
-    private readonly folder: FleetFolder,
+    private readonly folder: FleetDirectory,
     private readonly life: Pick<Life, 'clock' | 'logger' | 'ends'>,
     /** Restarts the processes whose arguments or files have changed. */
     private readonly apply: () => Promise<void>,

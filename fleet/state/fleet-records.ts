@@ -23,7 +23,7 @@ interface SecretList {
 const isCode = (error: unknown, code: number): boolean => error instanceof ServerError && error.status.code === code;
 
 /** A stored value with its resourceVersion, for optimistic concurrency. */
-export interface Kept<T> {
+export interface Versioned<T> {
   readonly value: T;
   readonly version: string;
 }
@@ -32,9 +32,9 @@ export class FleetRecords {
   constructor(private readonly client: ClusterClient) {}
 
   /** Control-plane nodes come first, in join order. Invalid records, such as manually edited ones, are skipped. */
-  async machines(): Promise<Kept<readonly MachineRecord[]>> {
-    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PLACE, ofMachines);
-    const machines = items.map((secret) => valueIn<MachineRecord>(secret)).filter(isRecord);
+  async machines(): Promise<Versioned<readonly MachineRecord[]>> {
+    const { items, metadata } = await this.client.get<SecretList>(RECORDS_PLACE, machineSelector);
+    const machines = items.map((secret) => decodeRecord<MachineRecord>(secret)).filter(isRecord);
     const order = ({ address, since, name }: MachineRecord) => `${address === undefined ? 1 : 0} ${since} ${name}`;
     return {
       value: machines.toSorted((a, b) => (order(a) < order(b) ? -1 : 1)),
@@ -51,7 +51,7 @@ export class FleetRecords {
    * Revokes the machine's credentials and deletes its Nodes, so its pods are replaced. Returns false if it did not
    * exist.
    */
-  async forgetMachine(name: string): Promise<boolean> {
+  async deleteMachine(name: string): Promise<boolean> {
     const machine = await this.read<MachineRecord>(machineSecretName(name));
     if (!machine || !(await this.remove(machineSecretName(name)))) return false;
     for (const node of nodesOf(machine.value))
@@ -63,11 +63,11 @@ export class FleetRecords {
 
   /** Replaces the set of control-plane nodes. Idempotent. */
   async setControlMachines(wanted: readonly MachineRecord[]): Promise<void> {
-    const { value: there } = await this.machines();
-    for (const { name, address } of there)
-      if (address !== undefined && !wanted.some((one) => one.name === name)) await this.forgetMachine(name);
+    const { value: existing } = await this.machines();
+    for (const { name, address } of existing)
+      if (address !== undefined && !wanted.some((one) => one.name === name)) await this.deleteMachine(name);
     for (const machine of wanted) {
-      if (JSON.stringify(there.find(({ name }) => name === machine.name)) === JSON.stringify(machine)) continue;
+      if (JSON.stringify(existing.find(({ name }) => name === machine.name)) === JSON.stringify(machine)) continue;
       await this.remove(machineSecretName(machine.name));
       await this.addMachine(machine);
     }
@@ -84,10 +84,10 @@ export class FleetRecords {
   }
 
   /** Returns undefined if the record does not exist. */
-  async read<T>(name: string): Promise<Kept<T> | undefined> {
+  async read<T>(name: string): Promise<Versioned<T> | undefined> {
     try {
       const secret = await this.client.get<Secret>(`${RECORDS_PLACE}/${name}`);
-      return { value: valueIn<T>(secret), version: secret.metadata.resourceVersion ?? '' };
+      return { value: decodeRecord<T>(secret), version: secret.metadata.resourceVersion ?? '' };
     } catch (error) {
       if (isCode(error, 404)) return undefined;
       throw error;
@@ -117,8 +117,8 @@ export class FleetRecords {
   }
 
   /** Resolves when any machine record has changed since `resourceVersion`, or after `seconds`. */
-  async changed(resourceVersion: string, seconds: number): Promise<void> {
-    const query = { ...ofMachines, watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
+  async waitForChange(resourceVersion: string, seconds: number): Promise<void> {
+    const query = { ...machineSelector, watch: '1', resourceVersion, timeoutSeconds: String(seconds) };
     const events = await this.client.open('GET', RECORDS_PLACE, { query });
     for await (const _ of events) break;
     events.destroy();
@@ -134,9 +134,10 @@ export function nextJoinTime(machines: readonly MachineRecord[], nowMs: number):
   return new Date(Math.max(nowMs, ...others)).toISOString();
 }
 
-const ofMachines = { labelSelector: `${FLEET_LABEL}=machine` };
+const machineSelector = { labelSelector: `${FLEET_LABEL}=machine` };
 
-const valueIn = <T>({ data }: Secret): T => JSON.parse(Buffer.from(data?.['record'] ?? 'e30=', 'base64').toString());
+const decodeRecord = <T>({ data }: Secret): T =>
+  JSON.parse(Buffer.from(data?.['record'] ?? 'e30=', 'base64').toString());
 
 function secretOf(name: string, kind: string, value: unknown, resourceVersion?: string) {
   const record = Buffer.from(JSON.stringify(value)).toString('base64');

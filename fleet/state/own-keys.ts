@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import type { MachineRecord, MachineRole, ProcessKeys } from '../../schemas/fleet/machine-record.js';
-import { keptPassword, keptUserKey, privateFolder } from '../permissions/secret-files.js';
+import { ensurePassword, ensureUserKey, makePrivateDirectory } from '../permissions/secret-files.js';
 
 const controlRoles: readonly MachineRole[] = ['agent', 'host', 'gateway', 'operator'];
 
@@ -20,7 +20,7 @@ export function keyFilesOf(folder: string, role: MachineRole): KeyFiles {
 }
 
 /** The public keys and hashes for this machine's record. Generates any keys that are missing. */
-export function ownProcesses(
+export function ensureProcessKeys(
   folder: string,
   isControl: boolean,
   runtime: string,
@@ -35,8 +35,8 @@ function ownKeys(folder: string, isControl: boolean): MachineRecord['keys'] {
 
 function keysOf(folder: string, role: MachineRole): ProcessKeys {
   const files = keyFilesOf(folder, role);
-  privateFolder(path.dirname(files.bus));
-  const bus = keptUserKey(files.bus).publicKey;
+  makePrivateDirectory(path.dirname(files.bus));
+  const bus = ensureUserKey(files.bus).publicKey;
   if (role !== 'host' && role !== 'gateway') return { bus };
-  return { bus, store: createHash('sha256').update(keptPassword(files.store)).digest('hex') };
+  return { bus, store: createHash('sha256').update(ensurePassword(files.store)).digest('hex') };
 }

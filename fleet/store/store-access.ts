@@ -9,7 +9,7 @@ import { type Fleet, hasKeepers, ownControl, storeHost } from '../../schemas/fle
 import { assertClusterName, storeSettings } from '../../server/cluster/settings.js';
 import { processPorts } from '../../server/process/process-ports.js';
 import { Progress } from '../../server/process/progress.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import { hostIn } from '../supervisor/server-files.js';
 
 export interface StoreOptions {
@@ -37,7 +37,7 @@ export function storeAccess(options: StoreOptions): StoreAccess {
     assertClusterName(cluster);
     return { ...storeSettings(options), cluster };
   }
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   if (!folder.exists)
     throw new Error('this machine is not part of a fleet: specify the store with --store redis://troupe.admin@HOST');
   const fleet = folder.read();

@@ -1,10 +1,10 @@
 /** Keeps a worker's list of control-plane nodes and its CA certificate current, and on disk for the next start. */
 import { type Clock, sleep } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
-import { askForFacts } from '../join/ask-to-join.js';
+import { fetchFleetFacts } from '../join/join-client.js';
 import { FACTS_WAIT_MS, tagOf } from './facts-feed.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
-import { isOutdated, takeAuthority, takeNews } from './fleet-news.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { isOutdated, applyCaCertificate, applyFleetFacts } from './peer-reports.js';
 import { hostIn } from './server-files.js';
 
 /** The delay after a failure, and between requests to a server that does not support long polling. */
@@ -21,25 +21,30 @@ interface Ports {
  * Resolves once a change has been written to the directory; rejects when `signal` aborts. All control-plane nodes are
  * watched, because any one of them may be down or out of date.
  */
-export async function nextControlPlaneChange(folder: FleetFolder, ports: Ports, signal: AbortSignal): Promise<void> {
+export async function nextControlPlaneChange(folder: FleetDirectory, ports: Ports, signal: AbortSignal): Promise<void> {
   await sleep(ports.clock, PAUSE_MS, signal);
   const { controlMachines, ports: numbers } = folder.read();
   const done = new AbortController();
   const either = AbortSignal.any([signal, done.signal]);
-  const places = controlMachines.map(({ address }) => `${hostIn(address)}:${numbers.join}`);
-  await Promise.race(places.map((place) => watch(place, folder, ports, either))).finally(() => done.abort());
+  const addresses = controlMachines.map(({ address }) => `${hostIn(address)}:${numbers.join}`);
+  await Promise.race(addresses.map((place) => watch(place, folder, ports, either))).finally(() => done.abort());
 }
 
-async function watch(place: string, folder: FleetFolder, { clock, logger }: Ports, signal: AbortSignal): Promise<void> {
+async function watch(
+  place: string,
+  folder: FleetDirectory,
+  { clock, logger }: Ports,
+  signal: AbortSignal,
+): Promise<void> {
   let tag: string | undefined;
   let isFailing = false;
   for (;;) {
     const startMs = clock.monotonic();
     const before = tag;
     try {
-      const facts = await askForFacts(place, folder.secret('ca'), { tag, waitMs: FACTS_WAIT_MS, signal });
+      const facts = await fetchFleetFacts(place, folder.secret('ca'), { tag, waitMs: FACTS_WAIT_MS, signal });
       signal.throwIfAborted();
-      const take = isOutdated(facts.fleet, folder.read()) ? takeAuthority : takeNews;
+      const take = isOutdated(facts.fleet, folder.read()) ? applyCaCertificate : applyFleetFacts;
       if (take(folder, facts, clock.now())) return;
       [tag, isFailing] = [tagOf(facts), false];
     } catch (error) {

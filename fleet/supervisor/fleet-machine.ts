@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { MARK_KEY } from '../failover/redis-sight.js';
+import { MARK_KEY } from '../failover/redis-state.js';
 import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 import { sleep } from '../../runtime/process/clock.js';
 import { eachDay } from '../../runtime/process/each-day.js';
@@ -21,36 +21,36 @@ import { AUTHORITY_LOOK_MS } from '../../server/cluster/follow-authority.js';
 import { ClusterClient } from '../../client/cluster-client.js';
 import { machineAddress } from '../../server/process/machine-address.js';
 import type { Life } from '../../server/process/process-ports.js';
-import { askStore } from '../store/ask-store.js';
+import { runRedisCommand } from '../store/redis-command.js';
 import { nextControlPlaneChange } from './control-plane-watch.js';
-import { hasInvalidCertificate, keepCertificates } from '../state/fleet-authority.js';
-import type { FleetFolder } from '../state/fleet-folder.js';
-import { askOthers, leftBehindBy } from './fleet-news.js';
-import { FleetRecords, type Kept } from '../state/fleet-records.js';
-import { JoinDesk } from '../join/join-desk.js';
+import { hasInvalidCertificate, ensureFleetCertificates } from '../state/fleet-ca.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { queryPeers, findExcludingPeer } from './peer-reports.js';
+import { FleetRecords, type Versioned } from '../state/fleet-records.js';
+import { JoinServer } from '../join/join-server.js';
 import { describeLostAddress } from '../state/own-address.js';
-import { programsOf } from './programs.js';
+import { buildProcessSpecs } from './process-specs.js';
 import { hostIn } from './server-files.js';
 import { SettingsFollower } from '../settings/settings-follower.js';
 import type { Supervisor } from './supervisor.js';
 
 const checkEveryMs = 10_000;
-const othersEveryMs = 30_000;
-const othersAnswerMs = 1_000;
+const peerCheckIntervalMs = 30_000;
+const peerResponseMs = 1_000;
 const retryMs = 1_000;
 const watchSeconds = 300;
 
 export class FleetMachine {
   #fleet: Fleet;
   #machines: readonly MachineRecord[];
-  #desk: JoinDesk | undefined;
+  #joinServer: JoinServer | undefined;
   /** Serializes changes to the set of processes. */
-  #turn: Promise<void> = Promise.resolve();
-  #isEnding = false;
-  #isLeftBehind = false;
+  #queue: Promise<void> = Promise.resolve();
+  #isStopping = false;
+  #isExcluded = false;
 
   constructor(
-    private readonly folder: FleetFolder,
+    private readonly folder: FleetDirectory,
     private readonly supervisor: Supervisor,
     private readonly runtime: string | undefined,
     private readonly life: Life,
@@ -63,51 +63,52 @@ export class FleetMachine {
   async start(): Promise<void> {
     const { life, folder } = this;
     life.ends.push(async () => {
-      this.#isEnding = true;
-      await this.#turn;
+      this.#isStopping = true;
+      await this.#queue;
       await this.supervisor.stop();
     });
     if (ownControl(this.#fleet)) {
       // A running peer responds immediately, so do not wait long for the others.
-      await Promise.race([this.#askOthers(), sleep(life.clock, othersAnswerMs)]);
-      void this.#watchOthers();
+      await Promise.race([this.#checkPeers(), sleep(life.clock, peerResponseMs)]);
+      void this.#watchPeers();
     }
-    const settings = new SettingsFollower(folder, life, () => this.#arrange());
+    const settings = new SettingsFollower(folder, life, () => this.#reconcile());
     await settings.start();
-    await this.#arrange();
-    life.ends.push(eachDay(life.clock, () => void this.#arrange().catch(() => {}))); // Already logged.
+    await this.#reconcile();
+    life.ends.push(eachDay(life.clock, () => void this.#reconcile().catch(() => {}))); // Already logged.
     void this.#watchClockAndAddress();
     if (!ownControl(this.#fleet)) return void this.#watchControlPlane();
     const { clock, logger } = life;
-    const joined = async () => void (await this.#withRecords((records) => this.#learn(records)));
+    const joined = async () => void (await this.#withRecords((records) => this.#syncRecords(records)));
     const records = <T>(work: (kept: FleetRecords) => Promise<T>) => this.#withRecords(work);
-    this.#desk = new JoinDesk({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
-    await this.#desk.start();
-    life.ends.push(() => this.#desk?.stop());
-    void this.#follow();
-    void this.#followKubeconfig();
+    this.#joinServer = new JoinServer({ folder, fleet: () => this.#fleet, records, joined, settings, clock, logger });
+    await this.#joinServer.start();
+    life.ends.push(() => this.#joinServer?.stop());
+    void this.#watchRecords();
+    void this.#watchKubeconfig();
   }
 
   /** Reconciles certificates, files and processes with the current fleet state. */
-  #arrange(): Promise<void> {
-    return this.#inTurn(async () => {
+  #reconcile(): Promise<void> {
+    return this.#enqueue(async () => {
       const isControl = ownControl(this.#fleet) !== undefined;
       const wasInvalid = isControl && hasInvalidCertificate(this.folder, this.life.clock.now());
-      if (isControl && keepCertificates(this.folder, this.#fleet, this.life)) this.#desk?.renew();
-      this.#desk?.feed.notify();
+      if (isControl && ensureFleetCertificates(this.folder, this.#fleet, this.life))
+        this.#joinServer?.reloadCertificate();
+      this.#joinServer?.feed.notify();
       if (wasInvalid) {
         this.life.progress.say("This machine's certificate had expired or was not yet valid, and has been renewed.");
         // The reload command reaches Redis over TLS, which fails while it serves the invalid certificate.
         await this.supervisor.stop();
       }
-      if (this.#isLeftBehind) return this.supervisor.stop();
-      await this.supervisor.run(programsOf(this.folder, this.#fleet, this.#machines, this.runtime));
+      if (this.#isExcluded) return this.supervisor.stop();
+      await this.supervisor.run(buildProcessSpecs(this.folder, this.#fleet, this.#machines, this.runtime));
     });
   }
 
-  #inTurn(work: () => Promise<void>): Promise<void> {
-    const next = this.#turn.then(() => (this.#isEnding ? undefined : work()));
-    this.#turn = next.catch((error: Error) => this.life.progress.say(`troupe: ${error.message}`));
+  #enqueue(work: () => Promise<void>): Promise<void> {
+    const next = this.#queue.then(() => (this.#isStopping ? undefined : work()));
+    this.#queue = next.catch((error: Error) => this.life.progress.say(`troupe: ${error.message}`));
     return next;
   }
 
@@ -115,21 +116,21 @@ export class FleetMachine {
    * Checks whether the cluster was restored, recovered or changed while this node was down. Resuming from its old state
    * would then cause a split brain.
    */
-  async #askOthers(): Promise<void> {
-    await askOthers(this.#fleet, this.folder.secret('ca'), (answers) => {
-      const by = leftBehindBy(this.#fleet, answers);
-      if (by === undefined || this.#isLeftBehind) return;
-      this.#isLeftBehind = true;
+  async #checkPeers(): Promise<void> {
+    await queryPeers(this.#fleet, this.folder.secret('ca'), (answers) => {
+      const by = findExcludingPeer(this.#fleet, answers);
+      if (by === undefined || this.#isExcluded) return;
+      this.#isExcluded = true;
       const remedy = 'no processes will run here until you run `troupe reset` and `troupe join`';
       this.life.progress.say(`${by} reports that this node is no longer part of the cluster: ${remedy}`);
-      this.#arrange().catch(() => {}); // Already logged.
+      this.#reconcile().catch(() => {}); // Already logged.
     });
   }
 
-  async #watchOthers(): Promise<void> {
-    while (!this.#isEnding && !this.#isLeftBehind) {
-      await sleep(this.life.clock, othersEveryMs);
-      await this.#askOthers();
+  async #watchPeers(): Promise<void> {
+    while (!this.#isStopping && !this.#isExcluded) {
+      await sleep(this.life.clock, peerCheckIntervalMs);
+      await this.#checkPeers();
     }
   }
 
@@ -141,7 +142,7 @@ export class FleetMachine {
       try {
         await nextControlPlaneChange(this.folder, this.life, stop.signal);
         this.#fleet = this.folder.read();
-        await this.#arrange();
+        await this.#reconcile();
       } catch (error) {
         if (stop.signal.aborted) return;
         this.life.logger.warn({ error: (error as Error).message }, 'failed to update the list of control-plane nodes');
@@ -154,28 +155,28 @@ export class FleetMachine {
   async #watchClockAndAddress(): Promise<void> {
     const { clock, progress, logger } = this.life;
     let agentAddress = machineAddress();
-    for (; !this.#isEnding; await sleep(clock, checkEveryMs)) {
+    for (; !this.#isStopping; await sleep(clock, checkEveryMs)) {
       try {
         const lostAddress = describeLostAddress(this.#fleet);
         if (lostAddress !== undefined) progress.say(`troupe: ${lostAddress}`);
-        if (ownControl(this.#fleet) && hasInvalidCertificate(this.folder, clock.now())) await this.#arrange();
+        if (ownControl(this.#fleet) && hasInvalidCertificate(this.folder, clock.now())) await this.#reconcile();
         const address = machineAddress();
         if (address === undefined || address === agentAddress) continue;
         agentAddress = address;
         progress.say(`This machine's IP address is now ${address}: restarting the node agent.`);
-        await this.#inTurn(() => this.supervisor.restart('node'));
+        await this.#enqueue(() => this.supervisor.restart('node'));
       } catch (error) {
         logger.warn({ error: (error as Error).message }, 'failed to check the certificates and the IP address');
       }
     }
   }
 
-  async #follow(): Promise<void> {
-    while (!this.#isEnding) {
+  async #watchRecords(): Promise<void> {
+    while (!this.#isStopping) {
       try {
         await this.#withRecords(async (records) => {
-          const { version } = await this.#learn(records);
-          await records.changed(version, watchSeconds);
+          const { version } = await this.#syncRecords(records);
+          await records.waitForChange(version, watchSeconds);
         });
       } catch (error) {
         this.life.logger.debug({ error: (error as Error).message }, 'failed to watch the machine records');
@@ -188,25 +189,25 @@ export class FleetMachine {
    * The gateway writes a new kubeconfig at each step of `troupe certs rotate-ca`, which may invalidate the previous
    * one.
    */
-  async #followKubeconfig(): Promise<void> {
+  async #watchKubeconfig(): Promise<void> {
     const own = path.join(this.#fleet.data, 'gateway', 'admin.kubeconfig');
-    while (!this.#isEnding) {
+    while (!this.#isStopping) {
       await sleep(this.life.clock, AUTHORITY_LOOK_MS / 2);
       try {
-        if (servesApi(this.#fleet) && existsSync(own)) this.#handOut(own);
+        if (servesApi(this.#fleet) && existsSync(own)) this.#publishKubeconfig(own);
       } catch (error) {
         this.life.logger.debug({ error: String(error) }, 'failed to publish the admin kubeconfig');
       }
     }
   }
 
-  async #learn(records: FleetRecords): Promise<Kept<readonly MachineRecord[]>> {
-    if (this.folder.isDecided) {
+  async #syncRecords(records: FleetRecords): Promise<Versioned<readonly MachineRecord[]>> {
+    if (this.folder.isAuthoritative) {
       // The failover managers that marked this data no longer exist. New ones would mistake it for the data of another
       // active fleet.
-      await askStore(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
+      await runRedisCommand(this.folder, '127.0.0.1', ['DEL', MARK_KEY]);
       await records.setControlMachines(this.#machines.filter(({ address }) => address !== undefined));
-      this.folder.isDecided = false;
+      this.folder.isAuthoritative = false;
     }
     const found = await records.machines();
     if (found.value.length === 0) {
@@ -214,17 +215,17 @@ export class FleetMachine {
       let isNew = false;
       for (const machine of this.#machines) isNew = (await records.addMachine(machine)) || isNew;
       if (!isNew) throw new Error('the machine records exist but cannot be parsed');
-      return this.#learn(records);
+      return this.#syncRecords(records);
     }
     const own = ownControl(this.#fleet);
-    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#take(found);
+    if (own && found.value.some((one) => isSameMachine(own, one))) await this.#applyRecords(found);
     else this.life.logger.warn({}, 'this machine was removed from its cluster: run `troupe reset` to clean it up');
     return found;
   }
 
-  async #take({ value: machines, version }: Kept<readonly MachineRecord[]>): Promise<void> {
+  async #applyRecords({ value: machines, version }: Versioned<readonly MachineRecord[]>): Promise<void> {
     const hasRevision = this.#fleet.revision !== undefined;
-    if (hasRevision && JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#turn;
+    if (hasRevision && JSON.stringify(machines) === JSON.stringify(this.#machines)) return this.#queue;
     const controlMachines = machines.flatMap(({ name, address, since, isLeaving }) =>
       address === undefined ? [] : { name, address, since, ...(isLeaving && { isLeaving }) },
     );
@@ -241,10 +242,10 @@ export class FleetMachine {
       this.#fleet = { ...this.#fleet, controlMachines, revision: Number(version) };
       this.folder.write(this.#fleet);
     }
-    await this.#arrange();
+    await this.#reconcile();
     // Without failover managers, a replica reads the address of its primary only at startup.
     if (!hasKeepers(this.#fleet) && storeHost(this.#fleet) !== primary)
-      await this.#inTurn(() => this.supervisor.restart('redis'));
+      await this.#enqueue(() => this.supervisor.restart('redis'));
   }
 
   async #withRecords<T>(work: (records: FleetRecords) => Promise<T>): Promise<T> {
@@ -252,7 +253,7 @@ export class FleetMachine {
     const { kubeconfig } = this.folder;
     const isOwn = servesApi(this.#fleet);
     const client = await ClusterClient.connect(isOwn ? { data } : { kubeconfig });
-    if (isOwn) this.#handOut(path.join(data, 'admin.kubeconfig'));
+    if (isOwn) this.#publishKubeconfig(path.join(data, 'admin.kubeconfig'));
     try {
       return await work(new FleetRecords(client));
     } finally {
@@ -263,7 +264,7 @@ export class FleetMachine {
   /**
    * Publishes the gateway's kubeconfig as the admin kubeconfig, with a server address that works from other machines.
    */
-  #handOut(own: string): void {
+  #publishKubeconfig(own: string): void {
     const { apiAddress, ports } = this.#fleet;
     const shared = hasKeepers(this.#fleet) ? apiAddress : undefined;
     const { address } = shared ?? ownControl(this.#fleet)!;

@@ -7,11 +7,11 @@ import path from 'node:path';
 import { livesUntilSignal } from '../../server/cluster/process-life.js';
 import { keepOutputRotated } from '../../server/process/log-rotation.js';
 import { runningCluster, removeRunFile, writeRunFile } from '../../server/process/run-file.js';
-import { FleetFolder } from '../state/fleet-folder.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
 import { FleetMachine } from './fleet-machine.js';
-import { becomeChosen, KeptPrograms } from '../upgrade/kept-programs.js';
+import { execSelectedVersion, InstalledVersions } from '../upgrade/installed-versions.js';
 import { ProcessLauncher } from '../upgrade/launcher.js';
-import { missingMount, readMade } from '../install/made-list.js';
+import { missingMount, readInstallManifest } from '../install/install-manifest.js';
 import { Supervisor } from './supervisor.js';
 import { ToldFile } from './told.js';
 
@@ -21,16 +21,16 @@ export interface RunOptions {
 }
 
 export function run({ fleet, runtime }: RunOptions): Promise<void> {
-  const folder = new FleetFolder(fleet);
+  const folder = new FleetDirectory(fleet);
   const { data, machine, cluster } = folder.read();
-  const mount = missingMount(readMade(folder.folder), data);
+  const mount = missingMount(readInstallManifest(folder.directory), data);
   // Otherwise the cluster would start with an empty store on the wrong disk.
   if (mount !== undefined)
     throw new Error(`the data directory ${data} is empty because ${mount} is not mounted: mount it`);
   process.umask(0o022);
   mkdirSync(data, { recursive: true });
   chmodSync(data, 0o711); // Each subdirectory is private to its process.
-  becomeChosen(new KeptPrograms(data));
+  execSelectedVersion(new InstalledVersions(data));
   const own = path.join(data, 'machine');
   const other = runningCluster(own);
   if (other) throw new Error(`Troupe is already running on this machine (process ${other.pid})`);

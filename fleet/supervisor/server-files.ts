@@ -69,7 +69,7 @@ export function redisUsers({ cluster }: Fleet, machines: readonly MachineRecord[
   return `${[...serverUserLines(passwords), ...users].join('\n')}\n`;
 }
 
-export interface RedisPlace {
+export interface RedisResources {
   /** The directory that contains the certificate and the ACL file. */
   readonly folder: string;
   readonly data: string;
@@ -79,7 +79,7 @@ export interface RedisPlace {
 /** The same configuration as in deploy/systemd, plus TLS. */
 export function redisConfig(
   fleet: Fleet,
-  { folder, data, memoryBytes }: RedisPlace,
+  { folder, data, memoryBytes }: RedisResources,
   passwords: ServerPasswords,
 ): string {
   const settings: Readonly<Record<string, string>> = {
@@ -101,7 +101,7 @@ export function redisConfig(
     ...redisSettings,
     masteruser: 'troupe.replica',
     masterauth: passwords.replica,
-    ...masterOf(fleet),
+    ...replicationSettings(fleet),
   };
   return Object.entries(settings)
     .map(([name, value]) => `${name} ${value}\n`)
@@ -109,7 +109,7 @@ export function redisConfig(
 }
 
 /** Without failover managers, the first node is the primary and the others are its replicas. */
-function masterOf(fleet: Fleet): Readonly<Record<string, string>> {
+function replicationSettings(fleet: Fleet): Readonly<Record<string, string>> {
   const { machine, controlMachines, ports } = fleet;
   const [first] = controlMachines;
   if (hasKeepers(fleet)) return {};

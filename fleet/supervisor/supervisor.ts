@@ -5,7 +5,7 @@
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import { BackOff } from '../../schemas/back-off.js';
 
-export interface Program {
+export interface ProcessSpec {
   readonly name: string;
   readonly command: string;
   readonly args: readonly string[];
@@ -18,24 +18,24 @@ export interface Program {
   readonly reload?: readonly string[] | 'SIGHUP';
 }
 
-export interface RunningProgram {
+export interface RunningProcess {
   /** Resolves with the exit code or signal. */
-  readonly ended: Promise<string>;
+  readonly exited: Promise<string>;
   kill(signal: NodeJS.Signals): void;
   /** Rejects with one line. */
-  reload(program: Program): Promise<void>;
+  reload(spec: ProcessSpec): Promise<void>;
 }
 
 export interface Launcher {
   /** Writes the process's files, then starts it. */
-  start(program: Program): RunningProgram;
-  writeFiles(program: Program): void;
+  start(spec: ProcessSpec): RunningProcess;
+  writeFiles(spec: ProcessSpec): void;
 }
 
 const firstPauseMs = 500;
 const pauseMaxMs = 15_000;
 /** The restart backoff is reset for a process that ran at least this long. */
-const wellMs = 60_000;
+const stableRunMs = 60_000;
 const stopDeadlineMs = 35_000;
 
 interface Ports {
@@ -45,28 +45,28 @@ interface Ports {
 }
 
 export class Supervisor {
-  readonly #kept = new Map<string, KeptProgram>();
+  readonly #processes = new Map<string, SupervisedProcess>();
 
   constructor(private readonly ports: Ports) {}
 
   /** Makes these the only running processes. Resolves when the changed ones have been reloaded or restarted. */
-  async run(programs: readonly Program[]): Promise<void> {
-    const names = new Set(programs.map(({ name }) => name));
-    for (const [name, kept] of [...this.#kept].reverse()) {
+  async run(specs: readonly ProcessSpec[]): Promise<void> {
+    const names = new Set(specs.map(({ name }) => name));
+    for (const [name, supervised] of [...this.#processes].reverse()) {
       if (names.has(name)) continue;
-      this.#kept.delete(name);
-      await kept.stop();
+      this.#processes.delete(name);
+      await supervised.stop();
     }
-    for (const program of programs) {
-      const kept = this.#kept.get(program.name);
-      if (kept) await kept.change(program);
-      else this.#kept.set(program.name, new KeptProgram(program, this.ports));
+    for (const spec of specs) {
+      const supervised = this.#processes.get(spec.name);
+      if (supervised) await supervised.change(spec);
+      else this.#processes.set(spec.name, new SupervisedProcess(spec, this.ports));
     }
   }
 
   /** Does nothing if no process has that name. */
   async restart(name: string): Promise<void> {
-    await this.#kept.get(name)?.restart();
+    await this.#processes.get(name)?.restart();
   }
 
   stop(): Promise<void> {
@@ -74,26 +74,26 @@ export class Supervisor {
   }
 }
 
-class KeptProgram {
-  #running: RunningProgram | undefined;
+class SupervisedProcess {
+  #running: RunningProcess | undefined;
   readonly #backOff = new BackOff(firstPauseMs, pauseMaxMs);
-  #again: Timer | undefined;
+  #restartTimer: Timer | undefined;
 
   constructor(
-    private program: Program,
+    private spec: ProcessSpec,
     private readonly ports: Ports,
   ) {
     this.#start();
   }
 
-  async change(program: Program): Promise<void> {
-    const before = this.program;
-    this.program = program;
-    if (isSame(before, program)) return;
+  async change(spec: ProcessSpec): Promise<void> {
+    const before = this.spec;
+    this.spec = spec;
+    if (isSame(before, spec)) return;
     const { launcher, say } = this.ports;
-    if (this.#running && program.reload && isSame({ ...before, files: program.files }, program)) {
-      launcher.writeFiles(program);
-      return this.#running.reload(program).catch((error: Error) => say(`${program.name}: ${error.message}`));
+    if (this.#running && spec.reload && isSame({ ...before, files: spec.files }, spec)) {
+      launcher.writeFiles(spec);
+      return this.#running.reload(spec).catch((error: Error) => say(`${spec.name}: ${error.message}`));
     }
     await this.restart();
   }
@@ -104,30 +104,30 @@ class KeptProgram {
   }
 
   async stop(): Promise<void> {
-    this.#again?.cancel();
+    this.#restartTimer?.cancel();
     const running = this.#running;
     this.#running = undefined;
     if (!running) return;
-    running.kill(this.program.stopSignal ?? 'SIGTERM');
-    const late = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
-    await running.ended;
-    late.cancel();
+    running.kill(this.spec.stopSignal ?? 'SIGTERM');
+    const killTimer = this.ports.clock.after(stopDeadlineMs, () => running.kill('SIGKILL'));
+    await running.exited;
+    killTimer.cancel();
   }
 
   #start(): void {
     const { launcher, clock, say } = this.ports;
-    const running = launcher.start(this.program);
+    const running = launcher.start(this.spec);
     const startedMs = clock.monotonic();
     this.#running = running;
-    void running.ended.then((how) => {
+    void running.exited.then((how) => {
       if (this.#running !== running) return; // It was stopped deliberately.
       this.#running = undefined;
-      if (clock.monotonic() - startedMs >= wellMs) this.#backOff.reset();
+      if (clock.monotonic() - startedMs >= stableRunMs) this.#backOff.reset();
       const delayMs = this.#backOff.next();
-      say(`${this.program.name} exited (${how}); restarting in ${delayMs / 1000} s`);
-      this.#again = clock.after(delayMs, () => this.#start());
+      say(`${this.spec.name} exited (${how}); restarting in ${delayMs / 1000} s`);
+      this.#restartTimer = clock.after(delayMs, () => this.#start());
     });
   }
 }
 
-const isSame = (one: Program, other: Program): boolean => JSON.stringify(one) === JSON.stringify(other);
+const isSame = (one: ProcessSpec, other: ProcessSpec): boolean => JSON.stringify(one) === JSON.stringify(other);

@@ -26,27 +26,30 @@ export async function upgradeStatus(options: StoreOptions): Promise<void> {
 /** Idempotent. Throws and changes nothing while any process does not support the new format. */
 export async function finishUpgrade(options: StoreOptions): Promise<void> {
   const access = storeAccess(options);
-  const said = await withFormat(access, async (store) => {
+  const outcome = await withFormat(access, async (store) => {
     const before = await store.inUse();
     if (before >= release.format) return `already uses storage format ${before}: there is nothing to finish`;
     const machines = access.fleet?.controlMachines.map(({ name }) => name) ?? [];
-    const why = whyNotFinished(release.format, await store.users(), machines);
+    const why = findUpgradeBlocker(release.format, await store.users(), machines);
     if (why !== undefined) throw new Error(`cannot finish the upgrade from storage format ${before}: ${why}`);
     await store.raiseTo(release.format);
     return `now uses storage format ${release.format}. To return to a version that supports only format ${before}, you must restore a backup`;
   });
-  process.stdout.write(`Cluster ${access.cluster} ${said}.\n`);
+  process.stdout.write(`Cluster ${access.cluster} ${outcome}.\n`);
 }
 
 /** `machines` lists all control-plane nodes, because one that is off could return with an old version. Pure. */
-export function whyNotFinished(
+export function findUpgradeBlocker(
   format: number,
   users: readonly StoreUser[],
   machines: readonly string[],
 ): string | undefined {
   const old = users.filter((user) => user.format < format).map(({ role, name }) => `${role} ${name}`);
   if (old.length > 0) return `format ${format} is not supported by ${old.join(', ')}: upgrade them first`;
-  const away = machines.filter((machine) => !users.some(({ role, name }) => role === 'host' && name === machine));
-  if (away.length > 0) return `no host on ${away.join(' and ')} reports its version: start or replace the node`;
+  const unavailable = machines.filter(
+    (machine) => !users.some(({ role, name }) => role === 'host' && name === machine),
+  );
+  if (unavailable.length > 0)
+    return `no host on ${unavailable.join(' and ')} reports its version: start or replace the node`;
   return undefined;
 }

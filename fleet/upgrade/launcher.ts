@@ -15,7 +15,7 @@ import {
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
-import type { Launcher, Program, RunningProgram } from '../supervisor/supervisor.js';
+import type { Launcher, ProcessSpec, RunningProcess } from '../supervisor/supervisor.js';
 import { STARTING } from '../supervisor/told.js';
 
 const run = promisify(execFile);
@@ -25,13 +25,13 @@ export class ProcessLauncher implements Launcher {
   constructor(
     /** Each process has a subdirectory of this directory, named after it. */
     private readonly folder: string,
-    private readonly say: (line: string) => void,
+    private readonly log: (line: string) => void,
   ) {}
 
-  writeFiles({ name, user, files }: Program): void {
+  writeFiles({ name, user, files }: ProcessSpec): void {
     const own = path.join(this.folder, name);
     mkdirSync(own, { recursive: true, mode: 0o700 });
-    const owner = user === undefined ? undefined : userCalled(user);
+    const owner = user === undefined ? undefined : lookupUser(user);
     // The file of a setting that was removed may hold a key.
     for (const file of readdirSync(own))
       if (file.startsWith('setting-') && !(file in files)) rmSync(path.join(own, file), { force: true });
@@ -47,13 +47,13 @@ export class ProcessLauncher implements Launcher {
     if (owner) chownSync(own, owner.uid, owner.gid);
   }
 
-  start(program: Program): RunningProgram {
-    this.say(`${program.name}: ${STARTING}`);
+  start(program: ProcessSpec): RunningProcess {
+    this.log(`${program.name}: ${STARTING}`);
     try {
       this.writeFiles(program);
     } catch (error) {
       // A full disk must not stop the other processes. The supervisor retries this one.
-      return { ended: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
+      return { exited: Promise.resolve((error as Error).message), kill: () => {}, reload: async () => {} };
     }
     const [command, ...args] = withUser(program);
     const child = spawn(command!, args, {
@@ -62,9 +62,9 @@ export class ProcessLauncher implements Launcher {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [child.stdout, child.stderr])
-      createInterface(stream).on('line', (line) => this.say(`${program.name}: ${line}`));
+      createInterface(stream).on('line', (line) => this.log(`${program.name}: ${line}`));
     return {
-      ended: endOf(child),
+      exited: waitForExit(child),
       kill: (signal) => void child.kill(signal),
       reload: (changed) => reload(child, changed),
     };
@@ -72,14 +72,14 @@ export class ProcessLauncher implements Launcher {
 }
 
 /** setpriv execs the command, so signals reach the process directly. */
-function withUser({ user, command, args }: Program): readonly string[] {
+function withUser({ user, command, args }: ProcessSpec): readonly string[] {
   if (process.getuid?.() !== 0) return [command, ...args];
   const fewer = ['--clear-groups', '--no-new-privs', '--inh-caps=-all', '--bounding-set=-all'];
   const asUser = user === undefined ? [] : ['--reuid', user, '--regid', user, ...fewer];
   return ['setpriv', ...asUser, '--pdeathsig', 'TERM', command, ...args];
 }
 
-async function endOf(child: ChildProcess): Promise<string> {
+async function waitForExit(child: ChildProcess): Promise<string> {
   try {
     const [code, signal] = await once(child, 'exit');
     return signal === null ? `code ${code}` : String(signal);
@@ -88,14 +88,14 @@ async function endOf(child: ChildProcess): Promise<string> {
   }
 }
 
-async function reload(child: ChildProcess, { reload: how }: Program): Promise<void> {
+async function reload(child: ChildProcess, { reload: how }: ProcessSpec): Promise<void> {
   if (how === 'SIGHUP') return void child.kill(how);
   const [command, ...args] = how ?? [];
   if (command !== undefined) await run(command, args, { timeout: reloadDeadlineMs });
 }
 
 /** Throws one line if the user does not exist. */
-function userCalled(name: string): { uid: number; gid: number } {
+function lookupUser(name: string): { uid: number; gid: number } {
   const [, , uid, gid] = userLine(name)?.split(':') ?? [];
   if (uid === undefined)
     throw new Error(`user ${name} does not exist: it is created by \`troupe init\` and \`troupe join\``);

@@ -6,13 +6,13 @@ import { type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines
 import { type Release, whyOtherFormat } from '../../schemas/release.js';
 import { commandLine } from '../../server/process/command-line.js';
 import { Progress } from '../../server/process/progress.js';
-import { allReady, restartMachine } from '../install/begin-machine.js';
-import { FleetFolder } from '../state/fleet-folder.js';
-import { handOver, hasWholeStore, setLeaving } from '../store/hand-over.js';
+import { waitUntilReady, restartMachine } from '../install/machine-lifecycle.js';
+import { FleetDirectory } from '../state/fleet-directory.js';
+import { handOver, waitForReplication, setLeaving } from '../store/handover.js';
 import { unsupportedFlags } from '../settings/join-settings.js';
-import { KeptPrograms } from './kept-programs.js';
+import { InstalledVersions } from './installed-versions.js';
 import { withCluster } from '../../cli/commands/fleet/machines.js';
-import { settingsInEffect } from '../supervisor/programs.js';
+import { settingsInEffect } from '../supervisor/process-specs.js';
 import { isRemembered } from '../settings/setting-changes.js';
 import { storeAccess, withFormat } from '../store/store-access.js';
 
@@ -28,17 +28,17 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
       '--store applies only to `finish` and `status`: upgrade a manually installed cluster by restarting its processes',
     );
   const progress = new Progress();
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
-  const programs = new KeptPrograms(fleet.data);
-  const { chosen } = programs;
-  const to = isBack ? chosen?.before : programs.keepOwn();
-  if (to === undefined || chosen === undefined)
+  const versions = new InstalledVersions(fleet.data);
+  const { selection } = versions;
+  const to = isBack ? selection?.before : versions.installRunningVersion();
+  if (to === undefined || selection === undefined)
     throw new Error(`cannot roll back: ${fleet.machine} has no previous version`);
-  const from = chosen.current;
+  const from = selection.current;
   if (to === from) return progress.say(`${fleet.machine} already runs ${from}.`);
   const { flags } = settingsInEffect(folder, fleet, ownControl(fleet) ? folder.readMachines() : []);
-  const unknown = unsupportedFlags(flags, fleet, programs.knownFlagsOf(to));
+  const unknown = unsupportedFlags(flags, fleet, versions.knownFlagsOf(to));
   // A setting that its process persists cannot be unset, so rejecting it would block rollback permanently.
   const ignored = unknown.filter((flag) => !isRemembered(flag));
   if (ignored.length > 0)
@@ -46,16 +46,16 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
       `no changes were made: version ${to} would ignore ${ignored.join(', ')}. Remove these with \`${commandLine('settings', ['unset'])}\` first`,
     );
   if (unknown.length > 0) progress.say(`Warning: version ${to} may not apply ${unknown.join(', ')}.`);
-  if (ownControl(fleet)) await assertKnowsFormat(to, programs.releaseOf(to), options);
+  if (ownControl(fleet)) await assertSupportsFormat(to, versions.releaseOf(to), options);
   if (ownControl(fleet) && hasKeepers(fleet)) await handOver(fleet.machine, options);
   const run = async (choose: () => void) => {
     await restartMachine(folder, progress, choose);
-    await takeBack(fleet, folder, options);
+    await returnToService(fleet, folder, options);
   };
   try {
-    await run(() => programs.choose(to));
+    await run(() => versions.select(to));
   } catch (error) {
-    await run(() => programs.chooseAgain(chosen));
+    await run(() => versions.restoreSelection(selection));
     throw new Error(
       `rolled ${fleet.machine} back to ${from}, because ${to} failed to start: ${(error as Error).message}`,
     );
@@ -69,7 +69,7 @@ export async function upgrade(isBack: boolean, options: UpgradeOptions): Promise
  * An unavailable store does not block the switch, because the other version may be what fixes it. Processes also check
  * the format at startup.
  */
-async function assertKnowsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
+async function assertSupportsFormat(name: string, its: Release, options: UpgradeOptions): Promise<void> {
   const format = await withFormat(storeAccess(options), (store) => store.inUse()).catch(() => undefined);
   if (format === undefined) return;
   const why =
@@ -80,9 +80,9 @@ async function assertKnowsFormat(name: string, its: Release, options: UpgradeOpt
 }
 
 /** Waits until this node has caught up and serves the API again, so that the next one can be upgraded. */
-async function takeBack(fleet: Fleet, folder: FleetFolder, options: UpgradeOptions): Promise<void> {
+async function returnToService(fleet: Fleet, folder: FleetDirectory, options: UpgradeOptions): Promise<void> {
   if (!ownControl(fleet) || !hasKeepers(fleet)) return;
-  await hasWholeStore(fleet.machine, folder);
+  await waitForReplication(fleet.machine, folder);
   await withCluster(options, (records) => setLeaving(fleet.machine, false, records));
-  await allReady(fleet.data, ['gateway']);
+  await waitUntilReady(fleet.data, ['gateway']);
 }

@@ -10,7 +10,7 @@ import {
   AskTimeoutError,
   type Bus,
   type EventHandler,
-  type Gathered,
+  type GatherReply,
   type Subscription,
 } from '../../bus/bus.js';
 import { ForwardingBus } from '../../bus/forwarding-bus.js';
@@ -41,7 +41,7 @@ export class ChaosBus extends ForwardingBus {
     return back.delayMs > 0 ? this.#answerLater(sent, ask, back.delayMs, endMs) : sent;
   }
 
-  override async gather(subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  override async gather(subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const { isLost, delayMs } = this.faults.fate(subject);
     if (!isLost) return this.#later(delayMs, () => this.bus.gather(subject, lessBudget(ask, delayMs), expect));
     await sleep(this.clock, ask.budgetMs);

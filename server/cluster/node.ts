@@ -13,7 +13,7 @@ import { type NetworkSwitch, networkSwitch } from '../node/machine-network.js';
 import { ChaosDoor } from '../process/chaos-door.js';
 import { keptAgentId } from './agent-id.js';
 import { openBus } from './connections.js';
-import { LateBus } from '../../bus/late-bus.js';
+import { DeferredBus } from '../../bus/deferred-bus.js';
 import { sleep } from '../../runtime/process/clock.js';
 import type { Life } from '../process/process-ports.js';
 import { removeRunFile, writeRunFile } from '../process/run-file.js';
@@ -40,11 +40,11 @@ export function node(options: NodeOptions): Promise<void> {
     keepMachine(life.dataFolder, machineOptions);
     life.ends.push(() => removeRunFile(life.dataFolder));
     const identity = { role: 'agent', name } as const;
-    const late = new LateBus();
+    const late = new DeferredBus();
     const arriving = openBus(options, identity, life).then((nats) => {
       life.ends.unshift(() => nats.close());
       const chaos = options.allowChaos ? new ChaosDoor(nats, identity, life) : undefined;
-      late.arrived(chaos?.bus ?? nats);
+      late.attach(chaos?.bus ?? nats);
       return chaos;
     });
     await soonOrLater(arriving, life);

@@ -9,7 +9,7 @@ import {
   type SandboxSpec,
 } from '../../node-agent/containers/container-runtime.js';
 import type { LogOptions } from '../../schemas/messages/node-link.js';
-import { streamPair } from '../../bus/memory-stream.js';
+import { createStreamPair } from '../../bus/memory-stream.js';
 import { readAll } from './read-all.js';
 
 /** One machine with its runtime. */
@@ -66,7 +66,7 @@ export async function logText(
   id: string,
   options: Partial<LogOptions> = {},
 ): Promise<string> {
-  const [ours, theirs] = streamPair();
+  const [ours, theirs] = createStreamPair();
   const text = readAll(theirs);
   await runtime.logs(id, { follow: false, previous: false, timestamps: false, ...options }, ours);
   ours.close();
@@ -224,7 +224,7 @@ export const runtimeContract: Readonly<Record<string, RuntimeCheck>> = {
     const { id, sandbox } = await running(stage);
     assert.deepEqual(await stage.runtime.execSync(id, ['echo', 'hello'], 5_000), { exitCode: 0, output: 'hello\n' });
     assert.equal((await stage.runtime.execSync(id, ['false'], 5_000)).exitCode, 1);
-    const [ours, theirs] = streamPair();
+    const [ours, theirs] = createStreamPair();
     const output = readAll(theirs);
     const options = { command: ['echo', 'streamed'], stdin: false, stdout: true, stderr: true, tty: false };
     assert.equal(await stage.runtime.exec(id, options, ours), 0);

@@ -20,7 +20,7 @@ import { parseIpRange } from '../../schemas/meta/ip-address.js';
 import { waitFor } from '../harness/deadlines.js';
 import { ensureTestImage, findDocker, TEST_IMAGE } from '../harness/images.js';
 import { aContainer, aSandbox, logText, type RuntimeStage, runtimeContract } from './container-runtime.js';
-import { streamPair } from '../../bus/memory-stream.js';
+import { createStreamPair } from '../../bus/memory-stream.js';
 import { readAll } from './read-all.js';
 
 const found = await findDocker();
@@ -107,14 +107,16 @@ withDocker(
       [80, 'outside\n'],
       [81, 'loopback\n'],
     ] as const) {
-      const [ours, theirs] = streamPair();
+      const [ours, theirs] = createStreamPair();
       const answer = readAll(theirs);
       await theirs.write(1, Buffer.from('GET / HTTP/1.0\r\n\r\n'));
       await runtime.portForward(sandboxId, port, ours);
       ours.close();
       t.true((await answer).get(1)?.endsWith(`\r\n\r\n${text}`));
     }
-    const refused = await runtime.portForward(sandboxId, 82, streamPair()[0]).catch((error: RuntimeError) => error);
+    const refused = await runtime
+      .portForward(sandboxId, 82, createStreamPair()[0])
+      .catch((error: RuntimeError) => error);
     t.regex((refused as RuntimeError).message, /^failed to connect to localhost:82 inside namespace: .*ECONNREFUSED/);
     const inspected = await docker.getContainer(sandboxId).inspect();
     t.is(inspected.NetworkSettings.Ports['80/tcp']?.[0]?.HostPort, String(hostPort));
@@ -133,7 +135,7 @@ withDocker(
     await waitFor(async () => (await logText(runtime, id)).includes('last'));
     const tail = await logText(runtime, id, { tailLines: 2 });
     t.is(tail.length, 40_001 + 'last\n'.length);
-    const [ours, theirs] = streamPair();
+    const [ours, theirs] = createStreamPair();
     let followed = '';
     const end = (async () => {
       for await (const { data } of theirs.frames) {
@@ -153,7 +155,7 @@ withDocker(
   'a command gets its input to the end, a terminal its size, and one that takes too long is killed',
   async (t) => {
     const { id } = await started({}, { ...script('cat; echo over'), stdin: true, stdinOnce: true });
-    const [ours, theirs] = streamPair();
+    const [ours, theirs] = createStreamPair();
     const output = readAll(theirs);
     const code = runtime.exec(
       id,
@@ -166,7 +168,7 @@ withDocker(
     ours.close();
     t.is((await output).get(1), 'in and out\n');
 
-    const [terminal, user] = streamPair();
+    const [terminal, user] = createStreamPair();
     const screen = readAll(user);
     const tty = runtime.exec(
       id,
@@ -182,7 +184,7 @@ withDocker(
     await t.throwsAsync(runtime.execSync(id, ['sleep', '77'], 1_000), { message: 'command ["sleep" "77"] timed out' });
     t.false((await runtime.execSync(id, ['ps'], 5_000)).output.includes('sleep 77'));
 
-    const [attached, client] = streamPair();
+    const [attached, client] = createStreamPair();
     const heard = readAll(client);
     const end = runtime.attach(id, { stdin: true, stdout: true, stderr: true, tty: false }, attached);
     await client.write(0, Buffer.from('attached\n'));
@@ -196,7 +198,7 @@ withDocker(
 withDocker('attaching to a container that has just ended fails, and does not wait for output for ever', async (t) => {
   const { id } = await started({}, { ...script('echo over'), stdin: true, stdinOnce: true });
   await waitFor(async () => (await docker.getContainer(id).inspect()).State.Status === 'exited');
-  const [attached] = streamPair();
+  const [attached] = createStreamPair();
   const end = runtime.attach(id, { stdin: true, stdout: true, stderr: true, tty: false }, attached);
   const late = pause(10_000).then(() => Promise.reject(new Error('it still waits')));
   await t.throwsAsync(Promise.race([end, late]), { message: /^container .* has ended$/ });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import type { Bus, EventHandler, Gathered } from '../../bus/bus.js';
+import type { Bus, EventHandler, GatherReply } from '../../bus/bus.js';
 import { MemoryBus } from '../../bus/memory-bus.js';
 import { SerializingBus } from '../../bus/serializing-bus.js';
 import { SystemClock } from '../../runtime/process/clock.js';
@@ -71,7 +71,7 @@ const broken: Readonly<Record<string, (bus: MemoryBus) => Partial<Bus>>> = {
   }),
   'forgets refusals in a gathering': (bus) => ({
     gather: async (subject, ask, expect) =>
-      (await bus.gather(subject, ask, expect)).filter(({ kind }: Gathered) => kind === 'answer'),
+      (await bus.gather(subject, ask, expect)).filter(({ kind }: GatherReply) => kind === 'answer'),
   }),
   'gathers for as long as the budget': (bus) => ({
     gather: (subject, ask, expect) =>

@@ -8,9 +8,9 @@ import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { nextControlPlaneChange } from '../../fleet/supervisor/control-plane-watch.js';
 import { FactsFeed } from '../../fleet/supervisor/facts-feed.js';
-import { keepCertificates } from '../../fleet/state/fleet-authority.js';
-import { FleetFolder } from '../../fleet/state/fleet-folder.js';
-import { takeAuthority } from '../../fleet/supervisor/fleet-news.js';
+import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
+import { applyCaCertificate } from '../../fleet/supervisor/peer-reports.js';
 import { makeCertificate } from '../../gateway/access/certificate.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { silentLogger } from '../../runtime/process/logger.js';
@@ -18,9 +18,9 @@ import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { ManualClock } from '../harness/manual-clock.js';
 
-function aFolder(t: ExecutionContext): FleetFolder {
-  const folder = new FleetFolder(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-watch-')), 'fleet.json'));
-  t.teardown(() => rmSync(folder.folder, { recursive: true }));
+function aFolder(t: ExecutionContext): FleetDirectory {
+  const folder = new FleetDirectory(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-watch-')), 'fleet.json'));
+  t.teardown(() => rmSync(folder.directory, { recursive: true }));
   return folder;
 }
 
@@ -30,7 +30,7 @@ test('a waiting worker stores a new list of control-plane nodes, although the fi
   const ports = { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 };
   const base = { format: 1, cluster: 'prod', clusterId: 'a1', data: '/nowhere', ports } as const;
   let fleet: Fleet = { ...base, machine: 'm2', controlMachines: [m1!, m2!], revision: 1 };
-  keepCertificates(control, fleet, { clock, random: new SystemRandom() });
+  ensureFleetCertificates(control, fleet, { clock, random: new SystemRandom() });
   const facts = () => ({ authorityPem: control.secret('ca'), fleet });
   // Its time stands still, so only a change ends a wait.
   const feed = new FactsFeed(facts, new ManualClock());
@@ -59,7 +59,7 @@ test('a worker replaces its CA certificate only with a valid one that is better'
   const lasting = (notBeforeMs: number, notAfterMs: number) =>
     makeCertificate({ commonName: 'ca', use: 'ca', notBeforeMs, notAfterMs, serial: new Uint8Array(16) })
       .certificatePem;
-  const takes = (authorityPem: string) => takeAuthority(worker, { authorityPem, fleet: {} as Fleet }, 5_000);
+  const takes = (authorityPem: string) => applyCaCertificate(worker, { authorityPem, fleet: {} as Fleet }, 5_000);
   worker.writeSecret('ca', lasting(6_000, 9_000));
   t.false(takes(lasting(7_000, 20_000)), 'not yet valid');
   t.true(takes(lasting(0, 9_000)));

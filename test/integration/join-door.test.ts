@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { findDoor } from '../../fleet/join/ask-to-join.js';
-import { authorityHash, keepCertificates } from '../../fleet/state/fleet-authority.js';
-import { FleetFolder } from '../../fleet/state/fleet-folder.js';
+import { findJoinServer } from '../../fleet/join/join-client.js';
+import { hashCaKey, ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { SystemClock } from '../../runtime/process/clock.js';
 import { SystemRandom } from '../../runtime/process/random.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
@@ -23,24 +23,24 @@ const fleet: Fleet = {
   ports: { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
 };
 
-function aCluster(t: ExecutionContext): FleetFolder {
-  const folder = new FleetFolder(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-door-')), 'fleet.json'));
-  t.teardown(() => rmSync(folder.folder, { recursive: true }));
-  keepCertificates(folder, fleet, { clock: new SystemClock(), random: new SystemRandom() });
+function aCluster(t: ExecutionContext): FleetDirectory {
+  const folder = new FleetDirectory(path.join(mkdtempSync(path.join(tmpdir(), 'troupe-door-')), 'fleet.json'));
+  t.teardown(() => rmSync(folder.directory, { recursive: true }));
+  ensureFleetCertificates(folder, fleet, { clock: new SystemClock(), random: new SystemRandom() });
   return folder;
 }
 
 test("facts are taken from a server that has a certificate of the token's authority, and not from one that only repeats them", async (t) => {
   const [ours, other] = [aCluster(t), aCluster(t)];
   const authorityPem = ours.secret('ca');
-  const doorWith = async (folder: FleetFolder) => {
+  const doorWith = async (folder: FleetDirectory) => {
     const tls = { cert: folder.secret('certificate'), key: folder.secret('key') };
     const server = createServer(tls, (_, response) => response.end(JSON.stringify({ authorityPem, fleet })));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     t.teardown(() => void server.close());
     const places = [`127.0.0.1:${(server.address() as AddressInfo).port}`];
     const token = { isControl: false, isReplacing: false, id: '', secret: '', untilMs: Infinity, places };
-    return findDoor({ ...token, authority: authorityHash(authorityPem) }, Date.now());
+    return findJoinServer({ ...token, authority: hashCaKey(authorityPem) }, Date.now());
   };
   t.deepEqual((await doorWith(ours)).facts.fleet, fleet);
   await t.throwsAsync(doorWith(other), { message: /somebody stands in between/ });

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { LateBus } from '../../bus/late-bus.js';
+import { DeferredBus } from '../../bus/deferred-bus.js';
 import type { BusIdentity } from '../../bus/nats/wire-subjects.js';
 import { nodeDownSubject, nodesSubject } from '../../bus/subjects.js';
 import { openBus } from '../../server/cluster/connections.js';
@@ -52,11 +52,11 @@ realTest(
     const speaker = await open({ role: 'host', name: 'h' });
     const hearer = await open({ role: 'agent', name: 'node.a' });
     const heard: unknown[] = [];
-    const late = new LateBus();
+    const late = new DeferredBus();
     const subscriptions = [nodesSubject('runtime-handlers'), nodeDownSubject('node.a')].map((subject) =>
       late.subscribe(subject, (message) => heard.push(message)),
     );
-    late.arrived(hearer);
+    late.attach(hearer);
     await settled(speaker, hearer);
     speaker.publish(nodesSubject('runtime-handlers'), 'for all');
     speaker.publish(nodeDownSubject('node.a'), 'for this node');

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { Redis } from 'ioredis';
-import { makeRights, type RightsOptions } from '../../cli/commands/permissions/rights.js';
+import { generatePermissions, type PermissionsOptions } from '../../cli/commands/permissions/main.js';
 import { NatsServer } from '../harness/nats-server.js';
 import { RedisServer } from '../harness/redis-server.js';
 
@@ -19,8 +19,8 @@ export class RightsStage {
     });
   }
 
-  make(options: Omit<RightsOptions, 'out'>): void {
-    makeRights({ ...options, out: this.out });
+  make(options: Omit<PermissionsOptions, 'out'>): void {
+    generatePermissions({ ...options, out: this.out });
   }
 
   /** `config` includes the accounts. */

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { rmSync } from 'node:fs';
-import { keepCertificates } from '../../fleet/state/fleet-authority.js';
-import { FleetFolder } from '../../fleet/state/fleet-folder.js';
+import { ensureFleetCertificates } from '../../fleet/state/fleet-ca.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import type { BareLab } from '../../tools/lab/bare-lab.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -85,9 +85,9 @@ function agedCertificate({ lab }: Cluster, machine: LabMachine, days: number): L
         async () => machine.pid,
         (pid) => pid === undefined,
       );
-      const folder = new FleetFolder(machine.fileIn('etc/troupe/fleet.json'));
+      const folder = new FleetDirectory(machine.fileIn('etc/troupe/fleet.json'));
       rmSync(folder.path('certificate'));
-      keepCertificates(folder, folder.read(), {
+      ensureFleetCertificates(folder, folder.read(), {
         clock: { now: () => Date.now() - days * DAY_MS },
         random: new SystemRandom(),
       });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { FleetFolder } from '../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../fleet/state/fleet-directory.js';
 import { machineAddress, routerAddress } from '../../tools/lab/addresses.js';
 import type { LabMachine } from '../../tools/lab/lab-machine.js';
 import { okIn, tokenIn, typedIn } from '../harness/typed-in-machine.js';
@@ -59,7 +59,7 @@ export const newAddress: Story = async (lab, progress) => {
   await eventually(() => ask(m3, 'get', 'nodes'));
   await runsPod(m3, 'm2-1', 'after-planned-move');
   await okIn(m1, 'machines', 'remove', 'm3');
-  const stored = () => new FleetFolder(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
+  const stored = () => new FleetDirectory(m2.fileIn('etc/troupe/fleet.json')).read().controlMachines;
   await eventually(() =>
     assert.equal(
       stored()

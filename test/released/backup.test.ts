@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
-import { checkedBackup, keptSecrets } from '../../fleet/backup/backup-file.js';
+import { verifyBackup, backedUpSecrets } from '../../fleet/backup/backup-file.js';
 import { whyOtherFormat } from '../../schemas/release.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { aGateway } from '../unit/gateway/on-stage.js';
@@ -23,15 +23,15 @@ for (const release of releasesWithBackup)
     t.teardown(() => rmSync(folder, { recursive: true, force: true }));
     const file = path.join(folder, 'cluster.backup');
     writeFileSync(file, backupOf(release));
-    const { facts, storeAt } = await checkedBackup(file);
-    t.is(whyOtherFormat(facts.format!), undefined);
-    for (const name of keptSecrets) t.truthy(facts.secrets[name], name);
+    const { metadata, storeOffset } = await verifyBackup(file);
+    t.is(whyOtherFormat(metadata.format!), undefined);
+    for (const name of backedUpSecrets) t.truthy(metadata.secrets[name], name);
 
     const store = path.join(folder, 'appendonlydir');
     mkdirSync(store);
-    writeFileSync(path.join(store, 'appendonly.aof.1.base.rdb'), readFileSync(file).subarray(storeAt));
+    writeFileSync(path.join(store, 'appendonly.aof.1.base.rdb'), readFileSync(file).subarray(storeOffset));
     writeFileSync(path.join(store, 'appendonly.aof.manifest'), 'file appendonly.aof.1.base.rdb seq 1 type b\n');
-    const plane = await controlPlaneOnRedis(t, await loadedRedis(store), facts.fleet.cluster);
+    const plane = await controlPlaneOnRedis(t, await loadedRedis(store), metadata.fleet.cluster);
     const before = objectsOf(release, 'backup');
     t.true(before.length > 100);
     // The list was taken just after the backup, while the nodes went on renewing their leases.

@@ -40,7 +40,12 @@ check(
     ];
     const untouched = traces();
     mkdirSync(folder);
-    const redis = { program: findServer('redis-server').binary!, folder, port: await freePort(), cluster: 'test' };
+    const redis = {
+      executable: findServer('redis-server').binary!,
+      directory: folder,
+      port: await freePort(),
+      cluster: 'test',
+    };
     const before = await withOldCluster(data, async ({ store, facts }) => {
       t.like(facts, { node: undefined, isEncrypted: false, isOpen: true });
       await fillRedis(redis, store, (_, { bytes }) => bytes);

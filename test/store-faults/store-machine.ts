@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { redisSettings, voterConfig } from '../../fleet/failover/server-settings.js';
+import { redisSettings, etcdConfig } from '../../fleet/failover/server-settings.js';
 import type { Fleet } from '../../schemas/fleet/machines.js';
 import { freeze } from '../harness/freeze.js';
 import { addMachine } from './network.js';
@@ -33,7 +33,7 @@ export class StoreMachine {
     this.#folder = path.join(parent, this.name);
     mkdirSync(this.#folder, { recursive: true });
     writeFileSync(this.#file('fleet.json'), JSON.stringify(fleet));
-    writeFileSync(this.#file('voter.json'), voterConfig(fleet, { data: this.#file('voter') }));
+    writeFileSync(this.#file('voter.json'), etcdConfig(fleet, { data: this.#file('voter') }));
     const settings = { ...redisSettings, port: fleet.ports.redis, bind: '0.0.0.0', 'protected-mode': 'no' };
     const lines = Object.entries(settings).map(([name, value]) => `${name} ${value}\n`);
     writeFileSync(this.#file('redis.conf'), lines.join(''));

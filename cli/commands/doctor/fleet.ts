@@ -3,10 +3,10 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { type Fleet, ownControl } from '../../../schemas/fleet/machines.js';
 import { commandLine } from '../../../server/process/command-line.js';
-import { askForFacts } from '../../../fleet/join/ask-to-join.js';
-import type { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { fetchFleetFacts } from '../../../fleet/join/join-client.js';
+import type { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
-import { encryptionConfigOf } from '../../../fleet/supervisor/programs.js';
+import { encryptionConfigOf } from '../../../fleet/supervisor/process-specs.js';
 import { hostIn } from '../../../fleet/supervisor/server-files.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
 import { nodeStates } from '../fleet/show-settings.js';
@@ -23,7 +23,7 @@ const setCommand = (...flags: string[]) => commandLine('settings', ['set', ...fl
 const readLog = 'read the log (journalctl -u troupe-machine, or run.log in the data directory)';
 
 /** A worker has no kubeconfig, so only its own state is checked. Throws if nothing can be checked. */
-export async function fleetFindings(folder: FleetFolder): Promise<Finding[]> {
+export async function fleetFindings(folder: FleetDirectory): Promise<Finding[]> {
   const fleet = folder.read();
   if (process.getuid?.() !== 0) throw new Error(`only root can read the files of ${fleet.machine}: run this with sudo`);
   if (!runningCluster(path.join(fleet.data, 'machine'))) throw new Error(describeStopped(fleet));
@@ -38,7 +38,7 @@ export async function fleetFindings(folder: FleetFolder): Promise<Finding[]> {
   const audit = folder.readSettings().flags['--audit-policy']?.at(-1);
   const flags = {
     ...(encryption && { '--encryption-config': encryption }),
-    ...(audit && { '--audit-policy': path.resolve(folder.folder, audit) }),
+    ...(audit && { '--audit-policy': path.resolve(folder.directory, audit) }),
   };
   return [
     ...(await apiFindings(folder).catch((error: Error) => [bad('API', error.message, readLog)])),
@@ -49,7 +49,7 @@ export async function fleetFindings(folder: FleetFolder): Promise<Finding[]> {
   ];
 }
 
-async function apiFindings(folder: FleetFolder): Promise<Finding[]> {
+async function apiFindings(folder: FleetDirectory): Promise<Finding[]> {
   const client = await ClusterClient.connect({ kubeconfig: folder.kubeconfig });
   try {
     const nobody = await askAsNobody(client.config, '/api/v1/secrets?limit=1');
@@ -63,9 +63,9 @@ async function apiFindings(folder: FleetFolder): Promise<Finding[]> {
   }
 }
 
-async function reachabilityFinding(folder: FleetFolder, { controlMachines, ports }: Fleet): Promise<Finding> {
+async function reachabilityFinding(folder: FleetDirectory, { controlMachines, ports }: Fleet): Promise<Finding> {
   const answers = controlMachines.map(({ name, address }) =>
-    askForFacts(`${hostIn(address)}:${ports.join}`, folder.secret('ca')).then(
+    fetchFleetFacts(`${hostIn(address)}:${ports.join}`, folder.secret('ca')).then(
       () => [],
       (error: Error) => [`${name} at ${address} (${error.message})`],
     ),
@@ -76,7 +76,7 @@ async function reachabilityFinding(folder: FleetFolder, { controlMachines, ports
   return bad('control plane', `no response from ${away.join(', ')}`, fix);
 }
 
-async function settingsFinding(folder: FleetFolder): Promise<Finding> {
+async function settingsFinding(folder: FleetDirectory): Promise<Finding> {
   const states = await nodeStates(folder);
   const revisions = new Set(
     states.flatMap(({ status, isOutdated }) => status?.settings.revision ?? (isOutdated ? 0 : [])),
@@ -92,10 +92,10 @@ function availabilityFinding(fleet: Fleet): Finding {
   return look(about, warning, 'see docs/install/high-availability.md');
 }
 
-function fileFindings(folder: FleetFolder): Finding[] {
+function fileFindings(folder: FleetDirectory): Finding[] {
   const secrets = [folder.kubeconfig, folder.path('redisAdmin'), folder.path('redisReplica')];
-  const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(folder.folder, name));
+  const others = ['settings.json', 'tls', 'keys'].map((name) => path.join(folder.directory, name));
   const files = [...secrets, ...others].filter((file) => existsSync(file));
   const open = files.flatMap((file) => modeFinding('keys', file) ?? []).filter(({ verdict }) => verdict !== 'ok');
-  return open.length > 0 ? open : [ok('keys', `only root can read the keys in ${folder.folder}`)];
+  return open.length > 0 ? open : [ok('keys', `only root can read the keys in ${folder.directory}`)];
 }

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { FLEET_FILE } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { accessFindings } from './access.js';
@@ -58,8 +58,8 @@ const defaultData = './.troupe';
 /**
  * Returns this machine's fleet, unless the options or a cluster running in the default data directory select another.
  */
-function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetFolder | undefined {
-  const folder = new FleetFolder(fleet ?? FLEET_FILE);
+function chosenFleet({ data, fleet, bus, store }: DoctorOptions): FleetDirectory | undefined {
+  const folder = new FleetDirectory(fleet ?? FLEET_FILE);
   if (fleet !== undefined) return folder;
   if (!folder.exists) return undefined;
   if (data !== undefined) return path.resolve(data) === folder.read().data ? folder : undefined;

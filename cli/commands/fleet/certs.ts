@@ -2,19 +2,19 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { ownControl } from '../../../schemas/fleet/machines.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
 import { columnsOf } from '../../output/table.js';
 import {
-  cellsOf,
+  formatCells,
   isNotYetValid,
-  lineFor,
-  needsSomebody,
-  type SeenCertificate,
-} from '../../../fleet/certificates/end-of-certificate.js';
+  getCertificateStatus,
+  needsAttention,
+  type ObservedCertificate,
+} from '../../../fleet/certificates/certificate-status.js';
 import { fleetCertificates } from '../../../fleet/certificates/fleet-certificates.js';
-import { shownBy } from '../../../fleet/certificates/shown-certificate.js';
+import { fetchServerCertificate } from '../../../fleet/certificates/server-certificate.js';
 
 export interface CertsOptions extends ConnectOptions {
   /** Path of the fleet file. Used if it exists and no kubeconfig is specified. */
@@ -28,28 +28,31 @@ const clockHint =
 
 /** The exit code is 1 if a certificate is not yet valid, expires within 30 days or cannot be retrieved. */
 export async function certs(options: CertsOptions): Promise<void> {
-  const lines = (await allSeen(options)).map((seen) => lineFor(seen, Date.now()));
+  const lines = (await collectCertificates(options)).map((seen) => getCertificateStatus(seen, Date.now()));
   const head = ['CERTIFICATE', 'WHERE', 'ENDS', 'LEFT', 'RENEWED BY'];
   const text =
-    options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(cellsOf)]);
+    options.output === 'json' ? [JSON.stringify(lines, undefined, 2)] : columnsOf([head, ...lines.map(formatCells)]);
   process.stdout.write(`${text.join('\n')}\n`);
   if (lines.some(isNotYetValid)) process.stderr.write(`${clockHint}\n`);
-  if (lines.some(needsSomebody)) process.exitCode = 1;
+  if (lines.some(needsAttention)) process.exitCode = 1;
 }
 
 /** On a fleet machine, all of the fleet's certificates. Elsewhere, or with an explicit kubeconfig, only the API's. */
-async function allSeen(options: CertsOptions): Promise<readonly SeenCertificate[]> {
-  const folder = new FleetFolder(options.fleet);
-  if (!folder.exists || options.kubeconfig || options.data) return ofApi(options);
+async function collectCertificates(options: CertsOptions): Promise<readonly ObservedCertificate[]> {
+  const folder = new FleetDirectory(options.fleet);
+  if (!folder.exists || options.kubeconfig || options.data) return collectApiCertificates(options);
   const fleet = folder.read();
   const lostAddress = describeLostAddress(fleet);
   if (lostAddress !== undefined) process.stderr.write(`${lostAddress}\n`);
   const isControl = ownControl(fleet) !== undefined;
-  return [...(isControl ? await ofApi({ kubeconfig: folder.kubeconfig }) : []), ...(await fleetCertificates(folder))];
+  return [
+    ...(isControl ? await collectApiCertificates({ kubeconfig: folder.kubeconfig }) : []),
+    ...(await fleetCertificates(folder)),
+  ];
 }
 
 /** The server, CA and client certificates that a user of this kubeconfig depends on. */
-async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[]> {
+async function collectApiCertificates(options: ConnectOptions): Promise<readonly ObservedCertificate[]> {
   const client = await ClusterClient.connect(options);
   client.close(); // Only the kubeconfig is needed.
   const { server, caData, caFile } = client.config.getCurrentCluster()!;
@@ -62,7 +65,7 @@ async function ofApi(options: ConnectOptions): Promise<readonly SeenCertificate[
       what: 'API server',
       where: server,
       renewedBy: 'the API server, after two thirds of its lifetime',
-      seen: await shownBy(place),
+      seen: await fetchServerCertificate(place),
     },
     {
       what: 'authority of the API',

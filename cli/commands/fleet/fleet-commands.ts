@@ -25,7 +25,7 @@ export function addFleet(program: Command): void {
     .action(async (options) =>
       options.from === undefined
         ? (await import('../../../fleet/install/init.js')).init(options)
-        : (await import('../../../fleet/move-in/move-in.js')).moveIn(options.from, options),
+        : (await import('../../../fleet/move-in/move-in.js')).migrateToFleet(options.from, options),
     );
   withSettings(beginning(program.command('join')), ({ flag }) => isNodeSetting(flag))
     .description('Join this machine to a cluster')
@@ -160,7 +160,7 @@ function addMachines(program: Command): void {
     )
     .option('--hours <count>', 'Hours until the token expires', upTo(hoursMax), 1)
     .option('--uses <count>', 'Number of machines that can use the token', upTo(usesMax), 1)
-    .action(async (options) => (await import('./machines.js')).makeToken(options));
+    .action(async (options) => (await import('./machines.js')).printJoinToken(options));
   asAdministrator(machines.command('remove'))
     .description('Remove a machine from the cluster, revoke its credentials and reschedule its pods')
     .argument('<name>', 'Machine name')

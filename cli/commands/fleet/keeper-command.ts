@@ -11,5 +11,7 @@ export function addKeeper(program: Command): void {
     .option('--fleet <file>', "Path to this machine's fleet file, which describes its cluster", FLEET_FILE)
     .option('--data <dir>', 'Directory for the log', folderName, './.troupe/keeper')
     .addHelpText('after', examples('keeper', [`--fleet ${FLEET_FILE}`]))
-    .action(async (options) => (await import('../../../fleet/failover/run-keeper.js')).keeper(options));
+    .action(async (options) =>
+      (await import('../../../fleet/failover/run-failover-manager.js')).runFailoverManager(options),
+    );
 }

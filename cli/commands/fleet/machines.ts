@@ -7,13 +7,17 @@ import { commandLine } from '../../../server/process/command-line.js';
 import { ClusterClient } from '../../../client/cluster-client.js';
 import type { ApiObject } from '../../../client/session.js';
 import { columnsOf } from '../../output/table.js';
-import { authorityHash } from '../../../fleet/state/fleet-authority.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { hashCaKey } from '../../../fleet/state/fleet-ca.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { FleetRecords } from '../../../fleet/state/fleet-records.js';
-import { newToken, type WantedToken } from '../../../fleet/join/join-tokens.js';
+import { createJoinToken, type TokenOptions } from '../../../fleet/join/join-tokens.js';
 import { describeLostAddress } from '../../../fleet/state/own-address.js';
 import { availabilityWarning } from '../../../fleet/install/shared-addresses.js';
-import { type Control, whyNotRemoved, whyNotReplaced } from '../../../fleet/maintenance/sparing-rules.js';
+import {
+  type ControlPlaneMembers,
+  findRemoveBlocker,
+  findReplaceBlocker,
+} from '../../../fleet/maintenance/quorum-rules.js';
 
 export interface MachinesOptions {
   readonly fleet: string;
@@ -48,29 +52,30 @@ function rowOf({ name, address, since, simulated }: MachineRecord, nodes: readon
   };
 }
 
-export async function makeToken(
+export async function printJoinToken(
   options: MachinesOptions & { readonly hours: number; readonly uses: number; readonly control: boolean },
 ): Promise<void> {
   const wanted = { ...options, isControl: options.control };
-  process.stdout.write(`${await withCluster(options, (records) => joinLine(records, options, wanted))}\n`);
-  const warning = options.control && availabilityWarning(new FleetFolder(options.fleet).read(), CONTROL_MACHINES_MAX);
+  process.stdout.write(`${await withCluster(options, (records) => createJoinCommand(records, options, wanted))}\n`);
+  const warning =
+    options.control && availabilityWarning(new FleetDirectory(options.fleet).read(), CONTROL_MACHINES_MAX);
   if (warning) process.stderr.write(`Warning: ${warning}.\n`);
 }
 
-function joinLine(records: FleetRecords, options: MachinesOptions, wanted: WantedToken): Promise<string> {
-  const folder = new FleetFolder(options.fleet);
-  const authority = authorityHash(readFileSync(folder.path('ca'), 'utf8'));
-  const place = { fleet: folder.read(), authority, records, random: new SystemRandom() };
-  return newToken(wanted, place, Date.now()).then((token) => commandLine('join', [token]));
+function createJoinCommand(records: FleetRecords, options: MachinesOptions, wanted: TokenOptions): Promise<string> {
+  const folder = new FleetDirectory(options.fleet);
+  const caHash = hashCaKey(readFileSync(folder.path('ca'), 'utf8'));
+  const context = { fleet: folder.read(), caHash, records, random: new SystemRandom() };
+  return createJoinToken(wanted, context, Date.now()).then((token) => commandLine('join', [token]));
 }
 
 /** Prints a join command. Nothing changes until the new machine runs it. */
 export async function replaceMachine(name: string, options: MachinesOptions): Promise<void> {
   const line = await withCluster(options, async (records) => {
-    const { address } = await machineCalled(name, records);
-    const why = address === undefined ? undefined : whyNotReplaced(name, await controlIn(records, options));
+    const { address } = await getMachine(name, records);
+    const why = address === undefined ? undefined : findReplaceBlocker(name, await readControlPlane(records, options));
     if (why !== undefined) throw new Error(why);
-    return joinLine(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
+    return createJoinCommand(records, options, { isControl: address !== undefined, uses: 1, hours: 1, replaces: name });
   });
   process.stdout.write(
     `Shut down ${name} if it is still running. Then run this on the replacement machine within an hour:\n\n  ${line}\n\nThe join removes ${name} from the cluster. The new machine may use the same name.\n`,
@@ -78,7 +83,7 @@ export async function replaceMachine(name: string, options: MachinesOptions): Pr
 }
 
 /** Throws one line if the machine does not exist. */
-export async function machineCalled(name: string, records: FleetRecords): Promise<MachineRecord> {
+export async function getMachine(name: string, records: FleetRecords): Promise<MachineRecord> {
   const machine = await records.read<MachineRecord>(machineSecretName(name));
   if (machine) return machine.value;
   throw new Error(`machine ${name} not found: \`${commandLine('machines')}\` lists the cluster's machines`);
@@ -87,10 +92,10 @@ export async function machineCalled(name: string, records: FleetRecords): Promis
 /** Revokes the machine's credentials. Its pods are replaced on other nodes. */
 export async function removeMachine(name: string, options: MachinesOptions): Promise<void> {
   await withCluster(options, async (records) => {
-    const { address } = await machineCalled(name, records);
-    const why = address === undefined ? undefined : whyNotRemoved(name, await controlIn(records, options));
+    const { address } = await getMachine(name, records);
+    const why = address === undefined ? undefined : findRemoveBlocker(name, await readControlPlane(records, options));
     if (why !== undefined) throw new Error(why);
-    await records.forgetMachine(name);
+    await records.deleteMachine(name);
   });
   process.stdout.write(
     `Removed ${name} from the cluster. Run \`${commandLine('reset')}\` there to clean it up; a control-plane node holds the cluster's keys until then.\n`,
@@ -101,23 +106,23 @@ export async function removeMachine(name: string, options: MachinesOptions): Pro
  * Reads the control plane's members from the cluster's records. Throws if there are three and this machine is not one
  * of them, because it then cannot query the failover managers.
  */
-export async function controlIn(records: FleetRecords, options: MachinesOptions): Promise<Control> {
+export async function readControlPlane(records: FleetRecords, options: MachinesOptions): Promise<ControlPlaneMembers> {
   const machines = (await records.machines()).value.filter(({ address }) => address !== undefined);
   const names = machines.map(({ name }) => name);
-  if (names.length < CONTROL_MACHINES_MAX) return { names, hasKeepers: false };
-  const folder = new FleetFolder(options.fleet);
+  if (names.length < CONTROL_MACHINES_MAX) return { names, hasFailover: false };
+  const folder = new FleetDirectory(options.fleet);
   const fleet = folder.exists ? folder.read() : undefined;
   const own = fleet && ownControl(fleet);
   if (!own || !machines.some((one) => isSameMachine(own, one)))
     throw new Error(`this command must run on a control-plane node: use one of ${names.join(', ')}`);
-  return { names, hasKeepers: hasKeepers(fleet) };
+  return { names, hasFailover: hasKeepers(fleet) };
 }
 
 export async function withCluster<T>(
   { fleet, kubeconfig }: MachinesOptions,
   work: (records: FleetRecords, client: ClusterClient) => Promise<T>,
 ): Promise<T> {
-  const folder = new FleetFolder(fleet);
+  const folder = new FleetDirectory(fleet);
   const lostAddress = kubeconfig === undefined && folder.exists ? describeLostAddress(folder.read()) : undefined;
   if (lostAddress !== undefined) throw new Error(lostAddress);
   const own = folder.kubeconfig;

@@ -4,7 +4,7 @@ import type { SettingFlags } from '../../../schemas/fleet/settings.js';
 import { commandLine } from '../../../server/process/command-line.js';
 import { excludedFlags, flagAliases, settingCatalog } from '../../../fleet/settings/setting-flags.js';
 import { columnsOf } from '../../output/table.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import type { MachinesOptions } from './machines.js';
 import { fetchStatus, SettingsNotServedError, type SettingsStatus } from '../../../fleet/settings/settings-client.js';
 
@@ -19,7 +19,7 @@ export interface NodeState {
 }
 
 /** The state of each control-plane node, this one first. Throws on a worker. */
-export function nodeStates(folder: FleetFolder): Promise<readonly NodeState[]> {
+export function nodeStates(folder: FleetDirectory): Promise<readonly NodeState[]> {
   const fleet = folder.read();
   const own = ownControl(fleet);
   if (!own) throw new Error(`${fleet.machine} is a worker: run this command on a control-plane node`);
@@ -33,7 +33,7 @@ export function nodeStates(folder: FleetFolder): Promise<readonly NodeState[]> {
 }
 
 /** Resolves a name such as `dns`, `--dns` or an alias to its flag. Throws one line if it is not a setting. */
-export function settingNamed(name: string): string {
+export function resolveSettingName(name: string): string {
   const typed = `--${name.replace(/^--/, '')}`;
   const flag = flagAliases[typed] ?? typed;
   if (settingCatalog().has(flag)) return flag;
@@ -43,7 +43,7 @@ export function settingNamed(name: string): string {
 
 /** Never prints file contents, which may be secret. On a worker, prints that machine's settings. */
 export async function listSettings(options: MachinesOptions): Promise<void> {
-  const folder = new FleetFolder(options.fleet);
+  const folder = new FleetDirectory(options.fleet);
   const fleet = folder.read();
   const { revision, flags, files, machineFlags } = folder.readSettings();
   const isControl = ownControl(fleet) !== undefined;
@@ -75,8 +75,8 @@ function describe({ status, error, isOutdated }: NodeState): string {
 
 /** Prints a cluster-wide value, or the content of its stored file. */
 export function getSetting(name: string, options: MachinesOptions): void {
-  const flag = settingNamed(name);
-  const { flags, files } = new FleetFolder(options.fleet).readSettings();
+  const flag = resolveSettingName(name);
+  const { flags, files } = new FleetDirectory(options.fleet).readSettings();
   const values = flags[flag];
   if (!values)
     throw new Error(`${flag} is not set on this machine: \`${commandLine('settings')}\` lists the current settings`);

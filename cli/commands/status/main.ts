@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { FLEET_FILE, hasKeepers, ownControl } from '../../../schemas/fleet/machines.js';
 import { commandLine, dataFlag, shownPath } from '../../../server/process/command-line.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { describeStopped, machineProblems } from '../../../fleet/maintenance/machine-health.js';
 import { hostIn } from '../../../fleet/supervisor/server-files.js';
 import { ClusterClient, type ConnectOptions } from '../../../client/cluster-client.js';
@@ -73,7 +73,7 @@ function linesOf(clusters: readonly ClusterStatus[], wanted: string | undefined)
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 function stoppedFleet(wanted: string | undefined): string[] {
-  const folder = new FleetFolder(FLEET_FILE);
+  const folder = new FleetDirectory(FLEET_FILE);
   if (!folder.exists) return [];
   const fleet = folder.read();
   return wanted === undefined || wanted === fleet.data ? [`${describeStopped(fleet)}.`] : [];

@@ -2,12 +2,12 @@
 import { statSync } from 'node:fs';
 import path from 'node:path';
 import type { Fleet } from '../../../schemas/fleet/machines.js';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
 import { runningCluster } from '../../../server/process/run-file.js';
 import { troupeProcesses } from '../../../server/lifecycle/running-clusters.js';
 
 export interface RunningFleet {
-  readonly folder: FleetFolder;
+  readonly folder: FleetDirectory;
   readonly fleet: Fleet;
   readonly pid: number;
   /** Empty if unknown. */
@@ -24,7 +24,7 @@ export function runningFleets(defaultFile: string, processes = '/proc'): Running
     try {
       const valueOf = (flag: string) =>
         args.flatMap((word) => word.split(/(?<=^--[a-z]+)=/)).find((_, i, all) => all[i - 1] === flag);
-      const folder = new FleetFolder(valueOf('--fleet') ?? defaultFile);
+      const folder = new FleetDirectory(valueOf('--fleet') ?? defaultFile);
       const fleet = folder.read();
       const own = path.join(fleet.data, 'machine');
       const [pid, run] = [Number(path.basename(entry)), runningCluster(own)];

@@ -4,8 +4,8 @@
  */
 import { mkdirSync, openSync, readFileSync, renameSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { FleetFolder } from '../../../fleet/state/fleet-folder.js';
-import { keptPassword, privateFolder } from '../../../fleet/permissions/secret-files.js';
+import { FleetDirectory } from '../../../fleet/state/fleet-directory.js';
+import { ensurePassword, makePrivateDirectory } from '../../../fleet/permissions/secret-files.js';
 import { FileText } from '../../../node-agent/housekeeping/kept-text.js';
 import { renameDurablySync } from '../../../runtime/process/atomic-file.js';
 
@@ -21,7 +21,7 @@ if (mode === 'unflushed') {
   renameSync(join(etc, 'key.new'), join(etc, 'key'));
   acknowledge(join(etc, 'key'));
 } else {
-  const fleet = new FleetFolder(join(etc, 'troupe', 'fleet.json'));
+  const fleet = new FleetDirectory(join(etc, 'troupe', 'fleet.json'));
   const state = join(etc, 'node', 'state', 'text');
   for (const version of ['first', 'second'.repeat(1_000)]) {
     fleet.writeSecret('caKey', version);
@@ -29,8 +29,8 @@ if (mode === 'unflushed') {
     await new FileText(state).write(version);
     acknowledge(state);
   }
-  const password = join(privateFolder(join(etc, 'members', 'host')), 'password');
-  keptPassword(password);
+  const password = join(makePrivateDirectory(join(etc, 'members', 'host')), 'password');
+  ensurePassword(password);
   acknowledge(password);
   writeFileSync(join(etc, 'unfinished'), 'backup');
   renameDurablySync(join(etc, 'unfinished'), join(etc, 'backup'));

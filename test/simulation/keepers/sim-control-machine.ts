@@ -1,6 +1,6 @@
 /** A control machine: a Redis, a keeper and the kernel's addresses, which die, freeze and are cut off by themselves or together. */
-import type { HeldAddresses } from '../../../fleet/failover/held-addresses.js';
-import { Keeper } from '../../../fleet/failover/keeper.js';
+import type { VirtualIps } from '../../../fleet/failover/virtual-ips.js';
+import { FailoverManager } from '../../../fleet/failover/failover-manager.js';
 import { ServerGoneError, type StoreServer } from '../../../fleet/failover/store-server.js';
 import type { Logger } from '../../../runtime/process/logger.js';
 import type { Life } from '../world/life.js';
@@ -48,13 +48,13 @@ export class SimControlMachine {
     if (this.keeper) return;
     const life = this.world.life(`keeper ${this.name}`);
     this.keeper = life;
-    const keeper = new Keeper({
+    const keeper = new FailoverManager({
       me: this.name,
       machines: () => this.fleet.names,
       register: life.scoped(voter.of(this.name, life)),
       server: life.scoped(this.#server(life)),
       addresses: life.scoped(this.#addresses(life)),
-      isApiThere: () => true,
+      isApiAlive: () => true,
       clock: life.clock,
       logger: this.#logger(),
     });
@@ -89,7 +89,7 @@ export class SimControlMachine {
         });
       });
     return {
-      look: () => ask((redis) => redis.sight()),
+      observe: () => ask((redis) => redis.sight()),
       detach: () => ask((redis) => redis.follow(undefined)),
       follow: (master) => ask((redis) => redis.follow(master)),
       promote: () => ask((redis) => redis.promote()),
@@ -98,7 +98,7 @@ export class SimControlMachine {
     };
   }
 
-  #addresses(life: Life): HeldAddresses {
+  #addresses(life: Life): VirtualIps {
     const random = this.world.random(`addresses of ${life.name} ${this.world.steps}`);
     const kernel = <T>(act: () => T): Promise<T> =>
       new Promise((resolve) => {
@@ -111,7 +111,7 @@ export class SimControlMachine {
           this.net.renew(name, this.name);
           return true;
         }),
-      giveBack: (name) => kernel(() => this.net.drop(name, this.name)),
+      release: (name) => kernel(() => this.net.drop(name, this.name)),
     };
   }
 

@@ -1,5 +1,5 @@
 /** What connects machines, and the addresses that they have: a kernel takes one back by itself, also while everything else of its machine is frozen or dead. */
-import { keeperTimes, ownerEndsMs } from '../../../fleet/failover/keeper-times.js';
+import { failoverTimings, ownerExpiryMs } from '../../../fleet/failover/failover-timings.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
 import type { World } from '../world/world.js';
@@ -32,8 +32,8 @@ export class SimNet {
 
   /** The kernel looks for ended ones at most once a second. */
   renew(address: string, machine: string): void {
-    const lateMs = this.#random.next() * keeperTimes.kernelLateMs;
-    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + keeperTimes.addressLifeMs + lateMs);
+    const lateMs = this.#random.next() * failoverTimings.kernelLateMs;
+    this.#endsMs.set(`${address} ${machine}`, this.world.elapsedMs + failoverTimings.addressLifeMs + lateMs);
   }
 
   /** As a virtual machine: its kernel counts no time meanwhile. */
@@ -54,7 +54,7 @@ export class SimNet {
   /** It has just gone on, perhaps with an address that another one has by now. */
   mayBeOfThePast(machine: string): boolean {
     const resumedMs = this.#resumedMs.get(machine) ?? Number.NEGATIVE_INFINITY;
-    return this.#pausedMs.has(machine) || this.world.elapsedMs - resumedMs < ownerEndsMs;
+    return this.#pausedMs.has(machine) || this.world.elapsedMs - resumedMs < ownerExpiryMs;
   }
 
   drop(address: string, machine: string): void {

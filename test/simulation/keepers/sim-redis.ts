@@ -1,6 +1,6 @@
 /** One process of Redis as far as replication goes: streams, offsets, partial and full copies, a file that is whole only some time after a full copy. */
 import { NOWHERE } from '../../../fleet/failover/nowhere.js';
-import type { StoreServerSight } from '../../../fleet/failover/store-server.js';
+import type { StoreServerState } from '../../../fleet/failover/store-server.js';
 import type { Mark } from '../../../fleet/failover/view.js';
 import type { Life } from '../world/life.js';
 import type { SeededRandom } from '../world/seeded-random.js';
@@ -73,7 +73,7 @@ export class SimRedis {
     return master?.isMaster === true && master.#stream === this.#stream && master.#offset === this.#offset;
   }
 
-  sight(): StoreServerSight {
+  sight(): StoreServerState {
     const isInStream = this.#mark && [this.#stream, this.#before?.stream].includes(this.#mark.stream);
     return {
       role: this.#role,

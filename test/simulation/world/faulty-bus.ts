@@ -9,7 +9,7 @@ import {
   AskTimeoutError,
   type Bus,
   type EventHandler,
-  type Gathered,
+  type GatherReply,
   NoResponderError,
   NotServedHereError,
   type Subscription,
@@ -139,12 +139,12 @@ export class FaultyBus {
     });
   }
 
-  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const members = [...(this.#gatherers.get(subject) ?? [])];
     const wanted = Math.min(expect, members.length);
     if (wanted === 0 || !this.#isConnected(from)) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const gathered: Gathered[] = [];
+      const gathered: GatherReply[] = [];
       const timeout = from.clock.after(ask.budgetMs, () => resolve(gathered));
       for (const { life, handler } of members) {
         this.#send(from, life, () => {

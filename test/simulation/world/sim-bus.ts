@@ -5,12 +5,12 @@ import {
   type AskOptions,
   AskTimeoutError,
   type Bus,
-  type Gathered,
+  type GatherReply,
   NoResponderError,
   type Subscription,
 } from '../../../bus/bus.js';
 import { callHandler } from '../../../bus/local-gather.js';
-import { streamPair } from '../../../bus/memory-stream.js';
+import { createStreamPair } from '../../../bus/memory-stream.js';
 import type { BusStream } from '../../../bus/stream.js';
 import { matchesSubject } from '../../../bus/subject-pattern.js';
 import type { Life } from './life.js';
@@ -82,12 +82,12 @@ export class SimBus {
     });
   }
 
-  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly Gathered[]> {
+  #gather(from: Life, subject: string, ask: Ask, expect: number): Promise<readonly GatherReply[]> {
     const asked = [...(this.#gatherers.get(subject) ?? [])];
     const wanted = Math.min(expect, asked.length);
     if (wanted === 0) return Promise.resolve([]);
     return new Promise((resolve) => {
-      const gathered: Gathered[] = [];
+      const gathered: GatherReply[] = [];
       const timeout = from.clock.after(ask.budgetMs, () => resolve(gathered));
       for (const { life, handler } of asked) {
         this.#deliver(from, life, this.faults.latencyMs(), () => {
@@ -146,7 +146,7 @@ export class SimBus {
   #openStream(subject: string, open: unknown): Promise<BusStream> {
     const served = this.#streams.get(subject);
     if (!served) return Promise.reject(new NoResponderError(`nobody serves ${subject}`));
-    const [near, far] = streamPair();
+    const [near, far] = createStreamPair();
     served.handler(open, far);
     return Promise.resolve(near);
   }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test from 'ava';
 import { parse } from 'yaml';
-import { makeRights } from '../../../cli/commands/permissions/rights.js';
+import { generatePermissions } from '../../../cli/commands/permissions/main.js';
 import { root } from '../../harness/source-rules.js';
 
 const compose = path.join(root, 'deploy', 'compose');
@@ -38,7 +38,7 @@ test('the compose file has only fields that Docker Compose knows, and mounts not
   const out = mkdtempSync(path.join(tmpdir(), 'troupe-rights-'));
   t.teardown(() => rmSync(out, { recursive: true }));
   const [, hosts, gateways, nodes] = /--hosts (\S+) --gateways (\S+) --nodes (\S+)$/m.exec(text)!;
-  makeRights({ cluster: 'prod', out, hosts: hosts!, gateways: gateways!, nodes: nodes! });
+  generatePermissions({ cluster: 'prod', out, hosts: hosts!, gateways: gateways!, nodes: nodes! });
   const declared = new Set(Object.keys(volumes));
   for (const [name, service] of Object.entries<Record<string, any>>(services)) {
     t.deepEqual(

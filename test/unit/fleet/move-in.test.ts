@@ -1,11 +1,15 @@
 import test from 'ava';
-import { inTheWayOfMoving } from '../../../fleet/move-in/move-rules.js';
-import { movedTo } from '../../../fleet/move-in/moved-objects.js';
+import { findMigrationProblems } from '../../../fleet/move-in/migration-rules.js';
+import { createMigrationRewrite } from '../../../fleet/move-in/migration-rewrite.js';
 import { FOLDER_NODES, FOLDER_PROVISIONER } from '../../../schemas/kinds/storage/folder-volumes.js';
 import { PROVISIONED_BY } from '../../../schemas/kinds/storage/volume-annotations.js';
 
 const old = { folder: '/old', node: 'shed', isEncrypted: false, hasIdlePolicies: false, isOpen: false };
-const rewrite = movedTo({ nodes: ['m1-1'], volumesFolder: '/new/volumes', volumes: new Set(['shop_db_pvc-1']) });
+const rewrite = createMigrationRewrite({
+  nodes: ['m1-1'],
+  volumesFolder: '/new/volumes',
+  volumes: new Set(['shop_db_pvc-1']),
+});
 
 function moved(type: string, key: string, object: object) {
   const snapshot = { key, slot: 0, revision: 2, storeGeneration: 0, bytes: Buffer.from(JSON.stringify(object)) };
@@ -14,11 +18,11 @@ function moved(type: string, key: string, object: object) {
 }
 
 test('a cluster moves in only where its node, its secrets and its network stay what they are', (t) => {
-  t.deepEqual(inTheWayOfMoving(old, ['shed']), []);
-  t.deepEqual(inTheWayOfMoving({ ...old, node: undefined }, ['m1']), []);
-  t.regex(inTheWayOfMoving(old, ['m1']).join(), /on the node shed, .*leave out --name/);
-  t.regex(inTheWayOfMoving({ ...old, node: 'shed.example' }, ['shed']).join(), /has no dots/);
-  t.is(inTheWayOfMoving({ ...old, isEncrypted: true, hasIdlePolicies: true }, ['shed']).length, 2);
+  t.deepEqual(findMigrationProblems(old, ['shed']), []);
+  t.deepEqual(findMigrationProblems({ ...old, node: undefined }, ['m1']), []);
+  t.regex(findMigrationProblems(old, ['m1']).join(), /on the node shed, .*leave out --name/);
+  t.regex(findMigrationProblems({ ...old, node: 'shed.example' }, ['shed']).join(), /has no dots/);
+  t.is(findMigrationProblems({ ...old, isEncrypted: true, hasIdlePolicies: true }, ['shed']).length, 2);
 });
 
 test('volumes of the provisioner follow their folders, and those of users stay where they are', (t) => {

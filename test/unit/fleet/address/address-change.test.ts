@@ -1,5 +1,10 @@
 import test from 'ava';
-import { type AddressChange, followUp, whyNotMoved, withOwnAddress } from '../../../../fleet/address/address-change.js';
+import {
+  type AddressChange,
+  formatMoveInstructions,
+  findMoveProblem,
+  withOwnAddress,
+} from '../../../../fleet/address/address-change.js';
 import { describeLostAddress } from '../../../../fleet/state/own-address.js';
 import { adminStoreHost } from '../../../../fleet/store/store-access.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
@@ -20,7 +25,8 @@ const aFleet = (machine: string, count: number, more: Partial<Fleet> = {}): Flee
 });
 const subnetOf = (own: string) => (other: string) => other.startsWith(own.replace(/\d+$/, ''));
 const why = (fleet: Fleet, change: AddressChange, ...peers: readonly Fleet[]) =>
-  whyNotMoved(fleet, change, new Map(peers.map((peer) => [peer.machine, peer])), subnetOf(change.address)) ?? 'moves';
+  findMoveProblem(fleet, change, new Map(peers.map((peer) => [peer.machine, peer])), subnetOf(change.address)) ??
+  'moves';
 
 test('a node moves if it has the only Redis primary or another node answers', (t) => {
   const change = { address: '192.0.2.12' };
@@ -46,11 +52,14 @@ test('after a move the operator is told what workers, kubeconfigs and shared add
   const address = '198.51.100.1';
   const moved = withOwnAddress(aFleet('m1', 1, shared), { address, apiAddress: '198.51.100.101' }, 'eth1');
   t.deepEqual(moved.apiAddress, { address: '198.51.100.101', interface: 'eth1' });
-  const text = followUp(moved, '/etc/troupe/admin.kubeconfig', subnetOf(address));
+  const text = formatMoveInstructions(moved, '/etc/troupe/admin.kubeconfig', subnetOf(address));
   t.regex(text, /change-address 198.51.100.1 --node m1/);
   t.regex(text, /set-cluster prod --server https:\/\/198.51.100.1:6443/);
   t.regex(text, /does not contain 192.0.2.100\. /);
-  t.notRegex(followUp(aFleet('m2', 3, shared), 'file', subnetOf('192.0.2.2')), /change-address|set-cluster/);
+  t.notRegex(
+    formatMoveInstructions(aFleet('m2', 3, shared), 'file', subnetOf('192.0.2.2')),
+    /change-address|set-cluster/,
+  );
 });
 
 test('a lost address is named with its fix, and commands reach a local Redis primary without it', (t) => {

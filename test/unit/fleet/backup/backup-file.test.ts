@@ -11,9 +11,9 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
-import { type BackupFacts, checkedBackup, writeBackup } from '../../../../fleet/backup/backup-file.js';
+import { type BackupMetadata, verifyBackup, writeBackup } from '../../../../fleet/backup/backup-file.js';
 
-const facts: BackupFacts = {
+const facts: BackupMetadata = {
   made: '2026-12-23T08:00:00.000Z',
   version: '0.1.0',
   fleet: {
@@ -43,9 +43,9 @@ async function aBackup(t: ExecutionContext): Promise<string> {
 test('a backup has the facts and the store as they were, and only its owner may read it', async (t) => {
   const file = await aBackup(t);
   t.is(statSync(file).mode & 0o777, 0o600);
-  const found = await checkedBackup(file);
-  t.deepEqual(found.facts, facts);
-  t.true(readFileSync(file).subarray(found.storeAt).equals(store));
+  const found = await verifyBackup(file);
+  t.deepEqual(found.metadata, facts);
+  t.true(readFileSync(file).subarray(found.storeOffset).equals(store));
 });
 
 test('whatever is no whole backup is refused, with what to do', async (t) => {
@@ -53,7 +53,7 @@ test('whatever is no whole backup is refused, with what to do', async (t) => {
   const refused = async (change: (copy: string) => void, message: RegExp) => {
     copyFileSync(file, `${file}.copy`);
     change(`${file}.copy`);
-    await t.throwsAsync(checkedBackup(`${file}.copy`), { name: 'BackupError', message });
+    await t.throwsAsync(verifyBackup(`${file}.copy`), { name: 'BackupError', message });
   };
   const { length } = readFileSync(file);
   const changed = (at: number, text: string) => (copy: string) => {
@@ -69,5 +69,5 @@ test('whatever is no whole backup is refused, with what to do', async (t) => {
   await refused(changed(120, 'x'), /is damaged/);
   await refused(changed('troupe-backup '.length, '2'), /newer version of Troupe: install that one/);
   await refused((copy) => writeFileSync(copy, 'root:x:0:0'), /is no backup/);
-  await t.throwsAsync(checkedBackup(`${file}.none`), { name: 'BackupError', message: /can't be read: ENOENT/ });
+  await t.throwsAsync(verifyBackup(`${file}.none`), { name: 'BackupError', message: /can't be read: ENOENT/ });
 });

@@ -1,14 +1,14 @@
 import test from 'ava';
-import { keeperTimes, ownerEndsMs } from '../../../../fleet/failover/keeper-times.js';
-import { nextStep, type Sight } from '../../../../fleet/failover/next-step.js';
-import type { StoreServerSight } from '../../../../fleet/failover/store-server.js';
-import type { FleetView, Reign } from '../../../../fleet/failover/view.js';
+import { failoverTimings, ownerExpiryMs } from '../../../../fleet/failover/failover-timings.js';
+import { nextStep, type Observation } from '../../../../fleet/failover/next-step.js';
+import type { StoreServerState } from '../../../../fleet/failover/store-server.js';
+import type { FleetView, PrimaryTerm } from '../../../../fleet/failover/view.js';
 
 const machines = ['m1', 'm2', 'm3'];
-const reign: Reign = { kind: 'reign', owner: 'm1', beat: 4, basis: 5, isOpen: true, fenceMs: 0 };
+const reign: PrimaryTerm = { kind: 'reign', owner: 'm1', beat: 4, basis: 5, isOpen: true, fenceMs: 0 };
 const view: FleetView = { number: 7, members: machines, store: reign };
 
-const aServer = (more: Partial<StoreServerSight> = {}): StoreServerSight => ({
+const aServer = (more: Partial<StoreServerState> = {}): StoreServerState => ({
   role: 'follower',
   stream: 'x',
   followers: [],
@@ -19,7 +19,7 @@ const aServer = (more: Partial<StoreServerSight> = {}): StoreServerSight => ({
   ...more,
 });
 
-const aSight = (more: Partial<Sight> = {}): Sight => ({
+const aSight = (more: Partial<Observation> = {}): Observation => ({
   me: 'm2',
   machines,
   isServing: false,
@@ -44,12 +44,12 @@ test('a master with its mark beats, and may have the address', (t) => {
 });
 
 test('a master that is silent is given up while its address runs out, if the voter was there to hear it', (t) => {
-  const { suspectMs } = keeperTimes;
+  const { suspectMs } = failoverTimings;
   t.is(nextStep(view, aSight({ storeStaleMs: suspectMs - 1 })).view, undefined);
   t.is(nextStep(view, aSight({ storeStaleMs: suspectMs, voterBackMs: 0 })).view, undefined);
   const { number, store } = nextStep(view, aSight({ storeStaleMs: suspectMs })).view!;
   t.is(number, 8);
-  const fenceMs = ownerEndsMs - suspectMs;
+  const fenceMs = ownerExpiryMs - suspectMs;
   t.deepEqual(store, { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs, answers: {} });
 });
 
@@ -71,8 +71,8 @@ test('a server that was restarted, or has other data, does not go on as the mast
 
 test('a master whose server is silent keeps the address for a moment, and then gives up', (t) => {
   const silent = { me: 'm1', server: undefined, isServing: true };
-  t.deepEqual(nextStep(view, aSight({ ...silent, serverSilentMs: keeperTimes.silentMaxMs - 1 })).holds, ['store']);
-  const step = nextStep(view, aSight({ ...silent, serverSilentMs: keeperTimes.silentMaxMs }));
+  t.deepEqual(nextStep(view, aSight({ ...silent, serverSilentMs: failoverTimings.silentMaxMs - 1 })).holds, ['store']);
+  const step = nextStep(view, aSight({ ...silent, serverSilentMs: failoverTimings.silentMaxMs }));
   t.is(step.view?.store.kind, 'election');
   t.deepEqual(step.holds, []);
 });
@@ -84,7 +84,7 @@ test('in an election a machine leaves the old master first, and answers then', (
     store: { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs: 0, answers: {} },
   };
   const first = nextStep(election, aSight());
-  t.deepEqual([first.deed, first.view], [{ kind: 'detach' }, undefined]);
+  t.deepEqual([first.action, first.view], [{ kind: 'detach' }, undefined]);
   const { store } = nextStep(election, aSight({ server: aServer() })).view!;
   t.deepEqual(store.kind === 'election' && store.answers, { m2: { term: 7, offset: 100 } });
 });
@@ -99,26 +99,26 @@ test('the answer that completes an election ends it', (t) => {
 
 test('a copy refuses lonely writes before it is the master', (t) => {
   const copy = aServer({ follows: 'm1', isGuarded: false });
-  t.deepEqual(nextStep(view, aSight({ server: copy })).deed, { kind: 'guard', isOn: true });
-  t.is(nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ server: copy })).deed, undefined);
+  t.deepEqual(nextStep(view, aSight({ server: copy })).action, { kind: 'guard', isOn: true });
+  t.is(nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ server: copy })).action, undefined);
 });
 
 test('whoever is elected is promoted, lets others copy, marks its data, and only then has the address', (t) => {
   const elected = (isOpen: boolean): FleetView => ({ ...view, number: 9, store: { ...reign, basis: 7, isOpen } });
-  const step = (isOpen: boolean, server: StoreServerSight) =>
+  const step = (isOpen: boolean, server: StoreServerState) =>
     nextStep(elected(isOpen), aSight({ me: 'm1', server, beatAgeMs: 0 }));
-  t.deepEqual(step(false, aServer()).deed, { kind: 'promote' });
+  t.deepEqual(step(false, aServer()).action, { kind: 'promote' });
   const opening = step(false, master);
   t.true(opening.view?.store.kind === 'reign' && opening.view.store.isOpen);
   const marking = step(true, master);
-  t.deepEqual(marking.deed, { kind: 'mark', mark: { term: 9, stream: 'x' } });
+  t.deepEqual(marking.action, { kind: 'mark', mark: { term: 9, stream: 'x' } });
   t.deepEqual([opening.holds, marking.holds], [[], []]);
   t.deepEqual(step(true, { ...master, mark: { term: 9, stream: 'x' } }).holds, ['store']);
 });
 
 test('an old master that wakes becomes a copy of the new one', (t) => {
   const step = nextStep({ ...view, number: 9 }, aSight({ me: 'm3', server: master }));
-  t.deepEqual([step.deed, step.holds], [{ kind: 'follow', master: 'm1' }, []]);
+  t.deepEqual([step.action, step.holds], [{ kind: 'follow', master: 'm1' }, []]);
 });
 
 test('the third machine counts only after writes need a second copy, and one that left counts no more', (t) => {
@@ -128,7 +128,7 @@ test('the third machine counts only after writes need a second copy, and one tha
       aSight({ me: 'm1', machines: names, server: { ...master, isGuarded }, isServing: true, beatAgeMs: 0 }),
     );
   const growing = members(['m1', 'm2'], false);
-  t.deepEqual([growing.deed, growing.view], [{ kind: 'guard', isOn: true }, undefined]);
+  t.deepEqual([growing.action, growing.view], [{ kind: 'guard', isOn: true }, undefined]);
   t.deepEqual(members(['m1', 'm2'], true).view?.members, machines);
   t.deepEqual(members(machines, true, ['m1', 'm2']).view?.members, ['m1', 'm2']);
 });
@@ -136,18 +136,18 @@ test('the third machine counts only after writes need a second copy, and one tha
 test('of three machines two are guarded while the third is not there, since hosts start on no other store', (t) => {
   const server = { ...master, followers: ['m2'], isGuarded: false };
   const deedOf = (names: readonly string[]) =>
-    nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ me: 'm1', machines: names, server, isServing: true })).deed;
+    nextStep({ ...view, members: ['m1', 'm2'] }, aSight({ me: 'm1', machines: names, server, isServing: true })).action;
   t.deepEqual([deedOf(machines), deedOf(['m1', 'm2'])], [{ kind: 'guard', isOn: true }, undefined]);
 });
 
 test("the API's address goes to whoever has a gateway, once its owner has surely lost it", (t) => {
   const api = { owner: 'm1', beat: 3 };
-  const asked = (more: Partial<Sight>) => nextStep({ ...view, api }, aSight({ apiSilentMs: 0, ...more }));
-  t.is(asked({ apiStaleMs: ownerEndsMs - 1 }).view, undefined);
-  t.is(asked({ apiStaleMs: ownerEndsMs, apiSilentMs: 1 }).view, undefined);
-  const taken = asked({ apiStaleMs: ownerEndsMs });
+  const asked = (more: Partial<Observation>) => nextStep({ ...view, api }, aSight({ apiSilentMs: 0, ...more }));
+  t.is(asked({ apiStaleMs: ownerExpiryMs - 1 }).view, undefined);
+  t.is(asked({ apiStaleMs: ownerExpiryMs, apiSilentMs: 1 }).view, undefined);
+  const taken = asked({ apiStaleMs: ownerExpiryMs });
   t.deepEqual([taken.view?.api, taken.holds], [{ owner: 'm2', beat: 0 }, ['api']]);
-  const gone = asked({ me: 'm1', server: master, apiSilentMs: keeperTimes.apiSilentMaxMs });
+  const gone = asked({ me: 'm1', server: master, apiSilentMs: failoverTimings.apiSilentMaxMs });
   t.deepEqual([gone.view?.api, gone.holds], [undefined, ['store']]);
 });
 
@@ -167,7 +167,7 @@ test('a machine that is about to be switched off hands over as soon as another o
   const { view: next, holds } = nextStep({ ...view, api }, aSight({ ...leaving, server: master }));
   t.is(next?.store.kind, 'election');
   t.deepEqual([next?.api?.owner, holds], ['m1', ['api']], 'its gateway still answers somebody');
-  const silent = { ...leaving, server: master, apiSilentMs: keeperTimes.apiLeavesMs };
+  const silent = { ...leaving, server: master, apiSilentMs: failoverTimings.apiLeavesMs };
   t.is(nextStep({ ...view, api }, aSight(silent)).view?.api, undefined);
   t.is(nextStep(view, aSight({ ...leaving, me: 'm2' })).view, undefined);
 });

@@ -1,5 +1,5 @@
 import test from 'ava';
-import { inTheWayOfFinding } from '../../../../fleet/install/join.js';
+import { findRejoinProblems } from '../../../../fleet/install/join.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 
 const all = ['m1', 'm2', 'm3'];
@@ -16,14 +16,14 @@ const aFleet = (machine: string, more: Partial<Fleet> = {}): Fleet => ({
 const plain = { isControl: false, isReplacing: false };
 
 test('a machine that runs pods finds its cluster again by a plain token, and by none that would make it something else', (t) => {
-  const why = (token: typeof plain) => inTheWayOfFinding(token, aFleet('m4'), aFleet('m1', { era: 1 })).join();
+  const why = (token: typeof plain) => findRejoinProblems(token, aFleet('m4'), aFleet('m1', { era: 1 })).join();
   t.is(why(plain), '');
   t.regex(why({ ...plain, isControl: true }), /becomes a control machine, and m4 belongs .*reset.*machines remove m4/);
   t.regex(why({ ...plain, isReplacing: true }), /takes another one's place, and m4 belongs/);
 });
 
 test('it is not led back to a machine that was left behind', (t) => {
-  t.deepEqual(inTheWayOfFinding(plain, aFleet('m4', { era: 1 }), aFleet('m1')), [
+  t.deepEqual(findRejoinProblems(plain, aFleet('m4', { era: 1 }), aFleet('m1')), [
     'the token is of m1, without which the cluster has gone on',
   ]);
 });

@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { type ExecutionContext } from 'ava';
 import { dataDirectoryProblem, emptyDirectory } from '../../../../fleet/install/machine-directories.js';
-import { missingMount } from '../../../../fleet/install/made-list.js';
+import { missingMount } from '../../../../fleet/install/install-manifest.js';
 
 /** A directory with `disk/lost+found` and a link `data` to `disk`. */
 function aDisk(t: ExecutionContext) {

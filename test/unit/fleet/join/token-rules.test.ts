@@ -1,6 +1,6 @@
 import test from 'ava';
 import type { JoinRequest, TokenRecord } from '../../../../fleet/join/join-messages.js';
-import { afterUse, hashOf, whyRefused } from '../../../../fleet/join/token-rules.js';
+import { recordTokenUse, hashOf, findTokenProblem } from '../../../../fleet/join/token-rules.js';
 
 const nowMs = Date.UTC(2027, 0, 1);
 const record: TokenRecord = {
@@ -13,29 +13,32 @@ const record: TokenRecord = {
 const request: JoinRequest = { id: 'a1', secret: 'secret', machine: { name: 'm4', keys: {} } };
 
 test('a token lets in until it ends or is used up, and each refusal has its own sentence', (t) => {
-  t.is(whyRefused(record, request, nowMs), undefined);
-  t.regex(whyRefused(undefined, request, nowMs)!, /doesn't know the token/);
-  t.regex(whyRefused(record, { ...request, secret: 'guess' }, nowMs)!, /doesn't know the token/);
-  t.is(whyRefused(record, request, nowMs + 20 * 60_000), 'the token ended 20 min ago');
-  t.is(whyRefused({ ...record, usesLeft: 0, usedBy: ['m3'] }, request, nowMs), 'the token was used already, by m3');
+  t.is(findTokenProblem(record, request, nowMs), undefined);
+  t.regex(findTokenProblem(undefined, request, nowMs)!, /doesn't know the token/);
+  t.regex(findTokenProblem(record, { ...request, secret: 'guess' }, nowMs)!, /doesn't know the token/);
+  t.is(findTokenProblem(record, request, nowMs + 20 * 60_000), 'the token ended 20 min ago');
+  t.is(
+    findTokenProblem({ ...record, usesLeft: 0, usedBy: ['m3'] }, request, nowMs),
+    'the token was used already, by m3',
+  );
 });
 
 test('a machine that got no answer may ask again by the same token', (t) => {
-  const used = afterUse(record, request.machine)!;
+  const used = recordTokenUse(record, request.machine)!;
   t.like(used, { usesLeft: 0, usedBy: ['m4'] });
-  t.is(whyRefused(used, request, nowMs), undefined);
-  t.is(afterUse(used, request.machine), undefined, 'which is no further use');
+  t.is(findTokenProblem(used, request, nowMs), undefined);
+  t.is(recordTokenUse(used, request.machine), undefined, 'which is no further use');
 });
 
 test('another machine of the same name is another use, so that it can not take the place of the first by the same line', (t) => {
   const namesake = { ...request, machine: { name: 'm4', keys: { agent: { bus: 'UOTHER' } } } };
-  const once = afterUse({ ...record, replaces: 'm4' }, request.machine)!;
-  t.is(whyRefused(once, namesake, nowMs), 'the token was used already, by m4');
-  t.is(afterUse({ ...once, usesLeft: 5 }, namesake.machine)?.usesLeft, 4);
+  const once = recordTokenUse({ ...record, replaces: 'm4' }, request.machine)!;
+  t.is(findTokenProblem(once, namesake, nowMs), 'the token was used already, by m4');
+  t.is(recordTokenUse({ ...once, usesLeft: 5 }, namesake.machine)?.usesLeft, 4);
 });
 
 test('a token that was created while the clock was ahead does not stay usable for months', (t) => {
-  const lasting = (days: number) => whyRefused({ ...record, untilMs: nowMs + days * 86_400_000 }, request, nowMs);
+  const lasting = (days: number) => findTokenProblem({ ...record, untilMs: nowMs + days * 86_400_000 }, request, nowMs);
   t.is(lasting(7), undefined);
   t.regex(lasting(300)!, /clock was ahead/);
 });

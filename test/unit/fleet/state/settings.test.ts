@@ -7,15 +7,15 @@ import test, { type ExecutionContext } from 'ava';
 import { webhookConnection } from '../../../../server/auth/webhook-connection.js';
 import { settingCatalog } from '../../../../fleet/settings/setting-flags.js';
 import { checkSettings } from '../../../../fleet/settings/check-settings.js';
-import { FleetFolder } from '../../../../fleet/state/fleet-folder.js';
+import { FleetDirectory } from '../../../../fleet/state/fleet-directory.js';
 import { fleetPorts } from '../../../../fleet/install/init.js';
-import { settingHashes, settingsRefusal, workerSettings } from '../../../../fleet/settings/join-settings.js';
+import { settingHashes, findSettingsMismatch, workerSettings } from '../../../../fleet/settings/join-settings.js';
 import { nodePatch } from '../../../../fleet/settings/machine-settings.js';
 import { processSettings, withoutFiles } from '../../../../fleet/settings/process-settings.js';
 import { changeProblems } from '../../../../fleet/settings/setting-changes.js';
 import { embedFiles } from '../../../../fleet/settings/setting-files.js';
 import { settingsCredential } from '../../../../fleet/settings/settings-client.js';
-import { answerSettings } from '../../../../fleet/settings/settings-endpoint.js';
+import { handleSettingsRequest } from '../../../../fleet/settings/settings-endpoint.js';
 import type { Fleet } from '../../../../schemas/fleet/machines.js';
 import type { SettingFlags, SettingValues } from '../../../../schemas/fleet/settings.js';
 import { encryptionConfig } from '../../../harness/setting-samples.js';
@@ -114,7 +114,7 @@ test('audit settings stay in the files of earlier releases, and a cluster of tho
     'audit.flags': '--audit-policy=audit-policy.yaml\n',
     'audit-policy.yaml': 'old',
   });
-  const folder = new FleetFolder(path.join(directory, 'fleet.json'));
+  const folder = new FleetDirectory(path.join(directory, 'fleet.json'));
   folder.write({ ...fleet, authorizationMode: 'RBAC' });
   const flags = { '--authorization-mode': ['RBAC'], '--audit-policy': ['audit-policy.yaml'] };
   t.deepEqual(folder.readSettings(), { revision: 0, flags, files: { 'audit-policy.yaml': 'old' } });
@@ -155,14 +155,14 @@ test('a machine is refused if its version would ignore a setting, or if it expec
     knownFlags: ['--encryption-config'],
     expectedSettings: settingHashes(values),
   });
-  t.regex(settingsRefusal(old, true, settings, fleet) ?? '', /would ignore the cluster's --encryption-config/);
-  t.is(settingsRefusal(old, false, settings, fleet), undefined);
+  t.regex(findSettingsMismatch(old, true, settings, fleet) ?? '', /would ignore the cluster's --encryption-config/);
+  t.is(findSettingsMismatch(old, false, settings, fleet), undefined);
   t.is(
-    settingsRefusal(old, true, { ...embedFiles({ '--audit-policy': [auditPolicy] }), revision: 1 }, fleet),
+    findSettingsMismatch(old, true, { ...embedFiles({ '--audit-policy': [auditPolicy] }), revision: 1 }, fleet),
     undefined,
   );
-  t.is(settingsRefusal(expecting(encrypted('one')), true, settings, fleet), undefined);
-  t.regex(settingsRefusal(expecting(encrypted('two')), true, settings, fleet) ?? '', /another value/);
+  t.is(findSettingsMismatch(expecting(encrypted('one')), true, settings, fleet), undefined);
+  t.regex(findSettingsMismatch(expecting(encrypted('two')), true, settings, fleet) ?? '', /another value/);
 });
 
 test("a change of a machine's labels and taints leaves those of others alone", (t) => {
@@ -179,7 +179,7 @@ test("a change of a machine's labels and taints leaves those of others alone", (
 
 test('only a control-plane node reads or replaces all settings, and no file name is a path', async (t) => {
   const directory = directoryWith(t);
-  const folder = new FleetFolder(path.join(directory, 'fleet.json'));
+  const folder = new FleetDirectory(path.join(directory, 'fleet.json'));
   folder.writeSecret('redisAdmin', 'password');
   const accepted: unknown[] = [];
   const settings = { ...encrypted('one'), revision: 1 };
@@ -195,7 +195,7 @@ test('only a control-plane node reads or replaces all settings, and no file name
     });
     request.push(JSON.stringify(body));
     request.push(null);
-    return (await answerSettings(request, folder, follower))[0];
+    return (await handleSettingsRequest(request, folder, follower))[0];
   };
   const credential = settingsCredential(folder);
   t.deepEqual([await statusOf('GET'), await statusOf('PUT', 'Bearer other')], [403, 403]);

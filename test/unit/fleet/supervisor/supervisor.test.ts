@@ -1,5 +1,5 @@
 import test from 'ava';
-import { type Program, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
+import { type ProcessSpec, Supervisor } from '../../../../fleet/supervisor/supervisor.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 /** Programs that end when they are told to, or when the test says so. */
@@ -8,14 +8,14 @@ function aStage() {
   const done: string[] = [];
   const crash = new Map<string, () => void>();
   const launcher = {
-    writeFiles: ({ name }: Program) => void done.push(`files ${name}`),
-    start({ name }: Program) {
+    writeFiles: ({ name }: ProcessSpec) => void done.push(`files ${name}`),
+    start({ name }: ProcessSpec) {
       done.push(`start ${name}`);
       let end: (how: string) => void = () => {};
-      const ended = new Promise<string>((resolve) => (end = resolve));
+      const exited = new Promise<string>((resolve) => (end = resolve));
       crash.set(name, () => end('code 1'));
       return {
-        ended,
+        exited,
         kill(signal: string) {
           done.push(`${signal} ${name}`);
           end(signal);
@@ -29,7 +29,7 @@ function aStage() {
   return { clock, supervisor, taken, crash };
 }
 
-const program = (name: string, more: Partial<Program> = {}): Program => ({
+const program = (name: string, more: Partial<ProcessSpec> = {}): ProcessSpec => ({
   name,
   command: name,
   args: [],

@@ -1,12 +1,12 @@
 import test from 'ava';
-import { whyNotFinished } from '../../../../fleet/upgrade/finish-upgrade.js';
+import { findUpgradeBlocker } from '../../../../fleet/upgrade/finish-upgrade.js';
 
 const host = (name: string, format: number) => ({ role: 'host', name, format }) as const;
 
 test('an upgrade is finished only when every control machine has shown that it knows the format', (t) => {
   const machines = ['m1', 'm2'];
-  t.is(whyNotFinished(2, [host('m1', 2), host('m2', 3)], machines), undefined);
-  t.regex(whyNotFinished(2, [host('m1', 2), host('m2', 1)], machines)!, /format 2 is unknown to host m2:/);
+  t.is(findUpgradeBlocker(2, [host('m1', 2), host('m2', 3)], machines), undefined);
+  t.regex(findUpgradeBlocker(2, [host('m1', 2), host('m2', 1)], machines)!, /format 2 is unknown to host m2:/);
   const gateway = { role: 'gateway', name: 'm2', format: 2 } as const;
-  t.regex(whyNotFinished(2, [host('m1', 2), gateway], machines)!, /no host of m2 says its version/);
+  t.regex(findUpgradeBlocker(2, [host('m1', 2), gateway], machines)!, /no host of m2 says its version/);
 });

@@ -2,7 +2,7 @@ import { request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { createGunzip } from 'node:zlib';
 import test from 'ava';
-import { streamPair } from '../../../../bus/memory-stream.js';
+import { createStreamPair } from '../../../../bus/memory-stream.js';
 import { duplexOf } from '../../../../bus/stream-duplex.js';
 import { AgentEndpoints } from '../../../../node-agent/kubelet-api/agent-endpoints.js';
 import type { KnownPod } from '../../../../node-agent/kubelet-api/node-sample.js';
@@ -78,7 +78,7 @@ function anAgent() {
     },
   });
   const get = async (url: string, headers = {}) => {
-    const [near, far] = streamPair();
+    const [near, far] = createStreamPair();
     endpoints.serve(far);
     const response = await new Promise<import('node:http').IncomingMessage>((resolve, reject) => {
       request({ createConnection: () => duplexOf(near, 1), path: url, headers }, resolve)

@@ -1,0 +1,145 @@
+/**
+ * `troupe rights`: generates NATS and Redis users and permissions for a cluster's processes. The directory records the
+ * members, so later runs can add and remove some:
+ *
+ *     DIR/nats.d/accounts.conf    accounts of all clusters, included by nats-server
+ *     DIR/redis.d/users.acl       users of all clusters, redis-server's aclfile
+ *     DIR/redis-admin.password    for troupe.admin; redis-replica.password is for troupe.replica
+ *     DIR/<cluster>/members.json  the members
+ *     DIR/<cluster>/<role>.<name>/bus.nkey, store.password    one process's credentials
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { writeFileAtomicSync } from '../../../runtime/process/atomic-file.js';
+import { assertClusterName } from '../../../server/cluster/settings.js';
+import {
+  type Member,
+  type Members,
+  memberId,
+  parseMembers,
+  mergeMembers,
+  PermissionsError,
+} from '../../../fleet/permissions/members.js';
+import { natsAccount } from '../../../fleet/permissions/nats-account.js';
+import { serverUserLines, storeUserLine } from '../../../fleet/permissions/redis-users.js';
+import {
+  ensurePassword,
+  ensureUserKey,
+  makePrivateDirectory,
+  removeStaleSecrets,
+} from '../../../fleet/permissions/secret-files.js';
+
+/** The options as parsed by commander. */
+export interface PermissionsOptions {
+  readonly cluster: string;
+  readonly out: string;
+  readonly hosts?: string;
+  readonly gateways?: string;
+  readonly nodes?: string;
+  readonly operators?: string;
+  readonly remove?: string;
+  /** Unchanged if absent. */
+  readonly allowChaos?: boolean;
+}
+
+// Each file has its own directory, so that the directory can be mounted for its server: a mount of a single file would
+// keep showing the old file after it is replaced. The dot avoids a clash with cluster names.
+const accountsFile = path.join('nats.d', 'accounts.conf');
+const usersFile = path.join('redis.d', 'users.acl');
+const initialMembers: Members = { members: [{ role: 'operator', name: 'admin' }], allowChaos: false };
+
+/** Idempotent: existing secrets are kept. Throws PermissionsError or SettingsError. */
+export function runPermissionsCommand(options: PermissionsOptions): void {
+  const { cluster, out } = options;
+  const { members } = generatePermissions(options);
+  const count = (role: Member['role']) => members.filter((member) => member.role === role).length;
+  process.stdout.write(
+    `Permissions for cluster ${cluster}: ${count('host')} hosts, ${count('gateway')} gateways, ${count('agent')} nodes, ${count('operator')} operators.\n  NATS    ${path.join(out, accountsFile)}: add it with accounts { include … }, then run nats-server --signal reload\n  Redis   ${path.join(out, usersFile)}: set it as aclfile, then run ACL LOAD\n  Keys    ${path.join(out, cluster, '<role>.<name>')}: give bus.nkey and store.password only to that process\n`,
+  );
+}
+
+/** Throws PermissionsError or SettingsError. */
+export function generatePermissions(options: PermissionsOptions): Members {
+  const { cluster, out } = options;
+  assertClusterName(cluster);
+  const folder = path.join(out, cluster);
+  const before = existsSync(folder) ? readMembers(folder) : initialMembers;
+  const members = mergeMembers(before.members, membersFromFlags(options), options.remove?.split(',') ?? []);
+  const after = { members, allowChaos: options.allowChaos ?? before.allowChaos };
+  makePrivateDirectory(out);
+  makePrivateDirectory(folder);
+  const keys = new Map<string, string>(); // Cached, because each takes 13 ms to derive.
+  for (const member of members) keys.set(`${cluster}/${memberId(member)}`, makeSecrets(folder, member));
+  writeFileAtomicSync(path.join(folder, 'members.json'), `${JSON.stringify(after, undefined, 2)}\n`, 0o600);
+  writeServerFiles(out, keys);
+  removeStaleSecrets(folder, new Set(members.map(memberId)));
+  return after;
+}
+
+function membersFromFlags({ hosts, gateways, nodes, operators }: PermissionsOptions): Member[] {
+  return [
+    ...(hosts ? parseMembers('host', hosts, '--hosts') : []),
+    ...(gateways ? parseMembers('gateway', gateways, '--gateways') : []),
+    ...(nodes ? parseMembers('agent', nodes, '--nodes') : []),
+    ...(operators ? parseMembers('operator', operators, '--operators') : []),
+  ];
+}
+
+function readMembers(folder: string): Members {
+  const file = path.join(folder, 'members.json');
+  if (!existsSync(file)) return initialMembers;
+  try {
+    return JSON.parse(readFileSync(file, 'utf8')) as Members;
+  } catch (error) {
+    throw new PermissionsError(`failed to read ${file}: ${(error as Error).message}`);
+  }
+}
+
+function publicKeyOf(folder: string, member: Member): string {
+  return ensureUserKey(path.join(folder, memberId(member), 'bus.nkey')).publicKey;
+}
+
+function storePassword(folder: string, member: Member): string {
+  return ensurePassword(path.join(folder, memberId(member), 'store.password'));
+}
+
+/** Creates the member's missing secrets and returns its NATS public key. */
+function makeSecrets(folder: string, member: Member): string {
+  makePrivateDirectory(path.join(folder, memberId(member)));
+  if (reachesStore(member)) storePassword(folder, member);
+  return publicKeyOf(folder, member);
+}
+
+const reachesStore = (member: Member): member is Member & { role: 'host' | 'gateway' } =>
+  member.role === 'host' || member.role === 'gateway';
+
+/**
+ * Writes the server files for all clusters in the directory. They are world-readable, because they contain no secrets
+ * and the servers run as separate users.
+ */
+function writeServerFiles(out: string, keys: ReadonlyMap<string, string>): void {
+  const clusters = readdirSync(out, { withFileTypes: true })
+    .filter((entry) => existsSync(path.join(out, entry.name, 'members.json')))
+    .map(({ name }) => ({ cluster: name, folder: path.join(out, name), ...readMembers(path.join(out, name)) }));
+  for (const file of [accountsFile, usersFile]) mkdirSync(path.dirname(path.join(out, file)), { recursive: true });
+  const accounts = clusters.map(({ cluster, folder, ...members }) =>
+    natsAccount(
+      cluster,
+      members,
+      (member) => keys.get(`${cluster}/${memberId(member)}`) ?? publicKeyOf(folder, member),
+    ),
+  );
+  writeFileAtomicSync(path.join(out, accountsFile), accounts.join(''), 0o644);
+  const admin = ensurePassword(path.join(out, 'redis-admin.password'));
+  const replica = ensurePassword(path.join(out, 'redis-replica.password'));
+  const users = clusters.flatMap(({ cluster, folder, members }) =>
+    members
+      .filter(reachesStore)
+      .map((member) => storeUserLine(cluster, memberId(member), member.role, storePassword(folder, member))),
+  );
+  writeFileAtomicSync(
+    path.join(out, usersFile),
+    `${[...serverUserLines({ admin, replica }), ...users].join('\n')}\n`,
+    0o644,
+  );
+}

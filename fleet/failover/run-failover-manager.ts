@@ -1,0 +1,88 @@
+/**
+ * `troupe keeper`: runs this control-plane node's failover manager, which manages the Redis primary and the virtual
+ * IPs.
+ */
+import { LeasedAddresses } from '../../node-agent/network/leased-addresses/leased-addresses.js';
+import type { AddressName, VirtualIps } from './virtual-ips.js';
+import { FailoverManager } from './failover-manager.js';
+import { failoverTimings } from './failover-timings.js';
+import { RedisStoreServer } from './redis-store-server.js';
+import { livesUntilSignal } from '../../server/cluster/process-life.js';
+import { type ControlMachine, ownControl, type SharedAddress } from '../../schemas/fleet/machines.js';
+import type { Life } from '../../server/process/process-ports.js';
+import { ApiProbe } from './api-probe.js';
+import { FleetFile } from './fleet-file.js';
+import { restoreResets, suppressResets } from './suppress-resets.js';
+import { createEtcdRegister } from './create-etcd-register.js';
+
+export interface FailoverManagerOptions {
+  readonly fleet: string;
+  readonly data: string;
+}
+
+export function runFailoverManager({ fleet, data }: FailoverManagerOptions): Promise<void> {
+  return livesUntilSignal('keeper', data, (life) =>
+    manageFailover(new FleetFile(fleet, life.clock, life.logger), life),
+  );
+}
+
+async function manageFailover(file: FleetFile, { clock, logger, progress, ends }: Life): Promise<void> {
+  const { machine, ports, storeAddress, apiAddress } = file.fleet;
+  const own = ownControl(file.fleet);
+  if (!own) throw new Error(`${machine} is a worker node: the failover manager runs only on control-plane nodes`);
+  if (!storeAddress)
+    throw new Error('the fleet file has no storeAddress, the virtual IP that the failover manager requires');
+  const addresses = new LeasedAddresses({ clock, logger });
+  const server = new RedisStoreServer({ ...redisOf(file, own), machines: () => redisEndpoints(file), clock });
+  const api = apiAddress && new ApiProbe('127.0.0.1', ports.api, clock);
+  if (apiAddress) {
+    await suppressResets(apiAddress.address, ports.api).catch((error: Error) =>
+      logger.warn(
+        { error: error.message },
+        'failed to suppress TCP resets: connections may be refused briefly when the API moves',
+      ),
+    );
+    ends.push(() => restoreResets().catch(() => {}));
+  }
+  const running = new FailoverManager({
+    me: machine,
+    machines: () => file.fleet.controlMachines.map(({ name }) => name),
+    isLeaving: () => ownControl(file.fleet)?.isLeaving === true,
+    register: createEtcdRegister(file, clock),
+    server,
+    addresses: byName(addresses, { store: storeAddress, api: apiAddress }),
+    isApiAlive: () => api?.isAlive ?? false,
+    clock,
+    logger,
+  });
+  const finished = running.run();
+  ends.push(async () => {
+    running.stop();
+    await finished;
+    server.close();
+    addresses.close();
+  });
+  progress.say(`Failover manager on ${machine} is managing the store at ${storeAddress.address}.`);
+  await Promise.race([finished, addresses.ended.then((why) => Promise.reject(new Error(why)))]);
+}
+
+function byName(leased: LeasedAddresses, all: Readonly<Record<AddressName, SharedAddress | undefined>>): VirtualIps {
+  return {
+    renew: async (name, untilMs) =>
+      all[name] !== undefined && leased.hold(all[name], untilMs + failoverTimings.addressLifeMs),
+    release: async (name) => all[name] && leased.giveBack(all[name]),
+  };
+}
+
+/** Redis is reached at the machine's own address, which its certificate names. */
+function redisOf(file: FleetFile, { address }: ControlMachine) {
+  const password = file.secret('redisAdmin');
+  const username = password === undefined ? undefined : 'troupe.admin';
+  return { host: address, port: file.fleet.ports.redis, username, password, ca: file.secret('ca') };
+}
+
+function redisEndpoints({ fleet }: FleetFile) {
+  return new Map(
+    fleet.controlMachines.map(({ name, address }) => [name, { host: address, port: fleet.ports.redis }] as const),
+  );
+}

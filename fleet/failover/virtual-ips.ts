@@ -1,0 +1,16 @@
+/**
+ * The port for leased virtual IPs. The kernel removes an address when its lease expires, so a machine whose failover
+ * manager is dead, frozen or partitioned loses it automatically.
+ */
+
+export type AddressName = 'store' | 'api';
+
+export interface VirtualIps {
+  /**
+   * Holds the address for another `failoverTimings.addressLifeMs`. Does nothing if the lease would start after
+   * `untilMs` (monotonic time). Resolves with whether it was renewed.
+   */
+  renew(name: AddressName, untilMs: number): Promise<boolean>;
+  /** Resolves when this machine no longer has the address. */
+  release(name: AddressName): Promise<void>;
+}

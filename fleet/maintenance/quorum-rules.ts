@@ -1,0 +1,70 @@
+/**
+ * Decides whether a control-plane node can be drained, replaced, removed or used for recovery. Each rule returns a
+ * message for the user if not. Pure.
+ */
+import { CONTROL_MACHINES_MAX, type Fleet, hasKeepers, ownControl } from '../../schemas/fleet/machines.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { findExcludingPeer } from '../supervisor/peer-reports.js';
+
+/** The control-plane nodes in join order, and whether failover managers elect the Redis primary among them. */
+export interface ControlPlaneMembers {
+  readonly names: readonly string[];
+  readonly hasFailover: boolean;
+}
+
+export const controlPlaneOf = (fleet: Fleet): ControlPlaneMembers => ({
+  names: fleet.controlMachines.map(({ name }) => name),
+  hasFailover: hasKeepers(fleet),
+});
+
+/** Without failover managers, the first node is always the primary, regardless of how many replicas it has. */
+export const isFixedPrimary = (name: string, control: ControlPlaneMembers): boolean =>
+  !control.hasFailover && control.names[0] === name;
+
+/** `responding` lists the control-plane nodes that respond. A quorum needs both of the other two. */
+export function findDrainBlocker(
+  name: string,
+  control: ControlPlaneMembers,
+  responding: readonly string[],
+): string | undefined {
+  const lost = control.names.find((other) => other !== name && !responding.includes(other));
+  if (!control.hasFailover || lost === undefined) return undefined;
+  return `cannot take ${name} out of service: ${lost} is not responding, so the control plane would lose its quorum`;
+}
+
+export function findReplaceBlocker(name: string, control: ControlPlaneMembers): string | undefined {
+  if (!isFixedPrimary(name, control)) return undefined;
+  const move = `to move it, run \`${commandLine('backup', ['FILE'])}\` there and \`${commandLine('restore', ['FILE'])}\` on another machine`;
+  const recover = `; if it is lost, run \`${commandLine('store', ['recover'])}\` on another control-plane node`;
+  return `cannot replace ${name}, which runs the cluster's only Redis primary: ${move}${control.names.length > 1 ? recover : ''}`;
+}
+
+export function findRemoveBlocker(name: string, control: ControlPlaneMembers): string | undefined {
+  if (isFixedPrimary(name, control)) return `cannot remove ${name}: it runs the cluster's only Redis primary`;
+  if (!control.hasFailover || !control.names.includes(name)) return undefined;
+  return `cannot remove ${name}: with fewer than ${CONTROL_MACHINES_MAX} control-plane nodes, the cluster could not tolerate a failure. Use \`${commandLine('machines', ['replace', name])}\` instead`;
+}
+
+/**
+ * Returns why this node cannot recover the cluster on its own. `answers` holds the other control-plane nodes'
+ * responses.
+ */
+export function findRecoveryBlocker(fleet: Fleet, answers: ReadonlyMap<string, Fleet>): string | undefined {
+  const { machine } = fleet;
+  const control = controlPlaneOf(fleet);
+  if (!ownControl(fleet)) return `${machine} is a worker node: run this command on a surviving control-plane node`;
+  if (control.names.length === 1)
+    return `${machine} is already the only control-plane node: there is nothing to recover`;
+  const ahead = findExcludingPeer(fleet, answers);
+  if (ahead !== undefined)
+    return `${ahead} reports that ${machine} is no longer part of the cluster: run \`${commandLine('reset')}\` here and join again`;
+  const [responding] = answers.keys();
+  if (responding === undefined) return undefined;
+  if (control.hasFailover)
+    return `recovery is not needed: ${responding} is responding, and two of three control-plane nodes form a quorum. Replace the failed node with \`${commandLine('machines', ['replace', 'NAME'])}\``;
+  const primary = [machine, ...answers.keys()].find((name) => isFixedPrimary(name, control));
+  return (
+    primary &&
+    `recovery is not needed: ${primary} runs the Redis primary, and ${primary === machine ? responding : 'it'} is responding`
+  );
+}

@@ -1,0 +1,81 @@
+/**
+ * Issues the fleet CA (for NATS, Redis and the failover managers) and this machine's certificate. Both are created and
+ * renewed from local files before anything connects. Otherwise a cluster that was off for years would need its store to
+ * renew the certificates for reaching its store.
+ */
+import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import {
+  datedCertificate,
+  isValidAt,
+  type Lifetimes,
+  lifetimesOf,
+  needsRenewal,
+  validityOf,
+} from '../../gateway/access/dated-certificate.js';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Random } from '../../runtime/process/random.js';
+import { type Fleet, ownControl } from '../../schemas/fleet/machines.js';
+import type { FleetDirectory } from './fleet-directory.js';
+
+interface Ports {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly random: Random;
+}
+
+/** The SHA-256 hash of the CA's public key in hex, as embedded in join tokens. */
+export function hashCaKey(certificatePem: string): string {
+  const key = new X509Certificate(certificatePem).publicKey.export({ type: 'spki', format: 'der' });
+  return createHash('sha256').update(key).digest('hex');
+}
+
+/** Issues the certificates that are missing, due for renewal or lack an address. Returns whether any was issued. */
+export function ensureFleetCertificates(folder: FleetDirectory, fleet: Fleet, ports: Ports): boolean {
+  const days = lifetimesOf(fleet.certificateYears);
+  const isNewCa = ensureCa(folder, days, ports);
+  const names = namesOf(fleet);
+  const previousPem = storedPem(folder, 'certificate');
+  const issuer = { certificatePem: folder.secret('ca'), keyPem: folder.secret('caKey') };
+  if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'leaf', days, ports.clock.now())) {
+    const own = new X509Certificate(previousPem);
+    const isUsable =
+      own.verify(new X509Certificate(issuer.certificatePem).publicKey) &&
+      // A power cut between the two writes below leaves a key that does not match the certificate.
+      own.checkPrivateKey(createPrivateKey(folder.secret('key'))) &&
+      names.addresses.every((address) => own.checkIP(address) !== undefined);
+    if (isUsable) return isNewCa;
+  }
+  const request = { commonName: fleet.machine, ...names, use: 'peer', previousPem } as const;
+  const made = datedCertificate(request, days.leaf, ports, issuer);
+  folder.writeSecret('key', made.keyPem);
+  folder.writeSecret('certificate', made.certificatePem);
+  return true;
+}
+
+/** Whether the CA certificate or this node's certificate has expired or is not yet valid. */
+export const hasInvalidCertificate = (folder: FleetDirectory, nowMs: number): boolean =>
+  (['ca', 'certificate'] as const).some((name) => {
+    const pem = storedPem(folder, name);
+    return pem !== undefined && !isValidAt(validityOf(pem), nowMs);
+  });
+
+function ensureCa(folder: FleetDirectory, days: Lifetimes, ports: Ports): boolean {
+  const previousPem = storedPem(folder, 'ca');
+  if (previousPem !== undefined && !needsRenewal(validityOf(previousPem), 'ca', days, ports.clock.now())) return false;
+  const keyPem = previousPem === undefined ? undefined : folder.secret('caKey');
+  const request = { commonName: 'troupe-fleet-ca', use: 'ca', keyPem, previousPem } as const;
+  const made = datedCertificate(request, days.authority, ports);
+  folder.writeSecret('caKey', made.keyPem);
+  folder.writeSecret('ca', made.certificatePem);
+  return true;
+}
+
+const storedPem = (folder: FleetDirectory, name: 'ca' | 'certificate'): string | undefined =>
+  existsSync(folder.path(name)) ? folder.secret(name) : undefined;
+
+/** Every node's certificate includes the virtual IPs, because they can move to any node at any time. */
+function namesOf(fleet: Fleet) {
+  const shared = [fleet.storeAddress, fleet.apiAddress].flatMap((one) => one?.address ?? []);
+  const own = ownControl(fleet)?.address ?? [];
+  return { dnsNames: ['localhost', fleet.machine], addresses: [...new Set(['127.0.0.1', own, shared].flat())] };
+}

@@ -1,0 +1,136 @@
+/** Reads and writes `/etc/troupe`, which holds this machine's cluster configuration and secrets. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
+import { makeFolder } from '../../runtime/process/make-folder.js';
+import type { MachineRecord } from '../../schemas/fleet/machine-record.js';
+import { type Fleet, fleetIn, ownControl, secretsBeside } from '../../schemas/fleet/machines.js';
+import { type FleetSettings, isFleetSettings } from '../../schemas/fleet/settings.js';
+import { commandLine } from '../../server/process/command-line.js';
+import { type AuditFiles, auditFiles, parseAuditFiles, splitAuditFiles } from '../settings/audit-files.js';
+
+export class FleetDirectory {
+  readonly directory: string;
+
+  constructor(readonly file: string) {
+    this.directory = path.dirname(path.resolve(file));
+  }
+
+  get exists(): boolean {
+    return existsSync(this.file);
+  }
+
+  /** Throws one line with the cause and the fix. */
+  read(): Fleet {
+    if (!this.exists)
+      throw new Error(
+        `this machine is not part of a cluster: create one with \`${commandLine('init')}\`, or join one with \`${commandLine('join', ['TOKEN'])}\``,
+      );
+    try {
+      return fleetIn(readFileSync(this.file, 'utf8'));
+    } catch (error) {
+      throw new Error(`failed to read ${this.file}: ${(error as Error).message}`);
+    }
+  }
+
+  /** The file is world-readable, because it contains no secrets. */
+  write(fleet: Fleet): void {
+    makeFolder(this.directory, 0o755);
+    writeFileAtomicSync(this.file, `${JSON.stringify(fleet, undefined, 2)}\n`, 0o644);
+  }
+
+  /** Path of the admin kubeconfig, which exists on control-plane nodes. */
+  get kubeconfig(): string {
+    return path.join(this.directory, 'admin.kubeconfig');
+  }
+
+  path(name: keyof typeof secretsBeside): string {
+    return path.join(this.directory, secretsBeside[name]);
+  }
+
+  secret(name: keyof typeof secretsBeside): string {
+    return readFileSync(this.path(name), 'utf8').trim();
+  }
+
+  writeSecret(name: keyof typeof secretsBeside, text: string): void {
+    makeFolder(path.dirname(this.path(name)), 0o700);
+    writeFileAtomicSync(this.path(name), `${text.trim()}\n`, 0o600);
+  }
+
+  readAudit(): AuditFiles {
+    const names = Object.values(auditFiles).filter((name) => existsSync(path.join(this.directory, name)));
+    return Object.fromEntries(names.map((name) => [name, readFileSync(path.join(this.directory, name), 'utf8')]));
+  }
+
+  writeAudit(files: AuditFiles = {}): void {
+    for (const name of Object.values(auditFiles)) {
+      const text = files[name];
+      if (text !== undefined) writeFileAtomicSync(path.join(this.directory, name), text, 0o600);
+      else rmSync(path.join(this.directory, name), { force: true });
+    }
+  }
+
+  /** A cluster created by a release without fleet settings has only its audit files and its authorization mode. */
+  readSettings(): FleetSettings {
+    const audit = parseAuditFiles(this.readAudit());
+    const stored = existsSync(this.#settings) ? this.#storedSettings() : this.#settingsOfFleetFile();
+    return { ...stored, flags: { ...stored.flags, ...audit.flags }, files: { ...stored.files, ...audit.files } };
+  }
+
+  /** The revision is written last, so an interrupted change is fetched again. */
+  writeSettings(settings: FleetSettings): void {
+    const { audit, rest } = splitAuditFiles(settings);
+    this.writeAudit(audit);
+    writeFileAtomicSync(this.#settings, `${JSON.stringify({ ...settings, ...rest }, undefined, 2)}\n`, 0o600);
+  }
+
+  #storedSettings(): FleetSettings {
+    const text = readFileSync(this.#settings, 'utf8');
+    try {
+      const settings: unknown = JSON.parse(text);
+      if (isFleetSettings(settings)) return settings;
+    } catch {
+      // The parser's message would quote the file, which contains keys.
+    }
+    throw new Error(`${this.#settings} is damaged: copy it from a control-plane node, or restore a backup`);
+  }
+
+  #settingsOfFleetFile(): FleetSettings {
+    const fleet = this.read();
+    const mode = ownControl(fleet) && fleet.authorizationMode;
+    return { revision: 0, flags: mode ? { '--authorization-mode': [mode] } : {}, files: {} };
+  }
+
+  get #settings(): string {
+    return path.join(this.directory, 'settings.json');
+  }
+
+  /** The machine records as last read from the store. Servers need them before the store is available. */
+  readMachines(): readonly MachineRecord[] {
+    return JSON.parse(readFileSync(this.#machines, 'utf8'));
+  }
+
+  writeMachines(machines: readonly MachineRecord[]): void {
+    writeFileAtomicSync(this.#machines, `${JSON.stringify(machines, undefined, 2)}\n`, 0o600);
+  }
+
+  /**
+   * Set after `restore` and `store recover`: this node's list of control-plane nodes overrides the cluster's records.
+   */
+  get isAuthoritative(): boolean {
+    return existsSync(this.#authoritativeMarker);
+  }
+
+  set isAuthoritative(value: boolean) {
+    if (value) writeFileAtomicSync(this.#authoritativeMarker, '', 0o600);
+    else rmSync(this.#authoritativeMarker, { force: true });
+  }
+
+  get #authoritativeMarker(): string {
+    return path.join(this.directory, 'machines-decided');
+  }
+
+  get #machines(): string {
+    return path.join(this.directory, 'machines.json');
+  }
+}

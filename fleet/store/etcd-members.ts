@@ -1,0 +1,56 @@
+/** Updates etcd membership when a control-plane node is replaced or changes its address. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Clock } from '../../runtime/process/clock.js';
+import type { Fleet } from '../../schemas/fleet/machines.js';
+import { type FleetSource, createEtcdRegister } from '../failover/create-etcd-register.js';
+import { etcdPeerUrl } from '../failover/server-settings.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+
+/** etcd rejects membership changes until all members are connected, which may take a while after a previous change. */
+const timeoutMs = 30_000;
+const retryMs = 500;
+
+interface EtcdMemberDependencies {
+  readonly folder: FleetDirectory;
+  readonly fleet: () => Fleet;
+  readonly clock: Clock;
+}
+
+export const toFleetSource = (folder: FleetDirectory, fleet: () => Fleet = () => folder.read()): FleetSource => ({
+  get fleet() {
+    return fleet();
+  },
+  secret: (name) => folder.secret(name),
+});
+
+/**
+ * Adds the machine's etcd member and removes members that are no longer control-plane nodes. Rejects if no quorum
+ * accepts the change in time.
+ */
+export async function addEtcdMember(machine: string, { folder, fleet, clock }: EtcdMemberDependencies): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(folder, fleet), clock);
+  const { controlMachines, ports } = fleet();
+  const urlOf = ({ address }: Fleet['controlMachines'][0]) => etcdPeerUrl(address, ports);
+  const newMember = urlOf(controlMachines.find(({ name }) => name === machine)!);
+  return retry(clock, () => register.addMember(newMember, controlMachines.map(urlOf)));
+}
+
+/** Changes the address of this node's etcd member. Idempotent. Rejects if etcd has no quorum. */
+export function moveEtcdMember(address: string, { folder, fleet, clock }: EtcdMemberDependencies): Promise<void> {
+  const register = createEtcdRegister(toFleetSource(folder, fleet), clock);
+  const { machine, ports } = fleet();
+  return retry(clock, () => register.moveMember(machine, etcdPeerUrl(address, ports))).catch((error: Error) => {
+    throw new Error(`cannot update the etcd member ${machine}: ${error.message}. Run the command again`);
+  });
+}
+
+async function retry(clock: Clock, work: () => Promise<void>): Promise<void> {
+  // Unlike the clock's timers, this pause keeps the command's process alive.
+  for (const endMs = clock.monotonic() + timeoutMs; ; await pause(retryMs)) {
+    try {
+      return await work();
+    } catch (error) {
+      if (clock.monotonic() > endMs) throw error;
+    }
+  }
+}

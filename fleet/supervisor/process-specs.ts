@@ -1,0 +1,210 @@
+/** Defines the processes that run on a fleet machine, in start order. */
+import { totalmem } from 'node:os';
+import path from 'node:path';
+import type { MachineRecord, MachineRole } from '../../schemas/fleet/machine-record.js';
+import { type Fleet, hasKeepers, ownControl, servesApi, storeHost } from '../../schemas/fleet/machines.js';
+import type { SettingValues } from '../../schemas/fleet/settings.js';
+import { CONTROL_PLANE_LABEL } from '../../cli/flags/node-registration-flags.js';
+import { isNodeSetting } from '../settings/setting-flags.js';
+import { programOnPath } from '../../server/node/docker-engine.js';
+import { readFileSync } from 'node:fs';
+import { redisSettings, etcdConfig } from '../failover/server-settings.js';
+import type { FleetDirectory } from '../state/fleet-directory.js';
+import { keyFilesOf } from '../state/own-keys.js';
+import { mergeSettings, pickSettings, processSettings, withoutFiles } from '../settings/process-settings.js';
+import { hostIn, natsConfig, redisConfig, redisUsers, tlsFiles } from './server-files.js';
+import type { ProcessSpec } from './supervisor.js';
+
+/** The users that `init` and `join` create on control-plane nodes, so that no process can read another's secrets. */
+export const serviceUsers = {
+  redis: 'troupe-redis',
+  nats: 'troupe-nats',
+  host: 'troupe-host',
+  gateway: 'troupe-gateway',
+  voter: 'troupe-voter',
+} as const;
+
+const EXTRA_NAMES = '--apiserver-cert-extra-sans';
+/** Redis may use a quarter of the machine's memory. */
+const memoryShare = 4;
+
+/** Throws if one of the machine's key or certificate files is missing. */
+export function buildProcessSpecs(
+  folder: FleetDirectory,
+  fleet: Fleet,
+  machines: readonly MachineRecord[],
+  runtime: string | undefined,
+): ProcessSpec[] {
+  const settings = settingsInEffect(folder, fleet, machines);
+  const troupe = (role: TroupeRole, more: readonly string[]) => troupeSpec(folder, fleet, role, more, settings);
+  const agentFlags = [...(runtime ? ['--runtime', runtime] : []), '--yes'];
+  if (!ownControl(fleet)) return [troupe('agent', agentFlags)];
+  const api = ['--api', `0.0.0.0:${fleet.ports.api}`];
+  const years = fleet.certificateYears ? ['--certificate-years', String(fleet.certificateYears)] : [];
+  const durability = hasKeepers(fleet) ? ['--durability', 'replicated', '--replicas', '1'] : [];
+  return [
+    redisSpec(folder, fleet, machines),
+    natsSpec(folder, fleet, machines),
+    ...(hasKeepers(fleet) ? [etcdSpec(folder, fleet), failoverManagerSpec(folder, fleet)] : []),
+    troupe('host', [...durability, ...years]),
+    ...(servesApi(fleet) ? [troupe('gateway', [...api, ...years])] : []),
+    troupe('agent', [...agentFlags, `--node-labels=${CONTROL_PLANE_LABEL}=`]),
+  ];
+}
+
+/** The cluster's settings, overridden by this machine's own. */
+export function settingsInEffect(
+  folder: FleetDirectory,
+  fleet: Fleet,
+  machines: readonly MachineRecord[],
+): SettingValues {
+  const cluster = folder.readSettings();
+  const own = ownControl(fleet) ? machines.find(({ name }) => name === fleet.machine)?.settings : cluster.machineFlags;
+  return mergeSettings(cluster, pickSettings(withoutFiles(own), isNodeSetting));
+}
+
+/** The `--encryption-config` file that this machine's host reads, or undefined if the store is not encrypted. */
+export function encryptionConfigOf(folder: FleetDirectory): string | undefined {
+  const name = folder.readSettings().flags['--encryption-config']?.at(-1);
+  return name && path.resolve(folder.read().data, 'host', name);
+}
+
+/** Adds the API's virtual IP to the names in its certificate. */
+function withApiAddress({ flags, files }: SettingValues, { apiAddress }: Fleet): SettingValues {
+  const names = [...(apiAddress ? [apiAddress.address] : []), ...(flags[EXTRA_NAMES] ?? [])];
+  return { flags: names.length > 0 ? { ...flags, [EXTRA_NAMES]: names } : flags, files };
+}
+
+function natsSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
+  const own = path.join(fleet.data, 'nats');
+  return {
+    name: 'nats',
+    command: programOnPath('nats-server') ?? 'nats-server',
+    args: ['--config', path.join(own, 'nats.conf')],
+    user: serviceUsers.nats,
+    files: { ...certificateFiles(folder), 'nats.conf': natsConfig(fleet, machines, own) },
+    reload: 'SIGHUP',
+    stopSignal: 'SIGUSR2', // Lame duck mode: clients move to other servers gradually.
+  };
+}
+
+function redisSpec(folder: FleetDirectory, fleet: Fleet, machines: readonly MachineRecord[]): ProcessSpec {
+  const own = path.join(fleet.data, 'redis');
+  const passwords = { admin: folder.secret('redisAdmin'), replica: folder.secret('redisReplica') };
+  const place = { folder: own, data: own, memoryBytes: Math.floor(totalmem() / memoryShare) };
+  const redisCli = `redis-cli --no-auth-warning --user troupe.admin --tls --cacert ${own}/${tlsFiles.ca} -p ${fleet.ports.redis}`;
+  // Applies the failover settings to a server that was started before the cluster became highly available.
+  const changes = Object.entries(redisSettings).filter(([name]) => /^(repl|min)-/.test(name));
+  const sets = [['tls-cert-file', `${own}/${tlsFiles.certificate}`], ...changes];
+  const reloadCommands = ['ACL LOAD', ...sets.map(([name, value]) => `CONFIG SET ${name} ${value}`)].join('\\n');
+  return {
+    name: 'redis',
+    command: programOnPath('redis-server') ?? 'redis-server',
+    args: [path.join(own, 'redis.conf')],
+    user: serviceUsers.redis,
+    files: {
+      ...certificateFiles(folder),
+      'redis.conf': redisConfig(fleet, place, passwords),
+      'users.acl': redisUsers(fleet, machines, passwords),
+    },
+    reload: [
+      'sh',
+      '-c',
+      `printf '${reloadCommands}\\n' | REDISCLI_AUTH=$(cat '${folder.path('redisAdmin')}') ${redisCli}`,
+    ],
+  };
+}
+
+function etcdSpec(folder: FleetDirectory, fleet: Fleet): ProcessSpec {
+  const own = path.join(fleet.data, 'voter');
+  const tls = {
+    ca: path.join(own, tlsFiles.ca),
+    certificate: path.join(own, tlsFiles.certificate),
+    key: path.join(own, tlsFiles.key),
+  };
+  return {
+    name: 'voter',
+    command: programOnPath('etcd') ?? 'etcd',
+    args: ['--config-file', path.join(own, 'voter.json')],
+    user: serviceUsers.voter,
+    files: {
+      ...certificateFiles(folder),
+      'voter.json': etcdConfig(fleet, { data: path.join(own, 'etcd'), tls }),
+    },
+    // etcd rereads its certificate for each connection and learns of membership changes from its peers.
+    reload: ['true'],
+  };
+}
+
+/** Runs as root, because it adds the virtual IPs to this machine. */
+const failoverManagerSpec = (folder: FleetDirectory, { data }: Fleet): ProcessSpec => ({
+  name: 'keeper',
+  command: process.execPath,
+  args: [
+    ...process.execArgv,
+    process.argv[1]!,
+    'keeper',
+    '--fleet',
+    path.resolve(folder.file),
+    '--data',
+    path.join(data, 'keeper'),
+  ],
+  // It reads the machine's certificates only at startup. Listing them here restarts it when they change.
+  files: certificateFiles(folder),
+});
+
+const certificateFiles = (folder: FleetDirectory): Readonly<Record<string, string>> => ({
+  [tlsFiles.ca]: `${folder.secret('ca')}\n`,
+  [tlsFiles.certificate]: `${folder.secret('certificate')}\n`,
+  [tlsFiles.key]: `${folder.secret('key')}\n`,
+});
+
+type TroupeRole = Exclude<MachineRole, 'operator'>;
+
+function troupeSpec(
+  folder: FleetDirectory,
+  fleet: Fleet,
+  role: TroupeRole,
+  more: readonly string[],
+  all: SettingValues,
+): ProcessSpec {
+  const { cluster, machine, ports, controlMachines, data } = fleet;
+  const name = role === 'agent' ? 'node' : role;
+  const place = path.join(data, name);
+  const keys = keyFilesOf(folder.directory, role);
+  // A control-plane process connects to its local NATS server and discovers the others from it, so it needs no restart
+  // when nodes are added.
+  const own = ownControl(fleet);
+  const servers = own ? [own] : controlMachines;
+  const bus = servers.map(({ address }) => `tls://${hostIn(address)}:${ports.nats}`).join(',');
+  const isAgent = role === 'agent';
+  const file = (short: string) => path.join(place, short);
+  const toStore = {
+    store: `rediss://${cluster}.${role}.${machine}@${hostIn(storeHost(fleet))}:${ports.redis}`,
+    'store-password-file': file('store.password'),
+    'store-ca-file': file(tlsFiles.ca),
+  };
+  const flags = {
+    cluster,
+    name: machine,
+    data: place,
+    bus,
+    'bus-nkey-file': file('bus.nkey'),
+    'ca-file': file(tlsFiles.ca),
+    ...(isAgent ? {} : toStore),
+  };
+  const settings = processSettings(withApiAddress(all, fleet), name, place);
+  const flagArgs = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
+  return {
+    name,
+    command: process.execPath,
+    args: [...process.execArgv, process.argv[1]!, name, ...flagArgs, ...more, ...settings.args],
+    ...(isAgent ? {} : { user: serviceUsers[role] }),
+    files: {
+      [tlsFiles.ca]: `${folder.secret('ca')}\n`,
+      'bus.nkey': readFileSync(keys.bus, 'utf8'),
+      ...(isAgent ? {} : { 'store.password': readFileSync(keys.store, 'utf8') }),
+      ...settings.files,
+    },
+  };
+}

@@ -1,0 +1,90 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test, { type ExecutionContext } from 'ava';
+import { generatePermissions, type PermissionsOptions } from '../../../../../cli/commands/permissions/main.js';
+
+function folder(t: ExecutionContext): {
+  out: string;
+  make: (options: Partial<PermissionsOptions>) => string[];
+  read: (file: string) => string;
+} {
+  const out = mkdtempSync(path.join(tmpdir(), 'troupe-rights-'));
+  t.teardown(() => rmSync(out, { recursive: true }));
+  const make = (options: Partial<PermissionsOptions>) =>
+    generatePermissions({ cluster: 'prod', out, ...options }).members.map(({ role, name }) => `${role} ${name}`);
+  return { out, make, read: (file) => readFileSync(path.join(out, file), 'utf8') };
+}
+
+test('a second run keeps every secret, adds who is named, and takes from who is removed key, rights and password', (t) => {
+  const { out, make, read } = folder(t);
+  make({ hosts: '2', gateways: '1', nodes: 'a,b' });
+  const secrets = () =>
+    ['prod/host.host-1/bus.nkey', 'prod/host.host-1/store.password', 'redis-admin.password'].map(read);
+  const before = secrets();
+  t.deepEqual(make({ nodes: 'c', remove: 'node.a,host.host-2' }), [
+    'gateway gateway-1',
+    'host host-1',
+    'agent b',
+    'agent c',
+    'operator admin',
+  ]);
+  t.deepEqual(secrets(), before);
+  t.deepEqual(readdirSync(path.join(out, 'prod')), [
+    'gateway.gateway-1',
+    'host.host-1',
+    'members.json',
+    'node.b',
+    'node.c',
+    'operator.admin',
+  ]);
+  for (const file of ['nats.d/accounts.conf', 'redis.d/users.acl']) {
+    t.true(read(file).includes('host.host-1'));
+    t.false(read(file).includes('host.host-2'));
+  }
+});
+
+test('only their owner may read secrets, no secret is in what the servers read, and agents have no password of Redis', (t) => {
+  const { out, make, read } = folder(t);
+  make({ hosts: '1', nodes: 'a' });
+  const secrets = readdirSync(out, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /\.(nkey|password)$/.test(name),
+  );
+  t.deepEqual(secrets.toSorted(), [
+    'prod/host.host-1/bus.nkey',
+    'prod/host.host-1/store.password',
+    'prod/node.a/bus.nkey',
+    'prod/operator.admin/bus.nkey',
+    'redis-admin.password',
+    'redis-replica.password',
+  ]);
+  for (const name of secrets) {
+    t.is(statSync(path.join(out, name)).mode & 0o777, 0o600, name);
+    for (const file of ['nats.d/accounts.conf', 'redis.d/users.acl'])
+      t.false(read(file).includes(read(name).trim()), name);
+  }
+});
+
+test('one folder serves several clusters, each in an account of its own, and allowed faults stay allowed until they are not', (t) => {
+  const { make, read } = folder(t);
+  make({ hosts: '1', allowChaos: true });
+  make({ cluster: 'test', hosts: '1' });
+  make({ hosts: '2' });
+  t.deepEqual(read('nats.d/accounts.conf').match(/^"\w+": \{$/gm), ['"prod": {', '"test": {']);
+  t.is(read('redis.d/users.acl').match(/~\{test\/\*/g)?.length, 1);
+  t.regex(read('nats.d/accounts.conf'), /"prod\.admin\.>","prod\.chaos","prod\.chaos\.>"/);
+  make({ allowChaos: false });
+  t.notRegex(read('nats.d/accounts.conf'), /allow: \[[^\]]*"prod\.chaos"/);
+});
+
+test('what is no name, no number and no member is refused before anything is written', (t) => {
+  const { out, make } = folder(t);
+  const refused = (options: Partial<PermissionsOptions>, message: RegExp) => t.throws(() => make(options), { message });
+  refused({ nodes: 'a,b c' }, /--nodes "b c" is no name/);
+  refused({ nodes: '../../etc' }, /is no name/);
+  refused({ hosts: 'host-1:5' }, /--hosts "host-1:5" is no name: use lower-case letters, digits, dashes and dots$/);
+  refused({ nodes: '20000' }, /at most 10000/);
+  refused({ cluster: 'a.b' }, /--cluster "a\.b" is no name/);
+  refused({ remove: 'node.x' }, /--remove node\.x: there is no such member; there are operator\.admin/);
+  t.deepEqual(readdirSync(out), []);
+});

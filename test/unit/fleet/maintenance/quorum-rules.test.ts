@@ -1,0 +1,65 @@
+import test from 'ava';
+import {
+  controlPlaneOf,
+  isFixedPrimary,
+  findRecoveryBlocker,
+  findRemoveBlocker,
+  findReplaceBlocker,
+  findDrainBlocker,
+} from '../../../../fleet/maintenance/quorum-rules.js';
+import type { Fleet } from '../../../../schemas/fleet/machines.js';
+
+const all = ['m1', 'm2', 'm3'];
+const aFleet = (machine: string, more: Partial<Fleet> = {}): Fleet => ({
+  format: 1,
+  cluster: 'prod',
+  clusterId: 'a1',
+  machine,
+  data: '/nowhere',
+  controlMachines: all.map((name, index) => ({ name, address: `10.0.0.${index + 1}` })),
+  ports: { redis: 1, nats: 2, natsRoutes: 3, api: 4, join: 5, keeper: 6 },
+  ...more,
+});
+const shared = { storeAddress: { address: '10.0.0.100', interface: 'eth0' } };
+const kept = controlPlaneOf(aFleet('m1', shared));
+const unkept = controlPlaneOf(aFleet('m1'));
+const saidBy = (...fleets: readonly Fleet[]) => new Map(fleets.map((fleet) => [fleet.machine, fleet]));
+
+test('keepers can spare a machine while the two others answer, whether it does so itself or not', (t) => {
+  t.is(findDrainBlocker('m1', kept, ['m2', 'm3']), undefined);
+  t.is(findDrainBlocker('m1', kept, ['m1', 'm2']), "m3 doesn't answer, and without it m1 can't be spared for a moment");
+  t.is(findDrainBlocker('m3', kept, ['m1', 'm2']), undefined);
+});
+
+test('without a shared address the first of three machines has the only master, and is neither replaced nor removed', (t) => {
+  t.deepEqual(
+    all.map((name) => isFixedPrimary(name, unkept)),
+    [true, false, false],
+  );
+  t.regex(findReplaceBlocker('m1', unkept)!, /^m1 has the only master.*store recover/);
+  t.regex(findRemoveBlocker('m1', unkept)!, /nothing goes on without it/);
+  t.is(findReplaceBlocker('m3', unkept), undefined);
+  t.is(findRemoveBlocker('m3', unkept), undefined);
+});
+
+test('with keepers each of the three may be replaced, and none removed', (t) => {
+  for (const name of all) {
+    t.is(findReplaceBlocker(name, kept), undefined);
+    t.regex(findRemoveBlocker(name, kept)!, new RegExp(`machines replace ${name}`));
+  }
+});
+
+test('without keepers a machine may go on alone where the master is lost, though the third answers', (t) => {
+  t.is(findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'))), undefined);
+  t.regex(findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'), aFleet('m1')))!, /^m1 has .* nothing is lost/);
+  t.regex(findRecoveryBlocker(aFleet('m1'), saidBy(aFleet('m3')))!, /^m1 has .* m3 answers: nothing is lost/);
+});
+
+test('no second machine goes on alone after another one has', (t) => {
+  t.regex(findRecoveryBlocker(aFleet('m3'), saidBy(aFleet('m2', { era: 1 })))!, /^m2 has gone on without m3 already/);
+});
+
+test('with keepers a machine goes on alone only where both others are lost', (t) => {
+  t.is(findRecoveryBlocker(aFleet('m2', shared), saidBy()), undefined);
+  t.regex(findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared)))!, /^m3 answers: two of three/);
+});

@@ -1,0 +1,32 @@
+import test from 'ava';
+import { type LocalStoreCopy, describeDataLoss } from '../../../../fleet/store/data-loss.js';
+import type { FleetView } from '../../../../fleet/failover/view.js';
+
+const members = ['m1', 'm2', 'm3'];
+const reign: FleetView = {
+  number: 7,
+  members,
+  store: { kind: 'reign', owner: 'm1', beat: 4, basis: 5, isOpen: true, fenceMs: 0 },
+};
+const election: FleetView = {
+  number: 8,
+  members,
+  store: { kind: 'election', last: 7, basis: 5, deposed: 'm1', fenceMs: 0, answers: {} },
+};
+const copy = (more: Partial<LocalStoreCopy>): LocalStoreCopy => ({
+  machine: 'm3',
+  view: reign,
+  mark: { term: 7, stream: 'x' },
+  lastWrite: new Date(0),
+  ...more,
+});
+
+test('whoever decides hears whether the copy that is left has all, all but the last moments, or is old', (t) => {
+  const last = /followed the last master, m1, and its last write is of 1970-01-01T00:00:00.000Z: what the others/;
+  t.regex(describeDataLoss(copy({})), last);
+  t.regex(describeDataLoss(copy({ view: election })), last);
+  t.regex(describeDataLoss(copy({ machine: 'm1' })), /everything that was acknowledged is there/);
+  for (const mark of [undefined, { term: 3, stream: 'x' }])
+    t.regex(describeDataLoss(copy({ mark })), /is OLD: .* a newer copy may be on m1/);
+  t.regex(describeDataLoss(copy({ view: undefined, mark: undefined })), /followed the first machine/);
+});
