@@ -5,7 +5,7 @@ import type { Target } from '../harness/target.js';
 import type { BodyKind } from '../load/bodies.js';
 import type { CreateResult, CreateRun } from '../load/create-load.js';
 import { H2Connection } from '../load/h2-connection.js';
-import { PodCounter } from '../load/pod-counter.js';
+import { PodCounter, READY } from '../load/pod-counter.js';
 import { post, remove } from '../load/request.js';
 import type { VerbResult, VerbRun } from '../load/verb-load.js';
 import { deployment, deployments, replicas } from '../parts/rollout.js';
@@ -104,7 +104,7 @@ export async function getting(
 export async function rollingOut(root: string): Promise<Session> {
   const server = await ReleasedServer.start(root, { nodes: 20 });
   const connection = await H2Connection.open(server.target);
-  const pods = new PodCounter(connection);
+  const pods = new PodCounter(connection, READY);
   let count = 0;
   const rollOut = async () => {
     await post(connection, deployments, deployment(`web-${++count}`));

@@ -5,11 +5,10 @@ import path from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { median } from '../harness/distribution.js';
-import { cpuMs } from '../harness/process-facts.js';
 import { type Figure, ms } from '../harness/report.js';
-import { TroupeServer } from '../harness/troupe-server.js';
+import { SimulatedCluster } from '../harness/simulated-cluster.js';
 import { H2Connection } from '../load/h2-connection.js';
-import { PodCounter } from '../load/pod-counter.js';
+import { PodCounter, READY } from '../load/pod-counter.js';
 import { deployment } from './rollout.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
@@ -23,34 +22,35 @@ export async function firstApply(say: (text: string) => void): Promise<readonly 
   const all = Object.entries(moments).map(([name, waitMs]) => ({ name, waitMs, times: new Array<number>() }));
   for (let round = 1; round <= rounds; round++)
     for (const { name, waitMs, times } of all) {
-      const troupe = await TroupeServer.start({ nodes });
+      const troupe = await SimulatedCluster.start(nodes);
       try {
         await pause(waitMs);
-        const before = cpuMs(troupe.pid);
-        const boundMs = await untilBound(troupe);
-        times.push(boundMs);
-        say(`round ${round}, ${name}: bound after ${ms(boundMs)}, with ${ms(cpuMs(troupe.pid) - before)} of CPU`);
+        const before = troupe.cpuMs();
+        const readyMs = await untilReady(troupe);
+        times.push(readyMs);
+        say(`round ${round}, ${name}: ready after ${ms(readyMs)}, with ${ms(troupe.cpuMs() - before)} of CPU`);
       } finally {
         await troupe.stop();
       }
     }
   return all.map(({ name, times }) => ({
-    name: `kubectl apply of ${pods} replicas on ${nodes} new nodes, ${name}: all bound`,
+    name: `kubectl apply of ${pods} replicas on ${nodes} new nodes, ${name}: all ready`,
     value: ms(median(times)),
     note: `from ${ms(Math.min(...times))} to ${ms(Math.max(...times))}`,
   }));
 }
 
-async function untilBound({ target, dataFolder, kubeconfig }: TroupeServer): Promise<number> {
-  const file = path.join(dataFolder, 'large.json');
+async function untilReady({ target, kubeconfig }: SimulatedCluster): Promise<number> {
+  const directory = path.dirname(kubeconfig);
+  const file = path.join(directory, 'large.json');
   writeFileSync(file, JSON.stringify(deployment('large', pods)));
   const connection = await H2Connection.open(target);
-  const bound = new PodCounter(connection, '"nodeName":"');
-  const cache = path.join(dataFolder, 'kubectl');
+  const ready = new PodCounter(connection, READY);
+  const cache = path.join(directory, 'kubectl');
   const startedAt = performance.now();
   await promisify(execFile)('kubectl', ['--kubeconfig', kubeconfig, '--cache-dir', cache, 'apply', '-f', file]);
-  await bound.until(pods);
-  const boundMs = performance.now() - startedAt;
+  await ready.until(pods);
+  const readyMs = performance.now() - startedAt;
   connection.close();
-  return boundMs;
+  return readyMs;
 }

@@ -1,8 +1,7 @@
 /** Deployments of ever more pods on 5,000 simulated nodes: what a pod costs must not depend on how many there are. */
 import { median } from '../harness/distribution.js';
-import { cpuMs } from '../harness/process-facts.js';
 import { type Figure, ms } from '../harness/report.js';
-import { TroupeServer } from '../harness/troupe-server.js';
+import { SimulatedCluster } from '../harness/simulated-cluster.js';
 import { H2Connection } from '../load/h2-connection.js';
 import { ObjectCounter } from '../load/object-counter.js';
 import { PodCounter } from '../load/pod-counter.js';
@@ -20,20 +19,20 @@ interface Grown {
   readonly boundMs: number;
   /** Until the Deployment says that all are ready. */
   readonly readyMs: number;
-  /** The CPU time that the server took until then. */
+  /** The CPU time that the control plane took until then. */
   readonly cpuMs: number;
 }
 
 export async function growth(say: (text: string) => void): Promise<readonly Figure[]> {
   const all: Grown[] = [];
   for (let round = 1; round <= rounds; round++) {
-    const troupe = await TroupeServer.start({ nodes });
+    const troupe = await SimulatedCluster.start(nodes);
     try {
       await grow(troupe, first); // Until then most of its code isn't optimized.
       for (const pods of sizes) {
         const grown = await grow(troupe, pods);
         all.push(grown);
-        say(`round ${round}: ${pods} pods bound after ${ms(grown.boundMs)}, ${ms(grown.cpuMs / pods)} of CPU each`);
+        say(`round ${round}: ${pods} pods ready after ${ms(grown.readyMs)}, ${ms(grown.cpuMs / pods)} of CPU each`);
       }
     } finally {
       await troupe.stop();
@@ -42,18 +41,18 @@ export async function growth(say: (text: string) => void): Promise<readonly Figu
   return sizes.map((pods) => figureOf(pods, all));
 }
 
-async function grow(troupe: TroupeServer, pods: number): Promise<Grown> {
+async function grow(troupe: SimulatedCluster, pods: number): Promise<Grown> {
   const connection = await H2Connection.open(troupe.target);
   const name = `grown-${pods}`;
   const bound = new PodCounter(connection, '"nodeName":"');
   const running = new ObjectCounter(connection, deployments, [`"readyReplicas":${pods}`]);
-  const before = cpuMs(troupe.pid);
+  const before = troupe.cpuMs();
   const startedAt = performance.now();
   await post(connection, deployments, deployment(name, pods));
   await bound.until(pods);
   const boundMs = performance.now() - startedAt;
   await running.until(1);
-  const [readyMs, spentMs] = [performance.now() - startedAt, cpuMs(troupe.pid) - before];
+  const [readyMs, spentMs] = [performance.now() - startedAt, troupe.cpuMs() - before];
   await remove(connection, `${deployments}/${name}?propagationPolicy=Background`);
   await bound.until(0);
   connection.close();
@@ -66,12 +65,12 @@ function figureOf(pods: number, all: readonly Grown[]): Figure {
   const costs = (count: number) => all.filter((grown) => grown.pods === count).map((grown) => grown.cpuMs / count);
   const each = median(costs(pods));
   return {
-    name: `Deployment of ${pods} on ${nodes} nodes: all bound`,
-    value: ms(median(own.map(({ boundMs }) => boundMs))),
+    name: `Deployment of ${pods} on ${nodes} nodes: all ready`,
+    value: ms(median(own.map(({ readyMs }) => readyMs))),
     ...(pods !== first && {
       limit: `${ms(median(costs(first)))} a pod of ${first}`,
       ratio: each / median(costs(first)),
     }),
-    note: `all ready after ${ms(median(own.map(({ readyMs }) => readyMs)))}, with ${ms(each)} of CPU a pod`,
+    note: `all bound after ${ms(median(own.map(({ boundMs }) => boundMs)))}; ${ms(each)} of control-plane CPU per pod`,
   };
 }

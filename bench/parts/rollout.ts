@@ -1,11 +1,9 @@
-/** A Deployment of 1,000 simulated pods, from its creation until all run. Every state of every pod is committed on the way, so bare commits are the limit. */
-import type { LmdbResult, LmdbRun } from '../bare/lmdb-commits.js';
+/** A Deployment of 1,000 simulated pods, from its creation until all are ready. Every state of every pod is committed on the way, so bare commits are the limit. */
 import { distributionOf, median } from '../harness/distribution.js';
-import { Program } from '../harness/program.js';
 import { type Figure, ms, perSecond } from '../harness/report.js';
-import { TroupeServer } from '../harness/troupe-server.js';
+import { SimulatedCluster } from '../harness/simulated-cluster.js';
 import { H2Connection } from '../load/h2-connection.js';
-import { PodCounter } from '../load/pod-counter.js';
+import { PodCounter, READY } from '../load/pod-counter.js';
 import { post, remove } from '../load/request.js';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
@@ -17,15 +15,13 @@ const podBytes = 3_000;
 export const deployments = '/apis/apps/v1/namespaces/default/deployments';
 
 export async function rollout(say: (text: string) => void): Promise<readonly Figure[]> {
-  const troupe = await TroupeServer.start({ nodes });
-  const lmdb = Program.start('bare/lmdb-commits');
+  const troupe = await SimulatedCluster.start(nodes);
   const connection = await H2Connection.open(troupe.target);
   try {
-    const pods = new PodCounter(connection);
+    const pods = new PodCounter(connection, READY);
     const [tookMs, bare, ages]: [number[], number[], number[]] = [[], [], []];
     for (let round = 0; round < rounds; round++) {
-      const run: LmdbRun = { bodyBytes: podBytes, inFlight: 64, measuredMs: 2_000 };
-      bare.push((await lmdb.ask<LmdbResult>(run)).perSecond / commitsPerPod);
+      bare.push((await troupe.measureBareCommits(podBytes)) / commitsPerPod);
       const startedAt = performance.now();
       await post(connection, deployments, deployment(`web-${round}`));
       await pods.until(replicas);
@@ -38,7 +34,7 @@ export async function rollout(say: (text: string) => void): Promise<readonly Fig
     return figuresOf(tookMs, bare, ages);
   } finally {
     connection.close();
-    await Promise.all([lmdb.stop(), troupe.stop()]);
+    await troupe.stop();
   }
 }
 
@@ -66,7 +62,7 @@ function figuresOf(tookMs: readonly number[], bare: readonly number[], ages: num
   const rates = tookMs.map((took) => (replicas / took) * 1000);
   return [
     {
-      name: `Deployment of ${replicas}: all Running`,
+      name: `Deployment of ${replicas}: all ready`,
       value: ms(median(tookMs)),
       p50: ms(spread.p50),
       p99: ms(spread.p99),
@@ -75,7 +71,7 @@ function figuresOf(tookMs: readonly number[], bare: readonly number[], ages: num
     {
       name: `Deployment of ${replicas}: pods`,
       value: perSecond(median(rates)),
-      limit: `${perSecond(median(bare))} LMDB`,
+      limit: `${perSecond(median(bare))} Redis`,
       ratio: median(rates.map((rate, i) => rate / bare[i]!)),
       note: `limit: ${commitsPerPod} commits a pod`,
     },

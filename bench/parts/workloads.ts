@@ -1,10 +1,10 @@
 /** What the controllers of workloads are asked most, beside what the commits alone cost, and beside Kubernetes' own where its programs are on the PATH. */
-import type { LmdbResult, LmdbRun } from '../bare/lmdb-commits.js';
 import { commitsOf } from '../harness/commits.js';
 import { median } from '../harness/distribution.js';
 import { cpuMs, memoryOf } from '../harness/process-facts.js';
 import { Program } from '../harness/program.js';
 import { type Figure, ms } from '../harness/report.js';
+import { SimulatedCluster } from '../harness/simulated-cluster.js';
 import type { Target } from '../harness/target.js';
 import { TroupeServer } from '../harness/troupe-server.js';
 import { KubernetesCluster, missingPrograms } from '../kubernetes/kubernetes-cluster.js';
@@ -15,7 +15,7 @@ import { type Workload, workloadsOf } from '../load/workloads.js';
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 3);
 const scale = { jobs: 1_000, members: 200, nodes: Number(process.env['BENCH_NODES'] ?? 5_000) };
 const podBytes = 3_000;
-const WITH_STAND_INS = '  with the kubelets that Kubernetes has here';
+const WITH_STAND_INS = '  single process, with stand-in kubelets';
 
 /** Troupe or Kubernetes. */
 interface Cluster {
@@ -44,8 +44,9 @@ export async function workloads(say: (text: string) => void): Promise<readonly F
   const [ours, alike, theirs, bare]: [Life[], Life[], Life[], number[]] = [[], [], [], []];
   for (let round = 1; round <= rounds; round++) {
     const sayOf = (who: string) => (text: string) => say(`round ${round}, ${who}: ${text}`);
-    bare.push(await bareRate());
-    ours.push(await live(await startTroupe(), sayOf('Troupe')));
+    const troupe = await SimulatedCluster.start(scale.nodes);
+    bare.push(await troupe.measureBareCommits(podBytes));
+    ours.push(await live(troupe, sayOf('Troupe')));
     alike.push(await live(await startWithStandIns(), sayOf('Troupe with stand-ins')));
     if (missing.length === 0) theirs.push(await live(await KubernetesCluster.start(scale.nodes), sayOf('Kubernetes')));
   }
@@ -59,19 +60,6 @@ export async function workloads(say: (text: string) => void): Promise<readonly F
     memoryFigure('memory after all that (PSS)', ours, theirs),
     memoryFigure(WITH_STAND_INS, alike, theirs),
   ];
-}
-
-async function bareRate(): Promise<number> {
-  const lmdb = Program.start('bare/lmdb-commits');
-  const run: LmdbRun = { bodyBytes: podBytes, inFlight: 64, measuredMs: 2_000 };
-  const { perSecond } = await lmdb.ask<LmdbResult>(run);
-  await lmdb.stop();
-  return perSecond;
-}
-
-async function startTroupe(): Promise<Cluster> {
-  const troupe = await TroupeServer.start({ nodes: scale.nodes });
-  return { target: troupe.target, pids: [troupe.pid], stop: () => troupe.stop() };
 }
 
 /** Its control plane alone, as that of Kubernetes is measured: with the same stand-ins for kubelets, of which no heartbeats are expected. */
@@ -122,7 +110,7 @@ function medianOf(lives: readonly Life[], workload: number): Spent {
 function besideCommits(name: string, { tookMs, cpuMs: spentMs, commits }: Spent, barePerSecond: number): Figure {
   const bareMs = (commits / barePerSecond) * 1_000;
   const note = `${ms(spentMs)} of CPU; limit: ${commits} commits`;
-  return { name, value: ms(tookMs), limit: `${ms(bareMs)} LMDB`, ratio: bareMs / tookMs, note };
+  return { name, value: ms(tookMs), limit: `${ms(bareMs)} Redis`, ratio: bareMs / tookMs, note };
 }
 
 /** The ratio says how many times as fast Troupe is. */
