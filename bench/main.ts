@@ -29,12 +29,15 @@ async function main(args: readonly string[]): Promise<void> {
   const { values, positionals: asked } = parseArgs({
     args: [...args],
     allowPositionals: true,
-    options: { beside: { type: 'string' }, limit: { type: 'string', default: '5' } },
+    options: { beside: { type: 'string' }, limit: { type: 'string' } },
   });
   if (values.beside === undefined) return besideBareLimits(asked);
   const { beside } = await import('./beside/main.js');
   const { besideParts } = await import('./beside/parts.js');
-  const options = { commit: values.beside, limitPercent: Number(values.limit) };
+  const options = {
+    commit: values.beside,
+    limitPercent: values.limit === undefined ? undefined : Number(values.limit),
+  };
   if (!areKnown(asked, besideParts)) return;
   if (!(await beside(asked, options, (text) => process.stderr.write(`${text}\n`)))) process.exitCode = 1;
 }

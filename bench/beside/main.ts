@@ -8,8 +8,8 @@ import { type BesidePart, besideParts, type Measured, type Session } from './par
 
 export interface BesideOptions {
   readonly commit: string;
-  /** How much worse than the other build is allowed, in %. */
-  readonly limitPercent: number;
+  /** How much worse than the other build is allowed, in %. Without it the ratios are only reported. */
+  readonly limitPercent: number | undefined;
 }
 
 const roundsMin = 5;
@@ -32,7 +32,7 @@ export async function beside(
 ): Promise<boolean> {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
   const other = buildOf(commit, say);
-  const limit = 1 + limitPercent / 100;
+  const limit = limitPercent === undefined ? Infinity : 1 + limitPercent / 100;
   const compared: Compared[] = [];
   try {
     for (const name of names.length > 0 ? names : Object.keys(besideParts)) {
@@ -105,6 +105,7 @@ function comparedOf(name: string, rounds: readonly Round[]): Compared {
 
 function figureOf({ name, other, own, ratios, interval }: Compared, commit: string, limit: number): Figure {
   const verdict = verdictOf(interval, limit);
+  const summary = `95 %: ${textOf(interval)}, ${ratios.length} rounds`;
   const notes = {
     'no result': 'no result: the interval is wider than 5 %',
     broken: `the limit of ${limit.toFixed(2)} is broken`,
@@ -115,7 +116,7 @@ function figureOf({ name, other, own, ratios, interval }: Compared, commit: stri
     value: own.toPrecision(4),
     limit: `${other.toPrecision(4)} at ${commit}`,
     ratio: interval.ratio,
-    note: `95 %: ${textOf(interval)}, ${ratios.length} rounds; ${notes[verdict]}`,
+    note: verdict === 'held' && limit === Infinity ? summary : `${summary}; ${notes[verdict]}`,
   };
 }
 
