@@ -1,7 +1,10 @@
-/** `npm run bench [-- PART…]`: each figure beside a bare limit that was measured in the same run, or with `--beside COMMIT` beside another build. */
-import { availableParallelism, cpus } from 'node:os';
+/**
+ * `npm run bench [-- NAME…]` measures each figure and its baseline in the same run. `--write` also puts the table into
+ * the documentation, and `--beside COMMIT` compares with another build instead.
+ */
 import { parseArgs } from 'node:util';
 import { type Figure, type Part, tableOf } from './harness/report.js';
+import { describeMachine, resultsPage, splitPage, writeResults } from './harness/results-page.js';
 
 const parts: Readonly<Record<string, () => Promise<Part>>> = {
   api: async () => (await import('./parts/api.js')).api,
@@ -29,9 +32,10 @@ async function main(args: readonly string[]): Promise<void> {
   const { values, positionals: asked } = parseArgs({
     args: [...args],
     allowPositionals: true,
-    options: { beside: { type: 'string' }, limit: { type: 'string' } },
+    options: { beside: { type: 'string' }, limit: { type: 'string' }, write: { type: 'boolean', default: false } },
   });
-  if (values.beside === undefined) return besideBareLimits(asked);
+  if (values.beside === undefined) return runParts(asked, values.write);
+  if (values.write) throw new Error('--write cannot be combined with --beside');
   const { beside } = await import('./beside/main.js');
   const { besideParts } = await import('./beside/parts.js');
   const options = {
@@ -50,20 +54,27 @@ function areKnown(asked: readonly string[], known: object): boolean {
   return false;
 }
 
-async function besideBareLimits(asked: readonly string[]): Promise<void> {
+async function runParts(asked: readonly string[], shouldWrite: boolean): Promise<void> {
   if (!areKnown(asked, parts)) return;
-  const figures: Figure[] = [];
+  if (shouldWrite) splitPage(resultsPage); // Fails before the run instead of after it.
+  const results = new Map<string, readonly Figure[]>();
   for (const name of asked.length > 0 ? asked : Object.keys(parts)) {
     process.stderr.write(`${name} …\n`);
     const part = await parts[name]!();
     try {
-      figures.push(...(await part((text) => process.stderr.write(`  ${text}\n`))));
+      results.set(name, await part((text) => process.stderr.write(`  ${text}\n`)));
     } catch (error) {
       process.stderr.write(`${name} failed: ${(error as Error).stack}\n`);
+      results.set(name, [{ name: 'the benchmark failed', value: '' }]);
       process.exitCode = 1;
     }
   }
-  process.stdout.write(
-    `\n${tableOf(figures)}\n\n${availableParallelism()} × ${cpus()[0]?.model.trim()}, Node ${process.versions.node}, ${new Date().toISOString().slice(0, 10)}\n`,
-  );
+  const machine = describeMachine();
+  process.stdout.write(`\n${tableOf([...results.values()].flat())}\n\n${machine}\n`);
+  if (shouldWrite) writeResults(resultsPage, { command: commandLine(asked), machine, results });
+}
+
+function commandLine(asked: readonly string[]): string {
+  const settings = Object.entries(process.env).filter(([name]) => name.startsWith('BENCH_'));
+  return [...settings.map(([name, value]) => `${name}=${value}`), 'npm run bench --', ...asked, '--write'].join(' ');
 }
