@@ -14,7 +14,7 @@ export interface Figure {
 export type Part = (say: (text: string) => void) => Promise<readonly Figure[]>;
 
 /** `limit` is the title of what the figures are held against. */
-export function tableOf(figures: readonly Figure[], limit = 'bare limit'): string {
+export function tableOf(figures: readonly Figure[], limit = 'baseline'): string {
   const rows = figures.map(({ name, value, limit: held, ratio, p50, p99, note }) =>
     [name, value, held, ratio?.toFixed(2), p50, p99, note].map((cell) => cell ?? ''),
   );

@@ -32,7 +32,7 @@ export async function autoscaling(say: (text: string) => void): Promise<readonly
     if (pods.seen.size !== count) throw new Error(`they were not at rest: there are ${pods.seen.size} pods`);
     const own = after - before;
     const limit = `${aimPercent} % aim`;
-    return [{ name: `${count} HPAs at rest`, value: `${own.toFixed(1)} % of a core`, limit, ratio: own / aimPercent }];
+    return [{ name: `${count} idle HPAs`, value: `${own.toFixed(1)} % of a core`, limit, ratio: own / aimPercent }];
   } finally {
     connection.close();
     await troupe.stop();

@@ -48,7 +48,7 @@ async function compare(
     p99: ms(mean('bus', (result) => result.p99Ms)),
   };
   const against = (way: Way, limit: string): Figure => ({
-    name: `asks over NATS, ${inFlight} in flight`,
+    name: `requests over NATS, ${inFlight} in flight`,
     ...ours,
     limit: `${perSecond(rate(way))} ${limit}`,
     ratio: rate('bus') / rate(way),

@@ -135,7 +135,7 @@ function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
   const micros = (rounds: readonly Round[]) => `${medianOf(rounds, 'cpuMicros').toFixed(1)} µs`;
   return [
     {
-      name: `requests by an Ingress, ${CLIENTS} kept connections`,
+      name: `requests through an Ingress, ${CLIENTS} keep-alive connections`,
       value: perSecond(medianOf(own, 'perSecond')),
       limit: `${perSecond(medianOf(others, 'perSecond'))} HAProxy by hand`,
       ratio: interval('perSecond').ratio,
@@ -143,7 +143,7 @@ function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
       note: `${span('perSecond')}; by hand: p99 ${ms(medianOf(others, 'p99Ms'))}`,
     },
     {
-      name: 'CPU time of one in HAProxy',
+      name: 'HAProxy CPU time per request',
       value: micros(own),
       limit: micros(others),
       ratio: interval('cpuMicros').ratio,
@@ -153,7 +153,7 @@ function figuresOf(own: readonly Round[], others: readonly Round[]): Figure[] {
 }
 
 const hostFigures = ({ memoryMb, hostMs, serviceMs, podMs, reloadedMs }: ManyHosts): Figure[] => [
-  { name: `one more of ${HOSTS} hosts with certificates`, value: ms(hostMs), note: `a pod more: ${ms(podMs)}` },
-  { name: 'a new Service beside them', value: ms(serviceMs), note: `what takes a reload: ${ms(reloadedMs)}` },
+  { name: `adding a host to ${HOSTS} with certificates`, value: ms(hostMs), note: `adding a pod: ${ms(podMs)}` },
+  { name: 'adding a Service to them', value: ms(serviceMs), note: `a change that needs a reload: ${ms(reloadedMs)}` },
   { name: "HAProxy's memory for them", value: `${Math.round(memoryMb)} MB` },
 ];

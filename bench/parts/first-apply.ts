@@ -16,7 +16,7 @@ const nodes = Number(process.env['BENCH_NODES'] ?? 5_000);
 const pods = 10_000;
 
 /** A start goes on after its ready line: controllers look at all nodes, and each node gets a range for its pods. */
-const moments = { 'at its ready line': 0, 'ten seconds later': 10_000 };
+const moments = { 'right after startup': 0, 'ten seconds later': 10_000 };
 
 export async function firstApply(say: (text: string) => void): Promise<readonly Figure[]> {
   const all = Object.entries(moments).map(([name, waitMs]) => ({ name, waitMs, times: new Array<number>() }));

@@ -1,4 +1,4 @@
-/** What the service network of a node costs, on networks of its own: rules of 10,000 Services, the speed between pods, and answers of DNS. */
+/** What the service network of a node costs, on networks of its own: rules of 10,000 Services, the speed between pods, and DNS queries. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -15,7 +15,7 @@ import type { Speeds } from '../network/two-pods.js';
 
 export async function network(say: (text: string) => void): Promise<readonly Figure[]> {
   const why = whyNoKernel();
-  if (why) return [{ name: 'the network of Services', value: 'skipped', note: why }];
+  if (why) return [{ name: 'Service networking', value: 'skipped', note: why }];
   say('10,000 Services');
   const many = await alone<ManyServices>('many-services.js');
   say('two pods');
@@ -60,27 +60,27 @@ function figuresOf({ loadMs, bareLoadMs, changesMs, bareChangesMs, memoryMb }: M
   const changes = distributionOf([...changesMs]);
   return [
     {
-      name: '10,000 Services with 3 ends: from told to in force',
+      name: '10,000 Services with 3 endpoints: until the rules apply',
       value: ms(loadMs),
       limit: `${ms(bareLoadMs)} nft alone`,
       ratio: loadMs / bareLoadMs,
     },
     {
-      name: 'one of them changes',
+      name: 'a change to one of them',
       value: ms(changes.p50),
       limit: `${ms(median(bareChangesMs))} a new nft`,
       ratio: changes.p50 / median(bareChangesMs),
       p50: ms(changes.p50),
       p99: ms(changes.p99),
     },
-    { name: 'memory of the agent for them', value: `${Math.round(memoryMb)} MB` },
+    { name: 'agent memory for them', value: `${Math.round(memoryMb)} MB` },
   ];
 }
 
 function delaysOf({ nodes, halfMs, allMs, realMs }: Followed): Figure[] {
   const figure = (where: string, delays: readonly number[]): Figure => {
     const { p50, p99 } = distributionOf([...delays]);
-    return { name: `from a change to the rule in force on ${where}`, value: ms(p50), p50: ms(p50), p99: ms(p99) };
+    return { name: `from a change until the rule applies on ${where}`, value: ms(p50), p50: ms(p50), p99: ms(p99) };
   };
   return [figure(`half of ${nodes} nodes`, halfMs), figure('all of them', allMs), figure('a real one', realMs)];
 }
@@ -97,8 +97,8 @@ function speedsOf({ bare, beside, byService }: Speeds): Figure[] {
 }
 
 const othersOf = ({ loadMs, changesMs }: KubeProxyTimes): Figure[] => [
-  { name: 'the same 10,000 Services by kube-proxy, from its start', value: ms(loadMs) },
-  { name: 'one of them changes by kube-proxy', value: ms(median(changesMs)) },
+  { name: 'the same 10,000 Services with kube-proxy, from its start', value: ms(loadMs) },
+  { name: 'a change to one of them with kube-proxy', value: ms(median(changesMs)) },
 ];
 
 function namesOf({ own, coreDns }: DnsSpeeds): Figure[] {
@@ -113,7 +113,7 @@ function namesOf({ own, coreDns }: DnsSpeeds): Figure[] {
       ...beside(own.perSecond, coreDns?.perSecond, rate),
     },
     {
-      name: 'processor time of one',
+      name: 'CPU time per DNS query',
       value: cost(own.microseconds),
       ...beside(own.microseconds, coreDns?.microseconds, cost),
     },
