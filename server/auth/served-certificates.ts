@@ -1,4 +1,4 @@
-/** What a running API and its administrator show each other: replaced in time, because a process may live longer than its certificates. */
+/** Renews the serving and admin certificates while the process runs, because it may outlive them. */
 import type { ClusterCertificates } from '../../gateway/access/certificates.js';
 import { isValidAt, validityOf } from '../../gateway/access/dated-certificate.js';
 import { trustedPem } from '../../gateway/access/kept-authority.js';
@@ -25,7 +25,7 @@ export function tlsOf({ server, ca }: ClusterCertificates): TlsFiles {
   return { certificatePem: server.certificatePem, keyPem: server.keyPem, caPem: trustedPem(ca) };
 }
 
-/** Triggers renewals besides the daily one. `areValid` tells whether the certificates in use are valid now. */
+/** Triggers renewals in addition to the daily one. `areValid` reports whether the certificates in use are valid now. */
 export type AlsoWhen = (renew: () => Promise<void>, areValid: () => boolean) => void;
 
 const VALIDITY_CHECK_MS = 5_000;
@@ -44,7 +44,7 @@ export function whenInvalid({ clock, logger, ends }: Pick<Process, 'clock' | 'lo
   };
 }
 
-/** Looks every day, so that what ends soon is renewed while the process runs. `changed` is told of others than before. */
+/** Checks daily and renews certificates that expire soon. Calls `changed` with the new ones. */
 export function followCertificates(
   certificates: ClusterCertificates,
   { clock, logger, ends }: Pick<Process, 'clock' | 'logger' | 'ends'>,
@@ -69,7 +69,10 @@ export function followCertificates(
 const periodsOf = ({ ca, server, admin }: ClusterCertificates) =>
   [ca, server, admin].map(({ certificatePem }) => validityOf(certificatePem));
 
-/** Writes the kubeconfig, and again whenever there are other certificates, which the server shows from then on. Returns its path. */
+/**
+ * Writes the admin kubeconfig and returns its path. After each renewal, rewrites it and installs the new serving
+ * certificate.
+ */
 export function keepCertificates(served: ServedApi, process: Process, alsoWhen?: AlsoWhen): string {
   const { server, certificates } = served;
   followCertificates(

@@ -1,4 +1,7 @@
-/** Whether network policies hold anything back. Earlier versions only stored them, and where there are some they would begin to cut with an update: their owner says when. */
+/**
+ * Decides whether NetworkPolicies are enforced. Older versions only stored them, and enforcing existing ones after an
+ * upgrade could cut off traffic, so the administrator must opt in.
+ */
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { NetworkSwitch } from '../node/machine-network.js';
 import type { Progress } from '../process/progress.js';
@@ -8,9 +11,9 @@ const NAMES_MAX = 10;
 
 export interface PolicySwitchParts {
   readonly store: Pick<SnapshotStore, 'getRecord' | 'putRecord'>;
-  /** The `--network` of this start. */
+  /** The value of `--network`. */
   readonly asked: NetworkSwitch | undefined;
-  /** Keys of those that there are. */
+  /** Returns the keys of the existing NetworkPolicies. */
   readonly stored: () => Promise<readonly string[]>;
   readonly progress: Pick<Progress, 'say'>;
 }

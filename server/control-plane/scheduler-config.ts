@@ -1,4 +1,4 @@
-/** `--scheduler-config FILE`: a KubeSchedulerConfiguration in YAML or JSON. */
+/** Parses `--scheduler-config`: a KubeSchedulerConfiguration in YAML or JSON. */
 import { readFileSync } from 'node:fs';
 import { defaultConfiguration, type SchedulerConfiguration } from '../../actors/scheduler/profiles/default-profile.js';
 import {
@@ -13,13 +13,13 @@ export interface SchedulingOptions {
   readonly rebalance?: boolean;
 }
 
-/** Undefined: as it is where nobody says anything. Throws as readSchedulerConfig does. */
+/** Returns undefined for the default configuration. Throws as `readSchedulerConfig` does. */
 export function schedulingOf({ schedulerConfig, rebalance }: SchedulingOptions): SchedulerConfiguration | undefined {
   const configuration = schedulerConfig === undefined ? undefined : readSchedulerConfig(schedulerConfig);
   return rebalance ? { ...(configuration ?? defaultConfiguration), rebalancing: defaultRebalancing } : configuration;
 }
 
-/** Throws an Error with one line for each problem, the file's name before the first. */
+/** Throws an Error with one line per problem, the first prefixed with the file's name. */
 export function readSchedulerConfig(file: string): SchedulerConfiguration {
   try {
     return schedulerConfiguration(readSettings(readFileSync(file)));

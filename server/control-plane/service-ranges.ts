@@ -1,4 +1,7 @@
-/** Which addresses Services have. Those of IPv4 are chosen when a cluster is founded; those of IPv6 are added by the first start whose flag says so. Neither can change. */
+/**
+ * The cluster's Service CIDRs. The IPv4 one is chosen when the cluster is created; an IPv6 one is added by the first
+ * start that specifies it. Neither can change afterwards.
+ */
 import type { IpRange } from '../../schemas/meta/ip-address.js';
 import type { SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import type { ResourceCaches } from '../../runtime/views/resource-cache.js';
@@ -12,10 +15,13 @@ import {
 import { isFounded } from './edge-switch.js';
 import type { Progress } from '../process/progress.js';
 
-/** Certificates and agents need the range before any object is served. A cluster of an earlier version has no such record. */
+/**
+ * A record, because certificates and agents need the CIDR before any API object is served. Clusters of older versions
+ * lack it.
+ */
 const RECORD = 'cluster/service-range';
 
-/** Throws an Error of one line. */
+/** Parses `--service-cidr`. Throws a one-line Error. */
 export function askedServiceRanges(flag: string | undefined): ServiceRanges | undefined {
   const asked = flag === undefined ? undefined : serviceRangesOf(flag);
   if (typeof asked === 'string') throw new Error(asked);
@@ -25,12 +31,15 @@ export function askedServiceRanges(flag: string | undefined): ServiceRanges | un
 export interface FoundingParts {
   readonly store: Pick<SnapshotStore, 'getRecord' | 'keepRecord'>;
   readonly asked: string | undefined;
-  /** The addresses of pods, where a flag names them. */
+  /** The pod CIDR, if set by a flag. */
   readonly pods?: IpRange | undefined;
   readonly progress: Pick<Progress, 'say'>;
 }
 
-/** Call before the cluster has its authority. Repeatable, also by several hosts at once. Throws an Error of one line where the asked range can't be had. */
+/**
+ * Call this before the CA is created. Idempotent, and safe on several hosts at once. Throws if the requested CIDR
+ * cannot be used.
+ */
 export async function foundServiceRange({ store, ...parts }: FoundingParts): Promise<string> {
   if (!(await isFounded(store))) {
     const { chooseServiceRange } = await import('./choose-service-range.js');
@@ -39,7 +48,9 @@ export async function foundServiceRange({ store, ...parts }: FoundingParts): Pro
   return keptServiceRange(store, parts.asked);
 }
 
-/** Call once the cluster has its authority. Throws where another was asked for: Services have addresses of it. */
+/**
+ * Call this after the CA is created. Throws if a different CIDR was requested, since Services already have addresses.
+ */
 export async function keptServiceRange(store: Pick<SnapshotStore, 'getRecord'>, asked?: string): Promise<string> {
   const kept = await store.getRecord(RECORD);
   const range = kept ? Buffer.from(kept).toString() : USUAL_SERVICE_RANGE;
@@ -47,7 +58,7 @@ export async function keptServiceRange(store: Pick<SnapshotStore, 'getRecord'>, 
   return range;
 }
 
-/** What the cluster has. Throws where another was asked for. */
+/** Returns the cluster's IPv6 Service CIDR. Throws if a different one was requested. */
 export async function keptServiceRange6(
   caches: ResourceCaches,
   asked: string | undefined,
@@ -57,7 +68,7 @@ export async function keptServiceRange6(
   return range6;
 }
 
-/** Before the API is served, which adds what a cluster doesn't have yet. Throws where it has another. */
+/** Throws if the cluster has a different IPv6 CIDR. Call this before serving the API, which adds a missing one. */
 export async function assertNoOtherRange6(caches: ResourceCaches, asked: string | undefined): Promise<void> {
   const [, range6] = asked === undefined ? [] : await storedRanges(caches);
   if (range6 !== undefined && range6 !== asked) refuseOther(range6);

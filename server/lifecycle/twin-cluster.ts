@@ -1,9 +1,12 @@
-/** A copy of a data folder, such as an unpacked backup, has the id of its original, and the engine's containers carry nothing but that id. */
+/**
+ * Detects a running cluster of which a data directory is a copy, such as an unpacked backup. Both have the same ID,
+ * which is all that identifies their containers.
+ */
 import { realpathSync } from 'node:fs';
 import { knownClusterId } from '../node/cluster-id.js';
 import { runningClusters } from './running-clusters.js';
 
-/** The folder of another cluster with the same id whose containers run on this machine. One that is only simulated has none. */
+/** Returns the data directory of another running cluster with the same ID and the docker runtime. */
 export function runningTwin(dataFolder: string): string | undefined {
   const clusterId = knownClusterId(dataFolder);
   if (clusterId === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** What of a machine its pods don't get. */
+/** The resources of a node that are not allocatable to pods. */
 import { leastOf, type Threshold } from '../../node-agent/housekeeping/thresholds.js';
 import { amountsOf } from '../../schemas/kinds/pod/pod-needs.js';
 
@@ -6,7 +6,7 @@ type Quantities = Readonly<Record<string, string>>;
 
 const KEPT: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
 
-/** `cpu=500m,memory=1Gi` → quantities by name. Throws Error for what is none. */
+/** Parses `cpu=500m,memory=1Gi` into quantities by resource name. Throws on invalid input. */
 export function reservedIn(text: string): Quantities {
   const entries = text.split(',').map((pair): [string, string] => {
     const [name = '', quantity = ''] = pair.split('=').map((part) => part.trim());
@@ -26,7 +26,10 @@ function isAmount(name: string, quantity: string): boolean {
   }
 }
 
-/** With what its thresholds keep free: pods that use it would be evicted. */
+/**
+ * Adds the eviction thresholds to the requested reservation, because pods that used that memory or disk would be
+ * evicted.
+ */
 export function reservedOf(
   whole: { readonly memoryBytes: number; readonly diskBytes: number },
   thresholds: readonly Threshold[],

@@ -1,4 +1,7 @@
-/** What `--network on` would change in a cluster that an earlier version founded, so that its owner can look before anything opens or is cut. */
+/**
+ * Previews what `--network on` would change in a cluster created by an older version, so that the administrator can
+ * review it before ports open or traffic is blocked.
+ */
 import type { HeardFeeds } from '../../node-agent/feeds/heard-feeds.js';
 import { heardOnce } from '../../node-agent/feeds/heard-once.js';
 import { policyFeed, readPolicies } from '../../networking/policies/policy-feed.js';
@@ -8,8 +11,8 @@ import type { MachineParts } from './machine.js';
 import { shownNames } from '../control-plane/policy-switch.js';
 
 /**
- * Call before the agent starts, and call the answer once it has registered. An embedded cluster lists all of its policies itself; a node among others knows those of its own
- * pods.
+ * Call this before the agent starts, and call the returned function once it has registered. An embedded cluster lists
+ * its policies elsewhere; a node of a multi-node cluster knows only those of its own pods.
  */
 export function listenForSwitch(
   feeds: Pick<HeardFeeds, 'hear'>,
@@ -26,7 +29,10 @@ export function listenForSwitch(
   };
 }
 
-/** `shop/web (30080/TCP, 80/TCP)`: node ports, then those of a load balancer and of external addresses. Undefined where nothing would open. */
+/**
+ * Formats `shop/web (30080/TCP, 80/TCP)`: node ports, then load balancer ports, then external IPs. Returns undefined if
+ * no port would open.
+ */
 function openingText(key: string, { type, ports, externalIPs = [] }: ServiceItem): string | undefined {
   const opening = [
     ...ports.flatMap(({ nodePort, protocol }) => (nodePort ? portText({ port: nodePort, protocol }) : [])),

@@ -1,4 +1,4 @@
-/** What every process stands on, whatever it runs: the machine's clock, chance and turns, a log, and lines for whoever started it. */
+/** The ports that every process has: system clock, randomness, event loop turns, the log, and console output. */
 import { SystemClock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { SystemRandom } from '../../runtime/process/random.js';
@@ -17,7 +17,7 @@ export function processPorts(logger: Logger, progress: Progress): ProcessPorts {
   return { clock: new SystemClock(), random: new SystemRandom(), turn: new SystemTurn(), logger, progress };
 }
 
-/** A process that has begun: what it starts adds how it ends. */
+/** The context of a running process. Each component that starts adds its cleanup function to it. */
 export interface Life extends ProcessPorts {
   readonly dataFolder: string;
   readonly ends: Ends;
@@ -25,7 +25,7 @@ export interface Life extends ProcessPorts {
 
 export type Ends = (() => Promise<void> | void)[];
 
-/** In reverse of the order in which they were added. Repeatable. */
+/** Runs the cleanups in reverse order. Idempotent. */
 export async function endAll(ends: Ends): Promise<void> {
   for (const end of ends.splice(0).reverse()) await end();
 }

@@ -1,4 +1,4 @@
-/** Visible progress on stderr: one line when something long begins, one when it is done. */
+/** Prints progress to stderr. A long step prints one line when it starts and one when it finishes. */
 export class Progress {
   async step<T>(title: string, work: () => Promise<T>): Promise<T> {
     const startedAt = performance.now();

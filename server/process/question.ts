@@ -1,10 +1,10 @@
-/** A question on the terminal. */
+/** Yes/no prompts on the terminal. */
 import { createInterface } from 'node:readline/promises';
 
-/** Whether there is somebody to ask. */
+/** Whether stdin is a terminal, so that the user can be prompted. */
 export const isAnybodyThere = (): boolean => Boolean(process.stdin.isTTY);
 
-/** An empty answer is `byDefault`. */
+/** An empty answer selects `byDefault`. */
 export async function agreed(question: string, byDefault: boolean): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await terminal.question(`${question} [${byDefault ? 'Y/n' : 'y/N'}] `);

@@ -1,4 +1,7 @@
-/** `run.json` in the data folder: which process runs this cluster, so that a second start attaches and `down` finds it. */
+/**
+ * `run.json` in the data directory identifies the running process, so that a second `troupe up` can attach to it and
+ * `troupe down` can stop it.
+ */
 import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
@@ -6,35 +9,35 @@ import { writeFileAtomicSync } from '../../runtime/process/atomic-file.js';
 
 export interface RunFile {
   readonly pid: number;
-  /** The kernel's start time of that process: a pid that was reused is somebody else. */
+  /** The process's start time from the kernel, to detect a reused PID. */
   readonly startTicks: string;
   readonly url: string;
   readonly runtime: string;
-  /** What flags have made of it, by their names. Absent in a cluster that an earlier version started. */
+  /** The effective flags by name. Absent if an older version started the cluster. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** Which build of Troupe that process runs. Absent in a cluster that an earlier version started. */
+  /** A hash of the running build. Absent if an older version started the cluster. */
   readonly build?: string;
 }
 
 const nameOf = (dataFolder: string) => path.join(dataFolder, 'run.json');
 
-/** The bundle's main file names all others by their content. */
+/** The bundle's entry file names every chunk by its content hash, so hashing it covers the whole build. */
 const ownBuild = (): string => hash('sha1', readFileSync(process.argv[1]!));
 
-/** False after an upgrade, while the process from before it runs. */
+/** False if the process was started before an upgrade. */
 export const isOwnBuild = ({ build }: RunFile): boolean => build === ownBuild();
 
 export function writeRunFile(dataFolder: string, run: Omit<RunFile, 'pid' | 'startTicks' | 'build'>): void {
   const own = { pid: process.pid, startTicks: startTicksOf(process.pid) ?? '', build: ownBuild() };
   const whole: RunFile = { ...own, ...run };
-  writeFileAtomicSync(nameOf(dataFolder), `${JSON.stringify(whole)}\n`, 0o600); // A URL may hold a password.
+  writeFileAtomicSync(nameOf(dataFolder), `${JSON.stringify(whole)}\n`, 0o600); // A URL may contain a password.
 }
 
 export function removeRunFile(dataFolder: string): void {
   rmSync(nameOf(dataFolder), { force: true });
 }
 
-/** The live process that runs this folder's cluster, if there is one. */
+/** Returns the run file of a data directory if its process is still alive. */
 export function runningCluster(dataFolder: string): RunFile | undefined {
   let run: RunFile;
   try {
@@ -45,12 +48,12 @@ export function runningCluster(dataFolder: string): RunFile | undefined {
   return startTicksOf(run.pid) === run.startTicks ? run : undefined;
 }
 
-/** Field 22 of /proc/PID/stat; where there is no /proc, whether the process exists. */
+/** Reads field 22 of /proc/PID/stat. Without /proc, returns an empty string if the process exists. */
 function startTicksOf(pid: number): string | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    // Killed, and only not yet buried by its parent: it runs nothing and holds nothing.
+    // A zombie has exited and holds no resources.
     return fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
   } catch {
     if (process.platform === 'linux') return undefined;

@@ -1,9 +1,12 @@
-/** How a process is asked to end: once in order, and once more at once. */
+/** Signal handling: the first signal stops the process gracefully, the second immediately. */
 
-/** npm hands on the Ctrl-C that the terminal has already sent to every process: what comes so soon is the same one. */
+/**
+ * npm forwards the Ctrl-C that the terminal has already sent to the whole process group. A signal within this time is
+ * that duplicate.
+ */
 const sameKeyMs = 500;
 
-/** Calls `stop` at the first SIGINT or SIGTERM. A later one ends the process with code 130. */
+/** Calls `stop` on the first SIGINT or SIGTERM. A later signal exits with code 130. */
 export function onStopSignal(stop: (signal: string) => Promise<void>): void {
   let firstAt: number | undefined;
   const take = (signal: string) => {

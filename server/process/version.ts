@@ -1,8 +1,8 @@
-/** What runs here, in which version. */
+/** Version information. */
 import { versionInfo } from '../../gateway/discovery/version.js';
 import { release } from '../../schemas/release.js';
 
-/** Troupe's own version, as package.json has it. */
+/** Troupe's version, from package.json. */
 export const troupeVersion = release.version;
 
 /** `troupe version` */

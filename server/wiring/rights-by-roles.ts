@@ -1,4 +1,4 @@
-/** What roles allow, in a process that serves no API. */
+/** RBAC authorization for a process that serves no API. */
 import type { Rights } from '../../admission/permissions/process-rights.js';
 import type { Views } from '../../runtime/views/view.js';
 

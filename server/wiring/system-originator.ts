@@ -1,7 +1,10 @@
-/** Who a component of the control plane is, to admission, in audit and in managedFields. */
+/** The identity of each control-plane component in admission, audit logs and managedFields. */
 import type { Originator } from '../../runtime/writes/resource-client.js';
 
-/** The field managers of components that do the work of one of Kubernetes' own programs. Every other component is a controller. */
+/**
+ * The field managers of components that stand for kube-scheduler or kube-apiserver. All others stand for
+ * kube-controller-manager.
+ */
 const fieldManagers: Readonly<Record<string, string>> = {
   auctioneer: 'kube-scheduler',
   bidder: 'kube-scheduler',
@@ -14,7 +17,10 @@ const ACCOUNTS = ['system:serviceaccounts', 'system:serviceaccounts:kube-system'
 const API_SERVER = 'system:apiserver';
 const CONTROLLER_MANAGER = 'system:kube-controller-manager';
 
-/** Kubernetes' own programs have users of their own, also for the controllers that run in its API server; others have service accounts, which may do what the roles of their names say. */
+/**
+ * Kubernetes' core components have their own users, which also cover the controllers that run in its API server. Other
+ * controllers use service accounts, bound to the roles of the same name.
+ */
 const users: Readonly<Record<string, string>> = {
   auctioneer: 'system:kube-scheduler',
   bidder: 'system:kube-scheduler',
@@ -30,7 +36,7 @@ const users: Readonly<Record<string, string>> = {
   'ipallocator-repair-controller': API_SERVER,
 };
 
-/** Those that use the role of another name, mostly as in Kubernetes. */
+/** Components that use another's service account, mostly as in Kubernetes. */
 const accounts: Readonly<Record<string, string>> = {
   embedded: 'node-controller',
   'node-ipam-controller': 'node-controller',
@@ -38,7 +44,7 @@ const accounts: Readonly<Record<string, string>> = {
   'service-cidr-controller': 'service-cidrs-controller',
 };
 
-/** The API server makes the first roles, so it can't need any. */
+/** The API server creates the first roles, so it cannot depend on any. */
 const groupsOf = (user: string | undefined): readonly string[] => {
   if (user === undefined) return ACCOUNTS;
   return user === API_SERVER ? ['system:masters'] : [];
@@ -51,7 +57,7 @@ export const systemOriginator = (component: string): Originator => ({
   fieldManager: fieldManagers[component] ?? 'kube-controller-manager',
 });
 
-/** What a node's agent reports is written in the name of the node, as a kubelet writes it. */
+/** An agent's reports are written as its node, as a kubelet's are. */
 const nodeOriginator = (node: string): Originator => ({
   username: `system:node:${node}`,
   groups: ['system:nodes', 'system:authenticated'],

@@ -1,4 +1,4 @@
-/** The ready pods of a selector, kept current by a watch, and given out in turn. */
+/** Tracks the ready pods of a label selector with a watch, for round-robin selection. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { jsonLines, type WatchEvent } from '../../../client/json-lines.js';
 import type { ApiObject, Session } from '../../../client/session.js';
@@ -24,14 +24,14 @@ export class ReadyPods {
     return this.#ready.size;
   }
 
-  /** Each ready pod once, beginning with the one whose turn it is. */
+  /** Returns all ready pods, rotated by one more position at each call. */
   inTurn(): ReadyPod[] {
     const all = [...this.#ready.values()];
     const start = this.#turn++ % Math.max(all.length, 1);
     return [...all.slice(start), ...all.slice(0, start)];
   }
 
-  /** Reads and watches until the process ends; a lost watch begins again. */
+  /** Lists and watches until the process exits, restarting the watch if it fails. */
   async follow(): Promise<never> {
     for (;;) {
       await this.#once().catch(() => {});

@@ -1,13 +1,13 @@
-/** A start that is refused leaves nothing of the data folder that it made, so that the next one begins anew wherever that is. */
+/** After a failed first start, removes the data directory that it created, so that the next attempt starts clean. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { lockFolder } from '../../../runtime/snapshots/folder-lock.js';
 import { isClusterFolder } from '../../../server/node/data-folder.js';
 
-/** The message of a Docker Engine that didn't start names it. */
+/** A directory with this log is kept, because the error message for a failed dockerd refers to it. */
 const engineLog = 'dockerd.log';
 
-/** A cluster that has begun stays, and so does what another process uses that was started at the same time. */
+/** Keeps the directory if a cluster was created in it, or if another process holds its lock. */
 export async function removeTraces(dataFolder: string): Promise<void> {
   if (!existsSync(dataFolder) || isClusterFolder(dataFolder) || readdirSync(dataFolder).includes(engineLog)) return;
   const store = path.join(dataFolder, 'store');

@@ -1,4 +1,7 @@
-/** Flags that make a cluster what it is. They can't change while it runs, so a second start says which of its own are not taken. Pure. */
+/**
+ * The flags that cannot change while a cluster runs, so that a second `troupe up` can report which of its flags are
+ * ignored. Pure.
+ */
 import { accessFlagsIn } from '../../../server/api/access-flags.js';
 import { edgeFlagsByName } from '../../flags/edge-flags.js';
 import type { MachineOptions } from '../../../server/node/machine.js';
@@ -9,7 +12,7 @@ type Flags = Readonly<Record<string, string>>;
 
 const defaultCluster = 'troupe';
 
-/** As they were written, but for those that weren't. */
+/** Returns the values of the flags that were given, by flag name. */
 function flagsOf(options: UpOptions): Flags {
   const { api, cluster } = options;
   const flags = {
@@ -49,17 +52,17 @@ function flagsOf(options: UpOptions): Flags {
   return Object.fromEntries(given.map(([name, value]) => [name, String(value)]));
 }
 
-/** With what was chosen where no flag said it. */
+/** Also includes the values chosen for flags that were not given. */
 export function flagsInForce(options: UpOptions, machine: MachineOptions, url: string): Flags {
   const nodes = machine.runtime === 'docker' ? 1 : machine.nodes;
   return { '--api': new URL(url).host, ...flagsOf(options), '--runtime': machine.runtime, '--nodes': String(nodes) };
 }
 
-/** `--nodes 5`, `--rebalance`: what a start asks for that the running cluster has otherwise. */
+/** Returns the flags, such as `--nodes 5` or `--rebalance`, that differ from those of the running cluster. */
 export function flagsNotTaken(options: UpOptions, { flags, runtime, url }: RunFile): readonly string[] {
   const hasOther = ([name, value]: [string, string]) => {
     if (name === '--api' && value === new URL(url).host) return false;
-    // An earlier version left no more than the runtime.
+    // Older versions recorded only the runtime.
     return flags ? flags[name] !== value : name === '--runtime' && value !== runtime;
   };
   const others = Object.entries(flagsOf(options)).filter(hasOther);

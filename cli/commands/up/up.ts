@@ -1,4 +1,4 @@
-/** `npm start`: the embedded cluster with a terminal in front of it. */
+/** `troupe up`: runs a single-node cluster in the foreground. */
 import path from 'node:path';
 import type { AccessFlags } from '../../../server/api/access-flags.js';
 import { apiPortsOf } from '../../../server/api/api-ports.js';
@@ -42,7 +42,7 @@ export interface UpOptions extends MachineChoice, AccessFlags, BalancerPoolFlag,
   readonly edge?: EdgeSwitch;
   readonly serviceCidr?: string;
   readonly kubeconfigMerge?: boolean;
-  /** Ends when the cluster is ready, which runs on. */
+  /** Run the cluster in the background, and exit once it is ready. */
   readonly detach?: boolean;
 }
 
@@ -56,7 +56,7 @@ interface Cluster {
 }
 
 const defaultHost = '127.0.0.1';
-/** What `--cluster` is where nobody says it. */
+/** The default of `--cluster`. */
 const unnamedCluster = 'troupe';
 
 export async function up(options: UpOptions): Promise<void> {
@@ -64,7 +64,7 @@ export async function up(options: UpOptions): Promise<void> {
   const progress = new Progress();
   const dataFolder = path.resolve(options.data);
   const running = runningCluster(dataFolder);
-  // The page of the demo is served by the process that was asked for it.
+  // The demo's page is served by the process that got `--demo`, so that one must be detached too.
   if (running && !(options.detach && options.demo))
     return (await import('./attach.js')).attach(running, dataFolder, options, progress);
   if (options.detach)
@@ -97,7 +97,7 @@ async function startHere(
   keepOutputRotated(['up.log', 'demo.log', 'dockerd.log'].map((name) => path.join(dataFolder, name)));
   stopOnSignals(cluster, dataFolder, machine, progress);
   announce(cluster, apiPorts, machine, progress);
-  // Nobody is to be reached from elsewhere by a flag of another day, so the address isn't kept as the port is.
+  // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
   if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
     progress.say(`The API listens on ${defaultHost} only. The last start had --api ${kept.apiHost}:${kept.apiPort}`);
   if (options.kubeconfigMerge)
@@ -105,10 +105,10 @@ async function startHere(
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
   if (options.demo) await (await import('./demo.js')).startDemo({ kubeconfigPath, docker, yes: options.yes, progress });
   if (process.connected) (await import('./detached-start.js')).reportReady();
-  // Everything from here on happens in timers and sockets; timers don't keep the process alive, the API's socket does.
+  // From here on, the API's socket keeps the process alive.
 }
 
-/** Both would remove each other's containers. */
+/** The two clusters would remove each other's containers. */
 function refuseTwin(dataFolder: string): void {
   const twin = runningTwin(dataFolder);
   if (twin === undefined) return;
@@ -117,13 +117,13 @@ function refuseTwin(dataFolder: string): void {
   );
 }
 
-/** Loaded only where it is asked for. */
+/** The scheduler configuration code is loaded only if a flag needs it. */
 async function schedulerOf(options: UpOptions): Promise<SchedulerConfiguration | undefined> {
   if (options.schedulerConfig === undefined && !options.rebalance) return undefined;
   return (await import('../../../server/control-plane/scheduler-config.js')).schedulingOf(options);
 }
 
-/** Embedded, or over the servers that were named. */
+/** Starts an embedded cluster, or one on the given NATS and Redis. */
 async function startCluster(
   options: UpOptions,
   apiPorts: readonly number[],
