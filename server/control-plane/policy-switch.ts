@@ -26,7 +26,7 @@ export async function policiesAreOn({ store, asked, stored, progress }: PolicySw
     return true;
   }
   progress.say(
-    `Network policies hold nothing back, as an earlier version only stored them: ${shownNames(names)}. --network on changes that.`,
+    `These NetworkPolicies are not enforced, because an older version created this cluster: ${shownNames(names)}. Start with --network on to enforce them.`,
   );
   return false;
 }

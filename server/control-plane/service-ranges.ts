@@ -81,5 +81,5 @@ async function storedRanges(caches: ResourceCaches): Promise<readonly string[]> 
 }
 
 function refuseOther(range = USUAL_SERVICE_RANGE): never {
-  throw new Error(`--service-cidr: Services of this cluster have addresses of ${range}, which can't change`);
+  throw new Error(`--service-cidr cannot be changed: this cluster already uses ${range}`);
 }

@@ -12,7 +12,7 @@ export function reservedIn(text: string): Quantities {
     const [name = '', quantity = ''] = pair.split('=').map((part) => part.trim());
     if (KEPT.includes(name) && isAmount(name, quantity)) return [name, quantity];
     throw new Error(
-      `--system-reserved: ${JSON.stringify(pair)} is no amount of ${KEPT.join(', ')}, such as memory=1Gi`,
+      `--system-reserved: invalid value ${JSON.stringify(pair)}; use NAME=QUANTITY, such as memory=1Gi, with one of ${KEPT.join(', ')}`,
     );
   });
   return Object.fromEntries(entries);

@@ -22,10 +22,10 @@ export function listenForSwitch(
   return async () => {
     await Promise.all([heardOnce(services, clock), policies && heardOnce(policies, clock)]);
     const ports = [...services.items].flatMap(([key, service]) => openingText(key, service) ?? []).sort();
-    if (ports.length > 0) progress.say(`--network on would open ports of this machine: ${shownNames(ports)}.`);
+    if (ports.length > 0) progress.say(`--network on would open these ports on this machine: ${shownNames(ports)}.`);
     const chains = [...readPolicies(policies?.items ?? new Map()).policies.keys()];
     const names = [...new Set(chains.map((chain) => chain.replace(/^(?:in|out)\//, '')))].sort();
-    if (names.length > 0) progress.say(`--network on would put network policies in force: ${shownNames(names)}.`);
+    if (names.length > 0) progress.say(`--network on would enforce these NetworkPolicies: ${shownNames(names)}.`);
   };
 }
 

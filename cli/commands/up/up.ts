@@ -99,7 +99,7 @@ async function startHere(
   announce(cluster, apiPorts, machine, progress);
   // Unlike the port, the host is not reused: a flag from an earlier start must not expose the API.
   if (!api && kept?.apiHost !== undefined && kept.apiHost !== defaultHost)
-    progress.say(`The API listens on ${defaultHost} only. The last start had --api ${kept.apiHost}:${kept.apiPort}`);
+    progress.say(`The API listens on ${defaultHost} only. The last start used --api ${kept.apiHost}:${kept.apiPort}`);
   if (options.kubeconfigMerge)
     await (await import('../../../server/lifecycle/kubeconfig-merge.js')).mergeSaying(kubeconfigPath, progress);
   const docker = machine.runtime === 'docker' ? machine.docker : undefined;
@@ -113,7 +113,7 @@ function refuseTwin(dataFolder: string): void {
   const twin = runningTwin(dataFolder);
   if (twin === undefined) return;
   throw new Error(
-    `${shownPath(dataFolder)} is a copy of ${shownPath(twin)}, whose cluster runs: both would fight for its containers. Stop that one, or look at the copy with --runtime simulated`,
+    `${shownPath(dataFolder)} is a copy of ${shownPath(twin)}, which is running, and both would manage the same containers. Stop that cluster, or inspect the copy with --runtime simulated`,
   );
 }
 
@@ -159,8 +159,9 @@ async function startCluster(
       dataFolder,
     );
   }
-  if (bus || store) throw new Error(`${bus ? '--store' : '--bus'} is missing: NATS and Redis are used together`);
-  if (allowChaos) throw new Error('--allow-chaos is for a cluster over NATS: add --bus and --store');
+  if (bus || store)
+    throw new Error(`${bus ? '--store' : '--bus'} is required: --bus and --store must be used together`);
+  if (allowChaos) throw new Error('--allow-chaos requires --bus and --store');
   const logger = fileLogger(path.join(dataFolder, 'troupe.log'));
   const onFatal = (error: Error) => {
     progress.say(`troupe: ${error.message}`);
@@ -204,13 +205,15 @@ function announce(cluster: Cluster, [wanted]: readonly number[], machine: Machin
 function stopOnSignals(cluster: Cluster, dataFolder: string, machine: MachineOptions, progress: Progress): void {
   const command = (name: string) => commandLine(name, dataFlag(dataFolder));
   onStopSignal(async (signal) => {
-    progress.say(`\n${signal}: stopping; the state stays in ${shownPath(dataFolder)}. (Once more to stop at once.)`);
+    progress.say(
+      `\n${signal}: stopping; the data is kept in ${shownPath(dataFolder)}. (Send it again to exit immediately.)`,
+    );
     const kept = machine.runtime === 'docker' ? podsOf(cluster) : 0;
     await cluster.stop();
     removeRunFile(dataFolder);
     if (kept > 0)
       progress.say(
-        `${kept} pod${kept === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` takes them over again, \`${command('down')}\` removes them.`,
+        `${kept} pod${kept === 1 ? "'s containers keep" : "s' containers keep"} running: \`${command('up')}\` manages them again, \`${command('down')}\` removes them.`,
       );
     process.exit(0);
   });
