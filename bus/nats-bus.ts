@@ -132,7 +132,9 @@ export class NatsBus implements Bus {
     let bytes = encodeEnvelope(kinds.event, message);
     if (bytes.length > bytesMax && smaller) bytes = encodeEnvelope(kinds.event, smaller());
     if (bytes.length > bytesMax)
-      throw new MessageTooLargeError(`an event of ${bytes.length} bytes on ${subject}: NATS carries ${bytesMax}`);
+      throw new MessageTooLargeError(
+        `failed to publish on ${subject}: the event has ${bytes.length} bytes, and NATS allows ${bytesMax}`,
+      );
     this.#localEvents.publish(subject, message);
     this.connection.publish(this.subjects.toWire(subject), bytes);
   }

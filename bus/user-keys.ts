@@ -19,6 +19,6 @@ export function newUserKey(): UserKey {
 /** Throws if the text is not a user seed. */
 export function userKeyOf(seed: string): UserKey {
   const publicKey = nkeys.fromSeed(new TextEncoder().encode(seed.trim())).getPublicKey();
-  if (!publicKey.startsWith('U')) throw new Error('it is the key of something else than a user');
+  if (!publicKey.startsWith('U')) throw new Error('the key is not a NATS user key');
   return { seed: seed.trim(), publicKey };
 }

@@ -26,8 +26,8 @@ export const servedIngress = (known: KnownObjects): AdmissionPlugIn => ({
     } else if (operation === 'CREATE' && !classes.some(({ metadata }) => metadata.name === item.className)) {
       warnings.push(
         item.className
-          ? `nothing serves this Ingress: there is no IngressClass ${JSON.stringify(item.className)}`
-          : 'nothing serves this Ingress: it names no IngressClass, and none is the default',
+          ? `no controller serves this Ingress: IngressClass ${JSON.stringify(item.className)} does not exist`
+          : 'no controller serves this Ingress: it specifies no IngressClass, and there is no default class',
       );
     }
   },

@@ -18,7 +18,7 @@ export const storedOnly = (known: KnownObjects): AdmissionPlugIn => ({
     return whenThere(known.all('nodes'), (nodes) => {
       const without = nodes.filter((node) => !enforcesPolicies(node));
       if (without.length > 0)
-        warnings.push(`network policies hold nothing back at ${namesOf(without)} (docs/network.md)`);
+        warnings.push(`network policies are not enforced on ${namesOf(without)} (docs/guides/network-policies.md)`);
       return undefined;
     });
   },

@@ -21,7 +21,9 @@ export function patchedObject(
 ): KubeObject {
   const patched = decoded(applied(object, patch), definition, subresource);
   if (patched.apiVersion !== object.apiVersion || patched.kind !== object.kind)
-    throw new InternalError(`a webhook may not turn ${object.kind} into ${patched.apiVersion}, Kind=${patched.kind}`);
+    throw new InternalError(
+      `a webhook may not change the kind ${object.kind} to ${patched.apiVersion}, Kind=${patched.kind}`,
+    );
   const { namespace } = object.metadata;
   if (patched.metadata.namespace && patched.metadata.namespace !== namespace)
     throw new BadRequestError('the namespace of the provided object does not match the namespace sent on the request');
@@ -41,7 +43,7 @@ function applied(object: KubeObject, patch: unknown): unknown {
 }
 
 function decoded(value: unknown, definition: KindDefinition, subresource: string): KubeObject {
-  if (!isJsonObject(value)) throw new InternalError('a webhook has left no object');
+  if (!isJsonObject(value)) throw new InternalError('the result of the webhook patch is not an object');
   const { object, error } = structured(value as KubeObject, definition, subresource);
   if (error !== undefined) throw new InternalError(error);
   const known = object as KubeObject;

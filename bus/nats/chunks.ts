@@ -13,7 +13,7 @@ export function splitIntoChunks(message: Buffer, payloadBytesMax: number, nextTr
   if (message.length <= payloadBytesMax) return [message];
   if (message.length > natsLimits.messageBytesMax)
     throw new MessageTooLargeError(
-      `a message of ${message.length} bytes is larger than the bus carries (${natsLimits.messageBytesMax})`,
+      `a message of ${message.length} bytes exceeds the bus limit of ${natsLimits.messageBytesMax} bytes`,
     );
   const size = payloadBytesMax - natsLimits.envelopeBytes;
   const count = Math.ceil(message.length / size);
@@ -58,14 +58,16 @@ export class ChunkAssembler {
     if (!assembly) return undefined;
     if (chunk.index !== assembly.parts.length || chunk.count !== assembly.count) {
       this.#drop(key);
-      throw new MalformedMessageError(`chunk ${chunk.index} of ${chunk.count} came after ${assembly.parts.length}`);
+      throw new MalformedMessageError(
+        `received chunk ${chunk.index} of ${chunk.count} out of order, after ${assembly.parts.length} chunks`,
+      );
     }
     assembly.parts.push(Buffer.from(chunk.bytes)); // Copy, because a view would retain the whole receive buffer.
     assembly.bytes += chunk.bytes.length;
     this.#bytes += chunk.bytes.length;
     if (assembly.bytes > natsLimits.messageBytesMax) {
       this.#drop(key);
-      throw new MalformedMessageError('a message in chunks is larger than any');
+      throw new MalformedMessageError('a chunked message exceeds the size limit');
     }
     if (assembly.parts.length < assembly.count) {
       this.#evictOldest(key);

@@ -106,7 +106,7 @@ function parseServer(text: string): Server {
   const url = URL.parse(text.includes('://') ? text : `nats://${text}`);
   if (!url?.hostname || !['nats:', 'tls:'].includes(url.protocol))
     throw new BusUnusableError(
-      `${redactUrl(text)} is no url of NATS: write nats://HOST:PORT or tls://HOST:PORT`,
+      `${redactUrl(text)} is not a valid NATS URL: use nats://HOST:PORT or tls://HOST:PORT`,
       false,
     );
   const [user, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
@@ -143,28 +143,28 @@ function toUnusableError(error: Error, where: string): BusUnusableError {
   const cause = `${error.name} ${error.message} ${(error.cause as Error | undefined)?.message ?? ''} ${(error as { code?: string }).code ?? ''}`;
   const unusable = (text: string, mayComeLater: boolean) => new BusUnusableError(text, mayComeLater, error);
   if (/authorization|authentication|nkeys|credentials|seed/i.test(cause))
-    return unusable(`NATS at ${where} refused these credentials: check the user and the password, token or key`, false);
+    return unusable(`NATS at ${where} rejected the credentials: check the user and the password, token or key`, false);
   if (/CERT_NOT_YET_VALID|CERT_HAS_EXPIRED|not yet valid|certificate has expired/.test(cause))
     return unusable(`cannot verify NATS at ${where} (${error.message}): check the clocks of both machines`, false);
   if (/tls|ssl|certificate|self.signed|altname|UNABLE_TO|CERT_/i.test(cause))
     return unusable(
-      `NATS at ${where} and this process don't agree on TLS (${error.message || error.name}): check the CA, the certificate and tls:// in the url`,
+      `TLS negotiation with NATS at ${where} failed (${error.message || error.name}): check the CA, the certificate and tls:// in the URL`,
       false,
     );
   if (/unexpected response/i.test(cause))
-    return unusable(`what answers at ${where} is no NATS server: check host and port`, false);
-  const reason = /timeout/i.test(cause) ? 'it does not answer' : error.message || 'the connection was closed';
-  return unusable(`NATS at ${where} can't be reached (${reason}): start it, or check host and port`, true);
+    return unusable(`the server at ${where} is not a NATS server: check the host and port`, false);
+  const reason = /timeout/i.test(cause) ? 'connection timed out' : error.message || 'the connection was closed';
+  return unusable(`failed to connect to NATS at ${where} (${reason}): start it, or check the host and port`, true);
 }
 
 async function checkServerLimits(nats: NatsConnection, where: string): Promise<NatsConnection> {
   const { max_payload: payloadBytesMax = 0, headers } = nats.info ?? {};
   const why =
     payloadBytesMax < natsLimits.payloadBytesMin
-      ? `carries messages of at most ${payloadBytesMax} bytes: raise max_payload to at least ${natsLimits.payloadBytesMin} (1MB is its default)`
+      ? `limits messages to ${payloadBytesMax} bytes: increase max_payload to at least ${natsLimits.payloadBytesMin} (the default is 1MB)`
       : headers
         ? undefined
-        : "doesn't say when nobody hears a message: it must be version 2.2 or newer, with headers";
+        : 'does not support headers and no-responder replies: use version 2.2 or newer';
   if (!why) return nats;
   await nats.close();
   throw new BusUnusableError(`NATS at ${where} ${why}`, false);

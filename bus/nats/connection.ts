@@ -108,12 +108,12 @@ export class Connection {
 
   /** Makes a round trip to the server. Rejects with NoResponderError if disconnected, or AskTimeoutError on timeout. */
   roundTrip(budgetMs: number): Promise<void> {
-    if (!this.isConnected) return Promise.reject(new NoResponderError('NATS is away'));
+    if (!this.isConnected) return Promise.reject(new NoResponderError('NATS is unavailable'));
     return new Promise((resolve, reject) => {
-      const timer = this.clock.after(budgetMs, () => reject(new AskTimeoutError('NATS did not answer in time')));
+      const timer = this.clock.after(budgetMs, () => reject(new AskTimeoutError('request to NATS timed out')));
       this.nats
         .flush()
-        .then(resolve, () => reject(new NoResponderError('the connection to NATS ended')))
+        .then(resolve, () => reject(new NoResponderError('the connection to NATS was lost')))
         .finally(() => timer.cancel());
     });
   }
@@ -148,7 +148,7 @@ export class Connection {
       else if (status.type === 'reconnect') this.#setConnected(true);
       else if (status.type === 'staleConnection') destroySocket(this.nats);
       else if (status.type === 'error') this.#handleError(status.error);
-      else if (status.type === 'ldm') this.onProblem(`the NATS server ${status.server} is about to stop`);
+      else if (status.type === 'ldm') this.onProblem(`NATS server ${status.server} is shutting down`);
     }
     this.#setConnected(false);
   }
@@ -157,7 +157,8 @@ export class Connection {
     if (this.#isConnected === isConnected) return;
     this.#isConnected = isConnected;
     this.#flushedBytes = this.#sentBytes;
-    if (!this.#isClosed) this.onProblem(isConnected ? 'NATS is back' : 'the connection to NATS ended; reconnecting');
+    if (!this.#isClosed)
+      this.onProblem(isConnected ? 'reconnected to NATS' : 'the connection to NATS was lost; reconnecting');
     for (const listener of this.#onConnection) listener(isConnected);
     if (!isConnected) return;
     this.#denied.retry();
@@ -166,7 +167,7 @@ export class Connection {
   }
 
   #handleAllowed(wires: readonly string[]): void {
-    this.onProblem(`NATS allows the subscription to ${wires.join(', ')} now`);
+    this.onProblem(`NATS now allows the subscription to ${wires.join(', ')}`);
     for (const listener of this.#onGap) listener();
   }
 

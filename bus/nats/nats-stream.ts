@@ -81,7 +81,7 @@ export class NatsStream implements BusStream {
   receive({ kind, fields: [number, first, second] }: Envelope): void {
     if (this.#isClosed) return;
     this.#lastReceivedMs = this.wire.clock.monotonic();
-    if (number !== this.#received) return this.close(new Error('frames of the stream were lost on the bus'));
+    if (number !== this.#received) return this.close(new Error('stream frames were lost on the bus'));
     this.#received++;
     if (kind === kinds.data && isNumber(first) && second instanceof Uint8Array) this.#enqueue(first, second);
     else if (kind === kinds.credit && isNumber(first)) this.#addCredit(first);
@@ -102,7 +102,7 @@ export class NatsStream implements BusStream {
 
   #send(kind: number, ...fields: readonly unknown[]): void {
     this.#lastSentMs = this.wire.clock.monotonic();
-    if (!this.wire.send(encodeEnvelope(kind, this.#sent++, ...fields))) this.fail(new Error('the bus is away'));
+    if (!this.wire.send(encodeEnvelope(kind, this.#sent++, ...fields))) this.fail(new Error('the bus is unavailable'));
   }
 
   #enqueue(channel: number, data: Uint8Array): void {
@@ -110,7 +110,7 @@ export class NatsStream implements BusStream {
     this.#incoming.push({ channel, data: Buffer.from(data) });
     this.#incomingBytes += data.length;
     if (this.#incomingBytes > natsLimits.windowBytes + natsLimits.overrunBytesMax)
-      return this.close(new Error('the peer sends without waiting'));
+      return this.close(new Error('the peer exceeded the flow control window'));
     this.#reader?.();
   }
 
@@ -147,7 +147,7 @@ export class NatsStream implements BusStream {
     this.#timer = this.wire.clock.after(natsLimits.keepAliveMs, () => {
       const nowMs = this.wire.clock.monotonic();
       if (nowMs - this.#lastReceivedMs > 3 * natsLimits.keepAliveMs)
-        return this.close(new Error('the other end of the stream is gone'));
+        return this.close(new Error('the remote side of the stream is gone'));
       if (nowMs - this.#lastSentMs >= natsLimits.keepAliveMs / 2) this.#send(kinds.ping);
       if (!this.#isClosed) this.#scheduleKeepAlive();
     });

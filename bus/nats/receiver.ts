@@ -62,6 +62,6 @@ export class Receiver {
     const nowMs = this.clock.monotonic();
     if (nowMs - this.#lastReportMs < reportIntervalMs) return;
     this.#lastReportMs = nowMs;
-    this.onProblem(`a message on ${wire} was dropped (${this.#failures} so far): ${error.message}`);
+    this.onProblem(`dropped a message on ${wire} (${this.#failures} so far): ${error.message}`);
   }
 }

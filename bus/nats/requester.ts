@@ -56,7 +56,9 @@ export class Requester {
     this.#batches = new TurnBatches(dependencies.turn, natsLimits.batchMax, (subject, batch) =>
       this.#flush(subject, batch),
     );
-    dependencies.connection.onConnection((isConnected) => isConnected || this.#failAll('the connection to NATS ended'));
+    dependencies.connection.onConnection(
+      (isConnected) => isConnected || this.#failAll('the connection to NATS was lost'),
+    );
     dependencies.connection.onPublishDenied((wire) => this.#handleDenied(wire));
   }
 
@@ -117,7 +119,7 @@ export class Requester {
     const [first = 0, count = 0] = token.split('-').map(Number);
     for (let number = first; number < first + Math.min(count, natsLimits.batchMax); number++) {
       const request = this.#sent.get(number);
-      if (request) this.#deliver(request, refusal(new NoResponderError(`nobody serves ${request.subject}`)));
+      if (request) this.#deliver(request, refusal(new NoResponderError(`no responder for ${request.subject}`)));
     }
   }
 
@@ -126,8 +128,8 @@ export class Requester {
   }
 
   #unavailableReason(): string | undefined {
-    if (!this.dependencies.connection.isConnected) return 'NATS is away';
-    return this.#pendingCount >= natsLimits.pendingAsksMax ? 'too many asks are under way' : undefined;
+    if (!this.dependencies.connection.isConnected) return 'NATS is unavailable';
+    return this.#pendingCount >= natsLimits.pendingAsksMax ? 'too many requests are in flight' : undefined;
   }
 
   #enqueue(subject: string, ask: Ask, waitMs: number, onReply: (reply: GatherReply) => boolean): void {
@@ -147,7 +149,7 @@ export class Requester {
     };
     request.timer = clock.after(waitMs, () => {
       this.#homes.delete(subject);
-      this.#deliver(request, refusal(new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`)));
+      this.#deliver(request, refusal(new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`)));
     });
     this.#pendingCount++;
     this.#batches.add(home ?? subject, request);
@@ -176,9 +178,11 @@ export class Requester {
     try {
       const pieces = splitIntoChunks(message, connection.payloadBytesMax, nextTransferId);
       if (pieces.length > 1 && subject.startsWith('queue.'))
-        throw new MessageTooLargeError(`${subject} is a queue, and chunks would go to several members`);
+        throw new MessageTooLargeError(
+          `the request is too large for ${subject}: a queue subject cannot receive chunked messages`,
+        );
       const isSent = pieces.every((piece) => connection.publish(subjects.toWire(subject), piece, reply));
-      if (!isSent) this.#fail(requests, new NoResponderError('NATS is away or too slow'));
+      if (!isSent) this.#fail(requests, new NoResponderError('NATS is unavailable or too slow'));
     } catch (error) {
       this.#fail(requests, error as Error);
     }
@@ -218,7 +222,7 @@ export class Requester {
   #handleDenied(wire: string): void {
     const subject = this.dependencies.subjects.fromWire(wire);
     const refused = [...this.#sent.values()].filter(({ home, subject: own }) => (home ?? own) === subject);
-    this.#fail(refused, new NoResponderError(`NATS lets this process say nothing on ${wire}`));
+    this.#fail(refused, new NoResponderError(`NATS does not allow this process to publish on ${wire}`));
   }
 }
 

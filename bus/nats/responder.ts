@@ -46,9 +46,9 @@ export class Responder {
     elapsedMs: number,
   ): void {
     if (!this.dependencies.subjects.mayReply(wire, reply))
-      throw new MalformedMessageError(`an answer is wanted on ${reply}, where the asker may not hear`);
+      throw new MalformedMessageError(`the requester is not allowed to use the reply subject ${reply}`);
     if (!Array.isArray(records) || records.length > natsLimits.batchMax)
-      throw new MalformedMessageError('the asks are odd');
+      throw new MalformedMessageError('malformed request batch');
     const to = `${reply.slice(0, reply.lastIndexOf('.'))}.a`;
     for (const [index, record] of (records as unknown[]).entries()) {
       const { number, ask } = parseAsk(record, elapsedMs);
@@ -87,9 +87,9 @@ export class Responder {
       for (const answer of answers) this.#send(to, [answer]);
       return;
     }
-    this.dependencies.onProblem(`an answer can't be sent: ${error.message}`);
+    this.dependencies.onProblem(`failed to send a reply: ${error.message}`);
     const why =
-      error instanceof MessageTooLargeError ? error : new Error(`the answer can't be encoded: ${error.message}`);
+      error instanceof MessageTooLargeError ? error : new Error(`failed to encode the reply: ${error.message}`);
     for (const [number] of answers)
       this.dependencies.connection.publish(to, encodeEnvelope(kinds.answers, [[number, 1, encodeError(why)]]));
   }

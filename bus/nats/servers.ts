@@ -75,4 +75,4 @@ export class WireServers {
 export const notServedHandler =
   (subject: string): AskHandler =>
   () =>
-    Promise.reject(new NotServedHereError(`nobody serves ${subject} any more`));
+    Promise.reject(new NotServedHereError(`no responder for ${subject}: the handler was removed`));

@@ -34,20 +34,22 @@ export class NatsStreams {
   readonly #subscribedPatterns = new Set<string>();
 
   constructor(private readonly dependencies: NatsStreamsDependencies) {
-    dependencies.connection.onConnection((isConnected) => isConnected || this.#failAll('the connection to NATS ended'));
+    dependencies.connection.onConnection(
+      (isConnected) => isConnected || this.#failAll('the connection to NATS was lost'),
+    );
   }
 
   open(subject: string, open: unknown): Promise<BusStream> {
     const { connection, subjects, clock, random } = this.dependencies;
     if (!connection.isConnected || this.#streams.size >= natsLimits.streamsMax)
-      return Promise.reject(new NoResponderError('NATS is away, or too many streams are open'));
+      return Promise.reject(new NoResponderError('NATS is unavailable, or too many streams are open'));
     this.#subscribeOnce(subjects.streamOpenerPattern(subject));
     const id = Buffer.from(random.bytes(16)).toString('hex');
     const [outbound, inbound] = [subjects.streamToServer(subject, id), subjects.streamToOpener(subject, id)];
     const stream = this.#createStream(outbound, inbound);
     return new Promise((resolve, reject) => {
       const timer = clock.after(natsLimits.streamOpenMs, () =>
-        stream.close(new AskTimeoutError(`${subject} did not take the stream`)),
+        stream.close(new AskTimeoutError(`timed out waiting for ${subject} to accept the stream`)),
       );
       const settle = (error?: Error) => {
         timer.cancel();
@@ -58,7 +60,7 @@ export class NatsStreams {
       this.#openings.set(inbound, { stream, settle });
       void stream.closed.then((error) => settle(error ?? new NoResponderError(`${subject} closed the stream`)));
       if (!connection.publish(outbound, encodeEnvelope(kinds.open, open), inbound))
-        stream.fail(new NoResponderError('NATS is away'));
+        stream.fail(new NoResponderError('NATS is unavailable'));
     });
   }
 
@@ -72,7 +74,8 @@ export class NatsStreams {
         if (message.kind !== kinds.open) return this.#handleFrame(wire, message);
         const stream = this.#acceptStream(subject, wire);
         if (!stream) return;
-        if (served.isOver) return stream.close(new NoResponderError(`nobody serves ${subject} any more`));
+        if (served.isOver)
+          return stream.close(new NoResponderError(`no responder for ${subject}: the handler was removed`));
         served.open++;
         void stream.closed.then(() => {
           served.open--;
@@ -124,8 +127,8 @@ export class NatsStreams {
 
   #handleNoResponders(wire: string): void {
     const stream = this.#streams.get(wire);
-    if (this.#openings.has(wire)) stream?.fail(new NoResponderError('nobody serves these streams'));
-    else stream?.fail(new Error('the other end of the stream is gone'));
+    if (this.#openings.has(wire)) stream?.fail(new NoResponderError('no responder for the stream'));
+    else stream?.fail(new Error('the remote side of the stream is gone'));
   }
 
   #subscribeOnce(pattern: string): void {

@@ -33,7 +33,7 @@ export class WireSubjects {
   ) {
     if (!clusterName.test(cluster))
       throw new Error(
-        `the cluster's name ${JSON.stringify(cluster)} must consist of letters, digits, - and _ (at most 63)`,
+        `the cluster name ${JSON.stringify(cluster)} must consist of at most 63 letters, digits, - and _`,
       );
     this.#prefix = `${cluster}.`;
     this.#self = selfToken(identity);
@@ -123,6 +123,6 @@ export const selfToken = ({ role, name }: BusIdentity): string => `${role}.${nod
 
 function backSubject(subject: string): string {
   const [first, ...rest] = subject.split('.');
-  if (first !== 'down') throw new Error(`streams go to agents, not to ${subject}`);
+  if (first !== 'down') throw new Error(`cannot open a stream to ${subject}: only node agents accept streams`);
   return `up.${rest.join('.')}`;
 }

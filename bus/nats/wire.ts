@@ -55,9 +55,11 @@ export const encodeEnvelope = (kind: number, ...fields: readonly unknown[]): Buf
 export function decodeEnvelope(bytes: Uint8Array): Envelope {
   const value = decode(bytes);
   if (!Array.isArray(value) || typeof value[1] !== 'number')
-    throw new MalformedMessageError('the message is no envelope');
+    throw new MalformedMessageError('the message is not a valid envelope');
   if (value[0] !== version)
-    throw new MalformedMessageError(`the message has version ${String(value[0])}; this process knows ${version}`);
+    throw new MalformedMessageError(
+      `unsupported message version ${String(value[0])}; this process supports version ${version}`,
+    );
   return { kind: value[1], fields: value.slice(2) };
 }
 
@@ -72,7 +74,7 @@ export function toAskRecord(number: number, ask: Ask, budgetMs: number): AskReco
  * MalformedMessageError.
  */
 export function parseAsk(record: unknown, elapsedMs: number): { number: number; ask: Ask } {
-  if (!Array.isArray(record)) throw new MalformedMessageError('an ask is no list');
+  if (!Array.isArray(record)) throw new MalformedMessageError('the request record is not an array');
   const [number, id, address, method, sent, budgetMs, from, isJson] = record as unknown[];
   if (
     !isNumber(number) ||
@@ -82,7 +84,7 @@ export function parseAsk(record: unknown, elapsedMs: number): { number: number; 
     !isNumber(budgetMs) ||
     (from !== 0 && from !== 1)
   )
-    throw new MalformedMessageError('an ask has odd fields');
+    throw new MalformedMessageError('the request record has invalid fields');
   const left = Math.max(0, budgetMs - elapsedMs);
   const message = isJson === 1 ? parseJsonMessage(sent) : sent;
   return { number, ask: { id, address, method, message, budgetMs: left, from: from === 1 ? 'user' : 'system' } };
@@ -92,7 +94,7 @@ function parseJsonMessage(bytes: unknown): unknown {
   try {
     return parseWritten(Buffer.from(bytes as Uint8Array).toString());
   } catch {
-    throw new MalformedMessageError('the message of an ask is no JSON');
+    throw new MalformedMessageError('the request body is not valid JSON');
   }
 }
 
@@ -101,7 +103,7 @@ export function parseAnswers(fields: readonly unknown[]): readonly AnswerRecord[
   const [records] = fields;
   const isAnswer = (record: unknown) =>
     Array.isArray(record) && isNumber(record[0]) && (record[1] === 0 || record[1] === 1);
-  if (!Array.isArray(records) || !records.every(isAnswer)) throw new MalformedMessageError('the answers are odd');
+  if (!Array.isArray(records) || !records.every(isAnswer)) throw new MalformedMessageError('malformed reply batch');
   return records as readonly AnswerRecord[];
 }
 
@@ -115,7 +117,7 @@ export function parseChunk([transfer, index, count, bytes]: readonly unknown[]):
     !(bytes instanceof Uint8Array) ||
     !(Number.isInteger(index) && index >= 0 && index < count && count <= natsLimits.chunksMax)
   )
-    throw new MalformedMessageError('a chunk is odd');
+    throw new MalformedMessageError('malformed chunk');
   return { transfer, index, count, bytes };
 }
 

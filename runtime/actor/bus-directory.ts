@@ -95,7 +95,8 @@ export class BusDirectory extends Directory {
   /** Makes a single attempt. */
   send(subject: string, ask: Ask, waitMs: number | undefined): Promise<unknown> {
     const { mayAct } = this.options;
-    if (mayAct && !mayAct()) return Promise.reject(new NoResponderError('this process is out of touch with the store'));
+    if (mayAct && !mayAct())
+      return Promise.reject(new NoResponderError('this process has lost contact with the store'));
     return this.bus.ask(subject, ask, waitMs === undefined ? undefined : { waitMs });
   }
 
@@ -185,7 +186,7 @@ class Attempts {
     if (hasNoOwner || nowMs + this.#backOff.delayMs >= this.#deadlineMs)
       throw this.#isUncertain || this.#mayHaveExecuted
         ? unknownOutcome(ask)
-        : new ServiceUnavailableError(`nobody serves ${ask.address} now`);
+        : new ServiceUnavailableError(`no host is serving ${ask.address} at the moment`);
     await directory.pause(this.#backOff.next());
     // Any takeover has finished by now, so the owner is probably overloaded. Wait longer for each reply.
     const isBusy = isLost && nowMs - this.#startedMs >= limits.nobodyMs;

@@ -6,5 +6,5 @@ import { writesNothing } from '../../schemas/messages/resource.js';
 /** Returns a 504, which clients do not retry. A request that writes nothing gets a 503, which they do retry. */
 export const unknownOutcome = ({ address, method, message }: Ask): StatusError =>
   writesNothing(method, message)
-    ? new ServiceUnavailableError(`${address} does not answer now`)
-    : new TimeoutError(`${address}: it is not known whether ${method} took effect`);
+    ? new ServiceUnavailableError(`${address} is not responding`)
+    : new TimeoutError(`${address}: it is unknown whether ${method} took effect`);

@@ -211,7 +211,7 @@ export class ActorHost implements ShardServer {
   async #deliver(shard: ActorShard, ask: Ask): Promise<unknown> {
     const activation = this.#activate(shard, ask.address.slice(shard.definition.type.length + 1));
     if (activation.pending >= limits.pendingMax)
-      throw new TooManyRequestsError(`too many messages wait for ${ask.address}`);
+      throw new TooManyRequestsError(`too many messages are queued for ${ask.address}`);
     activation.pending++;
     shard.pending++;
     try {
@@ -280,7 +280,7 @@ export class ActorHost implements ShardServer {
   #handleCrash(shard: ActorShard, address: string, activation: Activation, error: Error): void {
     // The shard was lost, or this crash was already handled: every message that awaited the actor fails with it.
     if (!shard.isOwned || activation.notBeforeMs > 0) return;
-    this.dependencies.logger.error({ address, error: error.stack }, 'an actor failed and will be started anew');
+    this.dependencies.logger.error({ address, error: error.stack }, 'actor failed and will be restarted');
     stopActivation(activation);
     activation.crashes++;
     const delayMs = backOffMs(activation.crashes - 1, limits.restartFirstMs, limits.restartMaxMs);
@@ -293,7 +293,7 @@ export class ActorHost implements ShardServer {
    */
   #handleStartFailure(shard: ActorShard, address: string, activation: Activation, error: Error): void {
     if (!shard.isOwned || activation.notBeforeMs > 0) return;
-    this.dependencies.logger.warn({ address, error: error.message }, 'an actor could not start yet');
+    this.dependencies.logger.warn({ address, error: error.message }, 'failed to start actor; retrying');
     stopActivation(activation);
     this.#scheduleRestart(shard, address, activation, error, limits.startAgainMs);
   }
@@ -330,4 +330,5 @@ function toStatusError(error: unknown): StatusError | undefined {
 }
 
 /** The actor had started handling the request, so the caller must retry with the next owner to learn the outcome. */
-const answerLostError = (ask: Ask): AnswerLostError => new AnswerLostError(`${ask.address} has moved meanwhile`);
+const answerLostError = (ask: Ask): AnswerLostError =>
+  new AnswerLostError(`${ask.address} moved to another host during the request`);

@@ -1,6 +1,6 @@
 /**
  * The interface of admission plugins, which can mutate, deny or account for a write before it is sent to the object's
- * actor. Each plugin has a file in `plug-ins/` and an entry in `default-plug-ins.ts`. It declares which writes it
+ * actor. Each plugin has a file in `admission/plugins/`, listed in `default-plugins.ts`. It declares which writes it
  * handles, and implements a method for each stage that it takes part in.
  */
 import type { KindDefinition } from '../../schemas/kinds/kind.js';

@@ -19,7 +19,7 @@ export function refusalsPublisher(
       await client().patch('configmaps', `${namespace}/${name}`, message);
     } catch (error) {
       // The next denial publishes again.
-      logger.warn({ error: (error as Error).message }, 'the access report could not be written');
+      logger.warn({ error: (error as Error).message }, 'failed to write the access report');
     }
   };
 }

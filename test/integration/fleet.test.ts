@@ -37,7 +37,7 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   const users = usersOf(m1);
 
   const plan = await typedIn(m1, 'init', '--dry-run', ...simulated);
-  t.regex(plan.stderr, /m1 \(10\.250\.0\.1\).*6443 \(Kubernetes API\).*Nothing was touched/s);
+  t.regex(plan.stderr, /m1 \(10\.250\.0\.1\).*6443 \(Kubernetes API\).*No changes were made/s);
   t.false(existsSync(m1.fileIn('etc/troupe')));
 
   const audit = ['--audit-policy', path.join(root, 'deploy', 'examples', 'audit-policy.yaml')];
@@ -58,10 +58,10 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   t.true(ends.some(({ what }) => what === 'NATS on m1'));
 
   const starts = () =>
-    readFileSync(m2.fileIn('var/lib/troupe-machine/run.log'), 'utf8').match(/programs of m2 .* are started/g);
+    readFileSync(m2.fileIn('var/lib/troupe-machine/run.log'), 'utf8').match(/Started the processes of m2 in /g);
   t.regex(
     (await typedIn(m2, 'join', token, '--dry-run')).stderr,
-    /m2 would look for its cluster.*Nothing was touched/s,
+    /m2 would reconnect to its cluster.*No changes were made/s,
   );
   for (const words of [
     ['token', '--control'],
@@ -69,10 +69,10 @@ inLab(`init and the line that it prints make a cluster, and reset leaves nothing
   ]) {
     const { code, stderr } = await typedIn(m2, 'join', tokenIn(await okIn(m1, 'machines', ...words)));
     t.is(code, 1);
-    t.regex(stderr, /nothing was touched.*m2 belongs to the cluster already/s);
+    t.regex(stderr, /no changes were made.*m2 is already in the cluster/s);
   }
   t.is(starts()?.length, 1);
-  t.regex((await typedIn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it has the only master/);
+  t.regex((await typedIn(m1, 'machines', 'drain', 'm1')).stderr, /m1 is drained, but it runs the only Redis primary/);
 
   for (const machine of [m2, m1]) {
     await okIn(machine, 'reset', '--yes');

@@ -43,5 +43,5 @@ test("facts are taken from a server that has a certificate of the token's author
     return findJoinServer({ ...token, authority: hashCaKey(authorityPem) }, Date.now());
   };
   t.deepEqual((await doorWith(ours)).facts.fleet, fleet);
-  await t.throwsAsync(doorWith(other), { message: /somebody stands in between/ });
+  await t.throwsAsync(doorWith(other), { message: /the connection is being intercepted/ });
 });

@@ -50,12 +50,14 @@ check(
       return certificatesIn(pem);
     };
 
-    await t.throwsAsync(rotate('finish'), { message: /troupe: finish is not the next step, but begin: .*\n$/ });
+    await t.throwsAsync(rotate('finish'), { message: /troupe: the next rotation step is begin, not finish: .*\n$/ });
     await cluster.redis.control.hset('{troupe/}:cluster', 'format', '1');
-    await t.throwsAsync(rotate('begin'), { message: /has format 1, .*upgrade finish` comes first\n$/ });
+    await t.throwsAsync(rotate('begin'), {
+      message: /storage format 1 supports only one CA: .*upgrade finish` first\n$/,
+    });
     await cluster.redis.control.hset('{troupe/}:cluster', 'format', '2');
 
-    t.regex((await rotate('begin')).stdout, /servers still show the old one/);
+    t.regex((await rotate('begin')).stdout, /server certificates are still signed by the old one/);
     const [, newPem] = await allTrust((pem) => certificatesIn(pem).length === 2);
     t.false(new X509Certificate(newPem!).verify(new X509Certificate(oldPem).publicKey));
     await runTroupe(['user', 'add', 'ann', '--kubeconfig', cluster.kubeconfig, '--out', hers]);

@@ -21,7 +21,10 @@ export const backups: Story = async (lab, progress) => {
 
   copyFileSync(m3.fileIn(file), m3.fileIn(`${file}.cut`));
   truncateSync(m3.fileIn(`${file}.cut`), 5_000);
-  assert.match((await typedIn(m3, 'restore', `/${file}.cut`, ...simulated)).stderr, /is cut: it has \d+ of \d+ bytes/);
+  assert.match(
+    (await typedIn(m3, 'restore', `/${file}.cut`, ...simulated)).stderr,
+    /is truncated: it has \d+ of \d+ bytes/,
+  );
   assert.equal(existsSync(m3.fileIn('etc/troupe')), false);
 
   const printed = await progress.step('restore on another machine', () =>

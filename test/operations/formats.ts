@@ -20,14 +20,14 @@ export const formats: Story = async (lab, progress) => {
 
   assert.match(
     (await typedOf(far, m1, 'upgrade')).stderr,
-    /^troupe: nothing was touched: .* an intermediate version.*\n$/,
+    /^troupe: no changes were made: .* an intermediate version.*\n$/,
   );
   assert.match(
     (await typedOf(next, m1, 'upgrade', 'finish')).stderr,
-    /is unknown to host m1, gateway m1: upgrade there/,
+    /is not supported by host m1, gateway m1: upgrade them/,
   );
   await ofNext('upgrade');
-  assert.match(await ofNext('upgrade', 'status'), /host +m1 +9\.1\.0 .*The way back is open/s);
+  assert.match(await ofNext('upgrade', 'status'), /host +m1 +9\.1\.0 .*You can roll back/s);
   assert.match(await ofNext('machines'), new RegExp(`m1 .* 9\\.1\\.0 .*\\nm2 .* ${release.version} `));
   await write(m1, 'by-the-next');
   await ofNext('upgrade', 'back');
@@ -36,7 +36,7 @@ export const formats: Story = async (lab, progress) => {
   await ofNext('upgrade');
   await ofNext('upgrade', 'finish');
   for (const words of [['upgrade', 'back'], ['upgrade']])
-    assert.match((await typedIn(m1, ...words)).stderr, /^troupe: nothing was touched: .* an earlier backup .*\n$/);
+    assert.match((await typedIn(m1, ...words)).stderr, /^troupe: no changes were made: .* an earlier backup\n$/);
   await sees(m1, ['m1 control', 'm2 pods']);
   await ofNext('backup', '/var/lib/next.backup');
   assert.match(

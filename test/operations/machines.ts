@@ -19,12 +19,15 @@ export const machines: Story = async (lab, progress) => {
 
   copyFileSync(m1.fileIn('etc/troupe/admin.kubeconfig'), m4.fileIn('var/lib/admin.kubeconfig'));
   const fromOutside = await typedIn(m4, 'machines', 'drain', 'm1', '--kubeconfig', '/var/lib/admin.kubeconfig');
-  assert.match(fromOutside.stderr, /type this on one of m1, m2, m3/);
+  assert.match(fromOutside.stderr, /must run on a control-plane node: use one of m1, m2, m3/);
   // One of them has the master, which is no copy.
   for (const name of ['m1', 'm2', 'm3']) await okIn(m2, 'machines', 'uncordon', name);
 
   await okIn(m2, 'machine', 'drain', 'm1');
-  assert.match((await typedIn(m2, 'machines', 'drain', 'm3')).stderr, /m1 is drained, and one control machine/);
+  assert.match(
+    (await typedIn(m2, 'machines', 'drain', 'm3')).stderr,
+    /m1 is already drained, and only one control-plane node/,
+  );
   await look('m1 drained');
   cutPower(m1);
   await look('m1 off');
@@ -34,15 +37,18 @@ export const machines: Story = async (lab, progress) => {
 
   cutPower(m2);
   await look('m2 lost');
-  assert.match((await typedIn(m3, 'machines', 'drain', 'm1')).stderr, /m2 doesn't answer, and without it m1 can't/);
+  assert.match(
+    (await typedIn(m3, 'machines', 'drain', 'm1')).stderr,
+    /cannot take m1 out of service: m2 is not responding/,
+  );
   const token = tokenIn(await okIn(m3, 'machines', 'replace', 'm2'));
   await progress.step('join in the place of m2', () => okIn(m4, 'join', token, '--name', 'm2', ...simulated));
   await sees(m3, ['m1 control', 'm3 control', 'm2 control']);
   await look('m2 replaced');
   lab.switchOn();
-  await saysIn(m2, /has gone on without this machine/);
+  await saysIn(m2, /reports that this node is no longer part of the cluster/);
   await okIn(m2, 'reset', '--yes');
-  assert.match((await typedIn(m2, 'join', token, ...simulated)).stderr, /the token was used already, by m2/);
+  assert.match((await typedIn(m2, 'join', token, ...simulated)).stderr, /the token was already used by m2/);
   cutPower(m3);
   await look('m3 off, so that m4 has to vote');
   await writer.end();

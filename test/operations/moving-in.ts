@@ -30,7 +30,10 @@ export const movingIn: Story = async (lab, progress) => {
   writeFileSync(m1.fileIn('var/lib/robot.kubeconfig'), robots);
 
   const init = ['init', '--from', `/${old}`, ...simulated];
-  assert.match((await typedIn(m1, ...init)).stderr, /^troupe: the cluster in \S+ runs: `.*down.*` stops it\n$/);
+  assert.match(
+    (await typedIn(m1, ...init)).stderr,
+    /^troupe: the cluster in \S+ is running: stop it with `.*down.*`\n$/,
+  );
   assert.equal(existsSync(m1.fileIn('etc/troupe')), false);
   await okIn(m1, 'down', ...data);
   const printed = await progress.step('init --from', () => okIn(m1, ...init));

@@ -33,7 +33,7 @@ export const newAddress: Story = async (lab, progress) => {
   const cause = /no longer has its IP address 10.250.0.1: .*change-address 10.250.0.11/;
   assert.match((await typedIn(m1, 'machines')).stderr, cause);
   await eventually(() => assert.match(logOf(m1), cause));
-  assert.match((await typedIn(m1, 'change-address', machineAddress(12))).stderr, /is no address of this machine/);
+  assert.match((await typedIn(m1, 'change-address', machineAddress(12))).stderr, /is not an address of this machine/);
   assert.match((await typedIn(m1, 'change-address', '--api-address', machineAddress(2))).stderr, /is in use/);
   const follow = ['change-address', address, '--node', 'm1'];
   assert.match((await typedIn(m2, ...follow)).stderr, /has not moved yet/);

@@ -9,16 +9,22 @@ export const recovery: Story = async (lab, progress) => {
   const [m1, m2, m3] = lab.machines as [LabMachine, LabMachine, LabMachine];
   await threeControlMachines(lab, progress);
   await write(m1, 'before');
-  assert.match((await typedIn(m3, 'store', 'recover', '--yes')).stderr, /m\d answers: two of three .* go on/);
+  assert.match(
+    (await typedIn(m3, 'store', 'recover', '--yes')).stderr,
+    /m\d is responding, and two of three .* form a quorum/,
+  );
   await pause(2_000);
   for (const machine of [m1, m2]) cutPower(machine);
-  assert.match((await typedIn(m3, 'store', 'recover')).stderr, /m1 and m2 don't answer.*\n.*nothing was touched/s);
+  assert.match(
+    (await typedIn(m3, 'store', 'recover')).stderr,
+    /m1 and m2 are not responding.*\n.*no changes were made/s,
+  );
   await progress.step('store recover', () => okIn(m3, 'store', 'recover', '--yes'));
   await sees(m3, ['m3 control']);
   assert.match(await ask(m3, 'get', 'configmaps', '-o', 'name'), /configmap\/before/);
 
   lab.switchOn();
-  for (const machine of [m1, m2]) await saysIn(machine, /m3 has gone on without this machine/);
+  for (const machine of [m1, m2]) await saysIn(machine, /m3 reports that this node is no longer part of the cluster/);
   const token = tokenIn(await okIn(m3, 'machines', 'token', '--control', '--uses', '2'));
   for (const machine of [m1, m2]) {
     await okIn(machine, 'reset', '--yes');

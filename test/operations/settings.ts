@@ -54,7 +54,7 @@ export const settings: Story = async (lab, progress) => {
   for (const [, file] of files) rmSync(m1.fileIn(file!));
   await assertRefused(
     m2,
-    /another value for --service-cidr/,
+    /a different value for --service-cidr/,
     'join',
     token,
     '--service-cidr',

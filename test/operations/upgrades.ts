@@ -22,7 +22,7 @@ export const upgrades: Story = async (lab, progress) => {
     const { name } = machine.plan;
     const { code, stderr } = await progress.step(`upgrade on ${name}`, () => typedOf(next, machine, 'upgrade'));
     assert.equal(code, 0, stderr);
-    assert.match((await typedOf(next, machine, 'upgrade')).stderr, /runs .* already/);
+    assert.match((await typedOf(next, machine, 'upgrade')).stderr, /already runs \S+/);
     await look(`${name} upgraded`);
   }
   process.umask(umask);

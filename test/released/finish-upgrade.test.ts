@@ -35,8 +35,10 @@ check(
         .map((line) => line.replaceAll(/ +/g, ' ').trim()),
       [`host new ${release.version} ${release.format}`, 'gateway old <unsaid> 1', ''],
     );
-    t.regex(stdout, /has format 1\. The way back is open/);
-    await t.throwsAsync(upgrade('finish'), { message: /troupe: the cluster keeps format 1, .* gateway old: .*\n$/ });
+    t.regex(stdout, /uses storage format 1\. You can roll back/);
+    await t.throwsAsync(upgrade('finish'), {
+      message: /troupe: cannot finish the upgrade from storage format 1: .* gateway old: .*\n$/,
+    });
     t.is(await format(), '1');
 
     await old.quit();
@@ -44,7 +46,7 @@ check(
       async () => String(await server.control.client('LIST')),
       (list) => !list.includes('reads-old'),
     );
-    t.regex((await upgrade('finish')).stdout, /only a backup leads back/);
+    t.regex((await upgrade('finish')).stdout, /you must restore a backup/);
     t.is(await format(), String(release.format));
     await t.throwsAsync(upgrade('finish', '--cluster', 'other'), {
       message: /holds no cluster other: check --cluster/,

@@ -34,7 +34,7 @@ function specOf({ object, subresource }: AdmissionRequest & { readonly object: K
 /** Throws if the response is malformed. */
 function verdictIn(review: unknown): Verdict {
   const status = isJsonObject(review) ? review['status'] : undefined;
-  if (!isJsonObject(status)) throw new Error('the answer has no status');
+  if (!isJsonObject(status)) throw new Error('the webhook response has no status');
   const { allowed, reason, auditAnnotations } = status;
   return {
     isAllowed: allowed === true,

@@ -28,7 +28,7 @@ function saidBy(namespace: KubeObject | undefined, name: string): readonly Toler
   if (text === undefined) return undefined;
   const value = text === '' ? [] : parseHastily(Buffer.from(text));
   if (Array.isArray(value) && value.every(isJsonObject)) return value as Toleration[];
-  throw mistake(`the namespace's annotation ${PREFIX}${name} is no list of tolerations`);
+  throw mistake(`the namespace annotation ${PREFIX}${name} is not a list of tolerations`);
 }
 
 export function podTolerationRestriction(known: KnownObjects, rules: TolerationRules): AdmissionPlugIn {

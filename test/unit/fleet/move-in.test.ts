@@ -20,8 +20,8 @@ function moved(type: string, key: string, object: object) {
 test('a cluster moves in only where its node, its secrets and its network stay what they are', (t) => {
   t.deepEqual(findMigrationProblems(old, ['shed']), []);
   t.deepEqual(findMigrationProblems({ ...old, node: undefined }, ['m1']), []);
-  t.regex(findMigrationProblems(old, ['m1']).join(), /on the node shed, .*leave out --name/);
-  t.regex(findMigrationProblems({ ...old, node: 'shed.example' }, ['shed']).join(), /has no dots/);
+  t.regex(findMigrationProblems(old, ['m1']).join(), /on the node shed, .*omit --name/);
+  t.regex(findMigrationProblems({ ...old, node: 'shed.example' }, ['shed']).join(), /no dots are allowed/);
   t.is(findMigrationProblems({ ...old, isEncrypted: true, hasIdlePolicies: true }, ['shed']).length, 2);
 });
 

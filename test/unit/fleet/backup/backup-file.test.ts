@@ -61,13 +61,13 @@ test('whatever is no whole backup is refused, with what to do', async (t) => {
     bytes.write(text, at);
     writeFileSync(copy, bytes);
   };
-  await refused((copy) => truncateSync(copy, length - 1), /is cut: it has \d+ of \d+ bytes. Copy it again/);
-  await refused((copy) => truncateSync(copy, 20), /is cut: not even its first line/);
-  await refused((copy) => truncateSync(copy, 0), /is no backup/);
+  await refused((copy) => truncateSync(copy, length - 1), /is truncated: it has \d+ of \d+ bytes. Copy it again/);
+  await refused((copy) => truncateSync(copy, 20), /is truncated: incomplete header/);
+  await refused((copy) => truncateSync(copy, 0), /is not a backup/);
   await refused((copy) => appendFileSync(copy, 'x'), /is damaged/);
   await refused(changed(length - 7, 'x'), /is damaged/);
   await refused(changed(120, 'x'), /is damaged/);
-  await refused(changed('troupe-backup '.length, '2'), /newer version of Troupe: install that one/);
-  await refused((copy) => writeFileSync(copy, 'root:x:0:0'), /is no backup/);
+  await refused(changed('troupe-backup '.length, '2'), /newer version of Troupe: install that version/);
+  await refused((copy) => writeFileSync(copy, 'root:x:0:0'), /is not a backup/);
   await t.throwsAsync(verifyBackup(`${file}.none`), { name: 'BackupError', message: /can't be read: ENOENT/ });
 });

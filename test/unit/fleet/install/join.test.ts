@@ -18,12 +18,15 @@ const plain = { isControl: false, isReplacing: false };
 test('a machine that runs pods finds its cluster again by a plain token, and by none that would make it something else', (t) => {
   const why = (token: typeof plain) => findRejoinProblems(token, aFleet('m4'), aFleet('m1', { era: 1 })).join();
   t.is(why(plain), '');
-  t.regex(why({ ...plain, isControl: true }), /becomes a control machine, and m4 belongs .*reset.*machines remove m4/);
-  t.regex(why({ ...plain, isReplacing: true }), /takes another one's place, and m4 belongs/);
+  t.regex(
+    why({ ...plain, isControl: true }),
+    /is for a control-plane node, but m4 is already in .*reset.*machines remove m4/,
+  );
+  t.regex(why({ ...plain, isReplacing: true }), /is for a replacement machine, but m4 is already in/);
 });
 
 test('it is not led back to a machine that was left behind', (t) => {
   t.deepEqual(findRejoinProblems(plain, aFleet('m4', { era: 1 }), aFleet('m1')), [
-    'the token is of m1, without which the cluster has gone on',
+    'the token was issued by m1, which is no longer part of the cluster',
   ]);
 });

@@ -32,7 +32,7 @@ test('an empty file system or a link to one can be the data directory, and nothi
   t.deepEqual([problem(disk), problem(data), problem(path.join(top, 'new', 'data'))], ['', '', '']);
   t.regex(problem(data, mountLine('/') + mountLine(disk, 'rw,noexec')), /mounted with noexec/);
   symlinkSync('nowhere', path.join(top, 'dangling'));
-  t.regex(problem(path.join(top, 'dangling')), /symbolic link to nothing/);
+  t.regex(problem(path.join(top, 'dangling')), /dangling symbolic link/);
   t.regex(problem(path.join(top, 'my disk')), /has a space/);
   writeFileSync(path.join(disk, 'photos'), '');
   t.regex(problem(data), /not empty \(it has photos\)/);

@@ -14,12 +14,12 @@ const request: JoinRequest = { id: 'a1', secret: 'secret', machine: { name: 'm4'
 
 test('a token lets in until it ends or is used up, and each refusal has its own sentence', (t) => {
   t.is(findTokenProblem(record, request, nowMs), undefined);
-  t.regex(findTokenProblem(undefined, request, nowMs)!, /doesn't know the token/);
-  t.regex(findTokenProblem(record, { ...request, secret: 'guess' }, nowMs)!, /doesn't know the token/);
-  t.is(findTokenProblem(record, request, nowMs + 20 * 60_000), 'the token ended 20 min ago');
+  t.regex(findTokenProblem(undefined, request, nowMs)!, /unknown token/);
+  t.regex(findTokenProblem(record, { ...request, secret: 'guess' }, nowMs)!, /unknown token/);
+  t.is(findTokenProblem(record, request, nowMs + 20 * 60_000), 'the token expired 20 min ago');
   t.is(
     findTokenProblem({ ...record, usesLeft: 0, usedBy: ['m3'] }, request, nowMs),
-    'the token was used already, by m3',
+    'the token was already used by m3',
   );
 });
 
@@ -33,7 +33,7 @@ test('a machine that got no answer may ask again by the same token', (t) => {
 test('another machine of the same name is another use, so that it can not take the place of the first by the same line', (t) => {
   const namesake = { ...request, machine: { name: 'm4', keys: { agent: { bus: 'UOTHER' } } } };
   const once = recordTokenUse({ ...record, replaces: 'm4' }, request.machine)!;
-  t.is(findTokenProblem(once, namesake, nowMs), 'the token was used already, by m4');
+  t.is(findTokenProblem(once, namesake, nowMs), 'the token was already used by m4');
   t.is(recordTokenUse({ ...once, usesLeft: 5 }, namesake.machine)?.usesLeft, 4);
 });
 

@@ -27,7 +27,10 @@ const saidBy = (...fleets: readonly Fleet[]) => new Map(fleets.map((fleet) => [f
 
 test('keepers can spare a machine while the two others answer, whether it does so itself or not', (t) => {
   t.is(findDrainBlocker('m1', kept, ['m2', 'm3']), undefined);
-  t.is(findDrainBlocker('m1', kept, ['m1', 'm2']), "m3 doesn't answer, and without it m1 can't be spared for a moment");
+  t.is(
+    findDrainBlocker('m1', kept, ['m1', 'm2']),
+    'cannot take m1 out of service: m3 is not responding, so the control plane would lose its quorum',
+  );
   t.is(findDrainBlocker('m3', kept, ['m1', 'm2']), undefined);
 });
 
@@ -36,8 +39,11 @@ test('without a shared address the first of three machines has the only master, 
     all.map((name) => isFixedPrimary(name, unkept)),
     [true, false, false],
   );
-  t.regex(findReplaceBlocker('m1', unkept)!, /^m1 has the only master.*store recover/);
-  t.regex(findRemoveBlocker('m1', unkept)!, /nothing goes on without it/);
+  t.regex(
+    findReplaceBlocker('m1', unkept)!,
+    /^cannot replace m1, which runs the cluster's only Redis primary.*store recover/,
+  );
+  t.regex(findRemoveBlocker('m1', unkept)!, /cannot remove m1: it runs the cluster's only Redis primary/);
   t.is(findReplaceBlocker('m3', unkept), undefined);
   t.is(findRemoveBlocker('m3', unkept), undefined);
 });
@@ -51,15 +57,27 @@ test('with keepers each of the three may be replaced, and none removed', (t) => 
 
 test('without keepers a machine may go on alone where the master is lost, though the third answers', (t) => {
   t.is(findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'))), undefined);
-  t.regex(findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'), aFleet('m1')))!, /^m1 has .* nothing is lost/);
-  t.regex(findRecoveryBlocker(aFleet('m1'), saidBy(aFleet('m3')))!, /^m1 has .* m3 answers: nothing is lost/);
+  t.regex(
+    findRecoveryBlocker(aFleet('m2'), saidBy(aFleet('m3'), aFleet('m1')))!,
+    /^recovery is not needed: m1 runs .* it is responding/,
+  );
+  t.regex(
+    findRecoveryBlocker(aFleet('m1'), saidBy(aFleet('m3')))!,
+    /^recovery is not needed: m1 runs .* m3 is responding/,
+  );
 });
 
 test('no second machine goes on alone after another one has', (t) => {
-  t.regex(findRecoveryBlocker(aFleet('m3'), saidBy(aFleet('m2', { era: 1 })))!, /^m2 has gone on without m3 already/);
+  t.regex(
+    findRecoveryBlocker(aFleet('m3'), saidBy(aFleet('m2', { era: 1 })))!,
+    /^m2 reports that m3 is no longer part/,
+  );
 });
 
 test('with keepers a machine goes on alone only where both others are lost', (t) => {
   t.is(findRecoveryBlocker(aFleet('m2', shared), saidBy()), undefined);
-  t.regex(findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared)))!, /^m3 answers: two of three/);
+  t.regex(
+    findRecoveryBlocker(aFleet('m2', shared), saidBy(aFleet('m3', shared)))!,
+    /^recovery is not needed: m3 is responding, and two of three/,
+  );
 });

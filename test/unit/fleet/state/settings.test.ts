@@ -102,7 +102,7 @@ test('settings with which a process would not start are refused, and the message
     [{ '--apiserver-cert-extra-sans': ['https://api'] }, /neither a DNS name nor an IP address/],
     [{ '--system-reserved': ['gpu=1'] }, /--system-reserved/],
     [{ '--node-labels': ['node-role.kubernetes.io/control-plane='] }, /Troupe sets/],
-    [{ '--node-labels': ['node-restriction.kubernetes.io/pci=yes'] }, /may not give itself/],
+    [{ '--node-labels': ['node-restriction.kubernetes.io/pci=yes'] }, /may not set .* on itself/],
   ];
   for (const [flags, message] of cases)
     await t.throwsAsync(async () => checkSettings(embedFiles(flags), flags), { message });
@@ -162,7 +162,7 @@ test('a machine is refused if its version would ignore a setting, or if it expec
     undefined,
   );
   t.is(findSettingsMismatch(expecting(encrypted('one')), true, settings, fleet), undefined);
-  t.regex(findSettingsMismatch(expecting(encrypted('two')), true, settings, fleet) ?? '', /another value/);
+  t.regex(findSettingsMismatch(expecting(encrypted('two')), true, settings, fleet) ?? '', /a different value/);
 });
 
 test("a change of a machine's labels and taints leaves those of others alone", (t) => {

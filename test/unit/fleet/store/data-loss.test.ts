@@ -22,11 +22,11 @@ const copy = (more: Partial<LocalStoreCopy>): LocalStoreCopy => ({
 });
 
 test('whoever decides hears whether the copy that is left has all, all but the last moments, or is old', (t) => {
-  const last = /followed the last master, m1, and its last write is of 1970-01-01T00:00:00.000Z: what the others/;
+  const last = /replica of the last primary, m1, and its last write was at 1970-01-01T00:00:00.000Z: later writes/;
   t.regex(describeDataLoss(copy({})), last);
   t.regex(describeDataLoss(copy({ view: election })), last);
-  t.regex(describeDataLoss(copy({ machine: 'm1' })), /everything that was acknowledged is there/);
+  t.regex(describeDataLoss(copy({ machine: 'm1' })), /no acknowledged write is missing/);
   for (const mark of [undefined, { term: 3, stream: 'x' }])
-    t.regex(describeDataLoss(copy({ mark })), /is OLD: .* a newer copy may be on m1/);
-  t.regex(describeDataLoss(copy({ view: undefined, mark: undefined })), /followed the first machine/);
+    t.regex(describeDataLoss(copy({ mark })), /is OUTDATED: .* m1 may have a newer copy/);
+  t.regex(describeDataLoss(copy({ view: undefined, mark: undefined })), /was a replica of the first node/);
 });

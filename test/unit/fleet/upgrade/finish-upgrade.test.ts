@@ -6,7 +6,7 @@ const host = (name: string, format: number) => ({ role: 'host', name, format }) 
 test('an upgrade is finished only when every control machine has shown that it knows the format', (t) => {
   const machines = ['m1', 'm2'];
   t.is(findUpgradeBlocker(2, [host('m1', 2), host('m2', 3)], machines), undefined);
-  t.regex(findUpgradeBlocker(2, [host('m1', 2), host('m2', 1)], machines)!, /format 2 is unknown to host m2:/);
+  t.regex(findUpgradeBlocker(2, [host('m1', 2), host('m2', 1)], machines)!, /format 2 is not supported by host m2:/);
   const gateway = { role: 'gateway', name: 'm2', format: 2 } as const;
-  t.regex(findUpgradeBlocker(2, [host('m1', 2), gateway], machines)!, /no host of m2 says its version/);
+  t.regex(findUpgradeBlocker(2, [host('m1', 2), gateway], machines)!, /no host on m2 reports its version/);
 });

@@ -82,9 +82,12 @@ test('what is no name, no number and no member is refused before anything is wri
   const refused = (options: Partial<PermissionsOptions>, message: RegExp) => t.throws(() => make(options), { message });
   refused({ nodes: 'a,b c' }, /--nodes "b c" is no name/);
   refused({ nodes: '../../etc' }, /is no name/);
-  refused({ hosts: 'host-1:5' }, /--hosts "host-1:5" is no name: use lower-case letters, digits, dashes and dots$/);
+  refused(
+    { hosts: 'host-1:5' },
+    /--hosts "host-1:5" is not a valid name: use lowercase letters, digits, dashes and dots$/,
+  );
   refused({ nodes: '20000' }, /at most 10000/);
   refused({ cluster: 'a.b' }, /--cluster "a\.b" is no name/);
-  refused({ remove: 'node.x' }, /--remove node\.x: there is no such member; there are operator\.admin/);
+  refused({ remove: 'node.x' }, /--remove node\.x: no such member; the members are: operator\.admin/);
   t.deepEqual(readdirSync(out), []);
 });
