@@ -2,6 +2,7 @@
 import test, { type ExecutionContext } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
 import { findServer } from '../harness/debian-binary.js';
+import { testSeed } from '../harness/test-size.js';
 import { chaosRun } from './chaos-run.js';
 import { faultNamed } from './faults/faults.js';
 import { isGood, reportOf } from './report/report.js';
@@ -12,11 +13,10 @@ const missing = (['nats-server', 'redis-server'] as const).map(findServer).find(
 const real: typeof test.serial = missing ? (test.skip as never) : test.serial;
 const reason = missing && 'why' in missing ? ` (skipped: ${missing.why})` : '';
 const saysTo = (t: ExecutionContext) => (line: string) => t.log(line);
-const day = Math.floor(Date.now() / 86_400_000);
 
-/** Each is told by its own rule below; one more by rotation. */
+/** These faults occur in every run. The seed selects one more. */
 const always = ['kill-host', 'freeze-host', 'restart-redis', 'restart-nats', 'kill-gateway', 'roll-host'];
-const byRotation = [
+const bySeed = [
   'cut-host-redis',
   'cut-host-nats',
   'cut-host',
@@ -30,10 +30,10 @@ real(
   `under load, processes and servers that are killed, frozen, cut off and rolled lose nothing that was acknowledged, and every answer and watch fits one history${reason}`,
   async (t) => {
     t.timeout(deadlineFor(240_000));
-    const names = [...always, byRotation[day % byRotation.length]!];
-    t.log(`seed ${day}: ${names.join(', ')}`);
+    const names = [...always, bySeed[testSeed % bySeed.length]!];
+    t.log(`seed ${testSeed}: ${names.join(', ')}`);
     const result = await chaosRun(
-      { seed: day, size: usualSize, traffic: usualTraffic, say: saysTo(t) },
+      { seed: testSeed, size: usualSize, traffic: usualTraffic, say: saysTo(t) },
       async (scene) => {
         for (const name of names) await faultNamed(name).act(scene);
       },
@@ -52,7 +52,7 @@ real(
     // On a busy machine two owners may happen to write nothing that tells them apart.
     let found = 0;
     for (let run = 0; run < 3 && found === 0; run++)
-      found = (await runOfMutants('unfenced-host', day + run, saysTo(t))).verdict.count;
+      found = (await runOfMutants('unfenced-host', testSeed + run, saysTo(t))).verdict.count;
     t.true(found > 0, 'nothing was found');
   },
 );

@@ -1,7 +1,7 @@
 /** Whatever is in a request, it is answered with a Status, soon, and nothing else is harmed. */
 import test from 'ava';
-import fc from 'fast-check';
 import { ApiStage } from '../harness/api-stage.js';
+import { fc } from '../harness/fast-check.js';
 import { startStage } from '../harness/stage.js';
 import { aGateway, type Ask } from '../unit/gateway/on-stage.js';
 

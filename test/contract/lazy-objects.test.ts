@@ -1,6 +1,5 @@
 /** Objects that a start leaves in the store's file, beside a model that keeps them all: under writes, trimming of the log, and further starts. */
 import test from 'ava';
-import fc from 'fast-check';
 import type { OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
 import { TypeCaches } from '../../runtime/views/type-caches.js';
 import type { TypeCache } from '../../runtime/views/type-cache.js';
@@ -8,6 +7,7 @@ import { kindByType } from '../../schemas/kinds/registry.js';
 import { ServiceUnavailableError } from '../../schemas/errors.js';
 import { encodeCanonical } from '../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../schemas/meta/object.js';
+import { fc } from '../harness/fast-check.js';
 import { ManualClock } from '../harness/manual-clock.js';
 import { openLmdb } from './lmdb-stage.js';
 import type { StoreStage } from './snapshot-store.js';

@@ -1,7 +1,7 @@
 /** The same random operations on LMDB, in memory and on Redis: outcomes, reads, logs, asks and counters must be the same, over several lives and a log that is trimmed. */
 import test, { type ExecutionContext } from 'ava';
-import fc from 'fast-check';
 import type { CommitEntry, OwnerToken, SnapshotStore } from '../../runtime/snapshots/snapshot-store.js';
+import { fc } from '../harness/fast-check.js';
 import { whyNoRedis } from '../harness/redis-server.js';
 import { openLmdb } from './lmdb-stage.js';
 import { openMemory } from './memory-stage.js';

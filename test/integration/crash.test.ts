@@ -11,9 +11,10 @@ import { findDocker, TEST_IMAGE } from '../harness/images.js';
 import { type KubectlSession, until } from '../harness/kubectl-session.js';
 import { whyNot } from '../harness/on-cluster.js';
 import { type RawApi, rawApi } from '../harness/raw-api.js';
+import { sized } from '../harness/test-size.js';
 import { newDataFolder, startTroupe, type TroupeOptions, type TroupeProcess } from '../harness/troupe-process.js';
 
-const dockerPods = Number(process.env['TROUPE_CRASH_PODS'] ?? 24);
+const dockerPods = Number(process.env['TROUPE_CRASH_PODS'] ?? sized({ short: 8, long: 24 }));
 const simulatedPods = 200;
 const writesInFlight = 8;
 /** Docker does one or two pods a second on a busy machine. */

@@ -12,11 +12,12 @@ import { writeImage } from '../harness/power-cut/image-checker.js';
 import { keyLosses } from '../harness/power-cut/key-losses.js';
 import { type LifeSpec, record, type Recording } from '../harness/power-cut/recording.js';
 import { findStrace } from '../harness/power-cut/strace.js';
+import { sized } from '../harness/test-size.js';
 
 /** How many seeds; one takes about fifteen seconds. */
 const seeds = Number(process.env['TROUPE_POWER_CUT_SEEDS'] ?? 1);
 const firstSeed = Number(process.env['TROUPE_POWER_CUT_SEED'] ?? 1);
-const IMAGES = 80;
+const IMAGES = sized({ short: 40, long: 80 });
 const NOW_MS = Date.UTC(2026, 0, 1);
 
 const found = findStrace();

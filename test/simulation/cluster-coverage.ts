@@ -19,5 +19,5 @@ export const clusterFaultsExpected: readonly FaultKind[] = [
   'evicted for its disk',
   'node lost',
 ];
-export const clusterFaultTimesMin = 20;
+export const clusterFaultTimesMin = 40;
 export const clusterPromise = 'keep every promise through their faults, and come to what was asked';

@@ -1,4 +1,4 @@
-/** The tests that the files of lives consist of. Each file has a part of the seeds, so that all cores live at once; what must have happened often enough is judged in each. */
+/** Declares the tests of one kind of simulation: determinism, a range of seeds, and the faults that these must cover. */
 import type { TestFn } from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
 import { failureText, type LifeKind, lifeKinds } from './life-kinds.js';

@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
 import test from 'ava';
 import { deadlineFor } from '../harness/deadlines.js';
+import { sized, testSeed } from '../harness/test-size.js';
 import { allMutations } from './all-mutations.js';
 import { runMutation } from './run-mutations.js';
 
 const SEEDS_MAX = 2_000;
-const A_DAY = 5;
-const DAY_MS = 86_400_000;
 
 test('no two rules that are taken out have the same name', (t) => {
   t.is(new Set(allMutations.map(({ name }) => name)).size, allMutations.length);
@@ -21,12 +20,11 @@ test('each rule that is taken out is in the code exactly once', (t) => {
   );
 });
 
-// Others every day, so that all have their turn; far apart in the list, so that they are of different parts.
-const day = Math.floor(Date.now() / DAY_MS);
-const stride = Math.ceil(allMutations.length / A_DAY);
-for (let i = 0; i < A_DAY; i++) {
-  const mutation = allMutations[((day % stride) + i * stride) % allMutations.length]!;
-  test.serial(`the simulation misses the rule of the day that is taken out: ${mutation.name}`, async (t) => {
+// One mutation for each kind of simulation. `npm run check:mutations` runs all of them.
+for (const kind of sized({ short: ['clusters', 'hosts'], long: ['clusters', 'hosts', 'keepers', 'full'] })) {
+  const candidates = allMutations.filter(({ by }) => by === kind);
+  const mutation = candidates[(testSeed - 1) % candidates.length]!;
+  test.serial(`the simulation detects a mutation: ${mutation.name}`, async (t) => {
     t.timeout(deadlineFor(600_000));
     const { seed, what } = await runMutation(mutation, SEEDS_MAX);
     t.true(seed !== undefined, what);

@@ -28,6 +28,15 @@ const faults: readonly FullFault[] = [
   'message twice',
 ];
 
+/** Frequent enough to occur within a few seeds. */
+export const fullCommon: readonly string[] = [
+  ...['crash', 'host off the bus', 'agent crash', 'message lost', 'message late', 'message twice'].map(
+    (fault) => `${fault} × idle`,
+  ),
+  'award',
+  'bind',
+];
+
 export const fullExpected: readonly string[] = [
   ...faults.map((fault) => `${fault} × idle`),
   ...atPhases.map((phase) => `crash × ${phase}`),

@@ -27,6 +27,6 @@ export const hostFaultsExpected: readonly string[] = [
   ...others.map((fault) => `${fault} × idle`),
   'leave × release',
 ];
-export const hostFaultTimesMin = 20;
+export const hostFaultTimesMin = 40;
 export const hostPromise =
   'lose nothing acknowledged, do nothing twice, show no gap, and serve every shard where it ranks';

@@ -1,9 +1,9 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { QuotaController } from '../../../actors/controllers/quota/quota-controller.js';
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
+import { fc } from '../../../harness/fast-check.js';
 import { settle } from '../../harness/manual-clock.js';
 import { startStage } from '../../harness/stage.js';
 

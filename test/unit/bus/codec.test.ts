@@ -1,12 +1,12 @@
 import { types } from 'node:util';
 import test from 'ava';
-import fc from 'fast-check';
 import { Packr } from 'msgpackr';
 import { AnswerLostError, AskTimeoutError, NoResponderError } from '../../../bus/bus.js';
 import { decode, encode, MalformedMessageError } from '../../../bus/codec.js';
 import { decodeError, encodeError } from '../../../bus/error-record.js';
 import * as errors from '../../../schemas/errors.js';
 import { ExactNumber } from '../../../schemas/openapi/exact-number.js';
+import { fc } from '../../harness/fast-check.js';
 
 const about = { group: 'apps', resource: 'deployments', name: 'web' };
 

@@ -1,8 +1,8 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { decode, encode } from '../../../../bus/codec.js';
 import { nodeUpSubject } from '../../../../bus/subjects.js';
 import { StatusError } from '../../../../schemas/errors.js';
+import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from '../../schemas/messages/up-messages.js';
 import { startLinkStage } from './link-stage.js';
 

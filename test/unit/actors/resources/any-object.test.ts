@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { newObject } from '../../../../actors/resources/creation.js';
 import { replacedObject } from '../../../../actors/resources/update.js';
 import { StatusError } from '../../../../schemas/errors.js';
@@ -9,6 +8,7 @@ import { apiVersionOf } from '../../../../schemas/meta/group-version.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
 import { structureOf } from '../../../../schemas/openapi/structural.js';
 import { anyFields, picksOf } from '../../../harness/any-fields.js';
+import { fc } from '../../../harness/fast-check.js';
 import { minimalObjects } from '../../../harness/minimal-objects.js';
 
 const rules = { nowMs: 0, uuid: () => 'u' };

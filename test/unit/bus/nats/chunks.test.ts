@@ -1,9 +1,9 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { MalformedMessageError } from '../../../../bus/codec.js';
 import { ChunkAssembler, splitIntoChunks } from '../../../../bus/nats/chunks.js';
 import { natsLimits } from '../../../../bus/nats/limits.js';
 import { type Chunk, parseChunk, decodeEnvelope } from '../../../../bus/nats/wire.js';
+import { fc } from '../../../harness/fast-check.js';
 import { ManualClock } from '../../../harness/manual-clock.js';
 
 const payloadBytesMax = natsLimits.payloadBytesMin;

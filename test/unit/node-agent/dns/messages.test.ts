@@ -1,10 +1,10 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { answerOf } from '../../../../node-agent/dns/answerer.js';
 import { HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from '../../../../node-agent/dns/message-parts.js';
 import { writeAnswer } from '../../../../node-agent/dns/message-writer.js';
 import { type DnsQuery, readQuery } from '../../../../node-agent/dns/query.js';
 import { codeOnly, fitted, udpLimit } from '../../../../node-agent/dns/reply.js';
+import { fc } from '../../../harness/fast-check.js';
 import { aQuery } from './a-query.js';
 import { recordsOf } from './records-of-a-shop.js';
 

@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import type { LogEntry } from '../../../../runtime/snapshots/snapshot-store.js';
 import { encodeResourceVersion } from '../../../../schemas/meta/resource-version.js';
+import { fc } from '../../../harness/fast-check.js';
 import { settle } from '../../../harness/manual-clock.js';
 import { FeedStage, TYPE, told } from './feed-stage.js';
 

@@ -1,6 +1,6 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { RecentStringMapInterner, StringMapInterner } from '../../../../runtime/views/string-map-interner.js';
+import { fc } from '../../../harness/fast-check.js';
 
 test('whatever was asked before, the answer is equal to what is asked', (t) => {
   const texts = fc.dictionary(

@@ -1,10 +1,10 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { createdFieldsText } from '../../../../schemas/apply/created-fields.js';
 import { textOfSet } from '../../../../schemas/apply/field-set-text.js';
 import { createdFields } from '../../../../schemas/apply/kind-fields.js';
 import { kindByType } from '../../../../schemas/kinds/registry.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const pods = kindByType('pods')!;
 

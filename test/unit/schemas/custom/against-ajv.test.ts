@@ -1,11 +1,11 @@
 import { Ajv } from 'ajv';
 import test from 'ava';
-import fc from 'fast-check';
 import { valueErrors } from '../../../../schemas/custom/check-value.js';
 import { withDefaults } from '../../../../schemas/custom/defaults.js';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
 import { pruned } from '../../../../schemas/custom/prune.js';
 import { SchemaNode } from '../../../../schemas/custom/schema-node.js';
+import { fc } from '../../../harness/fast-check.js';
 import { ajvSchemaOf, schemas, valuesFor } from './schemas-by-chance.js';
 
 const SCHEMAS = 100;

@@ -1,6 +1,6 @@
 /** Structural schemas and values for them, as far as JSON Schema (ajv) means the same by them. */
-import fc from 'fast-check';
 import type { JsonSchema } from '../../../../schemas/custom/definition.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const words = ['', 'a', 'ab', 'b1', 'aé𝒳', 'word'];
 const numbers = [-1, 0, 1, 2, 3, 6, 2.5];

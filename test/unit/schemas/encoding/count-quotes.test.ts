@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { api } from '../../../../schemas/limits.js';
 import { quotesIn } from '../../../../schemas/encoding/count-quotes.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const expected = (text: string) => text.replaceAll(/\\[^]?/g, '').split('"').length - 1;
 

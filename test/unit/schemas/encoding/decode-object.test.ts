@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import type { FieldValidation } from '../../../../schemas/messages/resource.js';
 import { builtInType } from '../../../../schemas/encoding/body-type.js';
@@ -7,6 +6,7 @@ import { decodeObject } from '../../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../../schemas/encoding/media-types.js';
 import { parseJson } from '../../../../schemas/encoding/parse-json.js';
 import { JsonSyntaxError, parseSlowly } from '../../../../schemas/encoding/slow-json.js';
+import { fc } from '../../../harness/fast-check.js';
 import { podTexts } from './json-texts.js';
 
 const deployment = 'io.k8s.api.apps.v1.Deployment';

@@ -1,5 +1,5 @@
 /** JSON texts as no encoder writes them, but as clients may send them: a pod in which some places were changed. */
-import fc from 'fast-check';
+import { fc } from '../../../harness/fast-check.js';
 
 /** An object's pairs may have equal keys; a text stands for itself. */
 type Node = { pairs: [key: string, value: Node][] } | { items: Node[] } | string;

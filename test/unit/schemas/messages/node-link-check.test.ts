@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { BadRequestError } from '../../../../schemas/errors.js';
 import { checkedUp, type UpMethod, upMethod } from '../../../../schemas/messages/node-link-check.js';
+import { fc } from '../../../harness/fast-check.js';
 import { goodMessages, spoiltMessages } from './up-messages.js';
 
 test('what agents say passes as it is, and what the protocol does not name is dropped', (t) => {

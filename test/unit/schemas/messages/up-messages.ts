@@ -1,5 +1,5 @@
 /** What an agent may say, one good message per method, and ways to spoil one. */
-import fc from 'fast-check';
+import { fc } from '../../../harness/fast-check.js';
 
 const status = {
   phase: 'Running',

@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import {
   encodeCanonical,
   LikeMetadata,
@@ -9,6 +8,7 @@ import {
   spliceOffsetIn,
 } from '../../../../schemas/meta/canonical.js';
 import type { KubeObject } from '../../../../schemas/meta/object.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const managed = '[{"manager":"a}]\\"b","operation":"Update","fieldsV1":{"f:data":{".":{}}}}]';
 

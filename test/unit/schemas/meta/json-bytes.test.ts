@@ -1,6 +1,6 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { exactJsonBytes, jsonBytes } from '../../../../schemas/meta/json-bytes.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const asText = (value: unknown) => jsonBytes(value).toString();
 

@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import {
   addQuantities,
   canonicalQuantity,
@@ -10,6 +9,7 @@ import {
   quantityOfMilli,
   valueOf,
 } from '../../../../schemas/meta/quantity.js';
+import { fc } from '../../../harness/fast-check.js';
 
 test('quantities are printed as Go prints them', (t) => {
   const printed = {

@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { deepEqual } from '../../../../schemas/meta/deep-equal.js';
 import { withSharedParts } from '../../../../schemas/meta/shared-parts.js';
+import { fc } from '../../../harness/fast-check.js';
 
 test('what is equal comes from the previous object, what is not from the next', (t) => {
   const previous = { spec: { a: { x: 1 }, b: [{ y: 1 }, { y: 2 }] }, gone: { z: 1 } };

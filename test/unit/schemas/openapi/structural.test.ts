@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import type { FieldValidation } from '../../../../schemas/messages/resource.js';
 import { structureOf } from '../../../../schemas/openapi/structural.js';
+import { fc } from '../../../harness/fast-check.js';
 
 const pod = 'io.k8s.api.core.v1.Pod';
 const deployment = 'io.k8s.api.apps.v1.Deployment';

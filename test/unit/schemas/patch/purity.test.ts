@@ -1,9 +1,9 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { createPatch } from 'rfc6902';
 import { applyJsonPatch } from '../../../../schemas/patch/json-patch.js';
 import { applyMergePatch } from '../../../../schemas/patch/merge-patch.js';
 import { applyStrategicMergePatch } from '../../../../schemas/patch/strategic-merge.js';
+import { fc } from '../../../harness/fast-check.js';
 
 function frozen<T>(value: T): T {
   if (typeof value === 'object' && value !== null) for (const inner of Object.values(value)) frozen(inner);

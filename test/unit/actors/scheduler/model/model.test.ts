@@ -1,11 +1,12 @@
 /** The scheduler against the model: see `trial.ts` and test/model/placement.ts. A failure names its seed: `new Story(seed).tell()` repeats it. */
 import test from 'ava';
+import { sized } from '../../../../harness/test-size.js';
 import { blindfolds, companyBlindfolds, storageBlindfolds } from './blindfolds.js';
 import { Story } from './story.js';
 
-const CASES = 50_000;
-const BOUND_WITH_EVICTIONS = 4_000;
-const BOUND_WITH_VOLUMES = 1_500;
+const CASES = sized({ short: 8_000, long: 50_000 });
+const BOUND_WITH_EVICTIONS = sized({ short: 800, long: 4_000 });
+const BOUND_WITH_VOLUMES = sized({ short: 500, long: 1_500 });
 const VOLUME_REASONS = [
   'node(s) had no available disk',
   'node(s) exceed max volume count',
@@ -19,7 +20,7 @@ const SHOWN_MAX = 5;
 /** Each rule's absence shows in far fewer: about 25 cases a seed. */
 const SEEDS_TO_NOTICE_MAX = 400;
 
-test('in 50,000 cases no pod is bound, left waiting or refused in words other than by the model', async (t) => {
+test(`in ${CASES} cases no pod is bound, left waiting or refused in words other than by the model`, async (t) => {
   const violations: string[] = [];
   const declines = new Map<string, number>();
   let [cases, bound] = [0, 0];
@@ -37,7 +38,7 @@ test('in 50,000 cases no pod is bound, left waiting or refused in words other th
     `${bound} of ${cases} cases were bound: both answers must be common`,
   );
   t.deepEqual(
-    [...declines].filter(([, pods]) => pods < 500),
+    [...declines].filter(([, pods]) => pods < CASES / sized({ short: 200, long: 100 })),
     [],
   );
   t.log(`${cases} cases, ${bound} bound; ${[...declines].map(([reason, pods]) => `${pods} × ${reason}`).join(', ')}`);

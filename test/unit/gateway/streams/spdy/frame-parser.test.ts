@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { FrameParser, type SpdyFrame } from '../../../../../gateway/streams/spdy/frame-parser.js';
 import {
   controlFrame,
@@ -9,6 +8,7 @@ import {
   SpdyProtocolError,
   windowUpdateFrame,
 } from '../../../../../gateway/streams/spdy/frames.js';
+import { fc } from '../../../../harness/fast-check.js';
 
 const parseAll = (chunks: readonly Uint8Array[]): SpdyFrame[] => {
   const parser = new FrameParser();

@@ -1,7 +1,7 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { Pattern, whyNoPattern } from '../../../../../schemas/cel/regex/pattern.js';
 import { Meter } from '../../../../../schemas/cel/values/meter.js';
+import { fc } from '../../../../harness/fast-check.js';
 
 /** Patterns in which JavaScript and RE2 agree: the first alternative and the longest or shortest repetition that leads to a match. */
 const safe = fc.letrec<{ whole: string; atom: string }>((tie) => ({

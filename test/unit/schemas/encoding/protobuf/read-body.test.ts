@@ -1,5 +1,4 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { builtInType } from '../../../../../schemas/encoding/body-type.js';
 import { decodeObject } from '../../../../../schemas/encoding/decode-object.js';
 import { formatOf } from '../../../../../schemas/encoding/media-types.js';
@@ -7,6 +6,7 @@ import { BadRequestError } from '../../../../../schemas/errors.js';
 import { typeNamed } from '../../../../../schemas/openapi/table.js';
 import { kinds } from '../../../../../schemas/kinds/registry.js';
 import { hasMessage } from '../../../../../schemas/encoding/protobuf/message-plan.js';
+import { fc } from '../../../harness/fast-check.js';
 import { body, bytes, entry, int, varint } from './encode.js';
 import { kubectlBodies } from './kubectl-bodies.js';
 

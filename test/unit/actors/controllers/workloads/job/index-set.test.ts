@@ -1,6 +1,6 @@
 import test from 'ava';
-import fc from 'fast-check';
 import { IndexSet } from '../../../../../../actors/controllers/workloads/job/index-set.js';
+import { fc } from '../../../../../harness/fast-check.js';
 
 const END = 12;
 const indexes = fc.uniqueArray(fc.nat(END - 1));

@@ -1,12 +1,12 @@
 /** Jobs over many looks, by a controller that is killed between any two of its writes: each end of a pod is counted exactly once. */
 import test from 'ava';
-import fc from 'fast-check';
 import { decideJob } from '../../../../../../actors/controllers/workloads/job/job-decision.js';
 import { finishOf } from '../../../../../../actors/controllers/workloads/job/job-finish.js';
 import { type JobPod, RELEASE } from '../../../../../../actors/controllers/workloads/job/job-pod.js';
 import type { Step } from '../../../../../../actors/controllers/workloads/workload.js';
 import { validateJobStatusUpdate } from '../../../../../../schemas/kinds/batch/job-status.js';
 import type { Job } from '../../../../../../schemas/meta/object.js';
+import { fc } from '../../../../../harness/fast-check.js';
 import { aJob, aJobPod } from './job-cases.js';
 
 const HOUR = 3_600_000;

@@ -1,4 +1,5 @@
 import test from 'ava';
+import { sized } from '../harness/test-size.js';
 import { clusterFaultsExpected, clusterFaultTimesMin, clusterPromise } from './cluster-coverage.js';
 import { failureText } from './life-kinds.js';
 import { livesOf } from './lives-suite.js';
@@ -6,11 +7,11 @@ import { runLife } from './run-life.js';
 
 livesOf(test, {
   kind: 'clusters',
-  first: 151,
-  count: 150,
+  first: 1,
+  count: sized({ short: 40, long: 300 }),
   promise: clusterPromise,
   expected: clusterFaultsExpected,
-  timesMin: clusterFaultTimesMin,
+  timesMin: sized({ short: 1, long: clusterFaultTimesMin }),
 });
 
 test.serial('the lives in which a bug was found that no unit test repeats are well now', async (t) => {

@@ -1,12 +1,13 @@
 import test from 'ava';
+import { sized } from '../harness/test-size.js';
 import { hostFaultsExpected, hostFaultTimesMin, hostPromise } from './hosts/host-coverage.js';
 import { livesOf } from './lives-suite.js';
 
 livesOf(test, {
   kind: 'hosts',
-  first: 351,
-  count: 350,
+  first: 1,
+  count: sized({ short: 75, long: 700 }),
   promise: hostPromise,
   expected: hostFaultsExpected,
-  timesMin: hostFaultTimesMin,
+  timesMin: sized({ short: 1, long: hostFaultTimesMin }),
 });
