@@ -3,7 +3,7 @@ import { QuotaController } from '../../../actors/controllers/quota/quota-control
 import type { AskParameters } from '../../../runtime/actor/bus-directory.js';
 import type { ResourceClient } from '../../../runtime/writes/resource-client.js';
 import { ENFORCED } from '../../../schemas/kinds/core/enforcement.js';
-import { fc } from '../../../harness/fast-check.js';
+import { fc } from '../../harness/fast-check.js';
 import { settle } from '../../harness/manual-clock.js';
 import { startStage } from '../../harness/stage.js';
 

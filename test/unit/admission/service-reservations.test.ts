@@ -1,5 +1,5 @@
 import test from 'ava';
-import { fc } from '../../../harness/fast-check.js';
+import { fc } from '../../harness/fast-check.js';
 import { aService, aServiceStage, type Fate } from './service-stage.js';
 
 const types = ['ClusterIP', 'NodePort', 'LoadBalancer', 'ExternalName'];

@@ -6,7 +6,7 @@ import { BadRequestError } from '../../../../../schemas/errors.js';
 import { typeNamed } from '../../../../../schemas/openapi/table.js';
 import { kinds } from '../../../../../schemas/kinds/registry.js';
 import { hasMessage } from '../../../../../schemas/encoding/protobuf/message-plan.js';
-import { fc } from '../../../harness/fast-check.js';
+import { fc } from '../../../../harness/fast-check.js';
 import { body, bytes, entry, int, varint } from './encode.js';
 import { kubectlBodies } from './kubectl-bodies.js';
 
