@@ -1,4 +1,4 @@
-/** A pod's volume as its storage driver is told of it. Pure. */
+/** Describes a pod's volume in the terms of its CSI driver. Pure. */
 import { createHash } from 'node:crypto';
 import type { CsiDriverSpec, CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import type { PersistentVolume, Pod, Volume } from '../../schemas/meta/object.js';
@@ -6,11 +6,11 @@ import { valueOf } from '../../schemas/meta/quantity.js';
 import { nodeCan } from './csi-messages.js';
 
 export interface CsiVolume {
-  /** Of the PersistentVolume; of the pod's volume where that names the driver itself. */
+  /** The name of the PersistentVolume, or of the pod's volume for an inline volume. */
   readonly name: string;
   readonly driver: string;
   readonly handle: string;
-  /** The pod names the driver itself: the volume lives as long as the pod. */
+  /** An inline ephemeral volume, which lives as long as the pod. */
   readonly isInline: boolean;
   readonly isBlock: boolean;
   readonly isReadOnly: boolean;
@@ -21,7 +21,7 @@ export interface CsiVolume {
   readonly bytes: number;
 }
 
-/** As the kubelet names it: nobody else has a handle for it. */
+/** Derives a handle as the kubelet does, since an inline volume has none. */
 const inlineHandle = (podUid: string, volume: string): string =>
   `csi-${createHash('sha256').update(`${podUid}${volume}`).digest('hex')}`;
 
@@ -44,7 +44,10 @@ export function inlineVolume(
   };
 }
 
-/** Undefined for a volume of another sort. `isReadOnly`: as the pod has its claim; what the volume says of that is for those who attach it. */
+/**
+ * Returns undefined for a non-CSI volume. `isReadOnly` comes from the pod's claim reference; the PersistentVolume's own
+ * flag applies only to attaching.
+ */
 export function persistentVolume({ metadata, spec }: PersistentVolume, isReadOnly: boolean): CsiVolume | undefined {
   const { csi, accessModes = [], mountOptions = [], volumeMode, capacity } = spec;
   if (!csi) return undefined;
@@ -63,7 +66,7 @@ export function persistentVolume({ metadata, spec }: PersistentVolume, isReadOnl
   };
 }
 
-/** CSI's numbers; the first where a driver can't tell writers of one node apart. */
+/** CSI access mode numbers, for drivers without and with the SINGLE_NODE_MULTI_WRITER capability. */
 const MODES: Readonly<Record<string, readonly [plain: number, apart: number]>> = {
   ReadWriteOnce: [1, 7],
   ReadOnlyMany: [3, 3],
@@ -71,11 +74,11 @@ const MODES: Readonly<Record<string, readonly [plain: number, apart: number]>> =
   ReadWriteOncePod: [1, 6],
 };
 
-/** By the first of its access modes, as in Kubernetes. */
+/** Callers pass the volume's first access mode, as Kubernetes does. */
 const accessModeOf = (mode: string, can: ReadonlySet<number>): number =>
   MODES[mode]?.[can.has(nodeCan.tellWritersApart) ? 1 : 0] ?? 0;
 
-/** `group`: who may write, where the driver sees to that itself. */
+/** `group` is the pod's fsGroup, which is passed on if the driver applies it itself. */
 export function capabilityOf(volume: CsiVolume, can: ReadonlySet<number>, group: number | undefined) {
   const access = { mode: accessModeOf(volume.accessModes[0] ?? 'ReadWriteOnce', can) };
   if (volume.isBlock) return { block: {}, access };
@@ -88,13 +91,16 @@ export function capabilityOf(volume: CsiVolume, can: ReadonlySet<number>, group:
 
 const ONE_NODE: readonly string[] = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
-/** Whether this node gives a mounted volume to the pod's fsGroup: https://kubernetes-csi.github.io/docs/support-fsgroup.html */
+/**
+ * Whether the node applies the pod's fsGroup to a mounted volume:
+ * https://kubernetes-csi.github.io/docs/support-fsgroup.html
+ */
 export function hasOwnGroup(volume: CsiVolume, policy = 'ReadWriteOnceWithFSType'): boolean {
   if (volume.isBlock || volume.isReadOnly || policy === 'None') return false;
   return policy === 'File' || (volume.fsType !== '' && volume.accessModes.some((mode) => ONE_NODE.includes(mode)));
 }
 
-/** Throws nothing: answers why a driver has no volumes of this sort. */
+/** Returns an error message if the driver does not support the volume's lifecycle mode. */
 export function whyNotOfSort({ driver, isInline }: CsiVolume, spec: CsiDriverSpec | undefined): string | undefined {
   const mode = isInline ? 'Ephemeral' : 'Persistent';
   const modes = spec?.volumeLifecycleModes ?? (isInline ? [] : ['Persistent']);
@@ -113,6 +119,6 @@ export function podInfo({ metadata, spec }: Pod, { isInline }: CsiVolume): Reado
   };
 }
 
-/** Whether the volume has grown since its file system was made to fit it. */
+/** Whether the volume has been expanded since its filesystem was last resized. */
 export const hasGrown = ({ isInline, bytes }: CsiVolume, { claimedBytes }: CsiFacts): boolean =>
   !isInline && claimedBytes !== undefined && bytes > claimedBytes;

@@ -1,6 +1,7 @@
 /**
- * Volumes that storage drivers mount for pods: staged once for the node where the driver wants that, published for each pod, and undone in reverse order by the same driver, since only it
- * knows what it did. What is mounted stays as it is while agent or driver are away.
+ * Mounts CSI volumes for pods. A volume is staged once per node if the driver requires it, published for each pod, and
+ * torn down in reverse order by the same driver, since only the driver knows what it did. Mounts stay in place while
+ * the agent or the driver is down.
  */
 import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -23,37 +24,37 @@ import { volumeContext } from './volume-context.js';
 import { Turns } from './turns.js';
 
 export interface CsiVolumesParts {
-  /** The kubelet's folder. */
+  /** The kubelet directory. */
   readonly root: string;
-  /** Throws VolumeError for one that isn't there. */
+  /** Throws VolumeError if the driver is not registered. */
   readonly driver: (name: string) => CsiDriver;
   readonly asRoot: RootWork;
   readonly clock: Clock;
-  /** Of the machine's current life. */
+  /** Identifies the machine's current boot. */
   readonly bootId: string;
 }
 
 const ATTACH_POLL_MS = 500;
 const ATTACH_TRIES_MAX = 20;
 
-/** What the API tells and is told of one volume. */
+/** Reads and updates the API objects of one volume. */
 export interface CsiSources {
   facts(): Promise<CsiFacts>;
   token(audience: string, expirationSeconds: number): Promise<{ token: string; expiresAtMs: number }>;
-  /** The file system is as large as the volume. */
+  /** Reports that the filesystem has been resized to the volume's size. */
   grown(): Promise<void>;
-  /** The pod waits for that. */
+  /** Reports that the pod is waiting for a slow change of ownership. */
   ownershipIsSlow(): void;
 }
 
-/** As Kubernetes' statuses of nodes name it. */
+/** The volume's name in a Node's `status.volumesInUse`. */
 const uniqueName = ({ driverName, volumeHandle }: Known): string => volumeInUse(driverName, volumeHandle);
 
 export class CsiVolumes {
   readonly #records: MountRecords;
   readonly #staged: StagedVolumes;
   readonly #turns = new Turns();
-  /** By place. */
+  /** Unique volume names by mount directory. */
   readonly #inUse = new Map<string, string>();
 
   constructor(private readonly parts: CsiVolumesParts) {
@@ -61,22 +62,25 @@ export class CsiVolumes {
     this.#staged = new StagedVolumes(parts.root, parts.bootId, this.#records);
   }
 
-  /** What an earlier agent has left. */
+  /** Loads the mount records that an earlier agent left. */
   async open(): Promise<void> {
     for (const [place, record] of await this.#records.all()) this.#inUse.set(place, uniqueName(record));
   }
 
-  /** Nobody may detach these. */
+  /** The volumes that must not be detached. */
   get inUse(): readonly string[] {
     return [...new Set(this.#inUse.values())].sort();
   }
 
-  /** Whether all was done for it in this life of the machine; then nobody has to be asked. `path`: as `setUp` answers it. */
+  /**
+   * Whether the volume was fully set up since the last boot, so that no driver call is needed. `path` is the result of
+   * `setUp`.
+   */
   async isSetUp(path: string): Promise<boolean> {
     return (await this.#records.read(dirname(path)))?.doneIn === this.parts.bootId;
   }
 
-  /** Answers where it is: a folder, or a device. Throws VolumeError and GrpcError. */
+  /** Returns the path of the mounted directory or device. Throws VolumeError or GrpcError. */
   setUp(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<string> {
     const place = this.#records.placeOf(pod.metadata.uid, volume.name);
     const target = join(place, 'mount');
@@ -100,7 +104,10 @@ export class CsiVolumes {
     });
   }
 
-  /** Publishes again where the driver wants that, and lets a file system grow with its volume. A failure leaves everything as it was. */
+  /**
+   * Republishes the volume if the driver requires it, and resizes the filesystem after an expansion. A failure leaves
+   * everything as it was.
+   */
   async refresh(pod: Pod, volume: CsiVolume, sources: CsiSources, group: FsGroup | undefined): Promise<void> {
     const target = join(this.#records.placeOf(pod.metadata.uid, volume.name), 'mount');
     await this.#turns.take(uniqueName(knownOf(volume)), async () => {
@@ -121,17 +128,17 @@ export class CsiVolumes {
     });
   }
 
-  /** Undoes all that drivers have done for a pod. Throws VolumeError and GrpcError, and can be repeated then. */
+  /** Tears down all CSI volumes of a pod. Throws VolumeError or GrpcError, and can then be retried. */
   async tearDown(podUid: string): Promise<void> {
     for (const place of await this.#records.ofPod(podUid)) {
       const record = await this.#records.read(place);
       if (record) await this.#turns.take(uniqueName(record), () => this.#undo(place, record));
-      else await this.#records.remove(place); // It was killed before it had asked anybody.
+      else await this.#records.remove(place); // The agent was killed before it called the driver.
     }
     await this.#records.forgetPod(podUid);
   }
 
-  /** Sidecars attach within seconds: to say each time that it isn't done yet would only alarm. */
+  /** Waits for the attachment. Sidecars attach within seconds, so reporting an error at once would be a false alarm. */
   async #factsOnceAttached(sources: CsiSources): Promise<CsiFacts> {
     for (let tries = 1; ; tries++) {
       const facts = await sources.facts();
@@ -160,7 +167,8 @@ export class CsiVolumes {
     const target = join(place, 'mount');
     await driver.call(unpublishVolume, { volumeId: record.volumeHandle, targetPath: target });
     if (await isMounted(target)) throw new VolumeError(`driver ${record.driverName} has left ${target} mounted`);
-    await rm(target, { force: true }).catch(() => removeEmpty(target)); // Drivers should remove it, and not all do.
+    // Drivers should remove the target, but not all do.
+    await rm(target, { force: true }).catch(() => removeEmpty(target));
     if (!(await this.#isUsedElsewhere(place, record))) await this.#staged.unstage(driver, record);
     await this.#records.remove(place);
     this.#inUse.delete(place);

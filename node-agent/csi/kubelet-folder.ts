@@ -1,6 +1,7 @@
 /**
- * The folder by which vendors' plug-ins find a node: their manifests name it. It is made when the first pod wants it, unless a kubelet or another cluster has it, and drivers' mounts in it
- * can be seen from the machine and from containers.
+ * Manages the kubelet directory, which the manifests of CSI drivers and device plugins refer to. It is created when the
+ * first pod needs it, unless a kubelet or another cluster owns it. It is a shared mount, so that drivers' mounts are
+ * visible to the host and to containers.
  */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -15,9 +16,9 @@ const run = promisify(execFile);
 
 export const kubeletFolder = '/var/lib/kubelet';
 
-/** Says whose it is. */
+/** The marker file that names the owning cluster. */
 const OWNER = '.troupe';
-/** Tools put profiles there, also where no kubelet is. */
+/** Entries that do not indicate another owner. Tools install seccomp profiles even where there is no kubelet. */
 const NOBODYS: readonly string[] = ['seccomp', OWNER];
 const FOLDERS = ['device-plugins', 'plugins', 'plugins_registry', 'pods'] as const;
 
@@ -28,7 +29,10 @@ async function ownerOf(root: string): Promise<string | undefined> {
 export const isFolderOf = async (root: string, dataFolder: string): Promise<boolean> =>
   (await ownerOf(root)) === dataFolder;
 
-/** Undefined where it can be ours: a cluster whose data folder is gone is gone. */
+/**
+ * Returns why the directory cannot be claimed, or undefined if it can. A cluster whose data directory is gone counts as
+ * deleted.
+ */
 async function whyNot(root: string, dataFolder: string): Promise<string | undefined> {
   const owner = await ownerOf(root);
   if (owner === dataFolder || (owner !== undefined && !existsSync(owner))) return undefined;
@@ -38,7 +42,7 @@ async function whyNot(root: string, dataFolder: string): Promise<string | undefi
   return foreign && `${root} belongs to somebody else: it has ${foreign}`;
 }
 
-/** Repeatable. Throws an Error that says why it can't be had. */
+/** Claims the directory for this cluster. Idempotent. Throws an Error with the reason if it cannot. */
 export async function takeKubeletFolder(root: string, dataFolder: string): Promise<void> {
   const why = await whyNot(root, dataFolder);
   if (why) throw new Error(`${why}, so this node has no storage drivers and no device plug-ins`);
@@ -48,8 +52,8 @@ export async function takeKubeletFolder(root: string, dataFolder: string): Promi
 }
 
 /**
- * For adding pods' directories, which every cluster of the machine may do. Throws if a kubelet has the folder: it would
- * delete the volumes of pods that it does not know.
+ * Prepares the directory for adding pod directories, which every cluster on the machine may do. Throws if a kubelet
+ * owns it, because the kubelet would delete the volumes of pods that it does not know.
  */
 export async function joinKubeletFolder(root: string, dataFolder: string): Promise<void> {
   if ((await ownerOf(root)) === undefined) throw new Error((await whyNot(root, dataFolder)) ?? `${root} is not set up`);
@@ -63,7 +67,10 @@ async function share(root: string): Promise<void> {
   await run('mount', ['--make-shared', path]);
 }
 
-/** When a cluster is deleted. What others have put there stays, and a cluster that has pods there becomes the owner. */
+/**
+ * Releases the directory when a cluster is deleted. Files of others stay, and a cluster that still has pods there
+ * becomes the owner.
+ */
 export async function leaveKubeletFolder(root: string, dataFolder: string): Promise<void> {
   if (!(await isFolderOf(root, dataFolder))) return;
   const [successor] = await removePodDirectories(root, dataFolder);

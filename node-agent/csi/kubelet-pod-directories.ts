@@ -15,24 +15,24 @@ const MARKER = '.troupe';
 const clusterOf = (directory: string): Promise<string | undefined> =>
   readFile(join(directory, MARKER), 'utf8').catch(() => undefined);
 
-/** Repeatable. */
+/** Idempotent. */
 export async function createPodDirectory(directory: string, dataFolder: string): Promise<void> {
   await mkdir(directory, { recursive: true, mode: 0o750 });
   if ((await clusterOf(directory)) !== dataFolder) await writeFileAtomic(join(directory, MARKER), dataFolder, 0o600);
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export async function publishVolume(source: string, target: string): Promise<void> {
   try {
     await bindSubPath({ volume: source, subPath: '', target });
   } catch (error) {
-    await removeIfEmpty(target); // It would be backed up as an empty volume.
+    await removeIfEmpty(target); // It would otherwise be backed up as an empty volume.
     throw error;
   }
   await makeOwnPeerGroup(target); // Otherwise unmounting below it would also unmount below the source.
 }
 
-/** Leaves the directories of other clusters, and what CSI drivers have mounted. Throws if something stays mounted. */
+/** Skips the directories of other clusters and the mounts of CSI drivers. Throws if something stays mounted. */
 export async function removePodDirectory(directory: string, dataFolder: string): Promise<void> {
   if ((await clusterOf(directory)) !== dataFolder) return;
   const volumes = join(directory, 'volumes');
@@ -47,7 +47,10 @@ export async function removePodDirectory(directory: string, dataFolder: string):
   await removeIfEmpty(directory);
 }
 
-/** Removes those of a cluster, and of clusters that were deleted. Returns the data directories of the others. */
+/**
+ * Removes the pod directories of this cluster and of deleted clusters. Returns the data directories of the remaining
+ * clusters.
+ */
 export async function removePodDirectories(root: string, dataFolder: string): Promise<readonly string[]> {
   const others = new Set<string>();
   for (const uid of await namesIn(join(root, 'pods'))) {
@@ -60,5 +63,5 @@ export async function removePodDirectories(root: string, dataFolder: string): Pr
   return [...others];
 }
 
-/** The kernel refuses for a mount point and for a directory with content. */
+/** The kernel refuses to remove a mount point or a directory that is not empty. */
 export const removeIfEmpty = (directory: string): Promise<void> => rmdir(directory).catch(() => {});

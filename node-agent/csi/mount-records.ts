@@ -1,6 +1,6 @@
 /**
- * What storage drivers have been asked to mount here, in the kubelet's folders and files. Each record is written before its driver is asked, and goes after that has undone it: whatever
- * kills the agent in between, the next one knows what is owed.
+ * Records the mounts requested from CSI drivers, in the kubelet's directory layout. A record is written before the
+ * driver is called and removed after the teardown, so the next agent knows what to clean up after a crash.
  */
 import { readdir, readFile, rm, rmdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,7 @@ export interface MountRecord {
   readonly volumeHandle: string;
   readonly driverName: string;
   readonly volumeLifecycleMode?: string;
-  /** The machine's boot in which all was done: with the next one its mounts are gone. */
+  /** The boot ID at which the setup was completed. Mounts do not survive a reboot. */
   readonly doneIn?: string;
 }
 
@@ -29,10 +29,10 @@ export async function namesIn(folder: string): Promise<string[]> {
 }
 
 export class MountRecords {
-  /** `root`: the kubelet's folder. */
+  /** `root` is the kubelet directory. */
   constructor(private readonly root: string) {}
 
-  /** The folder of a pod's volume, with its record. */
+  /** Returns the directory of a pod's volume, which holds its record. */
   placeOf(podUid: string, volume: string): string {
     return join(this.root, 'pods', podUid, 'volumes', OF_CSI, volume);
   }
@@ -51,7 +51,7 @@ export class MountRecords {
     await writeFileAtomic(join(place, FILE), JSON.stringify(record), 0o600);
   }
 
-  /** With its folder, which has to be empty by then: nobody's files are deleted. */
+  /** Also removes the directory, which must be empty by then. No user files are ever deleted. */
   async remove(place: string): Promise<void> {
     await rm(join(place, FILE), { force: true });
     await rm(temporaryName(join(place, FILE)), { force: true });
@@ -59,13 +59,13 @@ export class MountRecords {
     await removeEmpty(place);
   }
 
-  /** The places of all volumes that a pod has. */
+  /** Returns the directories of all CSI volumes of a pod. */
   async ofPod(podUid: string): Promise<readonly string[]> {
     const folder = dirname(this.placeOf(podUid, 'any'));
     return (await namesIn(folder)).map((name) => join(folder, name));
   }
 
-  /** The places of all volumes on this machine, with their records. */
+  /** Returns the records of all CSI volumes on this machine, by directory. */
   async all(): Promise<ReadonlyMap<string, MountRecord>> {
     const found = new Map<string, MountRecord>();
     for (const uid of await namesIn(join(this.root, 'pods')))
@@ -76,7 +76,7 @@ export class MountRecords {
     return found;
   }
 
-  /** The empty folders of a pod without volumes. */
+  /** Removes the empty directories of a pod that has no volumes left. */
   async forgetPod(podUid: string): Promise<void> {
     const volumes = dirname(dirname(this.placeOf(podUid, 'any')));
     await removeEmpty(join(volumes, OF_CSI));
@@ -85,7 +85,7 @@ export class MountRecords {
   }
 }
 
-/** Throws where something is in it. */
+/** Throws if the directory is not empty. */
 export async function removeEmpty(folder: string): Promise<void> {
   await rmdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (!isGone(error)) throw error;

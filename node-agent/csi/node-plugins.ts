@@ -1,4 +1,7 @@
-/** A node's plug-ins. Nothing of them is loaded, and the machine is left alone, before the first pod names the kubelet's folder. */
+/**
+ * The node's CSI and device plugins. Nothing is loaded and the machine is not modified until a pod first mounts the
+ * kubelet directory.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { NodeUpProtocol } from '../../schemas/messages/node-link.js';
@@ -11,15 +14,15 @@ import type { OpenPlugins } from './open-plugins.js';
 export type ToldDrivers = Parameters<NodeUpProtocol['storageDrivers']>[0];
 
 export interface NodePluginsParts {
-  /** Of the cluster, which the kubelet's folder may belong to. */
+  /** The cluster's data directory, which identifies the owner of the kubelet directory. */
   readonly dataFolder: string;
-  /** The kubelet's, where absent. */
+  /** Defaults to the kubelet directory. */
   readonly root?: string;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly asRoot: RootWork;
   readonly bootId: string;
-  /** Says in the API which storage drivers there are. Throws where it can't. */
+  /** Reports the registered CSI drivers to the API. Throws on failure. */
   readonly tell: (drivers: ToldDrivers) => Promise<void>;
 }
 
@@ -33,24 +36,27 @@ export class NodePlugins {
     this.#root = parts.root ?? kubeletFolder;
   }
 
-  /** Takes up what an earlier agent has left. */
+  /** Resumes the plugins if an earlier agent claimed the kubelet directory. */
   async resume(): Promise<void> {
     if (await isFolderOf(this.#root, this.parts.dataFolder)) await this.#opened().catch(() => {});
   }
 
-  /** A pod has this path of the machine: perhaps it is a plug-in. It gets the path in any case, as other programs look there, too. */
+  /**
+   * Called when a pod mounts this host path, in case the pod is a plugin. The mount proceeds even if plugins cannot be
+   * enabled, since other software uses the path too.
+   */
   async wanted(path: string): Promise<void> {
     if (path !== this.#root && !path.startsWith(`${this.#root}/`)) return;
     if (path.startsWith(`${this.#root}/seccomp`)) return;
     await this.#opened().catch(() => {});
   }
 
-  /** Absent where no plug-in was ever wanted. */
+  /** Undefined until plugins are enabled. */
   get volumes(): CsiVolumes | undefined {
     return this.#open?.volumes;
   }
 
-  /** For the node's status; undefined where there is nothing to be said. */
+  /** For the node status. Undefined until plugins are enabled. */
   get volumesInUse(): readonly string[] | undefined {
     return this.#open?.volumes.inUse;
   }
@@ -59,7 +65,7 @@ export class NodePlugins {
     return this.#open?.devices;
   }
 
-  /** A pod needs nothing of its plug-ins any more. Repeatable, where it fails. */
+  /** Releases a pod's CSI volumes and devices. Can be retried after a failure. */
   async leave(podUid: string): Promise<void> {
     await this.#open?.volumes.tearDown(podUid);
     await this.#open?.devices.forget(podUid);

@@ -1,4 +1,4 @@
-/** The plug-ins of a node that has the kubelet's folder. */
+/** The running plugin support of a node that owns the kubelet directory. */
 import { join } from 'node:path';
 import { DevicePlugins } from '../devices/device-plugins.js';
 import { CsiDrivers } from './csi-drivers.js';
@@ -15,7 +15,7 @@ export class OpenPlugins {
     private readonly registry: PluginRegistry,
   ) {}
 
-  /** Plug-ins that are there register soon. Throws where the folder can't be had. */
+  /** Existing plugins register shortly afterwards. Throws if the directory cannot be claimed. */
   static async open(root: string, parts: NodePluginsParts): Promise<OpenPlugins> {
     const { clock, logger, asRoot, bootId, tell, dataFolder } = parts;
     await takeKubeletFolder(root, dataFolder);

@@ -1,4 +1,7 @@
-/** Finds plug-ins by the sockets that they put into the kubelet's folder, and answers each whether it was taken. One whose socket is gone is gone. */
+/**
+ * Discovers plugins by the sockets that they create in the kubelet directory and reports the registration result to
+ * each. A plugin is unregistered when its socket disappears.
+ */
 import { type FSWatcher, watch } from 'node:fs';
 import { lstat, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,9 +10,9 @@ import type { Logger } from '../../runtime/process/logger.js';
 import { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import { getPlugin, tellPlugin } from './csi-messages.js';
 
-/** What is done with plug-ins of one type. */
+/** Handles the plugins of one type. */
 export interface PluginKind {
-  /** Throws where it can't be used. */
+  /** Throws if the plugin cannot be used. */
   add(name: string, endpoint: string, versions: readonly string[]): Promise<void>;
   remove(name: string): void;
 }
@@ -23,7 +26,7 @@ interface Plugin {
 }
 
 export class PluginRegistry {
-  /** By the path of a socket and its inode: one that was made anew is another. */
+  /** Keyed by socket path and inode, so that a recreated socket counts as a new plugin. */
   readonly #known = new Map<string, Plugin>();
   #watcher: FSWatcher | undefined;
   #again: Timer | undefined;
@@ -32,19 +35,22 @@ export class PluginRegistry {
 
   constructor(
     private readonly folder: string,
-    /** By type. */
+    /** Handlers by plugin type. */
     private readonly kinds: Readonly<Record<string, PluginKind>>,
     private readonly clock: Clock,
     private readonly logger: Logger,
   ) {}
 
-  /** Resolves when those that are there have been asked. */
+  /** Resolves after the existing sockets have been queried. */
   async start(): Promise<void> {
     this.#notice();
     await this.#look();
   }
 
-  /** A machine can have no watches left, as many programs use them up. The folder is looked at every few seconds then. */
+  /**
+   * Watches the directory. Other processes may have used up the machine's inotify watches; the directory is then polled
+   * every few seconds.
+   */
   #notice(): void {
     try {
       this.#watcher = watch(this.folder, () => void this.#look()).on('error', () => {

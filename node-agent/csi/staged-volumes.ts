@@ -1,4 +1,7 @@
-/** Volumes that drivers prepare once for the whole node, before pods get them. Each has a record beside it, which is written first and goes last. */
+/**
+ * Volumes that drivers stage once per node before they are published to pods. Each has a record, which is written first
+ * and removed last.
+ */
 import { createHash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -12,7 +15,7 @@ import { stageRequest } from './csi-requests.js';
 import type { CsiVolume } from './csi-volume.js';
 import { type MountRecord, type MountRecords, removeEmpty } from './mount-records.js';
 
-/** By what a driver knows a volume. */
+/** Identifies a volume to its driver. */
 export type Known = Pick<MountRecord, 'driverName' | 'volumeHandle'>;
 
 export const knownOf = ({ driver, handle }: CsiVolume): Known => ({ driverName: driver, volumeHandle: handle });
@@ -21,18 +24,18 @@ const PLACE = 'globalmount';
 
 export class StagedVolumes {
   constructor(
-    /** The kubelet's folder. */
+    /** The kubelet directory. */
     private readonly root: string,
     private readonly bootId: string,
     private readonly records: MountRecords,
   ) {}
 
-  /** Undefined where the driver wants no such step. */
+  /** Returns the staging path, or undefined if the volume is not staged. */
   pathOf(driver: Pick<CsiDriver, 'stages'>, volume: CsiVolume): string | undefined {
     return volume.isInline || !driver.stages ? undefined : join(this.#folderOf(knownOf(volume)), PLACE);
   }
 
-  /** Nothing is done for one that is there. Throws GrpcError. */
+  /** Does nothing if the volume is already staged. Throws GrpcError. */
   async stage(driver: CsiDriver, volume: CsiVolume, facts: CsiFacts, group: FsGroup | undefined): Promise<void> {
     const stagingPath = this.pathOf(driver, volume);
     if (stagingPath === undefined) return;
@@ -45,7 +48,7 @@ export class StagedVolumes {
     await this.records.write(folder, { ...record, doneIn: this.bootId });
   }
 
-  /** Repeatable. Throws VolumeError and GrpcError. */
+  /** Idempotent. Throws VolumeError or GrpcError. */
   async unstage(driver: CsiDriver, record: Known): Promise<void> {
     const folder = this.#folderOf(record);
     if (!(await this.records.read(folder))) return;

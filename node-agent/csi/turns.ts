@@ -1,4 +1,4 @@
-/** One thing at a time per key, in the order of the calls. */
+/** Runs one task at a time per key, in call order. */
 export class Turns {
   readonly #last = new Map<string, Promise<unknown>>();
 

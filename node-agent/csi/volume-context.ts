@@ -1,4 +1,7 @@
-/** What a driver is told when it publishes a volume: its attributes, the pod where it wants to know that, and tokens of the pod's service account. */
+/**
+ * Builds the context for publishing a volume: its attributes and, if the driver requests them, pod information and
+ * service account tokens.
+ */
 import type { CsiFacts } from '../../schemas/messages/csi-volumes.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import { formatTime } from '../../schemas/meta/time.js';

@@ -1,9 +1,12 @@
-/** Who has which device. Kept on disk, as containers keep their devices over restarts of agent, plug-in and machine. Its decisions are pure. */
+/**
+ * Records which container has which devices. The record is persisted, because containers keep their devices across
+ * restarts of the agent, the plugin and the machine.
+ */
 import { readFile } from 'node:fs/promises';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
 import type { Device, Mount } from '../containers/container-runtime.js';
 
-/** What a container gets with its devices. */
+/** The environment, mounts and device nodes that a container gets with its devices. */
 export interface Granted {
   readonly env: Readonly<Record<string, string>>;
   readonly mounts: readonly Mount[];
@@ -16,7 +19,7 @@ export interface Holding {
   readonly container: string;
   readonly resource: string;
   readonly ids: readonly string[];
-  /** It ends before the pod's other containers begin: they may have its devices, too. */
+  /** The container is an init container that exits before the others start, so they may reuse its devices. */
   readonly isPassing: boolean;
   readonly granted: Granted;
 }
@@ -27,12 +30,12 @@ const isSame = (a: Asking, b: Asking): boolean =>
   a.pod === b.pod && a.container === b.container && a.resource === b.resource;
 
 export interface Choice {
-  /** The pod's own init containers had them. */
+  /** Devices that the pod's own init containers had. */
   readonly reused: readonly string[];
   readonly available: readonly string[];
 }
 
-/** From what a container may choose. */
+/** Returns the devices that a container may be allocated. Pure. */
 export function choiceOf(holdings: readonly Holding[], healthy: readonly string[], asking: Asking): Choice {
   const ofResource = holdings.filter(({ resource }) => resource === asking.resource);
   const isOwn = ({ pod, isPassing }: Holding) => pod === asking.pod && isPassing;
@@ -61,7 +64,7 @@ export class DeviceBook {
     return this.#holdings.find((each) => isSame(each, asking));
   }
 
-  /** Resolves when it is on disk: only then a container may have them. */
+  /** Resolves once the allocation is on disk. Only then may the container use the devices. */
   async add(holding: Holding): Promise<void> {
     this.#holdings = [...this.#holdings.filter((each) => !isSame(each, holding)), holding];
     await this.#save();

@@ -1,4 +1,7 @@
-/** The kubelet's protocol of device plug-ins, v1beta1: https://kubernetes.io/docs/concepts/extend-kubernetes/compute-storage-net/device-plugins/ */
+/**
+ * The kubelet's device plugin API, v1beta1:
+ * https://kubernetes.io/docs/concepts/extend-kubernetes/compute-storage-net/device-plugins/
+ */
 import { flag, list, message, text, textMap, whole } from '../../runtime/grpc/protobuf.js';
 
 export const DEVICE_API = 'v1beta1';
@@ -7,7 +10,7 @@ const nothing = {} as const;
 const options = { preStart: [1, flag], preference: [2, flag] } as const;
 const PLUGIN = `/${DEVICE_API}.DevicePlugin`;
 
-/** Asked by plug-ins. */
+/** Called by plugins. */
 export const register = {
   path: `/${DEVICE_API}.Registration/Register`,
   request: { version: [1, text], endpoint: [2, text], resource: [3, text], options: [4, message(options)] },

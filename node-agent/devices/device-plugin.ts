@@ -1,4 +1,4 @@
-/** One device plug-in: what it has, and what it says of containers that get some. */
+/** The client for one device plugin. It tracks the plugin's devices and allocates them to containers. */
 import type { GrpcClient } from '../../runtime/grpc/grpc-client.js';
 import type { Granted } from './device-book.js';
 import { allocate, listAndWatch, preferredAllocation, preStartContainer } from './device-messages.js';
@@ -12,7 +12,7 @@ export interface PluginOptions {
 }
 
 export class DevicePlugin {
-  /** Ids of all that it has. */
+  /** The IDs of all its devices. */
   all: readonly string[] = [];
   healthy: readonly string[] = [];
 
@@ -21,18 +21,18 @@ export class DevicePlugin {
     private readonly options: PluginOptions,
   ) {}
 
-  /** Resolves when it has gone. */
+  /** Watches the plugin's devices and resolves when the plugin has disconnected. */
   async follow(): Promise<void> {
     await this.client
       .listen(listAndWatch, {}, ({ devices = [] }) => {
         this.all = devices.map(({ id = '' }) => id);
         this.healthy = devices.filter(({ health }) => health === HEALTHY).map(({ id = '' }) => id);
       })
-      .catch(() => {}); // That it broke off is no other news.
+      .catch(() => {}); // A broken stream also just means that the plugin is gone.
     this.healthy = [];
   }
 
-  /** `included` are some of the available. Throws GrpcError. */
+  /** `included` is a subset of `available` that must be part of the result. Throws GrpcError. */
   async prefer(available: readonly string[], included: readonly string[], size: number): Promise<readonly string[]> {
     if (!this.options.preference || available.length <= size) return [];
     const request = { containers: [{ available, included, size }] };
@@ -60,7 +60,7 @@ export class DevicePlugin {
     };
   }
 
-  /** Before each start of a container that has some. Throws GrpcError. */
+  /** Called before each start of a container with devices. Throws GrpcError. */
   async prepareStart(ids: readonly string[]): Promise<void> {
     if (this.options.preStart) await this.client.call(preStartContainer, { ids }, CALL_MS);
   }

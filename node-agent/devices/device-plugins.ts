@@ -1,4 +1,7 @@
-/** The node's device plug-ins, such as those of GPUs: they register, their devices are resources of the node, and containers that ask for them get some. */
+/**
+ * Manages the node's device plugins, such as those for GPUs. Plugins register, their devices become node resources, and
+ * containers that request them get an allocation.
+ */
 import { join } from 'node:path';
 import type { Clock } from '../../runtime/process/clock.js';
 import { Turns } from '../csi/turns.js';
@@ -11,7 +14,7 @@ import { DevicePlugin, type PluginOptions } from './device-plugin.js';
 
 const ANSWER_MS = 10_000;
 
-/** Resource name → how many; all of them, and those that work. */
+/** The number of devices by resource name: all of them (capacity) and the healthy ones (allocatable). */
 export interface DeviceCounts {
   readonly capacity: Readonly<Record<string, string>>;
   readonly allocatable: Readonly<Record<string, string>>;
@@ -21,17 +24,17 @@ export interface DeviceWish {
   readonly pod: string;
   readonly container: string;
   readonly isPassing: boolean;
-  /** Resource name → how many. Those of others than plug-ins are passed over. */
+  /** The requested count by resource name. Resources without a plugin are ignored. */
   readonly amounts: Readonly<Record<string, number>>;
 }
 
-/** They can't be had now. */
+/** The devices cannot be allocated at present. */
 class DeviceError extends Error {
   override readonly name = 'DeviceError';
 }
 
 export class DevicePlugins implements PluginKind {
-  /** By the resource that it has. Those that are gone stay, without devices. */
+  /** By resource name. A disconnected plugin stays, with no healthy devices. */
   readonly #plugins = new Map<string, DevicePlugin>();
   readonly #server = new GrpcServer();
   readonly #turns = new Turns();
@@ -44,7 +47,7 @@ export class DevicePlugins implements PluginKind {
     this.#book = new DeviceBook(join(folder, 'troupe-devices.json'));
   }
 
-  /** Plug-ins register anew when they see that this socket is new. */
+  /** Creates kubelet.sock. Plugins register again when they see a new socket. */
   async open(): Promise<void> {
     await this.#book.open();
     this.#server.answer(register, async ({ version = '', endpoint = '', resource = '', options }) => {
@@ -55,7 +58,7 @@ export class DevicePlugins implements PluginKind {
     await this.#server.listen(join(this.folder, 'kubelet.sock'));
   }
 
-  /** The other way to register, by a socket of its own. */
+  /** Registers a plugin that was discovered through its own socket. */
   async add(resource: string, endpoint: string): Promise<void> {
     const client = new GrpcClient(endpoint, this.clock);
     this.#follow(resource, client, await client.call(getOptions, {}, ANSWER_MS));
@@ -77,7 +80,7 @@ export class DevicePlugins implements PluginKind {
     return { capacity: count('all'), allocatable: count('healthy') };
   }
 
-  /** The same each time, as long as the pod is there. Throws DeviceError and GrpcError. */
+  /** Returns the same devices each time while the pod exists. Throws DeviceError or GrpcError. */
   async grant(wish: DeviceWish): Promise<readonly Granted[]> {
     const granted: Granted[] = [];
     for (const [resource, amount] of Object.entries(wish.amounts)) {

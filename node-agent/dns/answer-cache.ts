@@ -1,4 +1,4 @@
-/** Answers from upstream, for as long as their records live. The least recently used go first. */
+/** Caches upstream DNS responses for their TTL, evicting the least recently used first. */
 import type { Clock } from '../../runtime/process/clock.js';
 import { dnsLimits } from './dns-limits.js';
 import { HEADER_BYTES, recordPlaces, recordTypes, responseCodes } from './message-parts.js';
@@ -11,7 +11,7 @@ interface Kept {
 
 export interface AgedAnswer {
   readonly message: Buffer;
-  /** So much less have its records to live. */
+  /** The number of seconds to subtract from the records' TTLs. */
   readonly agedSeconds: number;
 }
 
@@ -52,7 +52,7 @@ export class AnswerCache {
   }
 }
 
-/** 0 for what isn't kept: failures, and a "no" that doesn't say for how long (RFC 2308). */
+/** Returns 0 for responses that are not cached: failures, and negative responses without an SOA record (RFC 2308). */
 function secondsToLive(message: Buffer, questionBytes: number): number {
   const code = message[3]! & 0xf;
   if (code !== responseCodes.noError && code !== responseCodes.nameError) return 0;

@@ -1,4 +1,7 @@
-/** From a name and a type to the answer, as Kubernetes' specification of DNS-based service discovery and CoreDNS' habits want it. Pure. */
+/**
+ * Answers a query for a cluster name, following the Kubernetes DNS-based service discovery specification and CoreDNS'
+ * behavior. Pure.
+ */
 import { isIP, isIPv4 } from 'node:net';
 import { type ClusterRecords, labelOf, type NamedEnd, type NamedPort, type NamedService } from './cluster-records.js';
 import { recordTypes, responseCodes } from './message-parts.js';
@@ -8,17 +11,17 @@ import { addressOfReverse } from './reverse-names.js';
 export interface Zone {
   /** `cluster.local` */
   readonly domain: string;
-  /** Where the cluster's DNS itself is. */
+  /** The addresses of the cluster DNS itself. */
   readonly addresses: readonly string[];
 }
 
-/** Nobody is told of changes: this is how long a client may believe what was true. */
+/** Clients are not notified of changes, so this bounds how stale their view can be. */
 export const TTL_SECONDS = 5;
-/** Of the specification that is followed. */
+/** The version of the specification that is implemented. */
 const SCHEMA_VERSION = '1.1.0';
 const ALIASES_MAX = 8;
 
-/** What a name has, whatever was asked for; undefined: it doesn't exist. */
+/** All records of a name, regardless of the query type. Undefined stands for a name that does not exist. */
 interface Found {
   readonly addresses: readonly string[];
   readonly services?: readonly { readonly port: number; readonly target: string; readonly address: string }[];
@@ -28,7 +31,7 @@ interface Found {
 
 const nothing: Found = { addresses: [] };
 
-/** Undefined where the name isn't the cluster's: somebody else is to be asked. */
+/** Returns undefined for a name outside the cluster, which must be forwarded. */
 export function answerOf(records: ClusterRecords, zone: Zone, name: string, type: number): DnsAnswer | undefined {
   const address = addressOfReverse(name);
   if (address !== undefined) return reverseAnswer(records, zone, name, address, type);
@@ -54,7 +57,7 @@ function reverseAnswer(records: ClusterRecords, zone: Zone, name: string, addres
   const targets = records.withAddress(address).flatMap((service) => {
     const full = fullName(service, zone);
     if (service.addresses.includes(address)) return [full];
-    if (service.addresses.length > 0) return []; // Only ends of headless Services have a name by which they are known.
+    if (service.addresses.length > 0) return []; // Only endpoints of headless Services have PTR records.
     return service.ends.filter((end) => end.address === address).map((end) => `${labelOf(end)}.${full}`);
   });
   if (targets.length === 0) return undefined;
@@ -85,14 +88,16 @@ function ofServer({ addresses }: Zone, labels: readonly string[]): Found | undef
   return labels.length === 2 && labels[1] === 'ns' ? { addresses } : undefined;
 }
 
-/** `10-200-1-5`, whether there is such a pod or not; IPv6 with dashes for colons. */
+/** Resolves a label such as `10-200-1-5`, whether or not the pod exists. IPv6 addresses use dashes for colons. */
 function ofPod(label: string): Found | undefined {
   const dotted = label.replaceAll('-', '.');
   const address = isIPv4(dotted) ? dotted : label.replaceAll('-', ':');
   return isIP(address) ? { addresses: [address] } : undefined;
 }
 
-/** `below`: the labels before the Service's name, from right to left: none, that of an end, or `_tcp`, `_http`. */
+/**
+ * `below` holds the labels before the Service name, from right to left: none, an endpoint's label, or `_tcp`, `_http`.
+ */
 function ofService(service: NamedService, full: string, below: readonly string[]): Found | undefined {
   if (service.externalName !== undefined)
     return below.length === 0 && !isIP(service.externalName)
@@ -122,7 +127,7 @@ function ofEnds(ends: readonly NamedEnd[], full: string, isWanted: (port: NamedP
   };
 }
 
-/** Both with an underscore, as RFC 2782 has them; CoreDNS takes them without, too. */
+/** RFC 2782 prefixes both labels with an underscore. Like CoreDNS, this also accepts them without. */
 function portFilter(protocol: string, name: string): (port: NamedPort) => boolean {
   const [wantedProtocol, wantedName] = [protocol, name].map((label) => label.replace(/^_/, ''));
   return (port) => port.name === wantedName && port.protocol.toLowerCase() === wantedProtocol;
@@ -148,7 +153,7 @@ const fullName = ({ name, namespace }: NamedService, { domain }: Zone) => `${nam
 
 const serverOf = ({ domain }: Zone): DnsRecord => ({ name: domain, type: 'NS', target: `ns.dns.${domain}` });
 
-/** Clients remember by it for how long a name doesn't exist. */
+/** Returns the SOA record, which tells clients how long to cache a negative response. */
 function authorityOf({ serial }: ClusterRecords, { domain }: Zone): DnsRecord {
   return {
     name: domain,

@@ -1,14 +1,14 @@
-/** What the cluster's DNS knows of Services and their ends. */
+/** What the cluster DNS knows about Services and their endpoints. */
 
 export interface NamedPort {
-  /** Empty where the only port has none. */
+  /** Empty for a single unnamed port. */
   readonly name: string;
   /** TCP, UDP or SCTP. */
   readonly protocol: string;
   readonly port: number;
 }
 
-/** One that may be told: ready, or of a Service that publishes addresses that aren't. */
+/** An endpoint that is published: it is ready, or its Service sets `publishNotReadyAddresses`. */
 export interface NamedEnd {
   readonly address: string;
   readonly hostname?: string;
@@ -18,7 +18,7 @@ export interface NamedEnd {
 export interface NamedService {
   readonly namespace: string;
   readonly name: string;
-  /** The cluster's addresses of it; none: headless. */
+  /** The cluster IPs. Empty for a headless Service. */
   readonly addresses: readonly string[];
   readonly ports: readonly NamedPort[];
   readonly externalName?: string;
@@ -28,13 +28,13 @@ export interface NamedService {
 export interface ClusterRecords {
   service(namespace: string, name: string): NamedService | undefined;
   hasNamespace(name: string): boolean;
-  /** The Services that an address belongs to, as their own or as that of an end. */
+  /** Returns the Services that have this address as a cluster IP or as an endpoint. */
   withAddress(address: string): readonly NamedService[];
-  /** Grows with each change, in seconds since the epoch. */
+  /** The SOA serial: the time of the last change, in seconds since the epoch. */
   readonly serial: number;
 }
 
-/** The label by which an end is found below its Service. */
+/** Returns the DNS label of an endpoint below its Service's name. */
 export function labelOf({ hostname, address }: NamedEnd): string {
   return hostname ?? address.replaceAll(/[.:]/g, '-');
 }

@@ -1,4 +1,4 @@
-/** What a node's DNS keeps in the data folder. */
+/** The files that a node's DNS server stores in the data directory. */
 import path from 'node:path';
 
 const address = 'dns-address';

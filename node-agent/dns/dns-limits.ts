@@ -1,24 +1,24 @@
-/** The bounds of a node's DNS server. */
+/** The limits of a node's DNS server. */
 export const dnsLimits = {
-  /** Of one server upstream; the next is asked then. glibc gives up after 5 s, so two servers fit. */
+  /** The timeout per upstream server. glibc gives up after 5 s, which leaves time for two servers. */
   upstreamMs: 2_000,
-  /** A server that didn't answer is asked last for so long. */
+  /** A server that did not respond is tried last for this long. */
   upstreamRestMs: 10_000,
-  /** A server whose queries come back is asked again after this: somebody may have mended it. */
+  /** A server that causes a forwarding loop is skipped for this long, after which it may have been fixed. */
   loopRestMs: 60_000,
-  /** Questions on their way upstream. Whoever asks one more hears at once that it failed, and tries again. */
+  /** Distinct queries in flight upstream. Further ones fail immediately, and their clients retry. */
   questionsMax: 1_000,
-  /** Queries that wait for an answer, many of which may ask the same. */
+  /** Client queries that are waiting for a response. Many of them may share one upstream query. */
   queriesMax: 4_000,
-  /** What others said is believed for so long at most, as in Kubernetes' usual installation. */
+  /** The maximum TTL of cached responses, as in Kubernetes' default CoreDNS configuration. */
   keptSecondsMax: 30,
   keptAnswersMax: 4_000,
   keptBytesMax: 4 * 1024 * 1024,
   connectionsMax: 256,
-  /** Of a connection that says nothing. */
+  /** The timeout for an idle TCP connection. */
   connectionIdleMs: 10_000,
-  /** What has changed is written to the disk together: with 10,000 Services it is 3 MB. */
+  /** Changes are written to disk in batches, since 10,000 Services take 3 MB. */
   keepRecordsMs: 20_000,
-  /** The machine's settings change with its networks. */
+  /** How often the host's resolver settings are reread. They change with its networks. */
   settingsMs: 10_000,
 } as const;

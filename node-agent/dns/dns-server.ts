@@ -1,4 +1,4 @@
-/** Listens on one address, UDP and TCP. */
+/** Serves DNS on one address, over UDP and TCP. */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, isIPv6, type Server, type Socket } from 'node:net';
@@ -7,7 +7,7 @@ import { framed, messagesIn } from './tcp-frames.js';
 
 export const DNS_PORT = 53;
 
-/** Undefined: nothing is sent. */
+/** Returns the response, or undefined to send none. */
 export type Reply = (message: Buffer, overTcp: boolean) => Promise<Buffer | undefined>;
 
 export class DnsServer {
@@ -18,7 +18,7 @@ export class DnsServer {
     readonly port: number,
   ) {}
 
-  /** Port 0 takes a free one. Rejects where somebody else listens there, or the address isn't this machine's. `reply` doesn't reject. */
+  /** Port 0 selects a free port. Rejects if the address is in use or not local. `reply` must not reject. */
   static async start(address: string, port: number, reply: Reply): Promise<DnsServer> {
     const connections = new Set<Socket>();
     const tcp = createServer((socket) => {
@@ -39,7 +39,7 @@ export class DnsServer {
       tcp.close();
       throw error;
     }
-    udp.on('error', () => undefined); // Of a single answer, whose client asks again.
+    udp.on('error', () => undefined); // An error affects a single response, and its client retries.
     udp.on('message', (message, { address: client, port: clientPort }) => {
       void reply(message, false).then((answer) => answer && udp.send(answer, clientPort, client, () => undefined));
     });
@@ -55,7 +55,7 @@ export class DnsServer {
   }
 }
 
-/** One answer after the other, in the order of the questions. */
+/** Serves one TCP connection, answering its queries in order. */
 async function converse(socket: Socket, reply: Reply): Promise<void> {
   socket.setTimeout(dnsLimits.connectionIdleMs, () => socket.destroy());
   try {
@@ -66,6 +66,6 @@ async function converse(socket: Socket, reply: Reply): Promise<void> {
     }
     socket.end();
   } catch {
-    socket.destroy(); // The client has gone.
+    socket.destroy(); // The client has disconnected.
   }
 }

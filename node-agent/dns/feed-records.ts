@@ -1,12 +1,15 @@
-/** The cluster's records, made of what all nodes hear of Services and their ends. Nothing is copied: an answer is put together when it is asked for. */
+/**
+ * Provides the cluster's DNS records from the feeds of Services and endpoints. Nothing is copied; each answer is
+ * assembled on demand.
+ */
 import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { SlicesByService } from '../../networking/services/slices-by-service.js';
 import type { ClusterRecords, NamedEnd, NamedPort, NamedService } from './cluster-records.js';
 
-/** What is known of a type at present, by key. */
+/** The current items of one type, by key. */
 export interface FeedItems<Item> {
   readonly items: ReadonlyMap<string, Item>;
-  /** Called with the keys of items that may be others now, or gone. */
+  /** Calls `listener` with the keys of items that may have changed or been deleted. */
   onChange(listener: (keys: readonly string[]) => void): () => void;
 }
 
@@ -41,14 +44,14 @@ export class FeedRecords implements ClusterRecords {
     return item && this.#named(key, item);
   }
 
-  /** A host of an older release doesn't tell of namespaces: then those with Services are known. */
+  /** Hosts of older releases send no namespace feed. A namespace then exists if it has Services. */
   hasNamespace(name: string): boolean {
     const { namespaces, services } = this.feeds;
     if (namespaces.items.size > 0) return namespaces.items.has(name);
     return [...services.items.keys()].some((key) => key.startsWith(`${name}/`));
   }
 
-  /** Looks through all, which takes a millisecond for 10,000 Services: an index would take memory for what is rarely asked. */
+  /** A linear scan, which takes a millisecond for 10,000 Services. An index would cost memory for a rare query. */
   withAddress(address: string): readonly NamedService[] {
     const { services, ends } = this.feeds;
     const keys = new Set<string>();

@@ -1,4 +1,7 @@
-/** Asks other servers for names outside the cluster: one after the other, each question once however many ask it, and not in circles. */
+/**
+ * Forwards queries for names outside the cluster. It tries upstream servers in turn, merges identical queries and
+ * detects forwarding loops.
+ */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import type { Random } from '../../runtime/process/random.js';
@@ -8,7 +11,7 @@ import { recordTypes, responseCodes } from './message-parts.js';
 import { type AskedUpstream, questionOf, upstreamQuery } from './upstream-query.js';
 import type { UpstreamServer, UpstreamServers } from './upstream-servers.js';
 
-/** Sends a query and waits for its answer, whole, by TCP if need be. Rejects when none comes in time. */
+/** Sends a query and returns the complete response, falling back to TCP if necessary. Rejects on timeout. */
 export type Exchange = (server: UpstreamServer, query: Buffer, questionBytes: number) => Promise<Buffer>;
 
 export interface ForwarderParts {
@@ -19,7 +22,7 @@ export interface ForwarderParts {
   readonly exchange: Exchange;
 }
 
-/** Nobody to ask; or none of them answers, or the question came back in a circle. */
+/** `nobody`: no upstream server is configured. `silence`: none responded, or the query looped back. */
 export type NoAnswer = 'nobody' | 'silence';
 
 const textOf = ({ address, port }: UpstreamServer) => `${address} port ${port}`;
@@ -27,16 +30,16 @@ const textOf = ({ address, port }: UpstreamServer) => `${address} port ${port}`;
 export class Forwarder {
   readonly #cache: AnswerCache;
   readonly #asked = new Map<string, Promise<Buffer | NoAnswer>>();
-  /** Server → until when others are asked first, or it isn't asked at all. */
+  /** By server: until when it is tried last or, after a loop, skipped. */
   readonly #resting = new Map<string, { readonly untilMs: number; readonly isLoop: boolean }>();
-  /** Names that were sent to a server to see whether they come back here. */
+  /** Probe names that were sent to a server to see whether they loop back. */
   readonly #probes = new Map<string, UpstreamServer>();
 
   constructor(private readonly parts: ForwarderParts) {
     this.#cache = new AnswerCache(parts.clock);
   }
 
-  /** `name` is in lower case. */
+  /** `name` must be lowercase. */
   async ask(name: string, asked: AskedUpstream): Promise<AgedAnswer | NoAnswer> {
     const probed = this.#probes.get(name);
     if (probed) return this.#foundLoop(probed);
@@ -53,7 +56,7 @@ export class Forwarder {
     return typeof message === 'string' ? message : { message, agedSeconds: 0 };
   }
 
-  /** A server that fails to find out lets the next one try; if all fail, the first of them is quoted. */
+  /** If a server returns a failure, the next one is tried. If all fail, the first failure is returned. */
   async #askServers(name: string, asked: AskedUpstream, key: string): Promise<Buffer | NoAnswer> {
     const servers = await this.parts.servers.serversFor(name);
     if (servers.length === 0) return 'nobody';
@@ -71,7 +74,7 @@ export class Forwarder {
     return failure ?? 'silence';
   }
 
-  /** Who didn't answer lately comes last, who leads back here not at all. */
+  /** Servers that recently timed out come last. Servers that loop back are omitted. */
   #inOrder(servers: readonly UpstreamServer[]): readonly UpstreamServer[] {
     const nowMs = this.parts.clock.monotonic();
     const restOf = (server: UpstreamServer) => {
@@ -102,8 +105,8 @@ export class Forwarder {
   }
 
   /**
-   * In a circle a question waits for itself, so it ends as silence. A name that nobody else can ask for shows whether that is why; servers that answer are never
-   * bothered with it.
+   * In a forwarding loop a query waits for itself and times out. A probe with a random name shows whether that was the
+   * cause. Servers that respond are never probed.
    */
   #probe(server: UpstreamServer): void {
     if ([...this.#probes.values()].some((probed) => textOf(probed) === textOf(server))) return;

@@ -1,6 +1,6 @@
 import { parseIp } from '../../schemas/meta/ip-address.js';
 
-/** The eight numbers of an IPv6 address; none for anything else. */
+/** Returns the eight 16-bit words of an IPv6 address, or none for any other input. */
 export function wordsOf(address: string): number[] {
   const ip = address.includes(':') ? parseIp(address) : undefined;
   if (ip?.family !== 'IPv6') return [];

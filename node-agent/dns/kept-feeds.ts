@@ -1,4 +1,7 @@
-/** The last known records on the disk: an agent that starts while the control plane is away answers with them until it hears more. */
+/**
+ * Persists the last known DNS records. An agent that starts while the control plane is unavailable serves them until it
+ * receives current ones.
+ */
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { writeFileAtomic } from '../../runtime/process/atomic-file.js';
@@ -9,9 +12,9 @@ import type { EndsItem, ServiceItem } from '../../schemas/messages/service-feeds
 import { dnsLimits } from './dns-limits.js';
 import type { FeedItems, RecordFeeds } from './feed-records.js';
 
-/** A feed as the agent hears it. */
+/** A feed that the agent is subscribed to. */
 export interface HeardItems<Item> extends FeedItems<Item> {
-  /** Empty while nothing has been heard. */
+  /** Empty until the first snapshot has arrived. */
   readonly position: string;
 }
 
@@ -51,7 +54,7 @@ export class KeptFeeds {
     return new KeptFeeds(feeds, parts);
   }
 
-  /** With what has changed last. */
+  /** Saves pending changes first. */
   async stop(): Promise<void> {
     if (this.#timer) this.#save();
     await this.#writing;
@@ -76,7 +79,7 @@ export class KeptFeeds {
   }
 }
 
-/** What was saved, until the first is heard: that replaces it whole. */
+/** Serves the saved items until the first live update replaces them completely. */
 class UntilHeard<Item> implements FeedItems<Item> {
   readonly #listeners = new Set<(keys: readonly string[]) => void>();
   #saved: ReadonlyMap<string, Item> | undefined;
@@ -107,7 +110,7 @@ async function load(file: string): Promise<Saved | undefined> {
   try {
     return JSON.parse(await readFile(file, 'utf8')) as Saved;
   } catch {
-    return undefined; // There is none yet, or a power cut has left half of one.
+    return undefined; // The file does not exist yet, or a power failure truncated it.
   }
 }
 

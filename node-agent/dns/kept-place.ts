@@ -1,4 +1,4 @@
-/** Where the cluster's DNS was last, which pods that run on have in their settings. */
+/** Persists the cluster DNS address, which running pods have in their resolv.conf. */
 import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import { FileText } from '../housekeeping/kept-text.js';
@@ -9,7 +9,7 @@ export async function keptPlace(dataFolder: string): Promise<string | undefined>
   return isIPv4(text.trim()) ? text.trim() : undefined;
 }
 
-/** Replaces the file whole: a crash meanwhile would lose the address that running pods ask. */
+/** Replaces the file atomically, because a crash would otherwise lose the address that running pods query. */
 export async function keepPlace(dataFolder: string, address: string): Promise<void> {
   await new FileText(addressFile(dataFolder)).write(`${address}\n`);
 }

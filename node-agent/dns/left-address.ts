@@ -1,9 +1,12 @@
-/** What an agent leaves on the machine that was killed: an agent that ends in order takes its address along. */
+/** Removes the DNS address that a killed agent left on the machine. An agent that stops cleanly removes it itself. */
 import { keptPlace } from './kept-place.js';
 import { closeFirewall } from './open-firewall.js';
 import { OwnServer } from './own-server.js';
 
-/** Call it once the agent of this folder has ended. An address where somebody listens is another cluster's by now, and stays. */
+/**
+ * Call this only after the agent of this data directory has exited. An address on which something listens now belongs
+ * to another cluster and stays.
+ */
 export async function removeLeftAddress(dataFolder: string): Promise<void> {
   const address = await keptPlace(dataFolder);
   if (address === undefined) return;
@@ -12,6 +15,6 @@ export async function removeLeftAddress(dataFolder: string): Promise<void> {
     await closeFirewall(address);
     await server.stop();
   } catch {
-    // It is in use, or this machine has no such addresses.
+    // The address is in use, or cannot be added on this machine.
   }
 }

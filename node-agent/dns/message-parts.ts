@@ -1,4 +1,7 @@
-/** How a DNS message is laid out (RFC 1035): numbers that have names, and where its records lie. Pure; garbage is answered with undefined, and never followed in circles. */
+/**
+ * The DNS message format (RFC 1035): its constants and the offsets of its records. Pure. Malformed input yields
+ * undefined and never causes a loop.
+ */
 
 export const HEADER_BYTES = 12;
 export const MESSAGE_BYTES_MAX = 65_535;
@@ -28,7 +31,9 @@ export const flagBits = {
 const LABEL_BYTES_MAX = 63;
 const POINTER = 0xc0;
 
-/** Where the name that begins at `at` ends, without following its pointer; undefined where it is none. */
+/**
+ * Returns the end offset of the name at `at` without following compression pointers, or undefined if it is malformed.
+ */
 export function endOfName(message: Buffer, at: number): number | undefined {
   while (at < message.length) {
     const length = message[at]!;
@@ -40,7 +45,7 @@ export function endOfName(message: Buffer, at: number): number | undefined {
   return undefined;
 }
 
-/** Offsets of a record in its message. */
+/** The offsets of a record within its message. */
 export interface RecordPlace {
   readonly section: 'answer' | 'authority' | 'additional';
   readonly start: number;
@@ -52,7 +57,10 @@ export interface RecordPlace {
 
 const sections = ['answer', 'authority', 'additional'] as const;
 
-/** All records after the questions, which end at `at`; undefined where the message ends before them. Takes as long as the message is, whatever its counts say. */
+/**
+ * Returns all records after the question section, which ends at `at`, or undefined if the message is truncated. The
+ * running time is bounded by the message length, regardless of its counts.
+ */
 export function recordPlaces(message: Buffer, at: number): RecordPlace[] | undefined {
   const places: RecordPlace[] = [];
   for (const [index, section] of sections.entries()) {

@@ -1,4 +1,4 @@
-/** Writes answers. A name that stands in the message already becomes a pointer to it: 29 addresses fit into 512 bytes then, where 10 would without. */
+/** Encodes DNS responses with name compression, which fits 29 addresses into 512 bytes instead of 10. */
 import { wordsOf } from './ip-words.js';
 import { flagBits, HEADER_BYTES, INTERNET, MESSAGE_BYTES_MAX, recordTypes } from './message-parts.js';
 import type { DnsQuery } from './query.js';
@@ -6,15 +6,18 @@ import type { DnsAnswer, DnsRecord } from './records.js';
 
 /** Pointers have 14 bits. */
 const POINTED_MAX = 0x3fff;
-/** Room that is kept for the record of EDNS. */
+/** Space reserved for the EDNS record. */
 const OPTION_BYTES = 11;
-/** The longest record: a name, its numbers, and a name with more numbers. */
+/** The longest record: an owner name, fixed fields, and data with another name. */
 const RECORD_BYTES_MAX = 2 * 256 + 32;
 
-/** One for all, since writing never waits: 64 KB for each answer would be cleared for nothing. */
+/** Shared, since encoding is synchronous. Allocating and zeroing 64 kB per response would be wasteful. */
 const scratch = Buffer.alloc(MESSAGE_BYTES_MAX + RECORD_BYTES_MAX);
 
-/** Without EDNS, and as long as it takes: `fitted` makes it what the client can hear. Beyond 64 KB, records are left out. */
+/**
+ * Encodes the full response without EDNS; `fitted` then adapts it to the client's limits. Records beyond 64 kB are
+ * omitted.
+ */
 export function writeAnswer(query: DnsQuery, answer: DnsAnswer, ttlSeconds: number): Buffer {
   const writer = new MessageWriter(query.question, query.name);
   const counts = [answer.answers, answer.authority ?? [], answer.additionals ?? []].map((records) =>
@@ -29,7 +32,7 @@ export function writeAnswer(query: DnsQuery, answer: DnsAnswer, ttlSeconds: numb
 
 class MessageWriter {
   #at = HEADER_BYTES;
-  /** Name → where it stands. */
+  /** The offset of each name written so far. */
   readonly #places = new Map<string, number>();
 
   constructor(question: Buffer, name: string) {
@@ -42,7 +45,7 @@ class MessageWriter {
     return this.#at;
   }
 
-  /** How many there was room for. */
+  /** Returns the number of records that fit. */
   records(records: readonly DnsRecord[], ttlSeconds: number): number {
     for (const [index, record] of records.entries()) {
       const start = this.#at;
@@ -98,7 +101,10 @@ class MessageWriter {
     this.#remember(name, start);
   }
 
-  /** With the names that it ends with. One whose labels hold dots has other lengths, and isn't pointed into. */
+  /**
+   * Records the offsets of a name and its suffixes. Names with escaped characters have different lengths on the wire
+   * and are skipped.
+   */
   #remember(name: string, at: number): void {
     if (name.includes('\\')) return;
     for (let rest = name; rest !== '' && at <= POINTED_MAX; ) {

@@ -1,6 +1,7 @@
 /**
- * The cluster's DNS on one node: it listens on an address of the machine itself, so pods ask it without a rule, a hop or a control plane. It is opened before the agent,
- * which tells pods the address, and answers once it is given the agent's feeds.
+ * The cluster DNS on one node. It listens on a local address, so pods query it without NAT rules, extra hops or the
+ * control plane. It starts before the agent, which passes the address to pods, and begins answering once it has the
+ * agent's feeds.
  */
 import type { Clock } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
@@ -27,12 +28,15 @@ export interface NodeDnsParts {
   readonly logger: Logger;
   readonly dataFolder: string;
   readonly domain: string;
-  /** That of the Service kube-system/kube-dns. */
+  /** The cluster IP of the Service kube-system/kube-dns. */
   readonly address: string;
   readonly upstream?: UpstreamChoice;
 }
 
-/** For further clusters of one machine, and where a network has the Service's: addresses that no network leads to. */
+/**
+ * Link-local fallback addresses, for additional clusters on one machine or if a host network contains the Service's
+ * address.
+ */
 const OTHERS = Array.from({ length: 16 }, (_, i) => `169.254.20.${i + 11}`);
 
 export class NodeDns {
@@ -43,18 +47,18 @@ export class NodeDns {
 
   private constructor(
     private readonly parts: NodeDnsParts,
-    /** What pods are told. */
+    /** The nameserver address that pods get. */
     readonly address: string,
   ) {
     this.#firewall = new OpenFirewall(address, parts.clock, parts.logger);
   }
 
-  /** Rejects with what somebody can do about it, where no address can be had. */
+  /** Rejects with advice for the user if no address can be bound. */
   static async open(parts: NodeDnsParts): Promise<NodeDns> {
     const { dataFolder, address } = parts;
-    const before = await keptPlace(dataFolder); // Pods that run have it in their settings.
+    const before = await keptPlace(dataFolder); // Running pods have it in their resolv.conf.
     const routes = await machineRoutes();
-    // The machine would no longer reach whoever has the address in that network.
+    // Using an address from a host network would make its real owner unreachable from this machine.
     const isFree = (one: string) => one !== address || !networkInTheWay(parseIpRange(`${one}/32`)!, routes);
     let failure: unknown;
     for (const candidate of new Set([...(before ? [before] : []), address, ...OTHERS].filter(isFree))) {
@@ -72,7 +76,7 @@ export class NodeDns {
     throw new Error(whyOf(failure as NodeJS.ErrnoException));
   }
 
-  /** `edgeAt`: where pods find a host that this machine serves. */
+  /** `ingressAddressOf` returns the address at which pods reach a host name that this node's ingress proxy serves. */
   async answerFrom(heard: HeardFeeds, edgeAt?: (name: string) => string | undefined): Promise<void> {
     const { clock, dataFolder, domain, upstream } = this.parts;
     const feeds = {
@@ -99,7 +103,10 @@ export class NodeDns {
     await this.#kept?.stop();
   }
 
-  /** What comes before the records is dropped: clients ask again after seconds. A fault of ours must not end the agent. */
+  /**
+   * Queries that arrive before the records are dropped, and clients retry within seconds. A bug here must not crash the
+   * agent.
+   */
   async #reply(message: Buffer, overTcp: boolean): Promise<Buffer | undefined> {
     try {
       return await this.#resolver?.reply(message, overTcp);

@@ -1,12 +1,12 @@
 /**
- * Lets pods ask the DNS of their machine where its firewall drops what it doesn't know, as ufw does: they would find no name at all, not even those outside the cluster. Nothing
- * is touched where nothing is filtered.
+ * Opens the DNS port for pods if the host firewall drops unknown traffic, as ufw does. Pods could otherwise resolve no
+ * names at all, not even external ones. Nothing is changed if the firewall filters nothing.
  */
 import type { Clock, Timer } from '../../runtime/process/clock.js';
 import type { Logger } from '../../runtime/process/logger.js';
 import { runProgram } from '../network/machine-program.js';
 
-/** Somebody may switch a firewall on, or load all of its rules anew. */
+/** Rechecked periodically, because a firewall may be enabled or reloaded at any time. */
 const CHECK_MS = 60_000;
 const CHAIN = 'INPUT';
 
@@ -15,7 +15,7 @@ const ruleFor = (address: string, protocol: string): string =>
 
 const rulesFor = (address: string): readonly string[] => ['udp', 'tcp'].map((protocol) => ruleFor(address, protocol));
 
-/** `listed`: what `iptables -S INPUT` says. Pure. */
+/** `listed` is the output of `iptables -S INPUT`. Pure. */
 export function missingRules(listed: string, address: string): readonly string[] {
   const lines = listed.trim().split('\n');
   if (lines.every((line) => line === `-P ${CHAIN} ACCEPT`)) return [];
@@ -32,7 +32,7 @@ export class OpenFirewall {
     private readonly logger: Logger,
   ) {}
 
-  /** Never rejects: a machine without iptables has no rules of iptables. */
+  /** Never rejects: a machine without iptables has no iptables rules. */
   async start(): Promise<void> {
     try {
       for (const rule of missingRules(await runProgram('iptables', ['-w', '-S', CHAIN]), this.address))
@@ -50,7 +50,7 @@ export class OpenFirewall {
   }
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export async function closeFirewall(address: string): Promise<void> {
   for (const rule of rulesFor(address))
     await runProgram('iptables', ['-w', '-D', CHAIN, ...rule.split(' ')]).catch(() => undefined);

@@ -1,13 +1,16 @@
-/** Addresses that only this machine answers to. They are on `lo`, so every pod reaches them by its own machine, without a rule. */
+/**
+ * Adds and removes node-local IP addresses. They are on `lo`, so every pod reaches them on its own node without any
+ * rule.
+ */
 import { runProgram } from '../network/machine-program.js';
 
-/** As the kernel says it, and as newer kernels do. */
+/** The messages of older and newer kernels. */
 const alreadyThere = /File exists|already assigned/;
 
 const ip = (verb: 'add' | 'delete', address: string) =>
   runProgram('ip', ['address', verb, `${address}/32`, 'dev', 'lo', 'scope', 'host']);
 
-/** False where the machine has it already. Rejects without the right to do so, and without iproute2. */
+/** Returns false if the machine already has the address. Rejects without permission or without iproute2. */
 export async function addOwnAddress(address: string): Promise<boolean> {
   try {
     await ip('add', address);
@@ -18,7 +21,7 @@ export async function addOwnAddress(address: string): Promise<boolean> {
   }
 }
 
-/** Repeatable. */
+/** Idempotent. */
 export async function removeOwnAddress(address: string): Promise<void> {
   await ip('delete', address).catch(() => undefined);
 }

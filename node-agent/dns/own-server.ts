@@ -1,11 +1,12 @@
 /**
- * A DNS server on an address that only this machine answers to. Several clusters of one machine may want the same address, and the one that has the socket owns it: the address is
- * removed before the socket is closed, so nobody removes it under a successor.
+ * A DNS server on a node-local address. Several clusters on one machine may want the same address, and the one that
+ * holds the socket owns it. The address is removed before the socket is closed, so it is never removed from under a
+ * successor.
  */
 import { DNS_PORT, DnsServer, type Reply } from './dns-server.js';
 import { addOwnAddress, removeOwnAddress } from './own-address.js';
 
-/** A predecessor that stops can remove the address once between the two steps of a start. */
+/** A stopping predecessor can remove the address once, between the two steps of a start. */
 const TRIES = 3;
 
 export class OwnServer {
@@ -14,7 +15,7 @@ export class OwnServer {
     private readonly server: DnsServer,
   ) {}
 
-  /** Rejects with EADDRINUSE where somebody else has the address. */
+  /** Rejects with EADDRINUSE if another process has the address. */
   static async start(address: string, reply: Reply): Promise<OwnServer> {
     for (let tries = 1; ; tries++) {
       const isNew = await addOwnAddress(address);
