@@ -166,7 +166,8 @@ export class CsiVolumes {
     const driver = this.parts.driver(record.driverName);
     const target = join(place, 'mount');
     await driver.call(unpublishVolume, { volumeId: record.volumeHandle, targetPath: target });
-    if (await isMounted(target)) throw new VolumeError(`driver ${record.driverName} has left ${target} mounted`);
+    if (await isMounted(target))
+      throw new VolumeError(`driver ${record.driverName} left ${target} mounted after NodeUnpublishVolume`);
     // Drivers should remove the target, but not all do.
     await rm(target, { force: true }).catch(() => removeEmpty(target));
     if (!(await this.#isUsedElsewhere(place, record))) await this.#staged.unstage(driver, record);
@@ -188,5 +189,5 @@ const recordOf = (volume: CsiVolume): MountRecord => ({
 
 function whyNotAttached({ attachment }: CsiFacts): string | undefined {
   if (!attachment || attachment.attached) return undefined;
-  return attachment.error ? `volume can't be attached: ${attachment.error}` : 'volume is not attached to this node yet';
+  return attachment.error ? `failed to attach volume: ${attachment.error}` : 'volume is not attached to this node yet';
 }

@@ -36,16 +36,16 @@ export const isFolderOf = async (root: string, dataFolder: string): Promise<bool
 async function whyNot(root: string, dataFolder: string): Promise<string | undefined> {
   const owner = await ownerOf(root);
   if (owner === dataFolder || (owner !== undefined && !existsSync(owner))) return undefined;
-  if (owner !== undefined) return `${root} belongs to the cluster in ${owner}`;
+  if (owner !== undefined) return `${root} is in use by the cluster with the data directory ${owner}`;
   const names = await readdir(root).catch(() => []);
   const foreign = names.find((name) => !NOBODYS.includes(name));
-  return foreign && `${root} belongs to somebody else: it has ${foreign}`;
+  return foreign && `${root} is in use by a kubelet or other software (it contains ${foreign})`;
 }
 
 /** Claims the directory for this cluster. Idempotent. Throws an Error with the reason if it cannot. */
 export async function takeKubeletFolder(root: string, dataFolder: string): Promise<void> {
   const why = await whyNot(root, dataFolder);
-  if (why) throw new Error(`${why}, so this node has no storage drivers and no device plug-ins`);
+  if (why) throw new Error(`${why}, so CSI drivers and device plugins are disabled on this node`);
   for (const name of FOLDERS) await mkdir(join(root, name), { recursive: true, mode: 0o750 });
   await writeFile(join(root, OWNER), dataFolder);
   await share(root);

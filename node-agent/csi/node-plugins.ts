@@ -78,7 +78,8 @@ export class NodePlugins {
   #opened(): Promise<OpenPlugins> {
     this.#opening ??= this.#start().catch((error: Error) => {
       this.#opening = undefined;
-      if (error.message !== this.#whyOff) this.parts.logger.warn({ why: error.message }, 'plug-ins are off');
+      if (error.message !== this.#whyOff)
+        this.parts.logger.warn({ why: error.message }, 'failed to enable CSI and device plugins');
       this.#whyOff = error.message;
       throw error;
     });

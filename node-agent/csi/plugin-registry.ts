@@ -59,7 +59,10 @@ export class PluginRegistry {
       });
       this.#watcher.unref();
     } catch (error) {
-      this.logger.debug({ folder: this.folder, error: messageOf(error) }, 'the folder of plug-ins cannot be watched');
+      this.logger.debug(
+        { folder: this.folder, error: messageOf(error) },
+        'cannot watch the plugin directory; polling instead',
+      );
     }
   }
 
@@ -107,12 +110,12 @@ export class PluginRegistry {
       const kind = this.kinds[type];
       const error = kind
         ? await kind.add(name, endpoint || socket, versions).then(() => '', messageOf)
-        : `there are no plug-ins of type ${type} here`;
+        : `unsupported plugin type ${type}`;
       if (kind && !error) this.#known.set(key, { name, kind });
       await client.call(tellPlugin, { isRegistered: !error, error }, ANSWER_MS);
       if (error) throw new Error(error);
     } catch (error) {
-      this.logger.warn({ socket, error: messageOf(error) }, 'a plug-in could not be registered');
+      this.logger.warn({ socket, error: messageOf(error) }, 'failed to register plugin; will retry');
       this.#lookAgain();
     } finally {
       client.close();

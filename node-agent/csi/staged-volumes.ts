@@ -55,7 +55,7 @@ export class StagedVolumes {
     const stagingPath = join(folder, PLACE);
     await driver.call(unstageVolume, { volumeId: record.volumeHandle, stagingPath });
     if (await isMounted(stagingPath))
-      throw new VolumeError(`driver ${record.driverName} has left ${stagingPath} mounted`);
+      throw new VolumeError(`driver ${record.driverName} left ${stagingPath} mounted after NodeUnstageVolume`);
     await removeEmpty(stagingPath);
     await this.records.remove(folder);
   }

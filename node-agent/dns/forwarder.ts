@@ -92,7 +92,10 @@ export class Forwarder {
       this.#resting.delete(textOf(server));
       return message;
     } catch (error) {
-      this.parts.logger.debug({ server: textOf(server), error: (error as Error).message }, 'a DNS server is silent');
+      this.parts.logger.debug(
+        { server: textOf(server), error: (error as Error).message },
+        'upstream DNS server did not respond',
+      );
       this.#rest(server, dnsLimits.upstreamRestMs, false);
       this.#probe(server);
       return undefined;
@@ -122,7 +125,7 @@ export class Forwarder {
 
   #foundLoop(server: UpstreamServer): NoAnswer {
     this.#rest(server, dnsLimits.loopRestMs, true);
-    const message = `the DNS server ${textOf(server)} asks the cluster's DNS, which asks it: it is left out. Name another with --dns-upstream`;
+    const message = `DNS forwarding loop: upstream server ${textOf(server)} forwards queries back to the cluster DNS and is skipped. Specify another server with --dns-upstream`;
     this.parts.logger.warn({ server: textOf(server) }, message);
     return 'silence';
   }

@@ -75,7 +75,7 @@ export class KeptFeeds {
     };
     this.#writing = this.#writing
       .then(() => write(this.parts.file, JSON.stringify(saved)))
-      .catch((error: Error) => this.parts.logger.warn({ error: error.message }, "DNS records aren't kept"));
+      .catch((error: Error) => this.parts.logger.warn({ error: error.message }, 'failed to save DNS records to disk'));
   }
 }
 

@@ -111,7 +111,7 @@ export class NodeDns {
     try {
       return await this.#resolver?.reply(message, overTcp);
     } catch (error) {
-      this.parts.logger.error({ error: (error as Error).stack }, 'a DNS query could not be answered');
+      this.parts.logger.error({ error: (error as Error).stack }, 'failed to answer DNS query');
       return undefined;
     }
   }
@@ -119,8 +119,9 @@ export class NodeDns {
 
 function whyOf({ code, message }: NodeJS.ErrnoException): string {
   if (code === 'EADDRINUSE')
-    return 'another DNS server listens on port 53 of all addresses; have it listen on its own only (dnsmasq: bind-dynamic)';
-  if (code === 'ENOENT') return 'the command ip is missing (Debian: apt-get install iproute2)';
-  if (/not permitted|denied/i.test(message)) return 'the agent may not add an address to this machine; run it as root';
+    return 'another DNS server listens on port 53 of all addresses; configure it to bind only its own addresses (dnsmasq: bind-dynamic)';
+  if (code === 'ENOENT') return 'the ip command is not installed (Debian: apt-get install iproute2)';
+  if (/not permitted|denied/i.test(message))
+    return 'the node agent is not permitted to add an IP address to this machine; run it as root';
   return message.trim().split('\n').at(-1)!.replace(/\.$/, '');
 }

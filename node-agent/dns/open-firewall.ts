@@ -38,7 +38,7 @@ export class OpenFirewall {
       for (const rule of missingRules(await runProgram('iptables', ['-w', '-S', CHAIN]), this.address))
         await runProgram('iptables', ['-w', '-I', CHAIN, ...rule.split(' ')]);
     } catch (error) {
-      this.logger.debug({ error: (error as Error).message }, "the firewall can't be asked");
+      this.logger.debug({ error: (error as Error).message }, 'failed to check the firewall rules for DNS');
     }
     if (!this.#isStopped) this.#timer = this.clock.after(CHECK_MS, () => void this.start());
   }
