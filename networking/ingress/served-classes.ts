@@ -1,7 +1,10 @@
-/** The classes of Ingresses that the edge serves. Pure. */
+/** Determines which IngressClasses Troupe's ingress proxy serves. */
 import type { IngressClassItem } from '../../schemas/messages/edge-feeds.js';
 
-/** Their names, and '' where an Ingress that names none is of the newest default class, and that is ours: it was there before the class. */
+/**
+ * Returns the class names. Includes '' if the newest default class is Troupe's, so that Ingresses without a class,
+ * which were created before that default, are served too.
+ */
 export function servedClasses(classes: Iterable<readonly [string, IngressClassItem]>): ReadonlySet<string> {
   const all = [...classes];
   const own = all.filter(([, { isOurs }]) => isOurs).map(([name]) => name);

@@ -1,4 +1,4 @@
-/** The addresses of ipBlocks, as ranges that don't overlap: what is excepted is cut out, since rules of a machine know no exceptions. Pure. */
+/** Converts ipBlocks to disjoint address ranges. Exceptions are cut out, because a node's rules cannot express them. */
 import { type IpFamily, ipText, parseIpRange, sizeOf } from '../../schemas/meta/ip-address.js';
 
 export interface IpBlock {
@@ -12,7 +12,9 @@ interface Span {
   readonly last: bigint;
 }
 
-/** `10.0.0.0-10.0.0.255`, in order. An address that one block excepts may be in another. */
+/**
+ * Returns sorted ranges such as `10.0.0.0-10.0.0.255`. An address that one block excludes may be included by another.
+ */
 export function rangesOf(blocks: readonly IpBlock[]): readonly string[] {
   return joined(blocks.flatMap(spansOf)).map(
     ({ family, first, last }) => `${ipText({ family, value: first })}-${ipText({ family, value: last })}`,

@@ -1,10 +1,10 @@
-/** How nodes say whether they hold back what network policies forbid, so that whoever writes a policy can be told where it does nothing. */
+/** Nodes report whether they enforce NetworkPolicies, so that users can be warned when a policy has no effect. */
 import type { KubeObject } from '../../schemas/meta/object.js';
 
 const ANNOTATION = 'node.troupe.dev/network-policies';
 const ENFORCED = 'enforced';
 
-/** For the agent's own annotations. Said both ways, since it replaces what an earlier agent said. */
+/** The annotation is set in both cases, so that it overwrites the value from an earlier agent. */
 export const policyAnnotation = (isEnforced: boolean): Readonly<Record<string, string>> => ({
   [ANNOTATION]: isEnforced ? ENFORCED : 'ignored',
 });

@@ -1,27 +1,27 @@
-/** Policies, pods and namespaces → the rules that one node needs for its own pods. Pure. */
+/** Computes the NetworkPolicy rules that one node needs for its own pods. */
 import { type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { Passage, PolicyPassages } from './passages.js';
 import { elementsOf, type PodSet, type PolicyPod } from './pod-sets.js';
 
-/** Which policies hold for a pod, each way; absent where all may pass. */
+/** The policies that apply to a pod in each direction. Absent: all traffic is allowed. */
 export interface PodPolicies {
   readonly in?: readonly string[];
   readonly out?: readonly string[];
 }
 
 export interface NodeRules {
-  /** All pods of the node by uid, so that it knows of each whether a policy concerns it. */
+  /** Every pod on the node by uid, including those that no policy selects. */
   readonly pods: ReadonlyMap<string, PodPolicies>;
-  /** `in/namespace/policy` → what it lets pass. */
+  /** The allow rules of each policy and direction, keyed by `in/namespace/policy` or `out/namespace/policy`. */
   readonly policies: ReadonlyMap<string, readonly Passage[]>;
-  /** Those that passages mention. */
+  /** The pod sets that the allow rules refer to. */
   readonly sets: ReadonlyMap<string, PodSet>;
 }
 
-/** By `namespace/name`. */
+/** Keyed by `namespace/name`. */
 export type Policies = ReadonlyMap<string, PolicyPassages>;
 
-/** `pods`: those of the node. */
+/** `pods` are the pods on the node. */
 export function nodeRules(pods: Iterable<PolicyPod>, policies: Policies): NodeRules {
   const byNamespace = Map.groupBy(policies, ([, { namespace }]) => namespace);
   const used = new Map<string, readonly Passage[]>();
@@ -42,7 +42,7 @@ export function nodeRules(pods: Iterable<PolicyPod>, policies: Policies): NodeRu
 
 const setsOf = ({ pods, ends }: Passage): readonly string[] => [pods, ends].filter((set) => set !== undefined);
 
-/** What is in a set, of all pods of the cluster. */
+/** Returns the elements of a set, given all pods in the cluster. */
 export function membersOf(
   set: PodSet,
   pods: Iterable<PolicyPod>,

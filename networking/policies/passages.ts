@@ -1,4 +1,7 @@
-/** A NetworkPolicy → what it lets pass, each way. A connection needs one passage of any of a pod's policies. Pure. */
+/**
+ * Compiles a NetworkPolicy to allow rules for each direction. A connection must match one rule of any policy that
+ * selects the pod.
+ */
 import type { INetworkPolicy } from 'kubernetes-models/networking.k8s.io/v1';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import type { LabelSelector } from '../../schemas/meta/label-selector.js';
@@ -11,25 +14,25 @@ type Spec = NonNullable<INetworkPolicy['spec']>;
 type Port = NonNullable<NonNullable<Spec['ingress']>[number]['ports']>[number];
 type Peer = NonNullable<NonNullable<Spec['ingress']>[number]['from']>[number];
 
-/** All that is present must hold. */
+/** A connection must satisfy every field that is present. */
 export interface Passage {
-  /** The other side is in this set of pods, */
+  /** The peer is in this pod set. */
   readonly pods?: string;
-  /** or in one of these ranges of addresses. */
+  /** The peer is in one of these address ranges. */
   readonly ranges?: readonly string[];
-  /** The connection leads to such a port, */
+  /** The destination port is in one of these ranges. */
   readonly ports?: { readonly protocol: Protocol; readonly ranges: readonly string[] };
-  /** or to one of this set of ends. */
+  /** The destination is in this set of endpoints, which resolves a named port. */
   readonly ends?: string;
 }
 
 export interface PolicyPassages {
   readonly namespace: string;
   readonly selector: LabelSelector;
-  /** Absent where the policy says nothing of what comes in. Without passages nothing does. */
+  /** Absent if the policy does not restrict ingress. An empty list denies all. */
   readonly in?: readonly Passage[];
   readonly out?: readonly Passage[];
-  /** By the names that passages call them. */
+  /** Keyed by the names that the allow rules use. */
   readonly sets: ReadonlyMap<string, PodSet>;
 }
 
@@ -57,7 +60,7 @@ export function passagesOf({ metadata, spec }: NetworkPolicy): PolicyPassages {
   };
 }
 
-/** One of them: a set of pods, ranges, or everybody. */
+/** One peer: a pod set, address ranges, or any address. */
 type Side = { readonly set: PodSet } | { readonly ranges: readonly string[] } | 'anybody';
 type NameOf = (set: PodSet) => string;
 
@@ -73,7 +76,7 @@ const podsOf = ({ podSelector, namespaceSelector }: Peer, namespace: string): Po
   ...(podSelector && { pods: podSelector as LabelSelector }),
 });
 
-/** A port's name means what the selected pods call so. */
+/** For ingress, a named port is resolved on the selected pods. */
 const inward = (sides: readonly Side[], ports: readonly Port[] | undefined, selected: PodSet, nameOf: NameOf) =>
   sides.flatMap((side) =>
     portsOf(ports).map((port): Passage => {
@@ -82,7 +85,7 @@ const inward = (sides: readonly Side[], ports: readonly Port[] | undefined, sele
     }),
   );
 
-/** A port's name means what each of the others calls so, and only pods have any. */
+/** For egress, a named port is resolved on each peer, so it can only match pods. */
 const outward = (sides: readonly Side[], ports: readonly Port[] | undefined, nameOf: NameOf) =>
   sides.flatMap((side) =>
     portsOf(ports).map((port): Passage => {
@@ -99,7 +102,7 @@ function passageOf(side: Side, nameOf: NameOf): Passage {
 
 type NamedPort = NonNullable<PodSet['port']>;
 
-/** Numbers of one protocol together; undefined stands for any port. */
+/** Groups numeric ports by protocol. Undefined stands for any port. */
 function portsOf(
   ports: readonly Port[] | undefined,
 ): readonly (NonNullable<Passage['ports']> | NamedPort | undefined)[] {
@@ -116,7 +119,7 @@ function portsOf(
 
 const PORT_MAX = 65_535;
 
-/** Those that touch are joined: a machine refuses ranges that overlap. */
+/** Merges adjacent and overlapping ranges, because the kernel rejects overlaps. */
 function portRanges(ports: readonly Port[]): readonly string[] {
   const spans = ports
     .map(({ port, endPort }) => ({

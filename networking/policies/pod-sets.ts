@@ -1,18 +1,21 @@
-/** Sets of pods that policies speak of, as what a machine can compare: addresses, or addresses with the port that a name means there. Pure. */
+/**
+ * The sets of pods that policies select, in a form that the kernel can match: addresses, or addresses with a resolved
+ * named port.
+ */
 import { hash } from 'node:crypto';
 import { isTerminalPhase } from '../../schemas/meta/pod-phase.js';
 import { type LabelSelector, type Labels, matchesSelector } from '../../schemas/meta/label-selector.js';
 import type { Pod } from '../../schemas/meta/object.js';
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
 
-/** What policies know of a pod. */
+/** The fields of a pod that policies need. */
 export interface PolicyPod {
   readonly uid: string;
   readonly namespace: string;
   readonly node: string;
   readonly labels: Labels;
   readonly addresses: readonly string[];
-  /** Those that have a name. */
+  /** The named ports. */
   readonly ports: readonly { readonly name: string; readonly protocol: Protocol; readonly port: number }[];
 }
 
@@ -21,11 +24,11 @@ export interface PodSet {
   readonly namespace?: string;
   readonly namespaces?: LabelSelector;
   readonly pods?: LabelSelector;
-  /** Then its elements are ends of connections, otherwise addresses. */
+  /** If set, the elements are endpoints (address, protocol and port) instead of addresses. */
   readonly port?: { readonly name: string; readonly protocol: Protocol };
 }
 
-/** Undefined for pods that no policy can speak of: those on their machine's network can't be told from it. */
+/** Returns undefined for pods that policies cannot select. Host-network pods are indistinguishable from their node. */
 export function policyPod({ metadata, spec, status }: Pod): PolicyPod | undefined {
   if (!spec.nodeName || spec.hostNetwork || isTerminalPhase(status?.phase)) return undefined;
   const containers = [...(spec.initContainers ?? []), ...spec.containers];
@@ -43,11 +46,11 @@ export function policyPod({ metadata, spec, status }: Pod): PolicyPod | undefine
   };
 }
 
-/** The same for the same set, whoever speaks of it. */
+/** Equal sets get the same name, whichever policy defines them. */
 export const setName = (set: PodSet): string =>
   `${set.port ? 'ends' : 'pods'}_${hash('sha1', JSON.stringify(set)).slice(0, 12)}`;
 
-/** What a pod has in a set: `10.200.0.5`, or `10.200.0.5 TCP 8080`. */
+/** The elements that a pod contributes to a set: `10.200.0.5`, or `10.200.0.5 TCP 8080`. */
 export function elementsOf(set: PodSet, pod: PolicyPod, namespaceLabels: Labels | undefined): readonly string[] {
   if (set.namespace !== undefined && set.namespace !== pod.namespace) return [];
   if (set.namespaces && !matchesSelector(set.namespaces, namespaceLabels)) return [];

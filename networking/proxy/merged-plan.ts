@@ -1,4 +1,7 @@
-/** One plan of that of Ingresses and that of Gateways, which share the ports of a node. A host that a Gateway names is the Gateway's. Pure. */
+/**
+ * Merges the routing plans of Gateways and Ingresses, which share a node's ports. If both name a host, the Gateway
+ * wins.
+ */
 import type { EdgePlan } from './edge-plan.js';
 import type { EdgeListener, EdgeName, EdgeServerName, EdgeTable, EdgeTls } from './edge-table.js';
 import { takersOf } from '../gateway-api/hostnames.js';
@@ -19,7 +22,10 @@ export function mergedPlan(gateways: EdgePlan, ingresses: EdgePlan): EdgePlan {
   };
 }
 
-/** No Gateway is placed where Ingresses have another protocol. If one were, everybody's Ingresses would stay. */
+/**
+ * A Gateway is never assigned a port on which Ingresses use another protocol. If that happened, the Ingresses would
+ * win.
+ */
 function mergedListener(own: EdgeListener, other: EdgeListener): EdgeTable['listeners'][number] {
   const [a, b] = [own.serves, other.serves];
   if (a.protocol === 'HTTP' && b.protocol === 'HTTP')
@@ -34,14 +40,17 @@ function joined<Name extends EdgeName>(own: readonly Name[], others: readonly Na
   return [...own, ...others.filter(({ name }) => !taken.has(name))];
 }
 
-/** Hosts of Ingresses without a certificate of their own have no server name, so a Gateway that passes on connections for any name would get theirs, too. */
+/**
+ * Adds server names for Ingress hosts that have no certificate of their own. Otherwise a Gateway's wildcard passthrough
+ * listener would capture their connections.
+ */
 function keptNames({ names: passing }: EdgeTls, { names, hosts }: EdgeTls): EdgeServerName[] {
   const [ofGateways, ofIngresses] = [passing, names].map((all) => new Map(all.map((one) => [one.name, one])));
   const wayOf = (host: string) => takersOf(host).flatMap((name) => ofGateways!.get(name) ?? [])[0];
   return hosts
     .filter(({ name }) => name !== '' && !ofIngresses!.has(name) && (wayOf(name)?.mode ?? 'http') !== 'http')
     .map(({ name, labels }) => {
-      // What the Ingresses have for all names below a domain, or for any, goes on being shown.
+      // Keep presenting the Ingresses' wildcard or default certificate.
       const shown = ofIngresses!.get(name.replace(/^[^.]*/, '*')) ?? ofIngresses!.get('');
       return { mode: 'http', ...shown, name, labels };
     });

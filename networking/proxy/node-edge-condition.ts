@@ -1,18 +1,18 @@
 /**
- * What a node tells of its edge, in a condition of its own: people read it with `kubectl describe node`, and the controller of Ingresses finds there where they are served.
- * A node that has nothing to serve says nothing. Pure.
+ * Encodes the state of a node's ingress proxy in a Node condition. Users see it in `kubectl describe node`, and the
+ * Ingress controller parses it to find the serving addresses. A node with nothing to serve has no such condition.
  */
 import type { Node } from '../../schemas/meta/object.js';
 
-/** A port of Gateways alone that the node can't have. */
+/** A port, used only by Gateways, that the node could not bind. */
 export interface TakenListener {
-  /** Its id in the edge table. */
+  /** The listener's id in the routing table. */
   readonly listener: string;
   readonly place: string;
   readonly why: string;
 }
 
-/** `addresses`: where clients reach it. Or why it doesn't serve, in a clause. */
+/** Either the addresses at which clients reach the proxy, or the reason why it is not serving. */
 export type NodeEdge = ({ readonly addresses: readonly string[] } | { readonly problem: string }) & {
   readonly taken?: readonly TakenListener[];
 };
@@ -37,7 +37,10 @@ export function edgeSaid(edge: NodeEdge): NodeEdgeSaid {
   return { status: 'True', reason: 'EdgeServes', message: SERVED + addresses + rest };
 }
 
-/** What `edgeSaid` was told. Undefined where the node has said nothing, as in the first moments of its agent. */
+/**
+ * The inverse of `toIngressProxyCondition`. Returns undefined if the node has no such condition, as when its agent has
+ * just started.
+ */
 export function edgeOf({ status }: Node): NodeEdge | undefined {
   const said = status?.conditions?.find(({ type }) => type === EDGE_CONDITION);
   if (!said) return undefined;

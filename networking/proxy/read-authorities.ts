@@ -1,8 +1,11 @@
-/** The certificates of authorities in a ConfigMap. What a proxy's files get is written anew from what was understood, so no text of a user is in it. */
+/**
+ * Reads CA certificates from a ConfigMap. The PEM is re-encoded after parsing, so no user text reaches the proxy's
+ * files.
+ */
 import { X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
 
-/** PEM, or what is wrong, in a clause. */
+/** The PEM, or a problem phrased to follow the object's name. */
 export type ReadAuthorities = { readonly pem: string } | { readonly flaw: string };
 
 export function readAuthorities(data: Readonly<Record<string, string>> = {}): ReadAuthorities {

@@ -1,4 +1,7 @@
-/** The certificate in a Secret. What a proxy's files get is written anew from what was understood, so no text of a user is in it. */
+/**
+ * Reads a TLS certificate from a Secret. The PEM is re-encoded after parsing, so no user text reaches the proxy's
+ * files.
+ */
 import { createPrivateKey, hash, X509Certificate } from 'node:crypto';
 import { pemBlocks } from '../../schemas/kinds/access/certificate-request.js';
 import type { EdgeCertificate } from './edge-table.js';
@@ -6,7 +9,7 @@ import type { EdgeCertificate } from './edge-table.js';
 export type ReadCertificate =
   | (EdgeCertificate & {
       readonly id: string;
-      /** The hosts that it names. */
+      /** The DNS names that the certificate is valid for. */
       readonly names: readonly string[];
     })
   | { readonly flaw: string };
@@ -14,13 +17,13 @@ export type ReadCertificate =
 export const namesIn = ({ subjectAltName = '' }: Pick<X509Certificate, 'subjectAltName'>): string[] =>
   Array.from(subjectAltName.matchAll(/DNS:([^,\s]+)/g), ([, name]) => name!.toLowerCase());
 
-/** As browsers see it: `*.example` stands for one label. For a wildcard, the certificate must have the same. */
+/** Matches as browsers do: `*.example` covers one label. A wildcard host needs the same wildcard in the certificate. */
 export const isFor = (names: readonly string[], host: string): boolean =>
   names.includes(host) || names.includes(host.replace(/^[^.]+/, '*'));
 
 const RSA_BITS_MIN = 2_048;
 
-/** `data` of a Secret of type `kubernetes.io/tls`, in base64. */
+/** `data` is the base64-encoded data of a Secret of type `kubernetes.io/tls`. */
 export function readCertificate(data: Readonly<Record<string, string>> = {}): ReadCertificate {
   const [chainText, keyText] = [data['tls.crt'], data['tls.key']].map((one = '') =>
     Buffer.from(one, 'base64').toString('latin1'),

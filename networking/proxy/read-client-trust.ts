@@ -6,7 +6,7 @@ import { readAuthorities } from './read-authorities.js';
 
 export type ReadClientTrust = EdgeClientTrust | { readonly flaw: string };
 
-/** `data` of the Secret, in base64. */
+/** `data` is the Secret's base64-encoded data. */
 export function readClientTrust(data: Readonly<Record<string, string>> = {}): ReadClientTrust {
   const [bundle = '', list = ''] = [data['ca.crt'], data['ca.crl']].map((value = '') =>
     Buffer.from(value, 'base64').toString('latin1'),

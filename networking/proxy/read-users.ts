@@ -6,7 +6,7 @@ type EdgeUser = EdgeUsers['users'][number];
 
 /** MD5, SHA-256, SHA-512, bcrypt and yescrypt, which crypt(3) verifies. */
 const CRYPT_HASH = /^\$(?:1|5|6|2[aby]|y)\$[\w./$=,]+$/;
-/** The formats of Apache and nginx that crypt(3) does not know. */
+/** The Apache and nginx formats that crypt(3) does not support. */
 const WEB_SERVER_HASH = /^(?:\$apr1\$[!-#%-~]{0,8}\$[\w./]{22}|\{S?SHA\}[\w+/]{27,}={0,2}|\{PLAIN\}[!-~]+)$/;
 /** Traditional DES crypt. Many ordinary values look like this, so it counts only inside an `htpasswd` file. */
 const DES_HASH = /^[\d./A-Za-z]{13}$/;
@@ -17,7 +17,10 @@ const isMarkedHash = (hash: string): boolean => CRYPT_HASH.test(hash) || isWebSe
 /** `trim` also removes a byte order mark. */
 const decode = (base64: string): string => Buffer.from(base64, 'base64').toString().trim();
 
-/** `data` of the Secret, in base64. Entries in other formats are left out; the first entry of a name counts. */
+/**
+ * `data` is the Secret's base64-encoded data. Entries in other formats are skipped, and the first entry for a name
+ * wins.
+ */
 export function readUsers(data: Readonly<Record<string, string>> = {}): readonly EdgeUser[] {
   const { auth } = data;
   if (auth === undefined)
@@ -30,5 +33,5 @@ export function readUsers(data: Readonly<Record<string, string>> = {}): readonly
   return [...hashes].flatMap(([name, hash]) => (isMarkedHash(hash) || DES_HASH.test(hash) ? [{ name, hash }] : []));
 }
 
-/** Whether a value of a Secret, in base64, is a password hash. */
+/** Whether a base64-encoded Secret value is a password hash. */
 export const isHash = (value: string): boolean => isMarkedHash(decode(value));

@@ -1,7 +1,7 @@
-/** Which hosts an edge table names at the nodes' own addresses. Rules for any host name nobody. Pure. */
+/** Finds the hostnames that a routing table serves at the nodes' own addresses. Catch-all rules do not count. */
 import type { EdgeTable } from './edge-table.js';
 
-/** Answers a test for names in lower case, which looks a name up however many there are. */
+/** Returns a predicate for lower-case names, whose cost does not depend on the number of hosts. */
 export function servedNames({ listeners }: Pick<EdgeTable, 'listeners'>): (name: string) => boolean {
   const [exact, one, any] = Array.from({ length: 3 }, () => new Set<string>());
   for (const { address, serves } of listeners) {

@@ -1,39 +1,39 @@
 /**
- * Which nodes serve a Service of type LoadBalancer at their own addresses, where nobody else balances its load: each node whose port is free, as k3s does. A load balancer of its
- * own is chosen by `spec.loadBalancerClass`. Pure.
+ * The built-in load balancer without an address pool. As in k3s, a LoadBalancer Service is exposed on the address of
+ * every node on which its ports are free. Another implementation is selected with `spec.loadBalancerClass`.
  */
 import type { Node, Service } from '../../schemas/meta/object.js';
 import { announcerIn } from '../../schemas/addresses/balancer-pool.js';
 import { portText } from './fronts.js';
 import { takenPortsOf } from './node-network-condition.js';
 
-/** A status that names more is of no use to anybody. */
+/** More addresses than this in a status would not be useful. */
 const ADDRESSES_MAX = 100;
 const EXCLUDED = 'node.kubernetes.io/exclude-from-external-load-balancers';
 const SIMULATED = 'node.troupe.dev/simulated';
 
-/** A node that can serve. */
+/** A node that can expose LoadBalancer Services. */
 export interface BalancerNode {
   readonly name: string;
   readonly address: string;
   readonly taken: readonly string[];
 }
 
-/** A Service that wants ports there, or has them. */
+/** A Service that requests or holds ports on the nodes. */
 export interface BalancedService {
   readonly key: string;
   readonly uid: string;
   /** `80/TCP` */
   readonly ports: readonly string[];
   readonly isLocal: boolean;
-  /** Where it is served now. */
+  /** The addresses currently in its status. */
   readonly addresses: readonly string[];
 }
 
 export const internalAddressOf = ({ status }: Node): string | undefined =>
   status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
 
-/** Undefined for one that isn't ready, has no service network, or is to be passed over. */
+/** Returns undefined for a node that is not ready, has no service network, or is excluded from load balancers. */
 export const balancerNode = (node: Node): BalancerNode | undefined => eligibleNode(node, takenPortsOf(node));
 
 export const isSimulatedNode = ({ metadata }: Node): boolean => metadata.labels?.[SIMULATED] === 'true';
@@ -50,7 +50,10 @@ function eligibleNode(node: Node, taken: readonly string[] | undefined): Balance
   return { name: metadata.name, address, taken };
 }
 
-/** Undefined for one that somebody else serves: one of a class, or with an address that isn't a node's, as MetalLB gives it. One of a pool that is no more gets those of nodes. */
+/**
+ * Returns undefined if another implementation handles the Service: it has a loadBalancerClass, or an address that is
+ * not a node's, such as one from MetalLB. A Service whose address pool was removed falls back to the nodes' addresses.
+ */
 export function balancedService(key: string, service: Service): BalancedService | undefined {
   const { metadata, spec, status } = service;
   if (spec?.type !== 'LoadBalancer' || spec.loadBalancerClass || metadata.deletionTimestamp) return undefined;
@@ -68,14 +71,15 @@ export function balancedService(key: string, service: Service): BalancedService 
 }
 
 export interface BalancerPlan {
-  /** In the order of the nodes' names. */
+  /** Sorted by node name. */
   readonly addresses: readonly string[];
-  /** Why it isn't served on others: one line for each reason. */
+  /** Why other nodes do not expose the Service, one line per reason. */
   readonly hurdles: readonly string[];
 }
 
 /**
- * `others` want some of the same ports; whoever has them keeps them. `served`: the nodes that have ready ends, for a Service that takes outside connections only there.
+ * `others` are the Services that request some of the same ports; a current holder keeps them. `served` lists the nodes
+ * with ready endpoints if externalTrafficPolicy is Local.
  */
 export function planBalancer(
   service: BalancedService,

@@ -1,34 +1,34 @@
-/** Which ends of a Service get new connections on one node, as kube-proxy chooses them. Pure. */
+/** Chooses the endpoints of a Service that receive new connections on one node, as kube-proxy does. */
 import type { EndItem } from '../../schemas/messages/service-feeds.js';
 
-/** Where a connection can lead. */
+/** The destination of a connection. */
 export interface End {
   readonly address: string;
   readonly port: number;
 }
 
-/** An end, and what decides whether it is chosen. */
+/** An endpoint with the conditions and hints that decide whether it is chosen. */
 export interface Candidate extends End, Pick<EndItem, 'ready' | 'serving' | 'terminating' | 'node'> {
   readonly forZones?: readonly string[] | undefined;
   readonly forNodes?: readonly string[] | undefined;
 }
 
-/** The node that a connection begins on, or arrives at. */
+/** The node on which a connection originates or arrives. */
 export interface Place {
   readonly node: string;
   readonly zone?: string | undefined;
 }
 
 export interface ChosenEnds {
-  /** For the policy `Cluster`: wherever they are, but near ones if the Service prefers them. */
+  /** For the traffic policy `Cluster`: endpoints on any node, narrowed by topology hints. */
   readonly anywhere: readonly End[];
-  /** For the policy `Local`. */
+  /** For the traffic policy `Local`. */
   readonly here: readonly End[];
-  /** Somebody serves, though perhaps not here. */
+  /** The Service has a usable endpoint, though not necessarily on this node. */
   readonly isServed: boolean;
 }
 
-/** Those that are about to leave still answer: they are taken while there is nobody else. */
+/** Terminating endpoints that are still serving are used only if there is no ready one. */
 const isLeaving = ({ ready, serving = ready, terminating }: Candidate) => !ready && serving && terminating === true;
 
 export function chosenEnds(candidates: readonly Candidate[], place: Place): ChosenEnds {
@@ -43,7 +43,10 @@ export function chosenEnds(candidates: readonly Candidate[], place: Place): Chos
   };
 }
 
-/** Hints count only if all ends have one, and one of them is for this place: otherwise nobody would serve it. */
+/**
+ * Hints apply only if every endpoint has one and at least one matches this node or zone. Otherwise nothing would be
+ * left.
+ */
 function nearest(ready: readonly Candidate[], { node, zone = '' }: Place): readonly Candidate[] {
   const isForNode = ({ forNodes }: Candidate) => forNodes?.includes(node) === true;
   if (ready.every(({ forNodes }) => forNodes?.length) && ready.some(isForNode)) return ready.filter(isForNode);

@@ -1,17 +1,18 @@
 /**
- * Who has which address and port of a node. Addresses of the cluster are given out once, but those from outside are what Services say, and several may say the same: then the
- * same one has it on every node, and the next one takes over when it goes.
+ * Decides which Service owns each address and port on a node. Cluster IPs and node ports are unique, but several
+ * Services can specify the same external address. The same one then wins on every node, and the next takes over when it
+ * is removed.
  */
 import type { Protocol } from '../../schemas/messages/service-feeds.js';
 import { type Front, frontKinds } from './fronts.js';
 
 export interface Claim {
-  /** Its key. */
+  /** The Service's key. */
   readonly service: string;
   readonly front: Front;
 }
 
-/** One address and port: who had it, and who has it now. */
+/** The previous and the current frontend at one address and port. */
 export interface ClaimChange {
   readonly before?: Front | undefined;
   readonly after?: Front | undefined;
@@ -22,16 +23,16 @@ export const frontName = ({ address, protocol, port }: { address: string; protoc
 
 export class FrontClaims {
   readonly #frontsOf = new Map<string, readonly Front[]>();
-  /** Front → who has it. */
+  /** The winning claim for each frontend. */
   readonly #owners = new Map<string, Claim>();
-  /** Front → all who want it, the one that has it first; only where there are several. */
+  /** All claims for each contested frontend, the winner first. */
   readonly #contested = new Map<string, readonly Claim[]>();
   readonly #before = new Map<string, Front | undefined>();
 
-  /** What a Service wants now; nothing where it is gone. */
+  /** Replaces a Service's claims. Pass an empty list for a deleted Service. */
   put(service: string, fronts: readonly Front[]): void {
     const names = new Set([...(this.#frontsOf.get(service) ?? []), ...fronts].map(frontName));
-    // An address may be both the load balancer's, with ranges that may ask, and an external one, without: the first counts.
+    // An address may be both a load balancer IP, with source ranges, and an external IP, without. The first one wins.
     const wanted = new Map(fronts.toReversed().map((front) => [frontName(front), front]));
     for (const name of names) this.#claim(name, service, wanted.get(name));
     if (fronts.length > 0) this.#frontsOf.set(service, fronts);
@@ -54,19 +55,19 @@ export class FrontClaims {
     return this.#contested.get(name) ?? (owner ? [owner] : []);
   }
 
-  /** Since the last call. */
+  /** Returns the changes since the last call. */
   changes(): readonly ClaimChange[] {
     const changes = [...this.#before].map(([name, before]) => ({ before, after: this.#owners.get(name)?.front }));
     this.#before.clear();
     return changes;
   }
 
-  /** Those that are served. */
+  /** Returns the winning claims. */
   all(): IterableIterator<Claim> {
     return this.#owners.values();
   }
 
-  /** Every Service that wants this address and port. */
+  /** Returns all claims for this address and port. */
   claimsTo(at: Parameters<typeof frontName>[0]): readonly Claim[] {
     return this.#claimsOf(frontName(at));
   }

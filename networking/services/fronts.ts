@@ -1,12 +1,14 @@
 /**
- * Where the addresses of Services lead on one node. A front is an address and port that clients connect to; whatever drives the machine's rules takes the same list, and
- * knows nothing of Services. Pure.
+ * Computes the frontends of Services on one node. A frontend is an address and port that clients connect to, with its
+ * endpoints. Every rule driver takes this list and knows nothing about Services.
  */
 import { trimSpace } from '../../schemas/go/strings.js';
 import type { EndsItem, Protocol, ServiceItem } from '../../schemas/messages/service-feeds.js';
 import { type Candidate, type ChosenEnds, chosenEnds, type End, type Place } from './chosen-ends.js';
 
-/** What made it. Where several Services want one address and port, that of the first kind here has it: nobody takes what the cluster has given out. */
+/**
+ * The source of a frontend, in order of precedence: an external address never displaces one that the cluster allocated.
+ */
 export const frontKinds = ['clusterIP', 'nodePort', 'loadBalancer', 'externalIP'] as const;
 export type FrontKind = (typeof frontKinds)[number];
 
@@ -16,42 +18,46 @@ export interface Front {
   readonly protocol: Protocol;
   readonly port: number;
   readonly ends: readonly End[];
-  /** For connections that begin on a node or in a pod, where these differ from those that come from outside. */
+  /** The endpoints for connections from a node or pod, if they differ from those for external clients. */
   readonly endsFromInside?: readonly End[];
-  /** A client stays with its end for so long. */
+  /** How long a client stays with the same endpoint. */
   readonly affinitySeconds?: number;
-  /** Only these clients get through: ranges of addresses. Everybody where absent. */
+  /** The CIDRs of the clients that are allowed. Absent: all clients. */
   readonly sources?: readonly string[];
-  /** What a client without an end gets: an answer at once, or none, so that a load balancer looks for another node. */
+  /**
+   * Without endpoints, connections are either refused at once or dropped, so that a load balancer tries another node.
+   */
   readonly whenEmpty: 'refuse' | 'drop';
 }
 
 export interface NodePlace extends Place {
-  /** Node ports are there. */
+  /** The addresses on which node ports are exposed. */
   readonly addresses: readonly string[];
-  /** Programs of the machine listen there (`80/TCP`): it keeps what comes to its own addresses. */
+  /**
+   * The ports (`80/TCP`) on which host processes listen. Services do not take them over on the node's own addresses.
+   */
   readonly listening?: ReadonlySet<string> | undefined;
-  /** Where this node's pods reach the API, in place of its Service's endpoints. */
+  /** Where this node's pods reach the API server, instead of the endpoints of the `kubernetes` Service. */
   readonly api?: ApiPlace | undefined;
-  /** The node has no DNS of its own, so only pods serve that Service. */
+  /** The node runs no DNS server, so only pods serve the DNS Service. */
   readonly isDnsExternal?: boolean;
 }
 
 export interface ApiPlace {
-  /** Of the Service. */
+  /** The cluster IP of the `kubernetes` Service. */
   readonly host: string;
   readonly port: number;
   readonly end: End;
-  /** Only where the Service has no endpoint that is ready: the way there is a longer one. */
+  /** Use this endpoint only if the Service has no ready one, because it is a longer route. */
   readonly isSpare?: boolean;
 }
 
 type Port = ServiceItem['ports'][number];
 
-/** Of one Service; `slices` are all of its own. */
+/** Returns the frontends of one Service. `slices` are all its EndpointSlices. */
 export function frontsOf(service: ServiceItem, slices: readonly EndsItem[], place: NodePlace): Front[] {
   const { balancerIPs = [], nodeIPs = [], externalIPs = [], sourceRanges } = service;
-  // Another node's own address is served there: it may have a program of its own at that port.
+  // Another node's address is left to that node, where a host process may be using the port.
   const balancers = [...balancerIPs, ...nodeIPs.filter((address) => place.addresses.includes(address))];
   return service.ports.flatMap((port) => {
     const isFree = (address: string) => !place.addresses.includes(address) || !place.listening?.has(portText(port));
@@ -75,7 +81,7 @@ export function frontsOf(service: ServiceItem, slices: readonly EndsItem[], plac
 /** `80/TCP`, as Kubernetes writes it. */
 export const portText = ({ port, protocol }: Pick<Port, 'port' | 'protocol'>): string => `${port}/${protocol}`;
 
-/** Ranges of the other family say nothing of an address, and one of everybody leaves nothing to check. */
+/** Ranges of the other IP family are ignored, and a `/0` range makes the check unnecessary. */
 function sourcesFor(address: string, ranges: readonly string[] = []): Pick<Front, 'sources'> {
   const sources = ranges
     .map((range) => trimSpace(range).trim())
@@ -92,7 +98,7 @@ function clusterFront(service: ServiceItem, port: Port, address: string, ends: C
   return { ...front, ends: isLocal ? ends.here : ends.anywhere };
 }
 
-/** For who comes from outside. */
+/** A frontend for external clients. */
 function outerFront(service: ServiceItem, port: Port, at: Pick<Front, 'kind' | 'address'>, ends: ChosenEnds): Front {
   const front = frontAt(service, port, at, service.externalPolicy === 'Local' && ends.isServed);
   if (service.externalPolicy !== 'Local') return { ...front, ends: ends.anywhere };
@@ -115,14 +121,14 @@ const frontAt = (
 function chosen(slices: readonly EndsItem[], port: Port, address: string, place: NodePlace): ChosenEnds {
   const family = address.includes(':') ? 'IPv6' : 'IPv4';
   const candidates = slices.flatMap((slice) => (slice.family === family ? candidatesOf(slice, port) : []));
-  // While an end moves from one slice to another it may be in both, and a pod that ends may have left its address to another one.
+  // An endpoint can be in two slices while it moves, and a terminating pod's address may already belong to a new pod.
   const unique = new Map<string, Candidate>();
   for (const end of candidates) {
     const name = `${end.address} ${end.port}`;
     if (!end.terminating || !unique.has(name)) unique.set(name, end);
   }
   const all = [...unique.values()];
-  // The cluster's DNS names its own address: each node answers there itself, until pods do.
+  // The cluster DNS Service lists its own address as an endpoint: each node answers there itself until pods do.
   const others = all.filter((end) => end.address !== address);
   const ends = chosenEnds(others, place);
   return ends.isServed || place.isDnsExternal || others.length === all.length ? ends : chosenEnds(all, place);
@@ -130,7 +136,7 @@ function chosen(slices: readonly EndsItem[], port: Port, address: string, place:
 
 function candidatesOf({ ports, ends }: EndsItem, { name, protocol }: Port): Candidate[] {
   const port = ports.find((one) => one.name === name && one.protocol === protocol)?.port;
-  // A pod's own loopback is not the node's: such an end can't be reached from here.
+  // A loopback address refers to the pod's own network namespace, so the node cannot reach it.
   const isReachable = (address: string) => !address.startsWith('127.') && address !== '::1';
   if (port === undefined) return [];
   return ends.flatMap(({ addresses: [address], ...end }) =>

@@ -1,46 +1,46 @@
-/** What one node tells of its service network to who runs the cluster (`troupe network`), at its own HTTP side: `/network`. */
+/** The service network status that a node serves at `/network`, for `troupe network`. */
 import type { Claim } from './front-claims.js';
 import type { End } from './chosen-ends.js';
 
 export interface NetworkTold {
   readonly node: string;
-  /** What drives the machine's rules, and where a person finds them. */
+  /** The driver that programs the node's rules. `rules` says where an operator can inspect them. */
   readonly driver: string;
   readonly rules: string;
-  /** The node's zone: ends there are preferred where a Service wants that. */
+  /** The node's zone, for topology-aware routing. */
   readonly zone?: string | undefined;
-  /** Node ports and load balancers are there. */
+  /** The addresses on which node ports and load balancers are exposed. */
   readonly addresses: readonly string[];
-  /** Ranges. */
+  /** The pod and Service CIDRs. */
   readonly pods: string;
   readonly services: string;
-  /** Where the machine sends what is for these, or for pods of other nodes. */
+  /** The host's routes for those ranges and for the pods of other nodes. */
   readonly routes: readonly { readonly to: string; readonly device: string }[];
-  /** How many pods of this node have an interface of their own. */
+  /** The number of pods on this node that have their own network interface. */
   readonly joinedPods: number;
-  /** Why the rules are not as they should be; undefined while they are. */
+  /** Why the rules are out of date; undefined if they are current. */
   readonly problem?: string | undefined;
   /** When a rule was last changed. */
   readonly changedAt?: string | undefined;
-  /** Ports that Services can't have here, since programs of the machine listen there. */
+  /** The ports that Services cannot use here, because host processes listen on them. */
   readonly taken: readonly string[];
-  /** By address and port, as far as they were asked for; at most `frontsToldMax`. */
+  /** The frontends that match the query, by address and port; at most `reportedFrontendsMax`. */
   readonly fronts: readonly Claim[];
   readonly frontsInAll: number;
-  /** Only where one Service was asked for. */
+  /** The probe results. Present only if the query names one Service. */
   readonly tried?: readonly TriedEnd[];
 }
 
 export const frontsToldMax = 5_000;
 
-/** How the machine's own connection to an end went: none is sent through a Service's address. */
+/** The result of a direct connection from the node to an endpoint, bypassing the Service's address. */
 export interface TriedEnd extends End {
   readonly outcome: 'answers' | 'refuses' | 'is silent';
 }
 
-/** What may be asked for; everything where both are absent. */
+/** Filters for the status. Without any, all frontends are reported. */
 export interface NetworkQuestion {
   readonly namespace?: string | undefined;
-  /** The key of a Service: its ends are tried, too. */
+  /** The key of a Service. Its endpoints are also probed. */
   readonly service?: string | undefined;
 }

@@ -1,10 +1,10 @@
 /**
- * What a node tells of its service network, in the condition that network plug-ins have for it: who reads `kubectl describe node` finds it there, and so does the controller that
- * gives load balancers their addresses. Pure.
+ * Encodes the state of a node's service network in the Node condition that network plugins use. Users see it in
+ * `kubectl describe node`, and the load balancer controller parses it.
  */
 import type { Node } from '../../schemas/meta/object.js';
 
-/** False where all is well: Kubernetes taints a node where it is True. */
+/** False when healthy. Kubernetes taints a node on which it is True. */
 export const NETWORK_CONDITION = 'NetworkUnavailable';
 
 const SERVED = 'ServicesAreServed';
@@ -16,14 +16,17 @@ export interface NodeNetworkSaid {
   readonly message: string;
 }
 
-/** `taken`: ports such as `80/TCP` that Services can't have at the node's own address; undefined where addresses of Services lead nowhere. */
+/**
+ * `taken` lists the ports, such as `80/TCP`, that Services cannot use on the node's own address. It is undefined if the
+ * node does not route Service addresses.
+ */
 export function networkSaid(taken: readonly string[] | undefined): NodeNetworkSaid {
   if (!taken) return { reason: UNSERVED, message: 'addresses of Services lead nowhere on this node' };
   const but = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
   return { reason: SERVED, message: `addresses of Services lead to their pods${but}` };
 }
 
-/** What `networkSaid` was told, as the node's object has it. */
+/** Reads back the ports that were passed to `toNetworkCondition`. */
 export function takenPortsOf({ status }: Node): readonly string[] | undefined {
   const said = status?.conditions?.find(({ type }) => type === NETWORK_CONDITION);
   if (said?.reason !== SERVED) return undefined;

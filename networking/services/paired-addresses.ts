@@ -1,11 +1,12 @@
 /**
- * IPv6 of a cluster whose Services have both families: what is at an address of IPv4 is also at the one of IPv6 that ends with it. So a node that knows one range or pod knows the other.
- * On a single machine nobody has to give out a second one; among several the control plane says it. Pure.
+ * IPv6 addresses in a dual-stack cluster: each IPv4 address is paired with the IPv6 address that ends in the same 32
+ * bits. A node that knows one address or range therefore knows the other. A single node derives the prefix itself; in a
+ * multi-node cluster the control plane provides it.
  */
 import { hash } from 'node:crypto';
 import { type IpRange, ipRangeText, ipText, parseIp, parseIpRange } from '../../schemas/meta/ip-address.js';
 
-/** What comes before the 32 bits of the other address. */
+/** The length of the prefix before the embedded IPv4 address. */
 export const PAIRED_BITS = 96;
 const IPV4_BITS = 32n;
 
@@ -13,8 +14,8 @@ export class PairedAddresses {
   readonly #base: bigint;
 
   /**
-   * Of addresses that are nobody's outside (RFC 4193), with forty bits that tell clusters apart. `paired`: a range that is paired with one already; then the others begin as it does,
-   * whatever the cluster.
+   * The prefix is a unique local address (RFC 4193) with 40 bits derived from the cluster id. If `paired`, an existing
+   * paired range, is given, its prefix is used instead.
    */
   constructor(clusterId: string, paired?: string) {
     const known = paired === undefined ? undefined : parseIpRange(paired);

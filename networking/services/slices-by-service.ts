@@ -1,17 +1,22 @@
-/** Which EndpointSlices each Service has, as the feed of ends tells it: nearly always one, so lists cost less than sets. */
+/**
+ * Indexes the EndpointSlices of the endpoints feed by Service. A Service nearly always has one, so arrays are cheaper
+ * than sets.
+ */
 import type { EndsItem } from '../../schemas/messages/service-feeds.js';
 
 const NONE: readonly string[] = [];
 
 export class SlicesByService {
   readonly #slicesOf = new Map<string, readonly string[]>();
-  /** Slice → the Service that it was of when it was last seen. */
+  /** The Service that each slice belonged to when it was last seen. */
   readonly #serviceOf = new Map<string, string>();
 
-  /** `items`: of the feed, by key. */
+  /** `items` returns the feed's current items, by key. */
   constructor(private readonly items: () => ReadonlyMap<string, EndsItem>) {}
 
-  /** This slice may be another now, or gone. Answers the Services that it concerns: it may have moved from one to another. */
+  /**
+   * Records that a slice changed or was deleted. Returns the affected Services: two if the slice moved between them.
+   */
   note(slice: string): readonly string[] {
     const [before, item] = [this.#serviceOf.get(slice), this.items().get(slice)];
     const now = item?.service;

@@ -1,24 +1,28 @@
 /**
- * Addresses of the local network for Services of type LoadBalancer, where the cluster was given some: each Service has one of its own, and one node at a time answers for it there.
- * Pure.
+ * The built-in load balancer's address pool on the local network. Each LoadBalancer Service gets its own address, which
+ * one node at a time announces.
  */
 import { hash } from 'node:crypto';
 import { ipText, parseIp, parseIpRange, sizeOf } from '../meta/ip-address.js';
 import type { ObjectKey, Service } from '../meta/object.js';
 
-/** The condition of a Service whose message names the node that answers for its address, as `NODE` or `NODE after NODE`. */
+/** The Service condition whose message names the announcing node, as `NODE` or `NODE after PREVIOUS_NODE`. */
 export const ANNOUNCED = 'troupe.dev/Announced';
 
 /**
- * A node keeps an address for so long after a heartbeat that was answered. Shorter than the silence after which another node gets it, so that two never have it: the kernel itself
- * takes it back, whatever has become of the agent.
+ * How long a node keeps an address after an acknowledged heartbeat. This is shorter than the timeout after which
+ * another node takes over, so two nodes never hold it at once. The kernel expires the address even if the agent has
+ * died.
  */
 export const ANNOUNCED_MS = 15_000;
 
-/** The `loadBalancerClass` of a Service that holds an address for a Gateway. An edge node answers for it, and no rule leads its packets anywhere. */
+/**
+ * The `loadBalancerClass` of a Service that reserves an address for a Gateway. An ingress proxy node announces the
+ * address, and no Service rule forwards its traffic.
+ */
 export const GATEWAY_BALANCER = 'troupe.dev/edge';
 
-/** From the first address to the last, as numbers. */
+/** An inclusive range of addresses. */
 export interface PoolSpan {
   readonly first: bigint;
   readonly last: bigint;
@@ -27,7 +31,7 @@ export interface PoolSpan {
 /** The built-in load balancer's address pool, or `off` if it is disabled. */
 export type BalancerSetting = readonly PoolSpan[] | 'off';
 
-/** `192.168.1.240-192.168.1.250,192.168.2.0/28`; a text says what is wrong with it. */
+/** Parses a pool such as `192.168.1.240-192.168.1.250,192.168.2.0/28`. Returns an error message if it is invalid. */
 export function balancerPoolOf(text: string): readonly PoolSpan[] | string {
   const spans = text.split(',').map((part) => spanOf(part.trim()));
   const wrong = text.split(',')[spans.indexOf(undefined)];
@@ -56,7 +60,7 @@ export interface PooledService {
   readonly uid: string;
   readonly isLocal: boolean;
   readonly isOfGateway?: boolean;
-  /** Asked for by `spec.loadBalancerIP`. */
+  /** The address requested in `spec.loadBalancerIP`. */
   readonly wanted?: string | undefined;
   readonly address?: string | undefined;
   readonly announcer?: string | undefined;
@@ -65,11 +69,14 @@ export interface PooledService {
 export const announcerIn = ({ status }: Service): string | undefined =>
   status?.conditions?.find(({ type }) => type === ANNOUNCED)?.message;
 
-/** What others have said of the Service. */
+/** The Service's other conditions. */
 export const conditionsBesides = ({ status }: Service) =>
   (status?.conditions ?? []).filter(({ type }) => type !== ANNOUNCED);
 
-/** The one that it has, if that is what it wants. Undefined where none is free. `used`: those of others. */
+/**
+ * Chooses the requested address, else the current one, else the first free one. Returns undefined if none is available.
+ * `used` holds the addresses of other Services.
+ */
 export function addressFor(
   pool: readonly PoolSpan[],
   { wanted, address }: PooledService,
@@ -86,10 +93,13 @@ export function addressFor(
   return undefined;
 }
 
-/** `silent`: its addresses have run out by now. */
+/** `silent`: the node's heartbeats stopped long enough ago that its addresses have expired. */
 export type PoolNode = { readonly name: string; readonly state: 'ready' | 'silent' | 'passed over' };
 
-/** Who answers for the Service's address now. Whoever does goes on while it can. `served`: the nodes with ready ends, where only these may. */
+/**
+ * Chooses the node that announces the Service's address. The current one continues as long as it is eligible. If
+ * `served` is given, only those nodes, which have ready endpoints, are eligible.
+ */
 export function announcerOf(
   { key, announcer = '' }: PooledService,
   nodes: readonly PoolNode[],
@@ -101,7 +111,7 @@ export function announcerOf(
   const rank = ({ name }: PoolNode) => hash('sha1', `${key} ${name}`);
   const [next] = able.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1));
   const isOver = before === '' || nodes.some(({ name, state }) => name === before && state === 'silent');
-  // While nobody can, it is still known who may have it.
+  // With no eligible node, keep recording the one that may still hold the address.
   if (!next) return isOver ? undefined : announcer;
   return isOver ? next.name : `${next.name} after ${before}`;
 }

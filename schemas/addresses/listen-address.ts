@@ -1,4 +1,4 @@
-/** Addresses that a server listens on, and the ones that clients dial instead. Pure. */
+/** Converts the addresses that servers listen on to those that clients dial. */
 import { parseIp } from '../meta/ip-address.js';
 
 /** True for every spelling of "all interfaces": an empty host, `0`, `0.0.0.0`, `::`, `::0` and so on. */
@@ -12,7 +12,7 @@ export function localHostOf(host: string): string {
   return host.includes(':') && !host.includes('.') ? '::1' : '127.0.0.1';
 }
 
-/** Where clients on other machines reach it, if the machine has an address. */
+/** Where clients on other machines reach the server, if the machine has an address. */
 export const advertisedHostOf = (host: string, machineAddress: string | undefined): string =>
   isWildcardHost(host) ? (machineAddress ?? localHostOf(host)) : host;
 

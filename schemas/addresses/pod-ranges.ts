@@ -1,35 +1,38 @@
-/** The ranges of addresses that nodes have for their pods, all of them out of one of the cluster's. Pure. */
+/** Allocates each node's pod CIDR from the cluster CIDR. */
 import { type IpRange, ipRangeText, ipText, parseIpRange, sizeOf } from '../meta/ip-address.js';
 
-/** Agents name the networks that their machines have: a node gets no range that would be two places there. Whoever has this annotation needs a range. */
+/**
+ * The networks that a node's machine is attached to, reported by its agent. The node's pod CIDR must not overlap them.
+ * A node with this annotation requests a pod CIDR.
+ */
 export const NETWORKS_ANNOTATION = 'node.troupe.dev/networks';
-/** The machine's address of IPv6. It is none of the Node's own, since pods of the machine's network would have it, too. */
+/** The machine's IPv6 address. It is not among the Node's addresses, because host-network pods would inherit it. */
 export const MACHINE6_ANNOTATION = 'node.troupe.dev/ipv6';
-/** By which other machines' WireGuard knows this one's; absent where it has none. */
+/** The node's WireGuard public key; absent if it has none. */
 export const WIREGUARD_ANNOTATION = 'node.troupe.dev/wireguard-key';
-/** More say too little about what is in use. */
+/** Further networks in the annotation are ignored. */
 export const NETWORKS_MAX = 64;
 
 export interface PodRanges {
   readonly cluster: IpRange;
   /** The length of each node's prefix. */
   readonly nodeBits: number;
-  /** Also for nodes that don't ask, as Kubernetes has it. */
+  /** Allocate to all nodes, as Kubernetes does, and not only to those that request a range. */
   readonly isForAll: boolean;
 }
 
-/** From the first address to the last, as numbers. */
+/** An inclusive range of addresses. */
 export interface Span {
   readonly first: number;
   readonly last: number;
 }
 
-/** Apart from what single machines choose for themselves (node-agent/network/pod-range.ts). */
+/** Does not overlap the ranges that single-node clusters choose (node-agent/network/pod-range.ts). */
 const USUAL_CLUSTER = '10.208.0.0/12';
 const USUAL_NODE_BITS = 24;
-/** Agents must have room for an address of their own, and for pods. */
+/** Leaves room for the agent's own address and for pods. */
 const NODE_BITS_MAX = 28;
-/** As in Kubernetes: more ranges would be slow to look through. */
+/** As in Kubernetes: searching more ranges would be slow. */
 const RANGES_BITS_MAX = 16;
 
 export function spanOf(text: string): Span | undefined {
@@ -41,7 +44,7 @@ export function spanOf(text: string): Span | undefined {
 export const networksIn = (annotation: string | undefined): readonly Span[] =>
   (annotation ?? '').split(',', NETWORKS_MAX).flatMap((text) => spanOf(text) ?? []);
 
-/** What users have said, or the usual; a text says what is wrong with it. */
+/** Parses the flags, applying defaults. Returns an error message if they are invalid. */
 export function podRangesOf(clusterCidr?: string, nodeBits?: number): PodRanges | string {
   const cluster = parseIpRange(clusterCidr ?? USUAL_CLUSTER);
   const bits = nodeBits ?? USUAL_NODE_BITS;
@@ -59,13 +62,16 @@ export const usualPodRanges: PodRanges = {
   isForAll: false,
 };
 
-/** Whether pods must stay out of a network that a machine has. Who chose addresses for pods knows of a network that has them all. */
+/**
+ * Whether pod CIDRs must avoid a machine's network. A network that contains a user-specified cluster CIDR is assumed to
+ * be intentional.
+ */
 export function isInTheWay({ first, last }: Span, { cluster, isForAll }: PodRanges): boolean {
   const [from, to] = [Number(cluster.base), Number(cluster.base + sizeOf(cluster)) - 1];
   return !isForAll || first > from || last < to;
 }
 
-/** The first one from the `start`th on that touches nothing; then those before it. Undefined where all is taken. */
+/** Returns the first free range at or after index `start`, wrapping around. Undefined if all are in use. */
 export function freeRange({ cluster, nodeBits }: PodRanges, taken: Iterable<Span>, start: number) {
   const size = 2 ** (32 - nodeBits);
   const count = 2 ** (nodeBits - cluster.bits);

@@ -1,19 +1,19 @@
-/** The ranges that Services of a cluster get their addresses from, one of each family. Pure. */
+/** The CIDRs from which Services get their cluster IPs, one per IP family. */
 import { type IpRange, ipRangeText, ipText, overlaps, parseIpRange } from '../meta/ip-address.js';
 
-/** The ServiceCIDR that the cluster began with: which families it has is which families Services can have. */
+/** The name of the cluster's initial ServiceCIDR. Its IP families are those that Services can use. */
 export const DEFAULT_SERVICE_CIDR = 'kubernetes';
 
-/** As in most clusters, and in all that an earlier version founded. */
+/** The common Kubernetes default, and the range of every cluster created by an earlier version. */
 export const USUAL_SERVICE_RANGE = '10.96.0.0/12';
-/** Tried in order. The last is reserved for benchmarks, so that it is free where all of 10.0.0.0/8 is somebody's. */
+/** Tried in order. The last is reserved for benchmarking, so it is free even if all of 10.0.0.0/8 is in use. */
 const CHOICES = [USUAL_SERVICE_RANGE, '10.112.0.0/12', '10.176.0.0/12', '10.240.0.0/12', '198.18.0.0/16'];
-/** Pods have addresses there, on one machine and on several. */
+/** The default pod ranges of single-node and multi-node clusters. */
 const OF_PODS = ['10.200.0.0/13', '10.208.0.0/12'];
-/** No packet for these is led anywhere. */
+/** Ranges that cannot be routed. */
 const UNROUTED = ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'];
 
-/** Fewer bits leave more addresses than anybody looks through, more leave too few. */
+/** A shorter prefix leaves too many addresses to search, and a longer one too few to use. */
 const BITS = { IPv4: { min: 12, max: 24 }, IPv6: { min: 64, max: 120 } };
 
 export interface ServiceRanges {
@@ -21,7 +21,10 @@ export interface ServiceRanges {
   readonly range6?: string;
 }
 
-/** `text`: a range of IPv4, or both by a comma, as kube-apiserver takes them. Answers what is wrong in one line otherwise. */
+/**
+ * Parses an IPv4 CIDR, optionally followed by a comma and an IPv6 CIDR, as kube-apiserver does. Returns a one-line
+ * error message if the text is invalid.
+ */
 export function serviceRangesOf(text: string): ServiceRanges | string {
   const parts = text.split(',').map((part) => part.trim());
   const ranges = parts.flatMap((part) => parseIpRange(part) ?? []);
@@ -43,13 +46,13 @@ export function serviceRangesOf(text: string): ServiceRanges | string {
   return { range: ipRangeText(four), ...(six && { range6: ipRangeText(six) }) };
 }
 
-/** The first that none of these has an address of; undefined where all are taken. */
+/** Returns the first candidate that overlaps none of `taken`, or undefined if there is none. */
 export const freeServiceRange = (taken: readonly IpRange[]): string | undefined =>
   CHOICES.find((choice) => !taken.some((other) => meets(choice, other)));
 
 const meets = (text: string, other: IpRange): boolean => overlaps(parseIpRange(text)!, other);
 
-/** Where pods find the API: the Service default/kubernetes has the first address of the range. */
+/** The address of the Service default/kubernetes, which is the first in the range. */
 export function apiServiceOf(range: string): { readonly host: string; readonly port: number } {
   const { family, base } = parseIpRange(range)!;
   return { host: ipText({ family, value: base + 1n }), port: 443 };

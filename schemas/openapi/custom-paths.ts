@@ -1,4 +1,4 @@
-/** What may be asked of custom types, as OpenAPI paths. */
+/** The OpenAPI paths of custom resources. */
 import type { KindDefinition } from '../kinds/kind.js';
 import { scaleSchema } from '../kinds/scale.js';
 import { pathItem } from './paths/document-paths.js';
@@ -20,6 +20,6 @@ export function customPaths(kind: KindDefinition, dialect: Dialect): Json {
   return Object.fromEntries(paths) as Json;
 }
 
-/** Nobody knows how a strategic merge patch would merge. */
+/** Custom resources do not support strategic merge patches. */
 const consumedBy = ({ method, consumes }: Operation): readonly string[] =>
   method === 'patch' ? consumes.filter((type) => type !== 'application/strategic-merge-patch+json') : objectTypes;

@@ -1,4 +1,7 @@
-/** The schemas of custom types in the OpenAPI documents: with apiVersion, kind and metadata, and for Swagger without what it can't express. */
+/**
+ * The OpenAPI schemas of custom resources. Adds apiVersion, kind and metadata, and drops what Swagger 2.0 cannot
+ * express.
+ */
 import type { KindDefinition } from '../kinds/kind.js';
 import { type Dialect, type Json, refTo, type SharedDescriptions } from './paths/document-schemas.js';
 import { loadArtefact } from './load.js';
@@ -8,7 +11,7 @@ const conventions = 'https://git.k8s.io/community/contributors/devel/sig-archite
 
 let shared: SharedDescriptions | undefined;
 
-/** As built-in kinds describe them. */
+/** The same descriptions that built-in kinds use. */
 function descriptions(): SharedDescriptions {
   shared ??= JSON.parse(loadArtefact('shared-descriptions.json').toString()) as SharedDescriptions;
   return shared;
@@ -19,7 +22,7 @@ function typeMeta(): Json {
   return { apiVersion: { type: 'string', description: apiVersion }, kind: { type: 'string', description: kind } };
 }
 
-/** OpenAPI 3.0 ignores what stands beside a `$ref`. */
+/** OpenAPI 3.0 ignores the siblings of a `$ref`. */
 function metadataRef(name: string, description: string, dialect: Dialect): Json {
   const ref = refTo(`${meta}.${name}`, dialect);
   return { description, ...(dialect === 3 ? { allOf: [ref] } : ref) };
@@ -27,7 +30,7 @@ function metadataRef(name: string, description: string, dialect: Dialect): Json 
 
 const objectMetaRef = (dialect: Dialect) => metadataRef('ObjectMeta', descriptions().metadata, dialect);
 
-/** By their names in the documents: the kind and its list. */
+/** Returns the schemas of the kind and of its list, keyed by definition name. */
 export function customSchemas(kind: KindDefinition, dialect: Dialect): Json {
   const { schema, listKind, plural } = kind;
   const list = schema.slice(0, schema.lastIndexOf('.') + 1) + listKind;
@@ -52,7 +55,7 @@ const gvkOf = ({ group, version }: KindDefinition, kind: string): Json => ({
   'x-kubernetes-group-version-kind': [{ group, version, kind }],
 });
 
-/** Old clients refuse every field that is not among the properties, so that an open object must have none. */
+/** Old clients reject every field that is not in `properties`, so an open object must not declare any. */
 function objectSchema({ custom }: KindDefinition, dialect: Dialect): Json {
   const { openApi } = custom!;
   const isOpen = openApi['x-kubernetes-preserve-unknown-fields'] === true || !openApi['properties'];
@@ -62,7 +65,7 @@ function objectSchema({ custom }: KindDefinition, dialect: Dialect): Json {
   return { ...schema, properties };
 }
 
-/** A definition's schema is at most as deep as its own validation allows. */
+/** Recursion is bounded, because CRD validation limits the depth of schemas. */
 function told(schema: Json, dialect: Dialect): Json {
   const shown = dialect === 2 ? withoutUnsayable(schema) : { ...schema };
   const { properties, items, additionalProperties: additional } = shown;
@@ -82,7 +85,7 @@ function told(schema: Json, dialect: Dialect): Json {
   };
 }
 
-/** What may be null or hold unknown fields has no type in Swagger, or kubectl would refuse it. */
+/** In Swagger 2.0, a nullable value or one with unknown fields must be untyped, or kubectl would reject it. */
 function withoutUnsayable({ allOf: _a, oneOf: _b, anyOf: _c, not: _d, nullable, ...schema }: Json): Json {
   const isOpen = schema['x-kubernetes-preserve-unknown-fields'] === true;
   if (nullable || isOpen) {

@@ -1,6 +1,11 @@
-/** A JSON number that a double would round: it compares as the rounded number, and is written with the digits that it was read with. */
+/**
+ * A JSON number that a double would round. It compares as the rounded number, but is serialized with its original
+ * digits.
+ */
 export class ExactNumber extends Number {
-  /** How often any of them was written, so that code that writes JSON can find out whether there was one in the value. */
+  /**
+   * Counts serializations, so that a caller of JSON.stringify can detect whether the value contained an ExactNumber.
+   */
   static written = 0;
 
   constructor(readonly digits: string) {
@@ -13,7 +18,7 @@ export class ExactNumber extends Number {
   }
 }
 
-/** The number that the digits of a whole one stand for. */
+/** Parses an integer literal, using an ExactNumber if a double would round it. */
 export function wholeNumber(digits: string): number | ExactNumber {
   const value = Number(digits);
   return Number.isSafeInteger(value) || String(value) === digits ? value : new ExactNumber(digits);
@@ -21,7 +26,7 @@ export function wholeNumber(digits: string): number | ExactNumber {
 
 const INT64_END = 2 ** 63;
 
-/** Is it a whole number that Go's int64 can hold? At the limit only the digits can decide. */
+/** Whether the value is an integer that fits Go's int64. Near the limits, only the exact digits can decide. */
 export function isInt64(value: unknown): boolean {
   if (value instanceof ExactNumber) return BigInt.asIntN(64, BigInt(value.digits)) === BigInt(value.digits);
   return Number.isInteger(value) && (value as number) < INT64_END && (value as number) >= -INT64_END;

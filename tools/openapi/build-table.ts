@@ -1,4 +1,7 @@
-/** Joins what the declarations say with the formats that the validators check, and with our own facts, into the type table. Build step only. */
+/**
+ * Builds the type table from the model declarations, the formats that their validators check, and Troupe's own merge
+ * and Go facts. Build step only.
+ */
 import { pathToFileURL } from 'node:url';
 import { goFacts } from '../../schemas/openapi/go-types.js';
 import { mergeFacts } from '../../schemas/openapi/merge-keys.js';
@@ -16,7 +19,10 @@ const scalarAliases: Record<string, ScalarType> = {
   'io.k8s.apimachinery.pkg.apis.meta.v1.MicroTime': 'microTime',
 };
 
-/** By full definition name. Types without fields (RawExtension, JSON) are left out: their references become `any`. */
+/**
+ * Keyed by full definition name. Types without fields (RawExtension, JSON) are omitted, and references to them become
+ * `any`.
+ */
 export async function buildTable(source: Models): Promise<Record<string, TypeShape>> {
   const table: Record<string, TypeShape> = {};
   for (const model of [...source.models.values()].sort((a, b) => (a.schema < b.schema ? -1 : 1))) {
@@ -74,7 +80,7 @@ function itemType(text: string, source: Models): Field {
   return source.models.get(name)?.fields?.length ? { ref: name } : { type: 'any' };
 }
 
-/** Says which format or type a value broke; undefined if none. */
+/** Returns the format or type that a value violates, or undefined if it is valid. */
 type Probe = (field: string, value: unknown) => string | undefined;
 
 interface Violation {
@@ -103,7 +109,7 @@ function integerType(field: ModelField, shape: Field, probe: Probe): ScalarType 
   return probe(field.name, wrap(shape, 2 ** 40)) === 'int32' ? 'int32' : 'int64';
 }
 
-/** `core.v1.Pod` of `io.k8s.api.core.v1.Pod`; `meta.v1.` for apimachinery's. */
+/** Shortens `io.k8s.api.core.v1.Pod` to `core.v1.Pod`. Types of apimachinery start with `meta.v1.`. */
 const shortName = (schema: string) =>
   schema.replace(/^io\.k8s\.(api|(apimachinery|apiextensions-apiserver|kube-aggregator)\.pkg\.apis)\./, '');
 const factsOf = (schema: string) => mergeFacts[shortName(schema)] ?? {};

@@ -1,4 +1,4 @@
-/** The paths that tell what is served. */
+/** The OpenAPI paths of the discovery endpoints. */
 import {
   meta,
   type Operation,
@@ -11,7 +11,7 @@ import {
 
 const json = ['application/json'];
 
-/** Each path ends in a slash, as in Kubernetes' documents; servers answer without it too. */
+/** Each path ends in a slash, as in Kubernetes' documents. The server also accepts it without. */
 export function discoveryPaths(kinds: readonly ServedKind[]): PathItem[] {
   const groups = [...new Set(kinds.map(({ group }) => group))].filter((group) => group !== '');
   const versions = [...new Map(kinds.map((kind) => [rootOf(kind), kind])).entries()];
@@ -63,7 +63,7 @@ interface Named extends Pick<Operation, 'id' | 'tag' | 'description'> {
   readonly path: string;
 }
 
-/** What others define and the documents don't describe. */
+/** For an endpoint whose response is defined by another standard and has no schema here. */
 function readAs(type: string, { path, ...named }: Named): PathItem {
   return { path, operations: [{ method: 'get', ...named, parameters: [], consumes: [], produces: [type] }] };
 }

@@ -1,14 +1,17 @@
-/** The v2 document in protobuf (gnostic's `openapi.v2.Document`), which kubectl asks for when it checks a `kind: List`. Build step only. */
+/**
+ * Encodes the v2 document as protobuf (gnostic's `openapi.v2.Document`), which kubectl requests when it validates a
+ * `kind: List`. Build step only.
+ */
 
 // biome-ignore lint/suspicious/noExplicitAny: a document as parsed from JSON
 type Value = any;
 type Encode = (value: Value) => Buffer;
-/** By the JSON name of a member: its field number and how its value is written. */
+/** The field number and encoder of each JSON property. */
 type Plan = Readonly<Record<string, readonly [field: number, encode: Encode]>>;
 
 const LENGTH_DELIMITED = 2;
 
-/** Operations are cut short to what clients read: media types, parameters, extensions. */
+/** Operations are reduced to what clients read: media types, parameters and extensions. */
 export function documentProtobuf(document: Value): Buffer {
   const info = message({ title: [1, text], version: [2, text] });
   const about: Plan = { swagger: [1, text], info: [2, info], parameters: [10, sharedParameters] };
@@ -17,7 +20,7 @@ export function documentProtobuf(document: Value): Buffer {
 
 const text: Encode = (value: string) => field(Buffer.from(value));
 const flag: Encode = (value: boolean) => Buffer.from([value ? 1 : 0]);
-/** Values of no fixed type travel as YAML, which JSON is. */
+/** Untyped values are encoded as YAML, of which JSON is a subset. */
 const any: Encode = (value) => field(tagged(2, text(JSON.stringify(value))));
 
 function message(plan: Plan, extensions?: number): Encode {
@@ -36,7 +39,7 @@ function members(plan: Plan, value: Value, extensions?: number): Buffer {
   return Buffer.concat(parts);
 }
 
-/** A map travels as a list of (name, value). */
+/** A map is encoded as a list of (name, value) pairs. */
 function named(name: string, value: Buffer): Buffer {
   return field(Buffer.concat([tagged(1, text(name)), tagged(2, value)]));
 }

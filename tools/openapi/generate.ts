@@ -1,4 +1,7 @@
-/** The build step of schemas/openapi: `node build/tools/openapi/generate.js [OUTDIR]` writes what load.ts reads. Repeatable. */
+/**
+ * The build step for schemas/openapi: `node build/tools/openapi/generate.js [OUTDIR]` writes the files that load.ts
+ * reads. It can be run repeatedly.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

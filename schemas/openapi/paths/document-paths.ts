@@ -1,9 +1,9 @@
-/** Paths and operations written in a dialect. */
+/** Renders paths and operations in OpenAPI 2 or 3. */
 import { type Dialect, type Json, refTo } from './document-schemas.js';
 import type { Operation, PathItem } from './operation.js';
 import { bodyParameterOf, inOrder, pathParametersOf, queryParametersOf } from './parameters.js';
 
-/** Parameters that all operations take stand beside them once. */
+/** Parameters that all operations share are listed once, on the path. */
 export function pathItem({ path, operations }: PathItem, dialect: Dialect): Json {
   const common = operations[0]!.parameters.filter((name) =>
     operations.every(({ parameters }) => parameters.includes(name)),
@@ -40,7 +40,7 @@ function requestBody({ consumes, method }: Operation, body: string): Json {
 
 const meanings: Readonly<Record<number, string>> = { 200: 'OK', 201: 'Created', 202: 'Accepted' };
 
-/** Generated clients read a body only for the statuses that are named here. */
+/** Generated clients decode a response body only for the statuses listed here. */
 function responsesOf({ answer, produces, statuses = [] }: Operation, dialect: Dialect): Json {
   const schema = answer ? refTo(answer, dialect) : { type: 'string' };
   const content = dialect === 2 ? { schema } : { content: contentOf(produces, schema) };
