@@ -17,6 +17,6 @@ export function readAuthorities(data: Readonly<Record<string, string>> = {}): Re
       .map(({ der }) => String(new X509Certificate(der)));
     return all.length > 0 ? { pem: all.join('') } : { flaw: 'has no certificate in ca.crt' };
   } catch {
-    return { flaw: 'has an unreadable certificate' };
+    return { flaw: 'has a malformed certificate in ca.crt' };
   }
 }

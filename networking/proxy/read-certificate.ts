@@ -37,13 +37,14 @@ export function readCertificate(data: Readonly<Record<string, string>> = {}): Re
     const [own] = chain;
     if (!own) return { flaw: 'has no certificate in tls.crt' };
     const key = createPrivateKey(keyText);
-    if (!own.checkPrivateKey(key)) return { flaw: 'has a key that is not that of its certificate' };
+    if (!own.checkPrivateKey(key)) return { flaw: 'has a private key that does not match its certificate' };
     const { modulusLength = RSA_BITS_MIN } = key.asymmetricKeyDetails ?? {};
-    if (modulusLength < RSA_BITS_MIN) return { flaw: `has a key of ${modulusLength} bits, which no browser takes` };
+    if (modulusLength < RSA_BITS_MIN)
+      return { flaw: `has a ${modulusLength}-bit RSA key; at least ${RSA_BITS_MIN} bits are required` };
     const text = chain.map(String).join('');
     const pem = key.export({ type: 'pkcs8', format: 'pem' });
     return { id: hash('sha256', text).slice(0, 32), names: namesIn(own), chain: text, key: String(pem) };
   } catch {
-    return { flaw: 'has an unreadable certificate or key' };
+    return { flaw: 'has a malformed certificate or private key' };
   }
 }

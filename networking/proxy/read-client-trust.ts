@@ -15,7 +15,7 @@ export function readClientTrust(data: Readonly<Record<string, string>> = {}): Re
   if ('flaw' in read) return read;
   if (list === '') return { authorities: read.pem };
   const revoked = revocationLists(list);
-  return revoked ? { authorities: read.pem, revoked } : { flaw: 'has an unreadable ca.crl' };
+  return revoked ? { authorities: read.pem, revoked } : { flaw: 'has a malformed ca.crl' };
 }
 
 function revocationLists(text: string): string | undefined {

@@ -90,7 +90,7 @@ export function planBalancer(
   const hurdles = new Set<string>();
   const isFree = ({ name, address, taken }: BalancerNode): boolean => {
     const own = service.ports.filter((port) => taken.includes(port));
-    if (own.length > 0) hurdles.add(`a program of node ${name} listens at port ${own.join(', ')}`);
+    if (own.length > 0) hurdles.add(`a process on node ${name} is already listening on port ${own.join(', ')}`);
     const rival = others.find(({ addresses }) => addresses.includes(address));
     const port = rival?.ports.find((one) => service.ports.includes(one));
     if (rival && port) hurdles.add(`port ${port} of the nodes is already used by Service ${rival.key}`);

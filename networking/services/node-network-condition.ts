@@ -9,7 +9,7 @@ export const NETWORK_CONDITION = 'NetworkUnavailable';
 
 const SERVED = 'ServicesAreServed';
 const UNSERVED = 'OnlyPodsAreConnected';
-const TAKEN = 'programs of this machine have ports that Services want at its address: ';
+// Released versions parse this part of the message, so its wording must not change.\nconst TAKEN = 'programs of this machine have ports that Services want at its address: ';
 
 export interface NodeNetworkSaid {
   readonly reason: string;
@@ -21,9 +21,9 @@ export interface NodeNetworkSaid {
  * node does not route Service addresses.
  */
 export function networkSaid(taken: readonly string[] | undefined): NodeNetworkSaid {
-  if (!taken) return { reason: UNSERVED, message: 'addresses of Services lead nowhere on this node' };
+  if (!taken) return { reason: UNSERVED, message: 'Service addresses are not routed on this node' };
   const but = taken.length > 0 ? `; ${TAKEN}${taken.join(', ')}` : '';
-  return { reason: SERVED, message: `addresses of Services lead to their pods${but}` };
+  return { reason: SERVED, message: `Service addresses are routed to their pods${but}` };
 }
 
 /** Reads back the ports that were passed to `toNetworkCondition`. */

@@ -36,7 +36,7 @@ export function balancerPoolOf(text: string): readonly PoolSpan[] | string {
   const spans = text.split(',').map((part) => spanOf(part.trim()));
   const wrong = text.split(',')[spans.indexOf(undefined)];
   if (wrong !== undefined)
-    return `--load-balancer-pool: ${JSON.stringify(wrong)} is no range of IPv4 addresses: write 192.168.1.240-192.168.1.250 or 192.168.1.240/28`;
+    return `--load-balancer-pool: ${JSON.stringify(wrong)} is not an IPv4 address range; use a form such as 192.168.1.240-192.168.1.250 or 192.168.1.240/28`;
   return spans.flatMap((span) => span ?? []);
 }
 

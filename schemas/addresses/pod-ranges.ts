@@ -49,10 +49,10 @@ export function podRangesOf(clusterCidr?: string, nodeBits?: number): PodRanges 
   const cluster = parseIpRange(clusterCidr ?? USUAL_CLUSTER);
   const bits = nodeBits ?? USUAL_NODE_BITS;
   if (cluster?.family !== 'IPv4')
-    return `--cluster-cidr ${JSON.stringify(clusterCidr)} is no range of IPv4 addresses: write 10.208.0.0/12`;
+    return `--cluster-cidr ${JSON.stringify(clusterCidr)} is not an IPv4 CIDR; use a form such as 10.208.0.0/12`;
   const [min, max] = [cluster.bits, Math.min(NODE_BITS_MAX, cluster.bits + RANGES_BITS_MAX)];
   if (!(bits >= min && bits <= max))
-    return `--node-cidr-mask-size ${bits} does not fit ${ipRangeText(cluster)}: it is from ${min} to ${max}`;
+    return `--node-cidr-mask-size ${bits} does not fit ${ipRangeText(cluster)}: it must be between ${min} and ${max}`;
   return { cluster, nodeBits: bits, isForAll: clusterCidr !== undefined };
 }
 

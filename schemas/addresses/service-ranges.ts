@@ -31,18 +31,19 @@ export function serviceRangesOf(text: string): ServiceRanges | string {
   const [four, six] = ranges;
   const wrong = parts.find((part) => parseIpRange(part) === undefined);
   if (wrong !== undefined)
-    return `--service-cidr: ${JSON.stringify(wrong)} is no range of addresses such as ${USUAL_SERVICE_RANGE}`;
-  const example = `write ${USUAL_SERVICE_RANGE},fd00:10:96::/112`;
-  if (four?.family !== 'IPv4') return `--service-cidr: the range of IPv4 comes first: ${example}`;
-  if (six?.family === 'IPv4' || ranges.length > 2) return `--service-cidr: one range of IPv6 can be added: ${example}`;
+    return `--service-cidr: ${JSON.stringify(wrong)} is not a CIDR such as ${USUAL_SERVICE_RANGE}`;
+  const example = `use a form such as ${USUAL_SERVICE_RANGE},fd00:10:96::/112`;
+  if (four?.family !== 'IPv4') return `--service-cidr: the first range must be IPv4; ${example}`;
+  if (six?.family === 'IPv4' || ranges.length > 2)
+    return `--service-cidr: only one IPv6 range may follow the IPv4 range; ${example}`;
   for (const { family, bits } of ranges) {
     const { min, max } = BITS[family];
     if (bits < min || bits > max)
-      return `--service-cidr: the range of ${family} has from /${min} to /${max}: ${example}`;
+      return `--service-cidr: the ${family} prefix length must be between /${min} and /${max}; ${example}`;
   }
   const [ofPods, unrouted] = [OF_PODS, UNROUTED].map((list) => list.find((other) => meets(other, four)));
-  if (ofPods) return `--service-cidr: pods have addresses of ${ofPods}: choose others`;
-  if (unrouted) return `--service-cidr: addresses of ${unrouted} lead nowhere: choose others`;
+  if (ofPods) return `--service-cidr: the range overlaps the pod range ${ofPods}; choose another`;
+  if (unrouted) return `--service-cidr: the range overlaps ${unrouted}, which cannot be routed; choose another`;
   return { range: ipRangeText(four), ...(six && { range6: ipRangeText(six) }) };
 }
 

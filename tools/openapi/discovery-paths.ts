@@ -41,13 +41,13 @@ export function discoveryPaths(kinds: readonly ServedKind[]): PathItem[] {
       path: '/.well-known/openid-configuration/',
       id: 'getServiceAccountIssuerOpenIDConfiguration',
       tag: 'WellKnown',
-      description: 'get how tokens of service accounts are verified (OpenID Connect discovery)',
+      description: 'get the OpenID Connect discovery document of the service account issuer',
     }),
     readAs('application/jwk-set+json', {
       path: '/openid/v1/jwks/',
       id: 'getServiceAccountIssuerOpenIDKeyset',
       tag: 'openid',
-      description: 'get the public keys that verify tokens of service accounts (JSON Web Key Set)',
+      description: 'get the public keys that verify service account tokens (JSON Web Key Set)',
     }),
   ];
 }

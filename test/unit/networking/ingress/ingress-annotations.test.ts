@@ -66,7 +66,7 @@ test('an access rule that does nothing here lets nobody pass, and an event says 
   for (const annotations of all) {
     const world = worldOf(annotations);
     t.is(outcomeOf(edgeTable(world), { host: 'a.example' }), '503 closed', JSON.stringify(annotations));
-    t.regex(reasonsOf(world).join(), /the site is closed/);
+    t.regex(reasonsOf(world).join(), /(?:so all|so the) paths of .+ return 503/);
   }
 });
 
@@ -90,7 +90,7 @@ test('access annotations of other controllers close the site, and their other an
     const rules = `[{ http: { paths: [{ path: /, pathType: Prefix, backend: { service: { name: web, port: { name: http } } } }] } }]`;
     const item = anIngress(`{ ingressClassName: troupe, rules: ${rules} }`, { annotations: { [name]: value } });
     const world = { ingresses: { 'shop/a': item }, services };
-    return [outcomeOf(edgeTable(world), {}), ...reasonsOf(world).map((text) => text.includes('the site is closed'))];
+    return [outcomeOf(edgeTable(world), {}), ...reasonsOf(world).map((text) => text.includes(' return 503'))];
   };
   const closing = `traefik.ingress.kubernetes.io/router.middlewares traefik.ingress.kubernetes.io/router.tls.options
     traefik.ingress.kubernetes.io/router.entrypoints=internal traefik.frontend.auth.basic ingress.kubernetes.io/auth-type

@@ -75,9 +75,9 @@ test('what is wrong with a backend is a 503 and an event, and the rest of the In
   t.is(outcomeOf(table, { host: 'file.example' }), '503 resource');
   t.is(outcomeOf(table, { host: 'good.example' }), 'shop/web:8080');
   t.deepEqual(messagesOf(world), [
-    'shop/a ServiceNotFound: there is no Service shop/gone',
+    'shop/a ServiceNotFound: Service shop/gone was not found',
     'shop/a ServicePortNotFound: Service shop/web has no TCP port 3000',
-    "shop/a UnservedBackend: Service shop/away is the name of another host, which isn't served",
+    'shop/a UnservedBackend: Service shop/away is of type ExternalName, which is not supported as a backend',
     'shop/a UnservedBackend: nothing serves Bucket b here',
   ]);
 });
@@ -188,7 +188,7 @@ test('a host is sent to HTTPS once its certificate is there, but never what prov
   const waiting = { ingresses, services };
   t.is(outcomeOf(edgeTable(waiting), { host: 'a.example' }), 'shop/web:8080');
   t.is(outcomeOf(edgeTable(waiting), { host: 'a.example', port: 443 }), 'shop/web:8080');
-  t.deepEqual(messagesOf(waiting), ['shop/a CertificateNotFound: there is no Secret shop/tls']);
+  t.deepEqual(messagesOf(waiting), ['shop/a CertificateNotFound: Secret shop/tls was not found']);
   const table = edgeTable({ ...waiting, secrets: { 'shop/tls': tlsData('a.example') } });
   t.is(outcomeOf(table, { host: 'a.example' }), '308 https');
   t.is(outcomeOf(table, { host: 'a.example', path: '/.well-known/acme-challenge/x' }), 'shop/web:8080');

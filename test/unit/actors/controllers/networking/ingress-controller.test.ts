@@ -111,7 +111,7 @@ test('what is not served is said once, and no more than a moment later', async (
   };
   await pass();
   const said = [
-    'ServiceNotFound: there is no Service shop/web',
+    'ServiceNotFound: Service shop/web was not found',
     'Unserved: no node serves it: node 1: port 80 is taken by nginx',
   ];
   t.deepEqual(stage.messages, said);
