@@ -1,4 +1,4 @@
-/** What the composition root is given, and where the settings differ. */
+/** The inputs of the composition root, and what differs between embedded and multi-process clusters. */
 import type { Heartbeats } from '../../actors/node-links/heartbeats.js';
 import type { Bus } from '../../bus/bus.js';
 import type { DirectoryOptions } from '../../runtime/actor/bus-directory.js';
@@ -21,30 +21,38 @@ export interface WiringPorts {
   readonly bus: Bus;
   readonly store: SnapshotStore;
   readonly logger: Logger;
-  /** Random id of this process's life. */
+  /** A random ID for this run of the process. */
   readonly incarnation: string;
-  /** See writes after the cluster's own. */
+  /** Admission plugins that run after the built-in ones. */
   readonly plugIns?: readonly AdmissionPlugIn[] | undefined;
-  /** What an administrator has chosen of the cluster's own. */
+  /** The administrator's selection of built-in admission plugins. */
   readonly plugInChoice?: PlugInChoice | undefined;
-  /** Absent where no audit log is kept. */
+  /** Absent if audit logging is off. */
   readonly auditedClient?: AuditedClientOf | undefined;
 }
 
-/** A client for one of the cluster's own parts that logs its writes. `clientOf` makes those that don't. */
+/**
+ * Creates a client that records an internal component's writes in the audit log. `clientOf` creates unaudited clients.
+ */
 export type AuditedClientOf = (
   originator: Originator,
   clientOf: (originator: Originator) => ResourceClient,
   kinds: KindCatalog,
 ) => ResourceClient;
 
-/** What a process of the cluster setting does differently, because it shares the store and the bus with other processes. `server/cluster/sharing.ts` makes it. */
+/**
+ * What a process does differently when it shares the store and the bus with other processes. Created by
+ * `server/cluster/sharing.ts`.
+ */
 export interface Sharing {
-  /** The caches follow what other processes commit. In the embedded setting a commit goes straight into them. */
+  /** The caches follow other processes' commits. In an embedded cluster, commits update them directly. */
   readonly caches: CacheOptions;
-  /** The bus can lose messages, so every ask gets an id and may be repeated; and a host whose lease has ended neither asks nor answers. */
+  /**
+   * The bus can lose messages, so every ask has an ID and may be retried. A host whose lease has expired neither asks
+   * nor answers.
+   */
   readonly asking: DirectoryOptions;
-  /** Publishes what this host commits. */
+  /** Publishes this host's commits. */
   readonly onCommits?: CommitListener;
   /** Heartbeats that hosts exchange. */
   readonly heartbeats?: Heartbeats;

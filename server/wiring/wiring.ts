@@ -1,6 +1,7 @@
 /**
- * The composition root: what a process of Troupe consists of, and what each part is made of. A process asks for the parts that it needs, and only those are made: a
- * gateway has the first two groups, a host of the cluster setting and the embedded control plane have all three. No other file touches the container.
+ * The composition root: the components of a Troupe process, and the dependencies of each. Components are created on
+ * first use, so a gateway gets only those for reading and writing, while hosts and the embedded control plane also get
+ * those for hosting. No other file uses the container.
  */
 import 'reflect-metadata'; // tsyringe does not load without it.
 import { container, instanceCachingFactory } from 'tsyringe';
@@ -44,16 +45,16 @@ import { rightsByRoles } from './rights-by-roles.js';
 import type { Sharing, WiringPorts } from './wiring-ports.js';
 import { actorOriginator, systemOriginator } from './system-originator.js';
 
-/** The class of a part is its name here. */
+/** A component's class is its injection token. */
 type Part<T> = new (...parameters: any[]) => T;
 
 export class Wiring {
   readonly #parts = container.createChildContainer();
   readonly #clients = new Map<string, ResourceClient>();
-  /** Each run of a controller needs it, and a look into the container would be felt there. */
+  /** Cached because every controller run needs it, and a container lookup would be measurable there. */
   #plainClient: AskingClient | undefined;
 
-  /** Without `sharing` this process is the only one of its cluster. */
+  /** Without `sharing`, this process is the only one in its cluster. */
   constructor(
     readonly ports: WiringPorts,
     private readonly sharing?: Sharing,
@@ -64,17 +65,17 @@ export class Wiring {
     this.#provideHosting();
   }
 
-  /** The process has one instance of each part, made when it is first asked for. */
+  /** Returns the process's single instance of a component, creating it on first use. */
   get<T>(part: Part<T>): T {
     return this.#parts.resolve(part);
   }
 
-  /** Puts another instance in the place of a part that nobody has asked for yet, as tests do. */
+  /** For tests: replaces a component that has not been created yet. */
   replace<T>(part: Part<T>, instance: T): void {
     this.#parts.registerInstance(part, instance);
   }
 
-  /** Writes in the name of a component of the control plane, and notes the revisions of its writes in `seen`. */
+  /** Returns a client that writes as a control-plane component, and records the revisions of its writes in `seen`. */
   clientFor(component: string, seen?: RevisionsSeen): ResourceClient {
     if (seen) return this.#clientOf(systemOriginator(component), seen);
     let client = this.#clients.get(component);
@@ -88,7 +89,7 @@ export class Wiring {
     return audited ?? plain.as(originator, seen);
   }
 
-  /** Not started. */
+  /** Creates a runner without starting it. */
   runnerOf(controller: Controller, views: Views = this.get(LiveViews)): ControllerRunner {
     const caches = this.get(TypeCaches);
     const events = this.get(BatchingEventRecorder).by(this.clientFor(controller.name));
@@ -96,7 +97,7 @@ export class Wiring {
     return new ControllerRunner(controller, { ...this.ports, clientFor, caches, views, events });
   }
 
-  /** Kinds, copies of what is stored, and views of them. */
+  /** Kinds, caches and views. */
   #provideReading(): void {
     const { store, clock, logger } = this.ports;
     this.#provide(KindCatalog, () => new KindCatalog(kinds, hiddenKinds));
@@ -116,7 +117,7 @@ export class Wiring {
     });
   }
 
-  /** The way to other API servers. */
+  /** Access to aggregated API servers. */
   #provideAggregation(): void {
     const { bus, store, clock, random } = this.ports;
     this.#provide(KeptFrontProxy, () => new KeptFrontProxy(store, clock, random));
@@ -126,7 +127,7 @@ export class Wiring {
     });
   }
 
-  /** The way of every write, whoever originates it. */
+  /** The write path, shared by all originators. */
   #provideWriting(): void {
     const { bus, clock, random, turn, plugIns = [], plugInChoice: choice } = this.ports;
     this.#provide(BusDirectory, () => new BusDirectory(bus, clock, this.sharing?.asking));
@@ -170,7 +171,7 @@ export class Wiring {
     });
   }
 
-  /** What serves the shards that this process owns. */
+  /** The components that serve this process's shards. */
   #provideHosting(): void {
     const { bus, store, clock, turn, logger, incarnation } = this.ports;
     const mayAct = this.sharing?.asking.mayAct;
