@@ -18,7 +18,8 @@ export type NodeEdge = ({ readonly addresses: readonly string[] } | { readonly p
 };
 
 export const EDGE_CONDITION = 'EdgeReady';
-// Released versions parse the condition's message, so its wording must not change.\nconst SERVED = 'HTTP from outside is served at ';
+// Released versions parse the condition's message, so its wording must not change.
+const SERVED = 'HTTP from outside is served at ';
 const ADDRESSES_MAX = 10;
 const TAKEN = '; listener ';
 const TAKEN_MAX = 20;

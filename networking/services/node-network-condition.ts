@@ -9,7 +9,8 @@ export const NETWORK_CONDITION = 'NetworkUnavailable';
 
 const SERVED = 'ServicesAreServed';
 const UNSERVED = 'OnlyPodsAreConnected';
-// Released versions parse this part of the message, so its wording must not change.\nconst TAKEN = 'programs of this machine have ports that Services want at its address: ';
+// Released versions parse this part of the message, so its wording must not change.
+const TAKEN = 'programs of this machine have ports that Services want at its address: ';
 
 export interface NodeNetworkSaid {
   readonly reason: string;
