@@ -1,9 +1,11 @@
 /**
- * What Go's types add to the API's schemas, for all of v1.36 that is stable. Read by the build step only (generate.ts).
+ * Facts about Kubernetes' Go types that the API schemas lack, for all stable types of v1.36. Only the build step reads
+ * them (generate.ts).
  *
- * `keepsZero`: optional fields that Go encodes even when they are "", 0, false, [] or {} (pointers mostly); of the other optional fields Kubernetes drops these
- * values when it encodes an object. `names`: fields whose type has a name of its own, which decoding errors print; `=` before it where the name is
- * that of the whole list or map and not of an item.
+ * - `keepsZero`: optional fields, mostly pointers, that Go encodes even if they are "", 0, false, [] or {}.
+ *   Kubernetes omits these values from all other optional fields.
+ * - `names`: fields with a named Go type, which decoding errors print. A leading `=` means that the name is
+ *   that of the whole list or map, not of its items.
  */
 export interface GoFacts {
   readonly keepsZero?: string;

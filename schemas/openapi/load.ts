@@ -1,16 +1,18 @@
-/** The one place that reads what the build step (generate.ts) wrote. Not I/O in the sense of the ports: the files are part of the program. */
+/**
+ * Reads the files that the build step (generate.ts) wrote. They are part of the program, so this does not use a port.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 let folder = join(fileURLToPath(new URL('.', import.meta.url)), 'generated');
 
-/** Where the artefacts are, if not in `generated/` beside this module. Call before anything is loaded. */
+/** Overrides the default directory, `generated/` next to this module. Call it before anything is loaded. */
 export function setGeneratedFolder(path: string): void {
   folder = path;
 }
 
-/** Throws with the remedy if the build step has not run. */
+/** Throws an error with the fix if the build step has not run. */
 export function loadArtefact(name: string): Buffer {
   try {
     return readFileSync(join(folder, name));

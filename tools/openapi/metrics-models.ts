@@ -1,4 +1,7 @@
-/** The types of metrics.k8s.io, which kubernetes-models doesn't have: other clusters get them with an add-on. Build step only. */
+/**
+ * The types of metrics.k8s.io. kubernetes-models lacks them, because Kubernetes serves them through an add-on. Build
+ * step only.
+ */
 import type { Model, ModelField, Models } from './read-models.js';
 
 const HOME = 'io.k8s.metrics.pkg.apis.metrics.v1beta1';

@@ -1,4 +1,7 @@
-/** Reads the API's types out of the declaration files of kubernetes-models, which name every type in full and carry its descriptions. Build step only. */
+/**
+ * Reads the API types from the declaration files of kubernetes-models, which contain full type names and descriptions.
+ * Build step only.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -19,13 +22,13 @@ export interface Model {
   /** Undefined for an alias of a scalar (Quantity, Time). */
   fields: ModelField[] | undefined;
   gvk?: { group: string; version: string; kind: string };
-  /** The compiled validator, to import. Without it the types are those that `fields` say. */
+  /** The path of the compiled validator. Without one, the types in `fields` are taken as they are. */
   validator?: string;
 }
 
 export interface Models {
   models: Map<string, Model>;
-  /** From the names that declarations use for each other to full definition names. */
+  /** Maps the type names used in the declarations to full definition names. */
   names: Map<string, string>;
 }
 
@@ -34,10 +37,10 @@ const prefixes: Record<string, string> = {
   'apiregistration.k8s.io': 'io.k8s.kube-aggregator.pkg.apis.apiregistration',
 };
 
-/** Version folders that are served by default: stable ones. */
+/** Only stable API versions are served by default. */
 const isStable = (version: string) => /^v\d+$/.test(version);
 
-/** All stable types, apimachinery's, and those of metrics. */
+/** Reads all stable types, and those of apimachinery and metrics.k8s.io. */
 export function readModels(): Models {
   const built: Models = { models: new Map(), names: new Map() };
   const home = folderOf('kubernetes-models');
@@ -127,7 +130,7 @@ function descriptionBefore(text: string, end: number): string {
   return plain(lines.map((line) => line.slice(2)));
 }
 
-/** A comment's lines as a description: without the stars, tags and escapes. */
+/** Converts the lines of a doc comment to a description, without tags and escapes. */
 function plain(lines: readonly string[]): string {
   return lines
     .map((line) => line.replace(/^ /, ''))

@@ -1,4 +1,4 @@
-/** Writes the ready documents, gzipped, and the list of them that documents.ts reads. Build step only. */
+/** Writes the gzipped OpenAPI documents and the index that documents.ts reads. Build step only. */
 import { createHash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,13 +18,13 @@ const securitySchemes = {
   BearerToken: { type: 'apiKey', name: 'authorization', in: 'header', description: 'Bearer Token authentication' },
 };
 
-/** What a v3 document is about: a group-version with its kinds, or a single path of discovery. */
+/** The content of one v3 document: a group version with its kinds, or a single discovery path. */
 interface Part {
   readonly kinds: readonly ServedKind[];
   readonly paths: readonly PathItem[];
 }
 
-/** v2, and the v3 documents by their paths. `kinds` are those that are served. */
+/** Writes the v2 document and all v3 documents for the served `kinds`. */
 export function writeDocuments(out: string, kinds: readonly ServedKind[], table: Table, models: Models): void {
   const list: DocumentList = {};
   const save = (path: string, suffix: string, content: Buffer) => {
@@ -43,14 +43,14 @@ export function writeDocuments(out: string, kinds: readonly ServedKind[], table:
     securityDefinitions: securitySchemes,
     parameters: sharedParameters(),
   };
-  // What custom types add goes behind the last path and the last definition, so these two come last.
+  // Custom resources are spliced in after the last path and the last definition, so these two must come last.
   const v2 = { swagger: '2.0', info, ...common, ...contents([...parts.values()], table, models, 2) };
   saveJson('v2', v2);
   save('v2.protobuf', 'pb', documentProtobuf(v2));
   writeFileSync(join(out, 'documents.json'), JSON.stringify(list));
 }
 
-/** By the path below `/openapi/v3/`. */
+/** Keyed by the path under `/openapi/v3/`. */
 function partsOf(kinds: readonly ServedKind[], table: Table): Map<string, Part> {
   const parts = new Map<string, Part>();
   for (const [root, served] of Map.groupBy(kinds, rootOf))

@@ -1,9 +1,9 @@
-/** The type table and the descriptions as OpenAPI schemas, in the shape that Kubernetes' documents have. */
+/** Converts the type table and its descriptions to OpenAPI schemas, shaped as in Kubernetes' documents. */
 import type { FieldShape, ScalarType, TypeShape } from '../table.js';
 import type { Models } from '../../../tools/openapi/read-models.js';
 import { unionOf } from './unions.js';
 
-/** 2 is Swagger's `definitions`, 3 is OpenAPI's `components`. */
+/** The OpenAPI major version: 2 (Swagger, with `definitions`) or 3 (with `components`). */
 export type Dialect = 2 | 3;
 export type Json = Record<string, unknown>;
 export type Table = Readonly<Record<string, TypeShape>>;
@@ -18,7 +18,7 @@ export interface SharedDescriptions {
 const meta = 'io.k8s.apimachinery.pkg.apis.meta.v1';
 const deleteOptions = `${meta}.DeleteOptions`;
 
-/** Scalars that the documents name. */
+/** Scalar types that have their own named definition. */
 const namedScalars: Partial<Record<ScalarType, string>> = {
   quantity: 'io.k8s.apimachinery.pkg.api.resource.Quantity',
   intOrString: 'io.k8s.apimachinery.pkg.util.intstr.IntOrString',
@@ -51,7 +51,7 @@ const scalarDefinitions: Record<string, Record<Dialect, Json>> = {
 const refPrefix: Record<Dialect, string> = { 2: '#/definitions/', 3: '#/components/schemas/' };
 export const refTo = (schema: string, dialect: Dialect): Json => ({ $ref: refPrefix[dialect] + schema });
 
-/** The definitions of these types and of all that they mention, by name. */
+/** Returns the definitions of these types and of all types that they refer to, keyed by name. */
 export function definitionsOf(roots: Iterable<string>, table: Table, models: Models, dialect: Dialect): Json {
   const found = new Map<string, Json>();
   const open = [...roots];
@@ -68,7 +68,7 @@ export function definitionsOf(roots: Iterable<string>, table: Table, models: Mod
 
 const namedTypeOf = (field: FieldShape) => field.ref ?? namedScalars[field.type ?? 'any'];
 
-/** The documents have names for types without fields too, such as RawExtension and JSON. */
+/** Types without fields, such as RawExtension and JSON, have named definitions too. */
 function opaqueTypeOf(type: string, name: string, field: FieldShape, { models, names }: Models): string | undefined {
   if (field.type !== 'any' && field.type !== 'jsonSchema') return undefined;
   const declared = models.get(type)?.fields?.find((candidate) => candidate.name === name)?.type ?? '';
@@ -99,7 +99,7 @@ function definitionOf(name: string, table: Table, models: Models, dialect: Diale
   };
 }
 
-/** Kinds of no resource, which every group has in common. */
+/** Kinds that are not resources and are shared by all groups. */
 const commonKinds =
   /^io\.k8s\.apimachinery\.pkg\.apis\.meta\.v1\.(API(Group|GroupList|ResourceList|Versions)|DeleteOptions|Status|WatchEvent)$/;
 
@@ -112,13 +112,13 @@ function kindOf(name: string, { gvk }: TypeShape): Json {
 const commentOf = (type: string, field: string, { models }: Models): string | undefined =>
   models.get(type)?.fields?.find(({ name }) => name === field)?.description;
 
-/** Kinds' own apiVersion and kind carry no comment in the declarations; DeleteOptions' are the same fields. */
+/** The declarations do not document a kind's apiVersion and kind, so those of DeleteOptions are used. */
 function descriptionOf(type: string, field: string, models: Models): string | undefined {
   const isType = field === 'apiVersion' || field === 'kind';
   return commentOf(type, field, models) || (isType ? commentOf(deleteOptions, field, models) : undefined);
 }
 
-/** What every kind and every list says of the fields that they all have, for the schemas of custom types. */
+/** The descriptions of the fields that all kinds and lists have, for the schemas of custom resources. */
 export function sharedDescriptions(models: Models): SharedDescriptions {
   const of = (type: string, field: string) => commentOf(type, field, models)!;
   return {
@@ -150,7 +150,7 @@ function shapeOf(field: FieldShape, described: boolean, dialect: Dialect): Json 
   return value(field, described, dialect);
 }
 
-/** OpenAPI 3.0 ignores what stands beside a `$ref`, so a described one is wrapped. */
+/** OpenAPI 3.0 ignores the siblings of a `$ref`, so a reference with a description is wrapped in `allOf`. */
 function value(field: FieldShape, described: boolean, dialect: Dialect): Json {
   const name = namedTypeOf(field);
   if (name) return described && dialect === 3 ? { allOf: [refTo(name, dialect)] } : refTo(name, dialect);

@@ -1,4 +1,4 @@
-/** The paths of a kind: its collection, its objects, their subresources, and the old ones for watches. */
+/** The OpenAPI paths of a kind: its collection, objects, subresources and deprecated watch paths. */
 import { ANSWERS_DELETED_OBJECT } from '../../kinds/delete-answers.js';
 import type { Table } from './document-schemas.js';
 import {
@@ -134,7 +134,7 @@ function objectOperations(kind: ServedKind): Operation[] {
   ];
 }
 
-/** Clients use `?watch=true` instead, but generated ones have methods for these too. */
+/** Clients use `?watch=true` instead, but generated clients have methods for these paths too. */
 function watchPaths(kind: ServedKind, scope: string): PathItem[] {
   const root = `${rootOf(kind)}/watch`;
   const lists = `watch individual changes to a list of ${kind.kind}. deprecated: use the 'watch' parameter of a list`;

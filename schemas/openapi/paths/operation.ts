@@ -1,4 +1,7 @@
-/** An operation of the API before it is written in a dialect, and the names that Kubernetes gives to operations: generated clients call their methods after them. */
+/**
+ * An API operation, independent of the OpenAPI version, and Kubernetes' naming of operations. Generated clients derive
+ * their method names from it.
+ */
 import type { KindDefinition } from '../../kinds/kind.js';
 
 export type ServedKind = Pick<
@@ -23,19 +26,19 @@ export interface Operation {
   readonly id: string;
   readonly tag: string;
   readonly description: string;
-  /** Absent for what is about no kind. */
+  /** Absent for operations that do not belong to a kind. */
   readonly action?: string;
   readonly gvk?: { readonly group: string; readonly version: string; readonly kind: string };
-  /** Names in `parameters.ts`. */
+  /** Keys of the parameters in `parameters.ts`. */
   readonly parameters: readonly string[];
   /** Media types. */
   readonly consumes: readonly string[];
   readonly produces: readonly string[];
-  /** Definition name of the body. */
+  /** The definition name of the request body. */
   readonly body?: string;
-  /** Definition name of the answer; absent where it is text or a stream. */
+  /** The definition name of the response; absent for text and streams. */
   readonly answer?: string;
-  /** Statuses of success besides 200. */
+  /** Success statuses besides 200. */
   readonly statuses?: readonly (201 | 202)[];
 }
 
@@ -54,7 +57,7 @@ export function rootOf({ group, version }: { group: string; version: string }): 
 
 const capital = (word: string) => word.slice(0, 1).toUpperCase() + word.slice(1);
 
-/** What stands between letters and digits is left out, and a capital follows it. */
+/** Drops separators and capitalizes the word after each. */
 function camelCase(text: string, isCapital: boolean): string {
   const [first = '', ...more] = text.split(/^\d|[^A-Za-z0-9_]+/);
   return [isCapital ? capital(first) : first, ...more.map(capital)].join('');
@@ -67,7 +70,7 @@ export function operationId(verb: string, { group, version }: { group: string; v
   return [verb, groupName(group), version, what].map((part, i) => camelCase(part, i > 0)).join('');
 }
 
-/** Generated clients have a class for each: `core_v1`, `rbacAuthorization`. */
+/** Generated clients have one class per tag: `core_v1`, `rbacAuthorization`. */
 export function tagOf(group: string, version?: string): string {
   return [groupName(group), ...(version === undefined ? [] : [version])]
     .map((part) => camelCase(part, false))

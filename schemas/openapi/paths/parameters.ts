@@ -1,10 +1,10 @@
-/** The parameters of the API's paths and queries, written in a dialect. */
+/** The API's path and query parameters, rendered in OpenAPI 2 or 3. */
 import { type Dialect, type Json, refTo } from './document-schemas.js';
 import { meta } from './operation.js';
 
 type Described = readonly [type: 'string' | 'boolean' | 'integer', description: string];
 
-/** By name; what follows a hyphen tells parameters of the same name apart. */
+/** Keyed by name. A suffix after a hyphen distinguishes parameters with the same name. */
 const queryParameters: Readonly<Record<string, Described>> = {
   allowWatchBookmarks: [
     'boolean',
@@ -59,7 +59,7 @@ const pathParameters: Readonly<Record<string, string>> = {
   path: 'path behind the proxy',
 };
 
-/** Old clients look for these two in the operation itself. */
+/** Old clients look for these two inline in the operation, and do not follow a `$ref`. */
 const lookedFor: ReadonlySet<string> = new Set(['dryRun', 'fieldValidation']);
 
 const wireName = (key: string) => key.replace(/-.*/, '');
@@ -71,7 +71,10 @@ function parameterOf(name: string, where: 'path' | 'query', [type, description]:
   return { name, in: where, description, ...required, ...(dialect === 3 ? { schema } : schema) };
 }
 
-/** In the order of their names, as in Kubernetes' documents: it may decide about the order of a generated method's arguments. */
+/**
+ * The result is later sorted by name, as in Kubernetes' documents, because the order can determine that of a generated
+ * method's arguments.
+ */
 export function queryParametersOf(keys: readonly string[], dialect: Dialect): Named[] {
   return keys.map((key) => {
     const name = wireName(key);
@@ -88,7 +91,7 @@ interface Named {
 export const inOrder = (parameters: readonly Named[]): Json[] =>
   parameters.toSorted((a, b) => (a.name < b.name ? -1 : a.name > b.name ? 1 : 0)).map(({ value }) => value);
 
-/** Those that the path itself names; `kind` is whose name it asks for. */
+/** Returns the parameters in the path template. `kind` is the kind that `{name}` refers to. */
 export function pathParametersOf(path: string, kind: string, dialect: Dialect): Named[] {
   return [...path.matchAll(/\{(\w+)\}/g)].map(([, name]) => {
     if (dialect === 2 && name !== 'name') return { name: name!, value: sharedRef(`${name}-in-path`) };
@@ -102,7 +105,7 @@ const sharedBodies: Readonly<Record<string, Json>> = {
   [`${meta}.Patch`]: { required: true },
 };
 
-/** Only in Swagger: OpenAPI 3 has a place of its own for bodies. */
+/** Swagger only: OpenAPI 3 has `requestBody` instead. */
 export function bodyParameterOf(schema: string): Named {
   const shared = Object.hasOwn(sharedBodies, schema);
   const value = shared ? sharedRef(`body-${schema.slice(meta.length + 1)}`) : bodyOf(schema, { required: true });
@@ -111,7 +114,7 @@ export function bodyParameterOf(schema: string): Named {
 
 const bodyOf = (schema: string, more: Json): Json => ({ name: 'body', in: 'body', ...more, schema: refTo(schema, 2) });
 
-/** What `$ref`s of Swagger's operations name. */
+/** The shared parameter definitions that Swagger operations refer to. */
 export function sharedParameters(): Json {
   const queries = Object.keys(queryParameters)
     .filter((key) => !lookedFor.has(key))

@@ -1,4 +1,4 @@
-/** What may be asked of an object's subresources, and what reads and writes have in common. */
+/** The OpenAPI operations of subresources, and the read and write operations that they share with objects. */
 import type { Subresource } from '../../kinds/kind.js';
 import type { Table } from './document-schemas.js';
 import {
@@ -21,7 +21,7 @@ const patchTypes: readonly string[] = [
   'application/apply-patch+yaml',
 ];
 
-/** What is read and written: for the operation's id, and in words. */
+/** The target of an operation: `what` goes into its id, and `of` into its description. */
 interface Target {
   readonly what: string;
   readonly of: string;
@@ -73,7 +73,7 @@ export function readAndWrite(kind: ServedKind, verbs: readonly string[], target:
 const gvkOf = ({ group, version, kind }: ServedKind) => ({ group, version, kind });
 
 interface Under {
-  /** The path below the object. */
+  /** The path relative to the object. */
   readonly under: string;
   readonly operations: readonly Operation[];
 }
@@ -143,7 +143,7 @@ interface Connection {
   readonly what: string;
 }
 
-/** Streams, and proxies with what is behind them. */
+/** The `connect` operations of streaming and proxy subresources. */
 function connections(kind: ServedKind, { name, gvk, what }: Connection): Under[] {
   const isProxy = name === 'proxy';
   const operationsFor = (suffix: string) =>

@@ -1,8 +1,8 @@
-/** Types of which one field says which of the others counts: facts of the Kubernetes API (v1.36) that no npm package carries. */
+/** The union types of the Kubernetes API (v1.36), which no npm package describes. */
 import type { Json } from './document-schemas.js';
 
 interface Union {
-  /** Absent where the field that is set says it by itself. */
+  /** Absent if the union has no discriminator field. */
   readonly discriminator?: string;
   readonly fields: readonly string[];
 }
