@@ -17,7 +17,7 @@ export function loadArtefact(name: string): Buffer {
   try {
     return readFileSync(join(folder, name));
   } catch (error) {
-    throw new Error(`${join(folder, name)} can't be read: run the build's tools/openapi/generate.js first`, {
+    throw new Error(`failed to read ${join(folder, name)}: run "npm run build" to generate it`, {
       cause: error,
     });
   }

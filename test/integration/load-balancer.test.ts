@@ -71,7 +71,7 @@ check('a port that another Service or a program has is left to it, and an event 
   await new Promise<void>((resolve) => program.listen(18_091, address, resolve));
   t.teardown(() => program.close());
   await k.apply(balanced('late', 18_091));
-  t.regex(await whyWaiting(k, 'late'), /a program of node \S+ listens at port 18091\/TCP/);
+  t.regex(await whyWaiting(k, 'late'), /a process on node \S+ is already listening on port 18091\/TCP/);
   t.is(await fromOutside(address, 18_091), 'program');
 });
 

@@ -13,40 +13,40 @@ const field = (name: string, type: string, description: string): ModelField => (
 });
 
 const typeFields: readonly ModelField[] = [
-  { ...field('apiVersion', 'string', 'Version of the schema.'), required: false },
-  { ...field('kind', 'string', 'What the object is.'), required: false },
+  { ...field('apiVersion', 'string', 'The API version of the object.'), required: false },
+  { ...field('kind', 'string', 'The kind of the object.'), required: false },
   {
-    ...field('metadata', 'IIoK8sApimachineryPkgApisMetaV1ObjectMeta', 'Name, and the labels of what was measured.'),
+    ...field('metadata', 'IIoK8sApimachineryPkgApisMetaV1ObjectMeta', 'The name and labels of the measured object.'),
     required: false,
   },
 ];
 const timeFields: readonly ModelField[] = [
-  field('timestamp', 'IIoK8sApimachineryPkgApisMetaV1Time', 'The end of the time in which usage was measured.'),
-  field('window', 'string', 'How long that time was, as a duration of Go.'),
+  field('timestamp', 'IIoK8sApimachineryPkgApisMetaV1Time', 'The end of the interval over which usage was measured.'),
+  field('window', 'string', 'The length of that interval, as a Go duration.'),
 ];
 const usage = field(
   'usage',
   '{ [key: string]: IIoK8sApimachineryPkgApiResourceQuantity; }',
-  'CPU on average over the window, and the working set of memory.',
+  'The average CPU usage over the window, and the memory working set.',
 );
 
 const fieldsOf: Readonly<Record<string, { description: string; fields: ModelField[]; isKind: boolean }>> = {
   ContainerMetrics: {
-    description: 'ContainerMetrics says what a container uses.',
+    description: 'ContainerMetrics reports the resource usage of a container.',
     fields: [field('name', 'string', 'The name of the container in its pod.'), usage],
     isKind: false,
   },
   NodeMetrics: {
-    description: 'NodeMetrics says what a node uses.',
+    description: 'NodeMetrics reports the resource usage of a node.',
     fields: [...typeFields, ...timeFields, usage],
     isKind: true,
   },
   PodMetrics: {
-    description: 'PodMetrics says what the containers of a pod use.',
+    description: "PodMetrics reports the resource usage of a pod's containers.",
     fields: [
       ...typeFields,
       ...timeFields,
-      field('containers', 'Array<ContainerMetrics>', 'All containers of the pod that run.'),
+      field('containers', 'Array<ContainerMetrics>', 'The metrics of all running containers in the pod.'),
     ],
     isKind: true,
   },

@@ -212,8 +212,8 @@ test('a broken certificate harms its own host alone', (t) => {
   t.deepEqual(serves.protocol === 'TLS' && serves.names.map(({ name }) => name), ['a.example']);
   t.deepEqual(messagesOf({ ingresses, services, secrets }), [
     'shop/a CertificateNotFound: Secret shop/b has no certificate in tls.crt',
-    'shop/a CertificateNotFound: Secret shop/c has a key that is not that of its certificate',
-    'shop/a CertificateNotFound: Secret shop/d has a key of 1024 bits, which no browser takes',
+    'shop/a CertificateNotFound: Secret shop/c has a private key that does not match its certificate',
+    'shop/a CertificateNotFound: Secret shop/d has a 1024-bit RSA key; at least 2048 bits are required',
   ]);
 });
 

@@ -69,7 +69,7 @@ test('it is served on every node where its ports are free, and the reason for th
   });
   t.deepEqual(planBalancer(wanting(['80/TCP', '22/TCP']), nodes, [], undefined), {
     addresses: ['192.0.2.1'],
-    hurdles: ['a program of node b listens at port 22/TCP'],
+    hurdles: ['a process on node b is already listening on port 22/TCP'],
   });
   t.deepEqual(planBalancer(wanting(['80/TCP']), nodes, [wanting(['80/TCP'], ['192.0.2.1'])], undefined), {
     addresses: ['192.0.2.2'],

@@ -26,7 +26,7 @@ test('a pool is written as ranges and prefixes, and anything else is refused in 
   for (let next = addressFor(pool, service(), given); next; next = addressFor(pool, service(), given)) given.add(next);
   t.deepEqual([...given], ['192.168.1.240', '192.168.1.241', '192.168.2.0', '192.168.2.1', '10.0.0.7']);
   for (const wrong of ['', 'web', '192.168.1.9-192.168.1.1', '1.2.3.4-', 'fd00::/64', '1.2.3.4,,1.2.3.5'])
-    t.throws(() => poolOf(wrong), { message: /^--load-balancer-pool: .* is no range/ }, wrong);
+    t.throws(() => poolOf(wrong), { message: /^--load-balancer-pool: .* is not an IPv4 address range/ }, wrong);
 });
 
 test('a Service keeps its address, and gets the one that it asks for only where that is free', (t) => {

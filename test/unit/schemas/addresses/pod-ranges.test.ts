@@ -26,11 +26,11 @@ for (const [why, of, used, start, free] of [
   });
 
 for (const [cidr, bits, words] of [
-  ['10.0.0.0', undefined, /--cluster-cidr "10.0.0.0" is no range/],
-  ['fd00::/64', undefined, /no range of IPv4/],
-  ['10.0.0.0/16', 12, /--node-cidr-mask-size 12 .* from 16 to 28/],
-  ['10.0.0.0/8', 28, /from 8 to 24/],
-  ['10.0.0.0/25', undefined, /--node-cidr-mask-size 24 .* from 25 to 28/],
+  ['10.0.0.0', undefined, /--cluster-cidr "10.0.0.0" is not an IPv4 CIDR/],
+  ['fd00::/64', undefined, /is not an IPv4 CIDR/],
+  ['10.0.0.0/16', 12, /--node-cidr-mask-size 12 .* between 16 and 28/],
+  ['10.0.0.0/8', 28, /between 8 and 24/],
+  ['10.0.0.0/25', undefined, /--node-cidr-mask-size 24 .* between 25 and 28/],
   ['10.0.0.0/16', Number.NaN, /NaN/],
 ] as const)
   test(`--cluster-cidr ${cidr} with nodes of /${bits} is refused in one line`, (t) => {

@@ -8,15 +8,15 @@ test('the flag names a range of IPv4, and may add one of IPv6', (t) => {
   t.deepEqual(serviceRangesOf(`${FIRST}, fd00:10:96::5/112`), { range: FIRST, range6: 'fd00:10:96::/112' });
   t.deepEqual(serviceRangesOf('172.28.3.1/16'), { range: '172.28.0.0/16' });
   for (const [text, why] of [
-    ['', /"" is no range/],
-    ['fd00::/112', /comes first/],
-    [`${FIRST},10.0.0.0/24`, /one range of IPv6/],
-    [`${FIRST},fd00::/112,fd01::/112`, /one range of IPv6/],
-    [`${FIRST},fd00::/32`, /from \/64 to \/120/],
-    ['10.0.0.0/8', /from \/12 to \/24/],
-    ['10.0.0.0/29', /from \/12 to \/24/],
-    ['10.210.0.0/16', /pods have addresses of 10\.208\.0\.0\/12/],
-    ['127.1.0.0/16', /lead nowhere/],
+    ['', /"" is not a CIDR/],
+    ['fd00::/112', /first range must be IPv4/],
+    [`${FIRST},10.0.0.0/24`, /only one IPv6 range/],
+    [`${FIRST},fd00::/112,fd01::/112`, /only one IPv6 range/],
+    [`${FIRST},fd00::/32`, /between \/64 and \/120/],
+    ['10.0.0.0/8', /between \/12 and \/24/],
+    ['10.0.0.0/29', /between \/12 and \/24/],
+    ['10.210.0.0/16', /overlaps the pod range 10\.208\.0\.0\/12/],
+    ['127.1.0.0/16', /cannot be routed/],
   ] as const) {
     const said = serviceRangesOf(text);
     t.regex(typeof said === 'string' ? said : '', why);

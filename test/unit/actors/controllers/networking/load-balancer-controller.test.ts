@@ -68,7 +68,10 @@ test('a node whose program has the port is left out', async (t) => {
   await put('services', balanced('web'));
   await put('nodes', aNode('a', '192.0.2.1', ['80/TCP']));
   t.deepEqual(addressesOf('web'), []);
-  t.regex(stage.messages.at(-1)!, /^SyncLoadBalancerFailed: .*a program of node a listens at port 80\/TCP$/);
+  t.regex(
+    stage.messages.at(-1)!,
+    /^SyncLoadBalancerFailed: .*a process on node a is already listening on port 80\/TCP$/,
+  );
 });
 
 test('with externalTrafficPolicy Local it has the addresses of nodes with ready pods', async (t) => {
