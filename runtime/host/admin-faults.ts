@@ -27,14 +27,14 @@ export class AdminFaults {
    */
   async killActor(address: string): Promise<Done> {
     const type = this.#reports.controllerShard(address);
-    if (type) return this.#done(this.host.controllers.restart(type), address, 'started anew');
+    if (type) return this.#done(this.host.controllers.restart(type), address, 'restarted');
     const slash = address.indexOf('/');
     const [kind, name] = [address.slice(0, slash), address.slice(slash + 1)];
     if (slash < 1 || !this.host.shards.token(kind, slotOf(kind, name))) return this.#done(false, address);
     if (this.host.actors.types.includes(kind))
       return this.#done(this.host.actors.crash(kind, name, new InjectedFaultError()), address, 'killed');
     const isThere = await this.host.resources.crash(kind, slotOf(kind, name), name, new InjectedFaultError());
-    return this.#done(isThere, address, 'killed, and its state read anew');
+    return this.#done(isThere, address, 'killed, and its state reloaded');
   }
 
   /** Drops a shard as if a reply from the store had been lost. It serves no requests until it is claimed again. */
@@ -47,6 +47,6 @@ export class AdminFaults {
 
   #done(isDone: boolean, what: string, how = ''): Done {
     const { host } = this.host.membership;
-    return { isDone, what: isDone ? `${host}: ${what} ${how}` : `${host}: ${what} isn't here` };
+    return { isDone, what: isDone ? `${host}: ${what} ${how}` : `${host}: ${what} is not on this host` };
   }
 }

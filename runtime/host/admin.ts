@@ -73,7 +73,7 @@ export class HostAdmin {
   async #answer({ method, message }: Ask): Promise<unknown> {
     if (method === 'report') return this.report();
     if (method === 'actor') return this.reports.actor(parseAddress(message));
-    throw new BadRequestError(`a host has no method ${method} for operators`);
+    throw new BadRequestError(`unknown admin method ${method}`);
   }
 
   #sample(): void {
@@ -94,6 +94,6 @@ export class HostAdmin {
 
 function parseAddress(message: unknown): string {
   const address = (message as { address?: unknown } | undefined)?.address;
-  if (typeof address !== 'string' || address.length > 1_000) throw new BadRequestError('an address is missing');
+  if (typeof address !== 'string' || address.length > 1_000) throw new BadRequestError('an actor address is required');
   return address;
 }

@@ -29,7 +29,7 @@ export class ChangePublisher implements CommitListener {
       try {
         this.bus.publish(changesSubject(type), message, () => withoutBytes(message));
       } catch (error) {
-        this.logger.warn({ type, error: (error as Error).message }, 'changes were not told');
+        this.logger.warn({ type, error: (error as Error).message }, 'failed to publish changes');
       }
     }
   }

@@ -88,7 +88,7 @@ export class ControllerHost implements ShardServer {
       if (this.#running.get(type) !== controller) return;
       this.dependencies.logger.warn(
         { controller: name, error: (error as Error).message },
-        'a controller could not start',
+        'failed to start controller',
       );
       controller.stop();
       this.#restarts.set(type, this.restarts(type) + 1);

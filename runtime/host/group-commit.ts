@@ -113,7 +113,7 @@ export class GroupCommit {
 
   #settle(pending: readonly Pending[], outcomes: readonly CommitOutcome[] | Error | undefined): void {
     if (!outcomes || outcomes instanceof Error) {
-      const error = outcomes ?? new UnknownOutcomeError('the store did not answer');
+      const error = outcomes ?? new UnknownOutcomeError('the store did not respond');
       for (const { reject } of pending) reject(error);
       return;
     }

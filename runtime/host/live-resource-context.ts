@@ -17,7 +17,7 @@ import type { ResourceContext, ResourceHostDependencies, ServedShard } from './r
 /** This host does not own the address. The caller must find the owner and retry with the same id. */
 export class MovedError extends NotServedHereError {
   constructor(address: string) {
-    super(`${address} is not served here`);
+    super(`${address} is not served by this host`);
   }
 }
 
@@ -106,7 +106,7 @@ export class LiveResourceContext implements ResourceContext {
         throw new MovedError(ask.address);
       case 'conflict':
         throw new StaleStateError(
-          `${ask.address}: revision ${outcome.found} in the store, ${current?.revision ?? 0} expected, under our own token`,
+          `${ask.address}: the store has revision ${outcome.found}, but ${current?.revision ?? 0} was expected although this host owns the shard`,
         );
     }
   }
@@ -114,7 +114,7 @@ export class LiveResourceContext implements ResourceContext {
 
 /** Defaults and managed fields can make the stored object larger than the request. */
 const tooLarge = (bytes: number) =>
-  new RequestEntityTooLargeError(`as stored, the object has ${bytes} bytes, the limit is ${OBJECT_BYTES_MAX}`);
+  new RequestEntityTooLargeError(`the stored object would have ${bytes} bytes, and the limit is ${OBJECT_BYTES_MAX}`);
 
 /** Copies a string. A V8 slice of the address would retain the whole address for as long as the object exists. */
 const copyString = (text: string): string => [text.slice(0, 1), text.slice(1)].join('');

@@ -37,5 +37,5 @@ export async function setOwnersGuards(
       throw new ServiceUnavailableError(`${type}/${name} has moved to another host`);
     if (await store.swapGuards(guarded, guards, seen)) return;
   }
-  throw new ServiceUnavailableError(`the guards of ${type}/${name} are being taken by somebody else`);
+  throw new ServiceUnavailableError(`the guards of ${type}/${name} were modified concurrently`);
 }

@@ -268,7 +268,7 @@ export class ResourceHost {
     const entry = read.kind === 'entries' ? read.entries[0] : undefined;
     // The store lost that commit and reused its revision number. The caller must retry with the shard's next owner.
     if (entry && entry.storeGeneration > shard.token.storeGeneration)
-      throw new AnswerLostError(`${ask.address}: the store has lost what it had committed`);
+      throw new AnswerLostError(`${ask.address}: the store has lost committed writes`);
     if (entry?.revision !== revision || !entry.bytes) throw unknownOutcome(ask);
     const { kind, previousRevision, bytes, storeGeneration } = entry;
     const commit = { kind, previousRevision, bytes, storeGeneration, revision };
@@ -287,7 +287,7 @@ export class ResourceHost {
       (ask.from === 'user' && mailbox.userMessages >= limits.userMessagesMax)
     )
       return Promise.reject(
-        new TooManyRequestsError(`too many requests wait for ${ask.address}, please try again later`),
+        new TooManyRequestsError(`too many requests are queued for ${ask.address}, please try again later`),
       );
     if (ask.from === 'user') mailbox.userMessages++;
     return new Promise((resolve, reject) => {
@@ -343,13 +343,13 @@ export class ResourceHost {
     if (error instanceof UnknownOutcomeError) {
       this.#giveUpShard(shard, 'unknown');
       // A request with an id is retried. The next claim fences off any write still in flight and reads its outcome.
-      return ask.id ? new AnswerLostError(`${ask.address}: the store did not answer`) : unknownOutcome(ask);
+      return ask.id ? new AnswerLostError(`${ask.address}: the store did not respond`) : unknownOutcome(ask);
     }
     // Nothing was written. A request with an id is retried, because the store may be about to fail over.
     if (error instanceof StoreAwayError)
       return ask.id
-        ? new NoResponderError(`${ask.address}: the store is away`)
-        : new ServiceUnavailableError('the store does not answer now');
+        ? new NoResponderError(`${ask.address}: the store is unavailable`)
+        : new ServiceUnavailableError('the store is not responding');
     if (error instanceof RaiseNeededError) {
       this.#giveUpShard(shard, 'generation');
       return new MovedError(ask.address);
@@ -358,7 +358,7 @@ export class ResourceHost {
     // the message are rejected too.
     const { address, method } = ask;
     this.#recordFailure(address, error);
-    this.dependencies.logger.error({ address, method, error: error.stack }, 'a resource actor failed');
+    this.dependencies.logger.error({ address, method, error: error.stack }, 'resource actor failed');
     return new InternalError(error.message);
   }
 
@@ -378,5 +378,5 @@ const keyOfAsk = (states: ActorStates, ask: Ask): ObjectKey => ask.address.slice
 
 /** Throws AnswerLostError if the lease may have expired, because the request may or may not have been committed. */
 function assertMayAct(ask: Ask, mayAct: () => boolean): void {
-  if (!mayAct()) throw new AnswerLostError(`${ask.address}: its host was out of touch with the store`);
+  if (!mayAct()) throw new AnswerLostError(`${ask.address}: its host lost contact with the store`);
 }

@@ -83,7 +83,7 @@ export class ResourceShards implements ShardServer {
     } catch (error) {
       this.dependencies.logger.warn(
         { type, error: (error as Error).message },
-        'shards could not be loaded: claimed again',
+        'failed to load shards; they will be claimed again',
       );
       for (const slot of loading.keys()) this.dependencies.shards.markLost(type, slot, tokens.get(slot)!, 'unknown');
     }

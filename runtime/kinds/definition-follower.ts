@@ -53,7 +53,7 @@ export class DefinitionFollower {
     try {
       catalog.learn(type, definition && customTypeOf(definition as CustomResourceDefinition, catalog.customType(type)));
     } catch (error) {
-      logger.error({ type, error: (error as Error).stack }, 'a definition can not be served');
+      logger.error({ type, error: (error as Error).stack }, 'failed to serve CustomResourceDefinition');
     }
   }
 }

@@ -64,7 +64,10 @@ export class ChaosBus extends ForwardingBus {
 
   override openStream(subject: string, open: unknown): Promise<BusStream> {
     const { isLost, delayMs } = this.faults.fate(subject);
-    if (isLost) return Promise.reject(new AskTimeoutError(`${subject} did not take a stream: a fault on purpose`));
+    if (isLost)
+      return Promise.reject(
+        new AskTimeoutError(`timed out waiting for ${subject} to accept the stream (injected fault)`),
+      );
     return this.#later(delayMs, () => this.bus.openStream(subject, open));
   }
 
@@ -101,7 +104,7 @@ export class ChaosBus extends ForwardingBus {
 
   async #timeout(ask: Ask, endMs: number): Promise<never> {
     await sleep(this.clock, Math.max(0, endMs - this.clock.monotonic()));
-    throw new AskTimeoutError(`${ask.address} did not answer ${ask.method} in time`);
+    throw new AskTimeoutError(`${ask.method} request to ${ask.address} timed out`);
   }
 }
 

@@ -36,7 +36,7 @@ export class ChaosFaults {
     assertBounded(fault);
     this.#prune();
     if (this.#active.length >= limits.faultsMax)
-      throw new TooManyRequestsError(`${limits.faultsMax} faults are on already`);
+      throw new TooManyRequestsError(`the maximum of ${limits.faultsMax} faults is already active`);
     this.#active.push({ fault, untilMs: this.clock.monotonic() + fault.forMs, struck: 0 });
   }
 
@@ -99,12 +99,12 @@ function isSpared(subject: string): boolean {
 
 function assertBounded({ effect, subject, rate, delayMs, forMs }: BusFault): void {
   const inside = (value: number, most: number) => Number.isFinite(value) && value >= 0 && value <= most;
-  if (!['drop', 'delay', 'duplicate'].includes(effect)) throw new BadRequestError(`no fault is called ${effect}`);
+  if (!['drop', 'delay', 'duplicate'].includes(effect)) throw new BadRequestError(`unknown fault ${effect}`);
   if (typeof subject !== 'string' || !/^[\w*>-]+(\.[\w*>-]+)*$/.test(subject) || subject.length > 200)
-    throw new BadRequestError(`${JSON.stringify(subject)} is no subject of the bus`);
-  if (!inside(rate, 1)) throw new BadRequestError('a rate is a number from 0 to 1');
+    throw new BadRequestError(`${JSON.stringify(subject)} is not a valid bus subject`);
+  if (!inside(rate, 1)) throw new BadRequestError('the rate must be a number from 0 to 1');
   if (!inside(forMs, limits.forMsMax))
-    throw new BadRequestError(`a fault lasts ${limits.forMsMax / 60_000} minutes at most`);
+    throw new BadRequestError(`a fault can last at most ${limits.forMsMax / 60_000} minutes`);
   if (!inside(delayMs, limits.delayMsMax))
-    throw new BadRequestError(`a message is delayed by ${limits.delayMsMax / 1_000} s at most`);
+    throw new BadRequestError(`a message can be delayed by at most ${limits.delayMsMax / 1_000} s`);
 }

@@ -18,7 +18,7 @@ export function makeFolder(folder: string, mode = 0o777): boolean {
     mkdirSync(folder, { mode });
   } catch (error) {
     if (isFolder(folder)) return false; // Another process created it first.
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new Error(`${above} takes no new folders`);
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') throw new Error(`cannot create directories in ${above}`);
     throw error;
   }
   flushDirectorySync(above);

@@ -174,7 +174,8 @@ export class ControllerRunner {
       const cache = this.parts.caches.loaded(type);
       if (!cache || !lacks(cache, version)) continue;
       await cache.reached(version.revision, viewWaitMs, version.storeGeneration);
-      if (lacks(cache, version)) throw new ServiceUnavailableError(`the view of ${type} is behind our own writes`);
+      if (lacks(cache, version))
+        throw new ServiceUnavailableError(`the cache of ${type} has not caught up with this controller's writes`);
     }
     this.#ownWrites.delete(key);
   }
@@ -188,7 +189,7 @@ export class ControllerRunner {
     if (!isRoutine)
       this.parts.logger.warn(
         { controller: this.controller.name, key, failures, error: error.message },
-        'reconcile failed, will be tried again',
+        'reconcile failed; retrying',
       );
     this.#queue.addAfter(key, backOffMs(failures - 1, limits.backOffFirstMs, limits.backOffMaxMs));
   }

@@ -15,6 +15,7 @@ export class ControllerShard {
     const [first, ...others] = create();
     this.name = first.name;
     this.home = first.home;
-    for (const other of others) assert(other.home === first.home, `${other.name} lives with ${first.name}`);
+    for (const other of others)
+      assert(other.home === first.home, `${other.name} must have the same home as ${first.name}`);
   }
 }

@@ -5,7 +5,7 @@ import type { NodeAskProtocol, VolumeFolder } from '../../schemas/messages/node-
 
 /** The node's agent did not respond, so the outcome is unknown. */
 export class NodeAwayError extends Error {
-  override readonly name = 'NodeAwayError';
+  override readonly name = 'NodeUnavailableError';
 }
 
 /** Long, because a database may have a million files. A retry waits for the deletion that is already running. */
@@ -32,7 +32,7 @@ export class NodeFolders {
       return await this.bus.ask(nodeAskSubject(node), ask);
     } catch (error) {
       if (!(error instanceof NoResponderError || error instanceof AskTimeoutError)) throw error;
-      throw new NodeAwayError(`node ${JSON.stringify(node)} does not answer`);
+      throw new NodeAwayError(`node ${JSON.stringify(node)} is not responding`);
     }
   }
 }

@@ -24,7 +24,7 @@ export async function openNodeStream(bus: Pick<Bus, 'openStream'>, node: string,
     return await bus.openStream(nodeStreamSubject(node), open);
   } catch (error) {
     if (error instanceof NoResponderError || error instanceof AskTimeoutError)
-      throw new InternalError(`error dialing backend: node ${node} can't be reached`);
+      throw new InternalError(`error dialing backend: node ${node} is unreachable`);
     throw error;
   }
 }

@@ -139,7 +139,7 @@ function answerOf(socket: Duplex, key: string, call: HttpsCall, signal: AbortSig
       let size = 0;
       response.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > answerBytesMax) sent.destroy(new Error(`the answer is longer than ${answerBytesMax} bytes`));
+        if (size > answerBytesMax) sent.destroy(new Error(`the response is larger than ${answerBytesMax} bytes`));
         else chunks.push(chunk);
       });
       response.on('error', reject);

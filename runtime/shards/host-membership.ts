@@ -171,7 +171,7 @@ export class HostMembership {
       if (!this.#storeFailed)
         this.dependencies.logger.warn(
           { host: this.host, error: (error as Error).message },
-          'the host lease is not renewed',
+          'failed to renew the host lease',
         );
       this.#storeFailed = true;
       this.#scheduleTick(limits.lookIntervalMs);
@@ -265,7 +265,7 @@ export class HostMembership {
     this.#isWithdrawn = true;
     this.dependencies.logger.warn(
       { host: this.host },
-      'the host lease is given up, since the bus is out of reach for us alone',
+      'releasing the host lease because only this host cannot reach the bus',
     );
     this.#drop();
     await this.dependencies.leases.release(incarnation).catch(() => {}); // If this fails, the lease expires anyway.
@@ -285,7 +285,7 @@ export class HostMembership {
     }
     if (this.#isStopped) return;
     this.#leasesLost++;
-    this.dependencies.logger.warn({ host: this.host }, 'the host lease has ended: all shards are dropped');
+    this.dependencies.logger.warn({ host: this.host }, 'the host lease expired; dropping all shards');
     this.#drop();
     await this.#acquireLease();
   }

@@ -14,7 +14,7 @@ export class MemoryHostLeases implements HostLeases {
   constructor(private readonly clock: Clock) {}
 
   async acquire(incarnation: string, ttlMs: number): Promise<void> {
-    if (this.#expiresMs.has(incarnation)) throw new Error(`the incarnation ${incarnation} has been used`);
+    if (this.#expiresMs.has(incarnation)) throw new Error(`incarnation ${incarnation} has already been used`);
     this.#expiresMs.set(incarnation, this.clock.monotonic() + ttlMs);
   }
 

@@ -87,7 +87,7 @@ export class RedisHostLeases implements HostLeases {
 
   async acquire(incarnation: string, ttlMs: number): Promise<void> {
     const [acquired] = await this.link.run(ACQUIRE, clusterTag(this.cluster), [incarnation, ttlMs, REMEMBERED_MS]);
-    if (acquired !== 1) throw new Error(`the incarnation ${incarnation} has been used`);
+    if (acquired !== 1) throw new Error(`incarnation ${incarnation} has already been used`);
     this.#leaseMaxMs = Math.max(this.#leaseMaxMs, 2 * ttlMs);
   }
 

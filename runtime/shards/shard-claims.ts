@@ -146,7 +146,7 @@ export class ShardClaims {
     this.#raiseDue ||= error instanceof RaiseNeededError;
     this.#isDue = isRaiseMissing && this.#mayRaise();
     if (isRaiseMissing) return;
-    this.dependencies.logger.warn({ error: error.message }, 'shards could not be claimed, will be tried again');
+    this.dependencies.logger.warn({ error: error.message }, 'failed to claim shards; retrying');
     this.#startGracePeriod();
     this.#retryTimer?.cancel();
     this.#retryTimer = this.dependencies.clock.after(limits.lookIntervalMs, () => this.requestRound());
@@ -292,7 +292,7 @@ export class ShardClaims {
       for (const [slot, token] of granted) shards.markLost(type, slot, token, 'unknown');
       throw error;
     }
-    this.dependencies.logger.debug({ type, slots: granted.size }, 'shards are claimed, and served');
+    this.dependencies.logger.debug({ type, slots: granted.size }, 'claimed shards');
     for (const listener of this.#onServed) listener(type, [...granted.keys()]);
   }
 
@@ -317,7 +317,7 @@ export class ShardClaims {
     const { store, shards, membership } = this.dependencies;
     const types = [...this.#servers.keys()];
     await store.raise(types, membership.seenGeneration);
-    this.dependencies.logger.debug({ host: membership.host }, 'the store generation of all types is raised');
+    this.dependencies.logger.debug({ host: membership.host }, 'bumped the store generation of all types');
     this.#raiseDue = false;
     this.#raisedMs = this.dependencies.clock.monotonic();
     const newest = await store.newest(types);

@@ -88,7 +88,7 @@ export class ShardHandovers {
       const released: Released = { kind: 'released', host: membership.host, shards: due };
       bus.publish(hostsSubject, released);
     } catch (error) {
-      this.dependencies.logger.warn({ error: (error as Error).message }, 'shards could not be given back');
+      this.dependencies.logger.warn({ error: (error as Error).message }, 'failed to release shards');
     } finally {
       for (const shard of due) this.#leaving.delete(nameOf(shard));
     }

@@ -29,13 +29,13 @@ export async function copyStore(from: Source, to: Target, rewrite: Rewrite): Pro
       const { key } = snapshot;
       const slot = slotOf(type, key);
       const [bytes, token] = [rewrite(type, snapshot), tokens.get(slot)];
-      if (!token) throw new Error(`the store refuses ${type}#${slot}`);
+      if (!token) throw new Error(`failed to claim ${type}#${slot} in the target store`);
       return bytes ? [{ slot, token, key, expected: 0, write: { kind: 'put', bytes } }] : [];
     };
     for await (const page of from.load(type))
       for (const batch of batchesOf(page.flatMap(entryOf))) {
         const refused = (await to.commit(type, batch)).find(({ kind }) => kind !== 'committed');
-        if (refused) throw new Error(`the store refuses ${type}: ${refused.kind}`);
+        if (refused) throw new Error(`failed to write ${type} to the target store: ${refused.kind}`);
         count += batch.length;
       }
     await to.release(type, slots, INCARNATION);

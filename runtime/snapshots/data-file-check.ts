@@ -74,7 +74,7 @@ class DataFile {
     if (!first) throw this.#foreignError();
     this.#pageSize = first.pageSize;
     const second = this.#readMeta(first.pageSize, true);
-    if (!second) throw this.#damagedError('its second meta page is not one');
+    if (!second) throw this.#damagedError('the second meta page is invalid');
     const flushed = this.#readMeta(first.pageSize / 2, false);
     return pick(pick(first, second), flushed);
   }
@@ -102,7 +102,7 @@ class DataFile {
   #walk(number: number, depth: number): void {
     const page = this.#page(number);
     const flags = page.readUInt16LE(18);
-    if (depth > DEPTH_MAX) throw this.#damagedError('its tree has no end');
+    if (depth > DEPTH_MAX) throw this.#damagedError('the page tree has a cycle or is too deep');
     if (flags & LEAF) return;
     for (const node of this.#nodes(page)) {
       if (this.#leaves > LEAVES_MAX) return;
@@ -112,20 +112,20 @@ class DataFile {
 
   /** Reads and validates a branch or leaf page. */
   #page(number: number): Buffer {
-    if (number < 2 || number > this.#lastPage) throw this.#damagedError(`a page names page ${number}`);
+    if (number < 2 || number > this.#lastPage) throw this.#damagedError(`a page refers to invalid page ${number}`);
     const page = this.#bytes(number * this.#pageSize, this.#pageSize);
-    if (page.length < this.#pageSize) throw this.#damagedError('it is cut short');
+    if (page.length < this.#pageSize) throw this.#damagedError('the file is truncated');
     const flags = page.readUInt16LE(18);
     const [lower, upper] = [page.readUInt16LE(20), page.readUInt16LE(22)];
     const isTree = (flags & (BRANCH | LEAF)) !== 0 && (flags & META) === 0;
     const bounds = lower <= upper && upper <= this.#pageSize - PAGE_HEADER && lower % 2 === 0;
     if (Number(page.readBigUInt64LE(0)) !== number || !isTree || !bounds) {
-      throw this.#damagedError(`page ${number} is not what it should be`);
+      throw this.#damagedError(`page ${number} is invalid`);
     }
     if (flags & LEAF) this.#leaves++;
     for (let i = 0; i < lower; i += 2) {
       const node = page.readUInt16LE(PAGE_HEADER + i) + PAGE_HEADER;
-      if (node + 8 > this.#pageSize) throw this.#damagedError(`page ${number} is not what it should be`);
+      if (node + 8 > this.#pageSize) throw this.#damagedError(`page ${number} is invalid`);
       if (flags & LEAF && page.readUInt16LE(node + 4) & BIG_VALUE) this.#checkBigValue(page, node);
     }
     return page;
@@ -136,12 +136,13 @@ class DataFile {
     const at = node + 8 + page.readUInt16LE(node + 6);
     const number = at + 8 <= page.length ? pageNumber(page, at) : -1;
     const pages = Math.ceil((PAGE_HEADER + page.readUInt32LE(node)) / this.#pageSize);
-    if (number < 2 || number + pages - 1 > this.#lastPage) throw this.#damagedError(`a value names page ${number}`);
-    if ((number + pages) * this.#pageSize > this.#bytesInFile) throw this.#damagedError('it is cut short');
+    if (number < 2 || number + pages - 1 > this.#lastPage)
+      throw this.#damagedError(`a value refers to invalid page ${number}`);
+    if ((number + pages) * this.#pageSize > this.#bytesInFile) throw this.#damagedError('the file is truncated');
     if (this.#values++ >= VALUES_MAX) return;
     const header = this.#bytes(number * this.#pageSize, PAGE_HEADER);
     if (Number(header.readBigUInt64LE(0)) !== number || !(header.readUInt16LE(18) & OVERFLOW)) {
-      throw this.#damagedError(`page ${number} is not what it should be`);
+      throw this.#damagedError(`page ${number} is invalid`);
     }
   }
 
@@ -156,7 +157,7 @@ class DataFile {
     if (roots[1] === undefined || roots[1] === NO_ROOT) throw this.#foreignError();
     let page = this.#page(Number(roots[1]));
     for (let depth = 0; !(page.readUInt16LE(18) & LEAF); depth++) {
-      if (depth > DEPTH_MAX) throw this.#damagedError('its tree has no end');
+      if (depth > DEPTH_MAX) throw this.#damagedError('the page tree has a cycle or is too deep');
       page = this.#page(childOf(page, this.#nodes(page)[0] ?? PAGE_HEADER));
     }
     const node = this.#nodes(page)[0];
@@ -175,13 +176,13 @@ class DataFile {
 
   #foreignError(): StoreUnusableError {
     return new StoreUnusableError(
-      `${this.path} is not a Troupe data file: move it away, or choose another folder with --data`,
+      `${this.path} is not a Troupe data file: move it away, or choose another directory with --data`,
     );
   }
 
   #damagedError(why: string): StoreUnusableError {
     return new StoreUnusableError(
-      `${this.path} is damaged (${why}): restore a backup, or choose another folder with --data`,
+      `${this.path} is damaged (${why}): restore a backup, or choose another directory with --data`,
     );
   }
 }

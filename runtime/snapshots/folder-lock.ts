@@ -20,11 +20,11 @@ export async function lockFolder(folder: string): Promise<FolderLock> {
   try {
     lock = await lockBySqlite(path);
   } catch (error) {
-    throw new StoreUnusableError(`${path} can't be locked: ${error instanceof Error ? error.message : String(error)}`);
+    throw new StoreUnusableError(`failed to lock ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
   if (lock === 'taken')
     throw new StoreUnusableError(
-      `${folder} is in use by another process${holder(path)}: stop it first, or choose another folder with --data`,
+      `${folder} is in use by another process${holder(path)}: stop it first, or choose another directory with --data`,
     );
   writeFileSync(`${path}.pid`, `${process.pid}\n`);
   return lock;

@@ -71,7 +71,7 @@ function prepareFolder(directory: string): string {
   try {
     makeFolder(directory, 0o700);
   } catch (error) {
-    throw new StoreUnusableError(`${directory} can't be the data folder: ${(error as Error).message}`);
+    throw new StoreUnusableError(`cannot use ${directory} as the data directory: ${(error as Error).message}`);
   }
   const folder = realpathSync(directory);
   refuseUnsafeFileSystem(folder);
@@ -84,7 +84,7 @@ function refuseFullDisk(folder: string, freeMin: number): void {
   const { bavail, bsize } = statfsSync(folder);
   if (bavail * bsize >= freeMin) return;
   throw new StoreUnusableError(
-    `the disk of ${folder} has ${megabytes(bavail * bsize)} MB left, and a start needs ${megabytes(freeMin)} MB there: free some, or choose another folder with --data`,
+    `the disk of ${folder} has ${megabytes(bavail * bsize)} MB free, but starting requires ${megabytes(freeMin)} MB: free some space, or choose another directory with --data`,
   );
 }
 
@@ -92,12 +92,12 @@ function refuseFormat(path: string, value: Buffer): void {
   const [, found] = /^troupe (\d+)$/.exec(value.toString('latin1')) ?? [];
   if (found === undefined) {
     throw new StoreUnusableError(
-      `${path} is not a Troupe data file: move it away, or choose another folder with --data`,
+      `${path} is not a Troupe data file: move it away, or choose another directory with --data`,
     );
   }
   if (Number(found) > FORMAT) {
     throw new StoreUnusableError(
-      `${path} has format ${found}, and this version of Troupe knows formats up to ${FORMAT}: start the newer version that wrote it`,
+      `${path} has storage format ${found}, but this version of Troupe supports formats only up to ${FORMAT}: start the newer version that wrote it`,
     );
   }
 }

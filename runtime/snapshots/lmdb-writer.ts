@@ -46,7 +46,9 @@ export class LmdbWriter {
     const flushed = this.waitForFlush ? this.db.flushed : committed;
     Promise.all([committed, flushed]).then(
       ([held]) =>
-        held ? this.#handleFlushed(transaction) : this.#fail(new Error('another process has opened the data folder')),
+        held
+          ? this.#handleFlushed(transaction)
+          : this.#fail(new Error('another process has opened the data directory')),
       async (error: Error) => this.#fail(await causeOf(error)),
     );
   }
@@ -65,7 +67,7 @@ export class LmdbWriter {
   #fail(error: Error): void {
     if (this.#fatal) return;
     this.#fatal = error;
-    const unknown = new UnknownOutcomeError(`the store's disk failed: ${error.message}`);
+    const unknown = new UnknownOutcomeError(`failed to write to the store's disk: ${error.message}`);
     for (const { failed, waiters } of this.#inFlight.splice(0)) {
       failed(unknown);
       for (const resolve of waiters) resolve();

@@ -57,7 +57,7 @@ export function encodeRow(accepted: readonly Accepted[], atMs: number, take: (by
   }
   const row = take(bytesMax);
   const first = accepted[0]?.log;
-  assert(first, 'a row has entries');
+  assert(first, 'a log row must have entries');
   row.writeUInt32LE(VERSION, 0);
   row.writeUInt32LE(accepted.length, 4);
   row.writeDoubleLE(atMs, 8);
@@ -86,7 +86,7 @@ function encodeEntry(row: Buffer, start: number, { log, slot }: Accepted, meta: 
 
 /** Throws if the bytes are not a row of a known version. */
 export function rowHeader(row: Buffer): RowHeader {
-  assert(row.length >= ROW_HEADER && row.readUInt32LE(0) === VERSION, 'a damaged row of the log');
+  assert(row.length >= ROW_HEADER && row.readUInt32LE(0) === VERSION, 'damaged log row');
   return {
     count: row.readUInt32LE(4),
     atMs: row.readDoubleLE(8),
@@ -110,21 +110,21 @@ export function rowEntries(row: Buffer): RowEntry[] {
 /** Returns the entry for a revision, which must be in the row, without decoding the others. */
 export function rowEntry(row: Buffer, revision: number): RowEntry {
   const { count, first } = rowHeader(row);
-  assert(revision >= first && revision < first + count, 'a revision of another row of the log');
+  assert(revision >= first && revision < first + count, 'the revision is not in this log row');
   let at = ROW_HEADER;
   for (let i = first; i < revision; i++) at = endOfEntry(row, at);
   return entryAt(row, at, revision);
 }
 
 function endOfEntry(row: Buffer, at: number): number {
-  assert(at + ENTRY_HEADER <= row.length, 'a damaged row of the log');
+  assert(at + ENTRY_HEADER <= row.length, 'damaged log row');
   const [keyLength, bodyLength] = [row.readUInt16LE(at + 3), row.readUInt32LE(at + 9)];
   const metaStart = at + ENTRY_HEADER + (keyLength === NO_KEY ? 0 : keyLength);
   return metaStart + row.readUInt32LE(at + 5) + (bodyLength === NO_BODY ? 0 : bodyLength);
 }
 
 function entryAt(row: Buffer, at: number, revision: number): RowEntry {
-  assert(at + ENTRY_HEADER <= row.length, 'a damaged row of the log');
+  assert(at + ENTRY_HEADER <= row.length, 'damaged log row');
   const keyLength = row.readUInt16LE(at + 3);
   const metaStart = at + ENTRY_HEADER + (keyLength === NO_KEY ? 0 : keyLength);
   const bodyStart = metaStart + row.readUInt32LE(at + 5);
@@ -189,7 +189,7 @@ export function encodeSnapshot({ slot, revision, storeGeneration }: SnapshotHead
 
 /** Decodes a snapshot row. The returned `bytes` are a view into it. */
 export function snapshotOf(key: string, row: Buffer): StoredSnapshot {
-  assert(row.length >= SNAPSHOT_HEADER && row.readUInt16LE(0) === VERSION, 'a damaged snapshot');
+  assert(row.length >= SNAPSHOT_HEADER && row.readUInt16LE(0) === VERSION, 'damaged snapshot');
   return {
     key,
     slot: row.readUInt16LE(2),

@@ -124,7 +124,7 @@ export class MemoryStore implements SnapshotStore {
     if (fate.effect === 'now') this.#decide(batches, false, fate.effectAfterMs, () => {});
     if (fate.effect === 'late') this.#clock.after(fate.effectAfterMs, takeEffect);
     await sleep(this.#clock, fate.answerAfterMs);
-    const error = () => new UnknownOutcomeError('the store did not answer');
+    const error = () => new UnknownOutcomeError('the store did not respond');
     return new Map([...batches.keys()].map((type) => [type, error()]));
   }
 

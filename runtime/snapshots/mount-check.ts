@@ -5,9 +5,9 @@ import { StoreUnusableError } from './snapshot-store.js';
 const UNSAFE: ReadonlyMap<string, string> = new Map([
   ['nfs', 'NFS'],
   ['nfs4', 'NFS'],
-  ['9p', '9p (a folder of Windows or of a virtual machine’s host)'],
-  ['drvfs', 'drvfs (a folder of Windows)'],
-  ['virtiofs', 'virtiofs (a folder of a virtual machine’s host)'],
+  ['9p', '9p (a directory shared by Windows or a virtual machine’s host)'],
+  ['drvfs', 'drvfs (a Windows directory)'],
+  ['virtiofs', 'virtiofs (a directory shared by a virtual machine’s host)'],
   ['cifs', 'SMB'],
   ['smb3', 'SMB'],
   ['fuse.sshfs', 'sshfs'],
@@ -43,7 +43,7 @@ export function refuseUnsafeFileSystem(directory: string): void {
   const name = UNSAFE.get(fileSystemOf(directory, mountinfo));
   if (name) {
     throw new StoreUnusableError(
-      `${directory} is on ${name}, which can't hold the data safely: choose a folder on a local disk with --data`,
+      `${directory} is on ${name}, which cannot store the data safely: choose a directory on a local disk with --data`,
     );
   }
 }

@@ -403,7 +403,7 @@ export class RedisStore implements SnapshotStore {
     };
     this.#timers[slot] = this.#clock.after(everyMs, () => {
       work()
-        .catch((error: Error) => this.#logger.debug({ reason: error.message }, 'Redis could not be looked after'))
+        .catch((error: Error) => this.#logger.debug({ reason: error.message }, 'periodic Redis maintenance failed'))
         .finally(next);
     });
   }
@@ -414,4 +414,4 @@ const ALL_BUCKETS: readonly number[] = Array.from({ length: BUCKETS }, (_, bucke
 const guardArguments = (guards: ReadonlyMap<string, string | null>): Argument[] =>
   [...guards].flatMap(([name, value]) => [name, value === null ? 0 : 1, value ?? '']);
 
-const raiseNeeded = (type: StoreType) => new RaiseNeededError(`the generation of ${type} must be raised first`);
+const raiseNeeded = (type: StoreType) => new RaiseNeededError(`the store generation of ${type} must be bumped first`);

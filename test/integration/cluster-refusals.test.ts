@@ -88,7 +88,7 @@ real('settings that can work nowhere are refused before anything is tried', asyn
       'troupe: a password in --bus is visible to every user of this machine: keep only the user name in the URL, and pass the password with --bus-password-file',
       'troupe: a password in --store is visible to every user of this machine: keep only the user name in the URL, and pass the password with --store-password-file',
       'troupe: --bus "what is this" is no URL: write nats://127.0.0.1:4222',
-      'troupe: "http://127.0.0.1" is no url of NATS: write nats://HOST:PORT or tls://HOST:PORT',
+      'troupe: "http://127.0.0.1" is not a valid NATS URL: use nats://HOST:PORT or tls://HOST:PORT',
       'troupe: no password for user troupe: use --bus-password-file or set TROUPE_BUS_PASSWORD',
       "troupe: /nowhere/at/all can't be read: ENOENT: no such file or directory, open '/nowhere/at/all'",
       'troupe: --bus-nkey-file does not contain a NATS user seed (SU…); generate one with `troupe rights`',
@@ -109,7 +109,10 @@ real('servers that are not there are waited for, and each is named while it is',
     `redis://127.0.0.1:${redisPort}`,
   );
   await host.prints(
-    new RegExp(`^Waiting: NATS at 127.0.0.1:${natsPort} can't be reached .*start it, or check host and port$`, 'm'),
+    new RegExp(
+      `^Waiting: failed to connect to NATS at 127.0.0.1:${natsPort} .*start it, or check the host and port$`,
+      'm',
+    ),
   );
   const nats = await place.nats({ port: natsPort });
   await host.prints(new RegExp(`^Waiting: .*127.0.0.1:${redisPort} .*refuses connections`, 'm'));
@@ -136,7 +139,7 @@ real('a NATS that refuses the password, the key, or carries too little is named 
   const tiny = await place.nats({ config: 'max_payload: 4096' });
   const address = `127.0.0.1:${guarded.port}`;
   const store = ['--store', 'redis://127.0.0.1:1'];
-  const refusal = `troupe: NATS at ${address} refused these credentials: check the user and the password, token or key`;
+  const refusal = `troupe: NATS at ${address} rejected the credentials: check the user and the password, token or key`;
   const wrong = ['--bus', `nats://troupe@${address}`, '--bus-password-file', place.file('s3cret')];
   const said = await Promise.all([
     place.refused('host', ...wrong, ...store),
@@ -148,7 +151,7 @@ real('a NATS that refuses the password, the key, or carries too little is named 
     refusal,
     refusal,
     refusal,
-    `troupe: NATS at 127.0.0.1:${tiny.port} carries messages of at most 4096 bytes: raise max_payload to at least 65536 (1MB is its default)`,
+    `troupe: NATS at 127.0.0.1:${tiny.port} limits messages to 4096 bytes: increase max_payload to at least 65536 (the default is 1MB)`,
   ]);
 });
 

@@ -28,7 +28,7 @@ realTest('a wrong password, and none, are refused with cause and remedy; the rig
   const address = `127.0.0.1:${server.port}`;
   for (const url of [`nats://troupe:wrong@${address}`, `nats://${address}`]) {
     const error = await t.throwsAsync(connectBus(url, { identity }), { instanceOf: BusUnusableError });
-    t.is(error.message, `NATS at ${address} refused these credentials: check the user and the password, token or key`);
+    t.is(error.message, `NATS at ${address} rejected the credentials: check the user and the password, token or key`);
     t.false(error.mayComeLater);
   }
   for (const bus of [
@@ -55,7 +55,7 @@ realTest('a NATS whose messages are too small is refused', async (t) => {
   const server = await NatsServer.start({ config: 'max_payload: 4096' });
   t.teardown(() => server.remove());
   const error = await t.throwsAsync(connectBus(server.url, { identity }), { instanceOf: BusUnusableError });
-  t.regex(error.message, /carries messages of at most 4096 bytes: raise max_payload to at least 65536/);
+  t.regex(error.message, /limits messages to 4096 bytes: increase max_payload to at least 65536/);
 });
 
 realTest('TLS where the server has none is refused', async (t) => {
@@ -64,7 +64,7 @@ realTest('TLS where the server has none is refused', async (t) => {
   const error = await t.throwsAsync(connectBus(`tls://127.0.0.1:${server.port}`, { identity }), {
     instanceOf: BusUnusableError,
   });
-  t.regex(error.message, /don't agree on TLS/);
+  t.regex(error.message, /TLS negotiation .* failed/);
 });
 
 /** With a certificate for these names. */
@@ -91,8 +91,14 @@ realTest('a server that is named by its address needs a certificate for that add
   await (await byAddress.connect('127.0.0.1')).close();
   const byName = await secured(t, ['localhost'], []);
   await (await byName.connect('localhost')).close();
-  await t.throwsAsync(byName.connect('127.0.0.1'), { instanceOf: BusUnusableError, message: /don't agree on TLS/ });
-  await t.throwsAsync(byAddress.connect('localhost'), { instanceOf: BusUnusableError, message: /don't agree on TLS/ });
+  await t.throwsAsync(byName.connect('127.0.0.1'), {
+    instanceOf: BusUnusableError,
+    message: /TLS negotiation .* failed/,
+  });
+  await t.throwsAsync(byAddress.connect('localhost'), {
+    instanceOf: BusUnusableError,
+    message: /TLS negotiation .* failed/,
+  });
 });
 
 realTest('who names several servers is not led to the addresses that they advertise', async (t) => {
@@ -140,7 +146,7 @@ test('where nothing listens, and where a name means nothing, it may come later',
   });
   t.is(
     error.message,
-    `NATS at 127.0.0.1:${port} can't be reached (connection refused): start it, or check host and port`,
+    `failed to connect to NATS at 127.0.0.1:${port} (connection refused): start it, or check the host and port`,
   );
   t.true(error.mayComeLater);
   const unknown = await t.throwsAsync(connectBus('nats://no-such-host.invalid:4222', { identity }), {
@@ -164,7 +170,7 @@ test('what listens and is no NATS is told apart, and silence does not hang', asy
   const at = (server: Server) => `nats://127.0.0.1:${(server.address() as { port: number }).port}`;
   await t.throwsAsync(connectBus(at(web!), { identity, connectTimeoutMs: 2_000 }), {
     instanceOf: BusUnusableError,
-    message: /is no NATS server/,
+    message: /is not a NATS server/,
   });
   await t.throwsAsync(connectBus(at(silent!), { identity, connectTimeoutMs: 300 }), {
     instanceOf: BusUnusableError,
@@ -172,10 +178,10 @@ test('what listens and is no NATS is told apart, and silence does not hang', asy
   });
 });
 
-test('what is no url of NATS is refused, without its password', async (t) => {
+test('what is not a valid NATS URL is refused, without its password', async (t) => {
   for (const url of ['http://u:secret@127.0.0.1:4222', 'nats://', '']) {
     const error = await t.throwsAsync(connectBus(url, { identity }), { instanceOf: BusUnusableError });
-    t.regex(error.message, /is no url of NATS/);
+    t.regex(error.message, /is not a valid NATS URL/);
     t.false(error.message.includes('secret'));
   }
   await t.throwsAsync(connectBus('nats://127.0.0.1', { identity, cluster: 'a.b' }), { message: /cluster's name/ });

@@ -171,8 +171,8 @@ realTest('a stream ends on both sides when NATS goes, and when either process go
   t.is((await toThird.closed)?.message, 'the bus was closed');
   t.is((await far[0])?.message, 'the bus was closed');
   await server.kill();
-  t.is((await toSecond.closed)?.message, 'the connection to NATS ended');
-  t.is((await far[1])?.message, 'the connection to NATS ended');
+  t.is((await toSecond.closed)?.message, 'the connection to NATS was lost');
+  t.is((await far[1])?.message, 'the connection to NATS was lost');
 });
 
 realTest('with the smallest max_payload that is accepted, objects of 3 MiB and long batches still pass', async (t) => {

@@ -126,7 +126,7 @@ realTest('a subscription that was refused comes back once the rights are correct
   t.is(trouble.length, 1, 'what is refused again is no news');
   server.reload(configOf('test.>'));
   await waitFor(() => gaps > 0, 'readers look for what they have missed');
-  t.regex(trouble.at(-1)!, /^NATS allows the subscription to test\.down\.node_a\..* now$/);
+  t.regex(trouble.at(-1)!, /^NATS now allows the subscription to test\.down\.node_a\./);
   host.publish(nodeDownSubject('node.a'), 'at last');
   await settled(host, agent);
   t.deepEqual(heard, ['at last']);
@@ -158,5 +158,5 @@ realTest('an agent cannot make a host speak where the agent may not', async (t) 
   t.deepEqual(asked, ['honest']);
   t.deepEqual(forged, []);
   t.is(host.stats().failures, 5);
-  t.true(trouble.some((message) => /where the asker may not hear/.test(message)));
+  t.true(trouble.some((message) => /not allowed to use the reply subject/.test(message)));
 });

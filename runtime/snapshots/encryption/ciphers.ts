@@ -37,7 +37,7 @@ function aescbc(key: EncryptionKey, random: Random): Cipher {
       const decipher = createDecipheriv(name, key.secret, ciphertext.subarray(0, IV_BYTES));
       const plaintext = Buffer.concat([decipher.update(ciphertext.subarray(IV_BYTES)), decipher.final()]);
       if (!KEY_CHECK_PREFIX.equals(plaintext.subarray(0, KEY_CHECK_PREFIX.length)))
-        throw new Error('another key sealed it');
+        throw new Error('the data was encrypted with a different key');
       return plaintext.subarray(KEY_CHECK_PREFIX.length);
     },
   };
@@ -99,7 +99,7 @@ async function secretbox({ secret }: EncryptionKey, random: Random): Promise<Cip
         plain(ciphertext.subarray(0, nonceLength)),
         secret,
       );
-      if (!plaintext) throw new Error('another key sealed it');
+      if (!plaintext) throw new Error('the data was encrypted with a different key');
       return plaintext;
     },
   };

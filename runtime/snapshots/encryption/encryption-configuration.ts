@@ -47,7 +47,7 @@ export function encryptionConfiguration(document: unknown): readonly EncryptionR
   const { apiVersion, kind } = fields;
   // The second form appeared in older Kubernetes documentation.
   const isKnown = (apiVersion === API_VERSION && kind === KIND) || (apiVersion === 'v1' && kind === 'EncryptionConfig');
-  if (!isKnown) errors.add('kind', `it must be a ${KIND} of ${API_VERSION}`);
+  if (!isKnown) errors.add('kind', `must be ${KIND} with apiVersion ${API_VERSION}`);
   const resources = errors.list(fields['resources'], 'resources');
   if (resources.length === 0) errors.add('resources', 'Required value: at least one resources is required');
   const rules = resources.map((rule, i) => readRule(errors, rule, `resources[${i}]`));
@@ -76,7 +76,7 @@ function readProvider(errors: FieldErrors, document: unknown, path: string): Enc
   if (more.length > 0)
     errors.add(path, 'more than one provider specified in a single element, should split into different list elements');
   if (!kind) {
-    errors.add(path, `it must name a provider: ${providerKinds.join(', ')}`);
+    errors.add(path, `must specify one provider: ${providerKinds.join(', ')}`);
     return { kind: 'identity', keys: [] };
   }
   if (kind === 'identity') return { kind, keys: [] };
@@ -96,7 +96,7 @@ function readKey(errors: FieldErrors, fields: Fields, path: string, sizes: reado
   const { name, secret } = fields;
   if (typeof name !== 'string' || name === '')
     errors.add(`${path}.name`, 'Required value: name is a mandatory field for a key');
-  else if (name.length > nameLengthMax) errors.add(`${path}.name`, `it must have at most ${nameLengthMax} characters`);
+  else if (name.length > nameLengthMax) errors.add(`${path}.name`, `must have at most ${nameLengthMax} characters`);
   if (typeof secret !== 'string' || secret === '') {
     errors.add(`${path}.secret`, 'Required value: secret is a mandatory field for a key');
     return { name: '', secret: Buffer.alloc(0) };

@@ -22,7 +22,7 @@ export class FieldErrors {
   fields(value: unknown, path: string, known: readonly string[]): Readonly<Record<string, unknown>> {
     if (value === null || value === undefined) return {};
     if (typeof value !== 'object' || Array.isArray(value)) {
-      this.add(path, 'it must be an object');
+      this.add(path, 'must be an object');
       return {};
     }
     for (const name of Object.keys(value))
@@ -33,7 +33,7 @@ export class FieldErrors {
   list(value: unknown, path: string): readonly unknown[] {
     if (value === null || value === undefined) return [];
     if (Array.isArray(value)) return value;
-    this.add(path, 'it must be a list');
+    this.add(path, 'must be a list');
     return [];
   }
 

@@ -23,7 +23,7 @@ export class MissingKeyError extends Error {
     /** A description such as `the key "key1" of aesgcm`. */
     readonly key: string,
   ) {
-    super(`${context} is encrypted with ${key}, which no configuration of this process has`);
+    super(`${context} is encrypted with ${key}, which is not in this process's encryption configuration`);
   }
 }
 

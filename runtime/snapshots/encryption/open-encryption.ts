@@ -74,7 +74,7 @@ class Encryption {
   ) {}
 
   get ring(): KeyRing {
-    if (!this.#ring) throw new Error('the keys are not there yet: call start first');
+    if (!this.#ring) throw new Error('the keys are not loaded yet: call start first');
     return this.#ring;
   }
 
@@ -131,11 +131,14 @@ class Encryption {
       await this.#use(await this.#createRing(file.parse(text)));
       this.#text = text;
       this.#lastError = '';
-      logger.info({ file: file.name }, 'the encryption configuration was read anew');
+      logger.info({ file: file.name }, 'reloaded the encryption configuration');
     } catch (error) {
       const { message } = error as Error;
       if (message !== this.#lastError)
-        logger.warn({ file: file.name, error: message }, 'the encryption configuration stays as it was');
+        logger.warn(
+          { file: file.name, error: message },
+          'failed to reload the encryption configuration; keeping the current one',
+        );
       this.#lastError = message;
     }
   }
@@ -143,7 +146,7 @@ class Encryption {
   reportUnreadable({ key, message }: MissingKeyError): void {
     if (this.#reportedKeys.has(key)) return;
     this.#reportedKeys.add(key);
-    this.ports.logger.warn({ error: message }, 'a part of the change log can not be read');
+    this.ports.logger.warn({ error: message }, 'failed to decrypt part of the change log');
   }
 
   close(): void {

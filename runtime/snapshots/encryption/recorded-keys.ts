@@ -66,9 +66,9 @@ class UnreadableObjects {
   describe(fileName: string | undefined): string {
     const rest = this.count > namedMax ? ` and ${this.count - namedMax} more` : '';
     const remedy = fileName
-      ? `add it, as it was, to the providers in ${fileName}`
-      : 'start with --encryption-config FILE, where FILE has that key';
-    return `${this.#first.join(', ')}${rest} can't be read without ${[...this.#keys].join(' and ')}: ${remedy}`;
+      ? `add the original key back to the providers in ${fileName}`
+      : 'start with --encryption-config FILE, where FILE contains that key';
+    return `cannot decrypt ${this.#first.join(', ')}${rest} without ${[...this.#keys].join(' and ')}: ${remedy}`;
   }
 }
 

@@ -32,7 +32,7 @@ export class ClusterFormat {
   async inUse(): Promise<number> {
     const format = await this.link.call('HGET', `${clusterTag(this.cluster)}:cluster`, 'format');
     if (format !== null) return Number(format);
-    throw new StoreUnusableError(`${this.link.where} holds no cluster ${this.cluster}: check --cluster`);
+    throw new StoreUnusableError(`${this.link.where} has no cluster named ${this.cluster}: check --cluster`);
   }
 
   /** Lists the connected hosts and gateways. Throws StoreUnusableError if the Redis user may not list clients. */
@@ -40,7 +40,7 @@ export class ClusterFormat {
     const queryClients = async (what: string) => String(await this.link.call('CLIENT', what));
     const [own, all] = await Promise.all([queryClients('INFO'), queryClients('LIST')]).catch((error: Error) => {
       throw new StoreUnusableError(
-        `${this.link.where} doesn't list its clients (${error.message}): name its administrator, as in --store redis://troupe.admin@HOST`,
+        `failed to list the clients of ${this.link.where} (${error.message}): connect as its admin user, as in --store redis://troupe.admin@HOST`,
       );
     });
     return parseStoreClients(all, this.cluster, / db=(\d+) /.exec(own)?.[1] ?? '0');

@@ -47,7 +47,7 @@ export async function readOrCreateClusterRecord(
   if (found) return validateRecord(link, cluster, found, wanted);
   if (!mayCreate) {
     throw new StoreUnusableError(
-      `${link.where} holds no cluster ${cluster} yet: start a host, or check --cluster`,
+      `${link.where} has no cluster named ${cluster} yet: start a host, or check --cluster`,
       true,
     );
   }
@@ -67,7 +67,7 @@ export async function assertSameCluster(link: RedisLink, cluster: string, origin
   const found = await link.call('HGET', `${clusterTag(cluster)}:cluster`, 'birth');
   if (found === originRunId) return;
   throw new StoreAwayError(
-    `${link.where} holds ${found === null ? 'no' : 'another'} cluster ${cluster} now: restore a backup, or lead the address back to the right server`,
+    `${link.where} now has ${found === null ? 'no' : 'a different'} cluster named ${cluster}: restore a backup, or point the address back at the right server`,
   );
 }
 
@@ -92,7 +92,7 @@ function validateRecord(link: RedisLink, cluster: string, fields: Fields, wanted
   if (why !== undefined) throw new StoreUnusableError(`${link.where}: cluster ${cluster} ${why}`);
   if (slots !== wanted) {
     throw new StoreUnusableError(
-      `${link.where}: cluster ${cluster} was founded with slots ${slots}, and this host is configured with ${wanted}: they never change, so start the version with the former`,
+      `${link.where}: cluster ${cluster} was created with slots ${slots}, but this host is configured with ${wanted}: slot counts cannot change, so start a version that uses the original ones`,
     );
   }
   return { originRunId };
@@ -116,12 +116,12 @@ async function findAnyKey(link: RedisLink, cluster: string): Promise<string | un
 /** The error for a server that has only lease keys, which running hosts recreate even after all data is lost. */
 const lostClusterError = (link: RedisLink, cluster: string) =>
   new StoreUnusableError(
-    `${link.where} has lost cluster ${cluster} and knows only its hosts: restore a backup, or lead the address back to the right server; to begin anew, stop all hosts and DEL ${clusterTag(cluster)}:hosts`,
+    `${link.where} has lost the data of cluster ${cluster} except its list of hosts: restore a backup, or point the address back at the right server; to start over, stop all hosts and run DEL ${clusterTag(cluster)}:hosts`,
   );
 
 const foreignDataError = (link: RedisLink, key: string) =>
   new StoreUnusableError(
-    `${link.where} holds ${key}, which Troupe didn't write: choose another cluster name with --cluster, or another database`,
+    `${link.where} contains the key ${key}, which Troupe did not write: choose another cluster name with --cluster, or another database`,
   );
 
 const canonical = (slots: SlotsOfTypes): string =>

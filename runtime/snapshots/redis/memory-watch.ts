@@ -30,7 +30,7 @@ export class MemoryWatch {
     const policyProblem =
       policy === 'noeviction' ? undefined : `its maxmemory-policy is now ${policy}: set \`noeviction\``;
     if (policyProblem !== undefined && policyProblem !== this.#policyProblem)
-      this.logger.error({ reason: policyProblem }, 'Redis may drop objects');
+      this.logger.error({ reason: policyProblem }, 'Redis may evict objects');
     this.#policyProblem = policyProblem;
   }
 
@@ -44,7 +44,7 @@ export class MemoryWatch {
   /** Throws StoreAwayError while the server has an eviction policy that could drop data. */
   assertWritable(): void {
     if (this.#policyProblem !== undefined)
-      throw new StoreAwayError(`Redis can't be written to: ${this.#policyProblem}`);
+      throw new StoreAwayError(`refusing to write to Redis: ${this.#policyProblem}`);
   }
 
   /** Logs that a write was rejected, at most once per type every ten seconds. */
@@ -54,7 +54,7 @@ export class MemoryWatch {
     this.#loggedAtMs.set(type, nowMs);
     this.logger.error(
       { type },
-      `Redis has used 90 % of its maxmemory: creates and growing updates of ${type} are refused; delete objects, or raise maxmemory`,
+      `Redis has used 90 % of its maxmemory: creates and growing updates of ${type} are rejected; delete objects, or increase maxmemory`,
     );
   }
 }

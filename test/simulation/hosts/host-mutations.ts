@@ -41,8 +41,8 @@ export const hostMutations: readonly Mutation[] = [
   {
     name: 'a commit whose answer was lost is told as failed',
     module: 'runtime/host/resource-host.js',
-    find: 'new AnswerLostError(`${ask.address}: the store did not answer`)',
-    replace: "new ServiceUnavailableError('the store did not answer')",
+    find: 'new AnswerLostError(`${ask.address}: the store did not respond`)',
+    replace: "new ServiceUnavailableError('the store did not respond')",
   },
   {
     name: 'an answer that the pause of its host has overtaken is told as not begun',

@@ -21,13 +21,13 @@ test('whoever writes an Ingress hears what of it is not served', async (t) => {
     return warnings;
   };
   t.deepEqual(await warningsOf(anIngress('a')), [
-    'nothing serves this Ingress: it names no IngressClass, and none is the default',
+    'no controller serves this Ingress: it specifies no IngressClass, and there is no default class',
   ]);
   await client.create('ingressclasses.networking.k8s.io', edgeClass(true));
   t.deepEqual(await warningsOf(anIngress('b')), [
     'annotation nginx.ingress.kubernetes.io/server-snippet is not supported (docs/ingress-nginx.md)',
   ]);
   t.deepEqual(await warningsOf(anIngress('c', 'nginx')), [
-    'nothing serves this Ingress: there is no IngressClass "nginx"',
+    'no controller serves this Ingress: IngressClass "nginx" does not exist',
   ]);
 });

@@ -108,7 +108,8 @@ export class DataKeys {
       this.#lastError = '';
     } catch (error) {
       const { message } = error as Error;
-      if (message !== this.#lastError) logger.warn({ error: message }, 'the keys of a key service stay as they were');
+      if (message !== this.#lastError)
+        logger.warn({ error: message }, 'failed to refresh keys from the KMS plugin; keeping the current keys');
       this.#lastError = message;
     }
   }
@@ -138,7 +139,10 @@ export class DataKeys {
       return Buffer.from(await this.service.decrypt(toCiphertext(stored)));
     } catch (error) {
       if (!(await this.dependencies.store.getRecord(this.#recordAt(this.#read + 1)))) throw error;
-      this.dependencies.logger.warn({ error: (error as Error).message }, 'an old key can not be opened');
+      this.dependencies.logger.warn(
+        { error: (error as Error).message },
+        'failed to decrypt an old data encryption key',
+      );
       return undefined;
     }
   }

@@ -16,16 +16,17 @@ export class GrpcKeyService implements KeyService {
 
   async currentKeyId(): Promise<string> {
     const { version, health, keyId } = await this.#call(status, {});
-    if (version !== 'v2' && version !== 'v2beta1') throw this.#error(`it speaks ${version || 'no version'}, not v2`);
-    if (health !== 'ok') throw this.#error(`it says that it is not well: ${health ?? ''}`);
-    if (!keyId) throw this.#error('it names no key');
+    if (version !== 'v2' && version !== 'v2beta1')
+      throw this.#error(`it reports ${version || 'no version'}, but v2 is required`);
+    if (health !== 'ok') throw this.#error(`it reports that it is unhealthy: ${health ?? ''}`);
+    if (!keyId) throw this.#error('it returned no key ID');
     return keyId;
   }
 
   async encrypt(clear: Uint8Array): Promise<KmsCiphertext> {
     const request = { clear: Buffer.from(clear), uid: this.ports.random.uuid() };
     const { ciphertext, keyId, annotations = {} } = await this.#call(encrypt, request);
-    if (!ciphertext?.length || !keyId) throw this.#error('it has encrypted nothing');
+    if (!ciphertext?.length || !keyId) throw this.#error('it returned no ciphertext');
     return { ciphertext, keyId, annotations };
   }
 
@@ -40,7 +41,7 @@ export class GrpcKeyService implements KeyService {
   }
 
   #error(why: string): Error {
-    return new Error(`the key service ${JSON.stringify(this.config.name)} at ${this.config.socket} fails: ${why}`);
+    return new Error(`KMS plugin ${JSON.stringify(this.config.name)} at ${this.config.socket} failed: ${why}`);
   }
 
   /** Opens a new connection for each call, because calls are rare. */
@@ -51,7 +52,7 @@ export class GrpcKeyService implements KeyService {
       return await client.call(method, request, timeoutMs);
     } catch (error) {
       if (!(error instanceof GrpcError)) throw this.#error((error as Error).message);
-      throw this.#error(error.code === grpcCode.deadlineExceeded ? 'it is silent' : error.description);
+      throw this.#error(error.code === grpcCode.deadlineExceeded ? 'the request timed out' : error.description);
     } finally {
       client.close();
     }

@@ -18,7 +18,7 @@ export function parseKeyServiceConfig(errors: FieldErrors, document: unknown, pa
     errors.add(`${path}.name`, 'Required value: a name without ":" and "/" is mandatory for a provider');
   const socket = typeof endpoint === 'string' ? /^unix:\/\/(.+)$/.exec(endpoint)?.[1] : undefined;
   if (socket === undefined)
-    errors.add(`${path}.endpoint`, 'Invalid value: it must be a Unix socket, such as unix:///var/run/kms.sock');
+    errors.add(`${path}.endpoint`, 'Invalid value: must be a Unix socket, such as unix:///var/run/kms.sock');
   const duration = parseDuration(String(timeout));
   if (!duration || duration.nanos <= 0n) errors.add(`${path}.timeout`, 'Invalid value: should be a positive duration');
   return { name: String(name), socket: socket ?? '', timeoutMs: Number((duration?.nanos ?? 0n) / 1_000_000n) };

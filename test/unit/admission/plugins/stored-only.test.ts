@@ -21,7 +21,7 @@ test('whoever makes a network policy is warned once where it holds nothing back,
   const made = await api.request('POST', path, policy);
   t.deepEqual(
     [made.status, made.headers['warning']],
-    [201, ['299 - "network policies hold nothing back at node b (docs/network.md)"']],
+    [201, ['299 - "network policies are not enforced on node b (docs/guides/network-policies.md)"']],
   );
   const changed = await api.request('PUT', `${path}/deny-all`, policy);
   t.deepEqual([changed.status, changed.headers['warning']], [200, undefined]);

@@ -36,16 +36,16 @@ test('an end whose peer vanished finds out', async (t) => {
   const { clock, near, far, cut } = pair();
   cut.isCut = true;
   clock.jump(5 * natsLimits.keepAliveMs);
-  t.is((await near.closed)?.message, 'the other end of the stream is gone');
-  t.is((await far.closed)?.message, 'the other end of the stream is gone');
-  await t.throwsAsync(near.write(1, Buffer.from('x')), { message: 'the other end of the stream is gone' });
+  t.is((await near.closed)?.message, 'the remote side of the stream is gone');
+  t.is((await far.closed)?.message, 'the remote side of the stream is gone');
+  await t.throwsAsync(near.write(1, Buffer.from('x')), { message: 'the remote side of the stream is gone' });
 });
 
 test('a lost frame ends the stream on both sides instead of leaving a hole', async (t) => {
   const { near, far } = pair((n) => n === 1);
   for (const text of ['one', 'two', 'three']) await near.write(1, Buffer.from(text)).catch(() => {});
-  t.is((await far.closed)?.message, 'frames of the stream were lost on the bus');
-  t.is((await near.closed)?.message, 'frames of the stream were lost on the bus');
+  t.is((await far.closed)?.message, 'stream frames were lost on the bus');
+  t.is((await near.closed)?.message, 'stream frames were lost on the bus');
   const seen: string[] = [];
   for await (const { data } of far.frames) seen.push(Buffer.from(data).toString());
   t.deepEqual(seen, ['one']);
@@ -54,7 +54,7 @@ test('a lost frame ends the stream on both sides instead of leaving a hole', asy
 test('a peer that sends without waiting is cut off', async (t) => {
   const { near, far } = pair();
   for (let n = 0; n < 200; n++) near.write(1, Buffer.alloc(natsLimits.frameBytesMax)).catch(() => {});
-  t.is((await far.closed)?.message, 'the peer sends without waiting');
+  t.is((await far.closed)?.message, 'the peer exceeded the flow control window');
 });
 
 test('a writer goes on as its reader takes frames', async (t) => {

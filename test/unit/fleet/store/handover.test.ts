@@ -9,7 +9,7 @@ test('a machine is leaving once others have taken over, and not where nobody has
   await leaveOrRevert('m1', { setLeaving, waitForTakeover: async () => {} });
   t.true(isLeaving);
   await t.throwsAsync(leaveOrRevert('m1', { setLeaving, waitForTakeover: nobody }), {
-    message: 'nobody has taken over. m1 goes on as before',
+    message: 'nobody has taken over. m1 remains in service',
   });
   t.false(isLeaving);
 });
