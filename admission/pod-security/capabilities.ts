@@ -1,8 +1,8 @@
-/** Which of root's powers containers may have. */
+/** Pod Security checks for the Linux capabilities of containers. */
 import type { Container } from '../../schemas/meta/object.js';
 import { type Check, exceptOnWindows, type Judge, listed, named, namesOf, sortedOnce } from './check.js';
 
-/** What container runtimes give anyway. */
+/** The capabilities that container runtimes grant by default. */
 const USUAL: readonly string[] = [
   'AUDIT_WRITE',
   'CHOWN',
@@ -19,7 +19,7 @@ const USUAL: readonly string[] = [
   'SYS_CHROOT',
 ];
 
-/** Undefined where all that is added is allowed. */
+/** Describes the added capabilities that are not allowed. Returns undefined if there are none. */
 function added(containers: readonly Container[], allowed: readonly string[]): string | undefined {
   const beyond = ({ securityContext }: Container) =>
     (securityContext?.capabilities?.add ?? []).filter((capability) => !allowed.includes(capability));

@@ -1,32 +1,35 @@
-/** What the checks of the Pod Security Standards are made of: https://kubernetes.io/docs/concepts/security/pod-security-standards/. Their texts are Kubernetes'. */
+/**
+ * The building blocks of the Pod Security Standards checks, whose messages match Kubernetes'. See
+ * https://kubernetes.io/docs/concepts/security/pod-security-standards/.
+ */
 import type { Container, PodSpec } from '../../schemas/meta/object.js';
 
 export interface JudgedPod {
   readonly annotations: Readonly<Record<string, string>>;
   readonly spec: PodSpec;
-  /** All of them: init containers, containers, ephemeral containers. */
+  /** Init, regular and ephemeral containers. */
   readonly containers: readonly Container[];
 }
 
 export interface Violation {
   readonly reason: string;
-  /** Who does what. */
+  /** Which containers or fields cause the violation. */
   readonly detail: string;
 }
 
 export type Judge = (pod: JudgedPod) => Violation | undefined;
 
 export interface Check {
-  /** As Kubernetes calls it: violations are told in this order. */
+  /** Kubernetes' name for the check. Violations are reported in the order of these ids. */
   readonly id: string;
   readonly level: 'baseline' | 'restricted';
-  /** The minor versions of Kubernetes from which on it judges so, ascending. */
+  /** Each implementation with the Kubernetes minor version from which it applies, in ascending order. */
   readonly since: readonly (readonly [minor: number, judge: Judge])[];
-  /** The id of a check of the level baseline that is left out where this one judges. */
+  /** The id of a baseline check that is skipped when this one applies. */
   readonly replaces?: string;
 }
 
-/** What may be set for a whole pod and for a container. */
+/** The fields of both the pod and the container security context. */
 export type SecurityContext = NonNullable<PodSpec['securityContext']> & NonNullable<Container['securityContext']>;
 
 export const counted = (one: string, count: number): string => (count === 1 ? one : `${one}s`);
@@ -38,7 +41,9 @@ export const named = (kind: 'container' | 'volume', names: readonly string[]): s
 export const namesOf = (containers: readonly Container[], isMeant: (container: Container) => boolean): string[] =>
   containers.filter(isMeant).map(({ name }) => name);
 
-/** Who has what is forbidden in its security context: the pod, containers, or both. Undefined where nobody has. */
+/**
+ * Names what sets a forbidden value in its security context: the pod, containers, or both. Undefined if nothing does.
+ */
 export function settersOf(
   { spec, containers }: JudgedPod,
   isForbidden: (context: Partial<SecurityContext>) => boolean,
@@ -50,7 +55,7 @@ export function settersOf(
   return setters.length > 0 ? setters.join(' and ') : undefined;
 }
 
-/** A value in the security contexts of a pod and its containers, sorted; each once. */
+/** The sorted, distinct values of one field across the security contexts of a pod and its containers. */
 export function valuesIn(
   { spec, containers }: JudgedPod,
   valueOf: (context: Partial<SecurityContext>) => string | undefined,
@@ -59,13 +64,13 @@ export function valuesIn(
   return sortedOnce(contexts.flatMap((context) => (context && valueOf(context)) ?? []));
 }
 
-/** The same check, but for pods that run on Windows, where its field has no meaning. */
+/** Skips the check for Windows pods, where its field has no meaning. */
 export const exceptOnWindows =
   (judge: Judge): Judge =>
   (pod) =>
     pod.spec.os?.name === 'windows' ? undefined : judge(pod);
 
-/** The same check, but for pods whose users are others on the node. */
+/** Skips the check for pods that run in their own user namespace. */
 export const exceptWithOwnUsers =
   (judge: Judge): Judge =>
   (pod) =>

@@ -1,4 +1,4 @@
-/** What pods may share with their node. */
+/** Pod Security checks for what pods share with their node. */
 import type { Container } from '../../schemas/meta/object.js';
 import { type Check, counted, type Judge, listed, named, namesOf, sortedOnce } from './check.js';
 
@@ -24,7 +24,10 @@ const hostPorts: Judge = ({ containers }) => {
   };
 };
 
-/** Where the node's own requests would go: it could be made to ask whom the pod can't reach itself. */
+/**
+ * The hosts in probes and lifecycle hooks. The node sends these requests, so they could reach hosts that the pod
+ * cannot.
+ */
 function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
   const handlers = [livenessProbe, readinessProbe, startupProbe, lifecycle?.postStart, lifecycle?.preStop];
   return handlers.flatMap((handler) => [handler?.httpGet?.host || [], handler?.tcpSocket?.host || []].flat());

@@ -1,4 +1,4 @@
-/** Where kinds have their pods or templates of pods. */
+/** Locates the pod template in each workload kind. */
 import type { KubeObject, PodTemplateSpec } from '../../schemas/meta/object.js';
 
 type Find = (object: KubeObject) => PodTemplateSpec | undefined;
@@ -24,7 +24,10 @@ type Images = readonly { readonly name: string; readonly image?: string }[];
 const areOther = (now: Images = [], before: Images = []): boolean =>
   now.length !== before.length || now.some(({ image }, i) => image !== before[i]?.image);
 
-/** Whether an update brings the pod something to judge: other images, or more containers. Nothing else that could be wrong can change. */
+/**
+ * Whether a pod update needs a new check because it changes images or adds containers. No other relevant field is
+ * mutable.
+ */
 export function isOtherPod(now: KubeObject, before: KubeObject): boolean {
   const [next, last] = [now['spec'], before['spec']];
   if (areOther(next.containers, last.containers) || areOther(next.initContainers, last.initContainers)) return true;

@@ -1,11 +1,14 @@
 /**
- * How lists and objects of built-in types merge, and the defaults that the documents name: facts of the Kubernetes API (v1.36) that no npm
- * package carries. Read by the build step only (generate.ts); at run time ask `patchSchemaOf` or the type table.
+ * The merge strategies and documented defaults of built-in types (Kubernetes v1.36), which no npm package provides.
+ * Only the build step reads them (generate.ts); at run time, use `patchSchemaOf` or the type table.
  *
- * A type is `<group>.<version>.<Type>` without the usual prefixes. A fact is a list of words:
- * `merge(name)`, `retainKeys`, `merge,retainKeys(name)`: strategic merge patch's strategy and merge key (none for lists of scalars);
- * `map(a,b)`, `list=set`, `list=atomic`: list type and keys for apply; `object=atomic`: an object that is replaced as a whole;
- * `default=<JSON>`. The field `''` stands for the type itself.
+ * A key is `<group>.<version>.<Type>` without the package prefix. The field `''` stands for the type itself. Each value
+ * is a space-separated list of:
+ * - `merge(name)`, `retainKeys`, `merge,retainKeys(name)`: the strategic merge strategy and merge key
+ *   (lists of scalars have no key).
+ * - `map(a,b)`, `list=set`, `list=atomic`: the list type and keys for server-side apply.
+ * - `object=atomic`: an object that is replaced as a whole.
+ * - `default=<JSON>`: the default value.
  */
 export const mergeFacts: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'admissionregistration.v1.MatchResources': {

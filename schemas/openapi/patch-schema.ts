@@ -1,29 +1,36 @@
-/** What a strategic merge patch must know of a type: how each field merges, and by which key its list items are the same. */
+/**
+ * The schema that a strategic merge patch needs: each field's merge strategy, and the key that identifies list items.
+ */
 import { typeNamed, type FieldShape } from './table.js';
 
 /**
- * `merge`: objects field by field, lists item by item (by `mergeKey`; lists of scalars as sets).
- * `replace`: the patch's value stands. `atomic`: the same, for a list or object that never merges.
- * `retainKeys`: an object of which only the fields that the patch names remain (`$retainKeys`); with `merge,` before it, a list of such objects.
+ * - `merge`: objects merge by field, lists by `mergeKey`, and lists of scalars as sets.
+ * - `replace`: the patch's value replaces the old one.
+ * - `atomic`: the same, for a list or object that never merges.
+ * - `retainKeys`: an object that keeps only the fields listed in the patch's `$retainKeys`.
+ * - `merge,retainKeys`: a list of such objects.
  */
 export type PatchStrategy = 'merge' | 'replace' | 'atomic' | 'retainKeys' | 'merge,retainKeys';
 
 export interface PatchField {
   strategy: PatchStrategy;
-  /** Lists of objects with a merging strategy have one; lists of scalars have none. */
+  /** Only merging lists of objects have a merge key. */
   mergeKey?: string;
-  /** The schema of the object itself, of a list's items, or of a map, whose `fieldOf` answers for any key. */
+  /** The schema of the object, of a list's items, or of a map (whose `fieldOf` accepts any key). */
   schema?: PatchSchema;
 }
 
 export interface PatchSchema {
-  /** Undefined for a field that the type doesn't have, and for a key of a map of scalars. */
+  /** Returns undefined for an unknown field, and for a key in a map of scalars. */
   fieldOf(name: string): PatchField | undefined;
 }
 
 const cache = new Map<string, PatchSchema>();
 
-/** Undefined for a type that isn't in the table. `schema` is the full definition name, `io.k8s.api.apps.v1.Deployment`. Repeatable, cached. */
+/**
+ * `schema` is a full definition name, such as `io.k8s.api.apps.v1.Deployment`. Returns undefined for an unknown type.
+ * Results are cached.
+ */
 export function patchSchemaOf(schema: string): PatchSchema | undefined {
   const known = cache.get(schema);
   if (known) return known;
@@ -45,7 +52,7 @@ function schemaBy(compute: (name: string) => PatchField | undefined): PatchSchem
       const found = known.get(name);
       if (found) return found;
       const field = compute(name);
-      if (field && known.size < 200) known.set(name, field); // A map's keys come from clients: don't grow with them.
+      if (field && known.size < 200) known.set(name, field); // Bounded, because map keys come from clients.
       return field;
     },
   };
@@ -62,7 +69,7 @@ function patchFieldOf(field: FieldShape): PatchField {
   };
 }
 
-/** Lists: of the items. Maps: one that answers the same for all keys. */
+/** For a list, the schema of its items. For a map, a schema that is the same for all keys. */
 function schemaOfValue(field: FieldShape): PatchSchema | undefined {
   const inner = field.ref ? patchSchemaOf(field.ref) : undefined;
   if (field.shape !== 'map') return inner;

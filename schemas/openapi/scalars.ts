@@ -1,4 +1,4 @@
-/** Checks of single values, and their canonical forms. Each returns the value to keep, which is nearly always the one it was given. */
+/** Validates and canonicalizes scalar values. Each check returns the value to keep, which is usually its input. */
 import { illegalBase64At } from '../go/base64.js';
 import { trimSpace } from '../go/strings.js';
 import { type Instant, parseInstant, quoteTimeText, RFC3339_MICRO } from '../go/time.js';
@@ -8,11 +8,11 @@ import { ExactNumber, isInt64 } from './exact-number.js';
 import type { ScalarType } from './table.js';
 import { wrongType, wrongValue } from './walk.js';
 
-/** Throws StructureError. `goType` is Go's name of the wanted type. */
+/** Throws StructureError. `goType` is the Go name of the expected type. */
 export type ScalarCheck = (value: unknown, goType: string) => unknown;
 
 const int32Max = 2_147_483_647;
-/** Older versions stored it rounded, to what no int64 can hold. */
+/** Older versions stored this value rounded up, to a number that overflows int64. */
 const INT64_MAX = new ExactNumber('9223372036854775807');
 const quantityCacheMax = 2_000;
 const quantities = new Map<string, string>();
@@ -47,7 +47,7 @@ export const goTypes: Readonly<Record<ScalarType, string>> = {
   jsonSchema: 'v1.JSONSchemaPropsOrBool',
 };
 
-/** What a null among list items or map values becomes. */
+/** The value that replaces a null list item or map value. */
 export const zeroValues: Readonly<Record<ScalarType, unknown>> = {
   any: null,
   string: '',
@@ -69,7 +69,7 @@ const isInt32 = (value: unknown) =>
 function checkBytes(value: unknown, goType: string): unknown {
   if (typeof value !== 'string') return wrongType(value, goType);
   if (value.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(value)) return value;
-  const text = value.replaceAll(/[\r\n]/g, ''); // Go's decoder skips line ends.
+  const text = value.replaceAll(/[\r\n]/g, ''); // Go's decoder skips line breaks.
   const at = illegalBase64At(value);
   return at === undefined ? text : wrongValue(`illegal base64 data at input byte ${at}`);
 }
@@ -85,7 +85,7 @@ function checkQuantity(value: unknown): unknown {
   return canonical;
 }
 
-/** Go's parser gives up in this order: at the form, at the suffix, at the digits. */
+/** Go's parser checks the overall form first, then the suffix, then the digits. */
 function whyNoQuantity(text: string): string {
   const parts = /^[+-]?(\d*\.?\d*)([eEinumkKMGTP]*[-+]?\d*)$/.exec(text);
   if (!text || !parts)
@@ -94,7 +94,7 @@ function whyNoQuantity(text: string): string {
   return 'unable to parse numeric part of quantity';
 }
 
-/** The last canonical time that was seen: an object's times are mostly of one second, and so are those of the next one. */
+/** The last canonical timestamp seen. Timestamps within an object, and in consecutive objects, are often the same. */
 let knownTime = '1970-01-01T00:00:00Z';
 
 function checkTime(value: unknown): unknown {
@@ -115,7 +115,7 @@ function checkMicroTime(value: unknown): unknown {
   return `${formatInUtc(instant, value).slice(0, 19)}.${String(instant.nanos / 1_000).padStart(6, '0')}Z`;
 }
 
-/** An offset can move a time out of the years 0 to 9999. No client could read the stored value, so it is refused. */
+/** An offset can move a time outside the years 0 to 9999. No client could read the stored value, so it is rejected. */
 function formatInUtc({ seconds }: Instant, value: string): string {
   const text = formatTime(seconds * 1_000);
   return /^\d/.test(text) ? text : wrongValue(`parsing time ${quoteTimeText(value)}: year out of range`);

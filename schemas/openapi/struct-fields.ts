@@ -1,6 +1,7 @@
 /**
- * Optional fields that Go's types hold as structs by value, so that every object has them, set or not. It shows in `managedFields`, where such a field never comes as a
- * whole. `metadata` is always one. Of all of v1.36 that is stable; read by the build step only (generate.ts).
+ * The optional fields that are non-pointer structs in Go, so that every object has them, set or not. This affects
+ * `managedFields`, where such a field is never added as a whole. `metadata` is always one of them. Covers all stable
+ * types of v1.36, and is read only by the build step (generate.ts).
  */
 export const structFields: Readonly<Record<string, string>> = {
   'admissionregistration.v1.MutatingAdmissionPolicy': 'spec',

@@ -1,6 +1,7 @@
 /**
- * Checks an object against its type: what Go's decoder and encoder would do to it. Unknown fields and nulls go, empty values go where Kubernetes
- * omits them, quantities and times become canonical. Nothing is allocated for an object that is as it should be.
+ * Normalizes an object as a round trip through its Go type would: removes unknown fields, nulls and the empty values
+ * that Kubernetes omits, and canonicalizes quantities and timestamps. Allocates nothing if the object is already
+ * normalized.
  */
 import type { FieldValidation } from '../messages/resource.js';
 import { ExactNumber } from './exact-number.js';
@@ -10,19 +11,27 @@ import { type FieldPlan, planOf, type TypePlan } from './type-plan.js';
 import { foundUnknown, MapKey, StructureError, startWalk, walk, wrongType } from './walk.js';
 
 export interface Structure {
-  /** The object itself if it was as it should be, else a new one that shares what is unchanged. */
+  /** The input itself if it was already normalized, otherwise a copy that shares unchanged subtrees. */
   object: unknown;
-  /** Paths of unknown fields, in the object's order, at most 100; empty with `Ignore`. They have been removed in every mode. */
+  /**
+   * The paths of up to 100 unknown fields, in the object's order; empty in `Ignore` mode. They are removed in every
+   * mode.
+   */
   unknown: string[];
-  /** The first wrong type or value, in Go's words (`json: cannot unmarshal string into …`). `object` is then the unchanged one. */
+  /**
+   * Go's message for the first wrong type or value (`json: cannot unmarshal string into …`). `object` is then the
+   * unchanged input.
+   */
   error?: string;
-  /** How many keys and texts JSON.parse put into the object; NaN if a number may have lost digits in it (see decoding/json-losses.ts). */
+  /**
+   * The number of keys and strings in the input; NaN if a number may have lost digits (see encoding/json-losses.ts).
+   */
   quoted: number;
 }
 
 const none: string[] = [];
 
-/** Changes nothing. A second check of its result finds nothing to do. Throws if the table has no such type. */
+/** Does not mutate its input, and is idempotent. Throws if the type is not in the table. */
 export function structureOf(object: unknown, schema: string, mode: FieldValidation): Structure {
   const plan = planOf(schema);
   startWalk(mode !== 'Ignore');
@@ -31,7 +40,7 @@ export function structureOf(object: unknown, schema: string, mode: FieldValidati
     return { object: checked, unknown: walk.unknown ?? none, quoted: walk.quoted };
   } catch (error) {
     if (error instanceof StructureError) return refused(object, error.message);
-    if (error instanceof RangeError) return refused(object, 'exceeded max depth'); // Some types contain themselves.
+    if (error instanceof RangeError) return refused(object, 'exceeded max depth'); // Some types are recursive.
     throw error;
   }
 }
@@ -40,11 +49,11 @@ const refused = (object: unknown, error: string): Structure => ({ object, unknow
 
 const JSON_SCHEMA = 'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps';
 
-/** Nulls don't come here. */
+/** The value must not be null. */
 const isObject = (value: unknown): value is JsonObject =>
   typeof value === 'object' && !Array.isArray(value) && !(value instanceof ExactNumber);
 
-// Each of the following returns the value to keep, which is another one if anything in it had to change; undefined for one that Kubernetes would omit.
+// Each function below returns the value to keep: a copy if anything in it changed, or undefined if Kubernetes omits it.
 
 function checkObject(value: unknown, plan: TypePlan): unknown {
   if (!isObject(value)) return wrongType(value, plan.goType);
@@ -54,7 +63,7 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
   walk.struct = plan.goName;
   let kept = object;
   let previous: FieldPlan | undefined;
-  let quoted = 0; // Counts this object's own keys and texts, most of all there is, in a variable, which is faster.
+  let quoted = 0; // A local counter is faster than `walk.quoted`.
   for (const name in object) {
     quoted++;
     const field = plan.fieldAfter(previous, name);
@@ -83,7 +92,10 @@ function checkObject(value: unknown, plan: TypePlan): unknown {
   return kept;
 }
 
-/** Built anew without what goes: deleting a property would make the object slow to read and to encode for as long as it lives. */
+/**
+ * Copies the fields before `end`. Deleting a property instead would make V8 slow at reading and encoding the object for
+ * the rest of its life.
+ */
 function fieldsBefore(end: string, object: JsonObject): JsonObject {
   const copy: JsonObject = {};
   for (const name in object) {

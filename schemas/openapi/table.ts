@@ -1,9 +1,12 @@
-/** The type table: every API type's fields, as the build step (generate.ts) wrote them. Loaded on first use; small, without descriptions. */
+/**
+ * The type table: the fields of every API type, as written by the build step (generate.ts). It is loaded on first use,
+ * and has no descriptions.
+ */
 import { loadArtefact } from './load.js';
 
 /**
- * `object` is a JSON object of a named type or (without `ref`) of anything; `any` is whatever JSON.
- * `quantity`, `intOrString`, `time`, `microTime` are Kubernetes' own scalars. `jsonSchema` is a JSON schema, or true or false in place of one.
+ * `any` is arbitrary JSON. `quantity`, `intOrString`, `time` and `microTime` are Kubernetes' own scalars. `jsonSchema`
+ * is a JSON schema or a boolean.
  */
 export type ScalarType =
   | 'string'
@@ -35,16 +38,15 @@ export interface FieldShape {
   listType?: 'atomic' | 'set' | 'map';
   listMapKeys?: readonly string[];
   mapType?: 'atomic' | 'granular';
-  /** The field is left out when it has Go's zero value ("", 0, false, an empty list or map), as Kubernetes does. */
+  /** As in Kubernetes, the field is omitted if it has Go's zero value ("", 0, false, an empty list or map). */
   dropZero?: true;
-  /** Objects have it even where nobody has set it: a struct by value (what is required is always there too). */
+  /** The field is a non-pointer struct in Go, so it is present even if unset. The same holds for required fields. */
   always?: true;
-  /** Go's name of a scalar's type where it has its own (`v1.PullPolicy`): for error messages. */
+  /** The named Go type of a scalar (`v1.PullPolicy`), for error messages. */
   goType?: string;
 }
 
 export interface TypeShape {
-  /** Absent for types that are no plain objects. */
   fields: Readonly<Record<string, FieldShape>>;
   mapType?: 'atomic';
   gvk?: { group: string; version: string; kind: string };
@@ -54,12 +56,12 @@ type TypeTable = Readonly<Record<string, TypeShape>>;
 
 let table: TypeTable | undefined;
 
-/** Is there a type with this kind beside `schema`, in the same group and version? */
+/** Whether the group and version of `schema` also have this kind. */
 export function hasSibling(schema: string, kind: string): boolean {
   return typeNamed(schema.slice(0, schema.lastIndexOf('.') + 1) + kind)?.gvk !== undefined;
 }
 
-/** Undefined for a name that is in no Kubernetes version that this table holds. */
+/** Returns undefined for an unknown definition name. */
 export function typeNamed(schema: string): TypeShape | undefined {
   table ??= JSON.parse(loadArtefact('table.json').toString()) as TypeTable;
   return Object.hasOwn(table, schema) ? table[schema] : undefined;

@@ -1,13 +1,13 @@
-/** The type table as the structural check wants it: one object of one shape per field, with all that can be known beforehand. */
+/** The type table compiled for normalization: one monomorphic object per field, with everything precomputed. */
 import { goTypes, type ScalarCheck, scalarChecks, zeroValues } from './scalars.js';
 import { type FieldShape, type ScalarType, typeNamed } from './table.js';
 
 export class TypePlan {
   readonly #fields = new Map<string, FieldPlan>();
   #first: FieldPlan | undefined;
-  /** As in `v1.Pod`. */
+  /** For example `v1.Pod`. */
   readonly goType: string;
-  /** As in `Pod`. */
+  /** For example `Pod`. */
   readonly goName: string;
 
   constructor(schema: string) {
@@ -20,8 +20,9 @@ export class TypePlan {
   }
 
   /**
-   * The field of this name, which follows `previous` in an object; undefined if the type has none. Objects of a type mostly have their fields in the order of the one before,
-   * so what came next there is tried first: it costs a tenth of a search.
+   * Looks up the field that follows `previous` in an object; undefined for an unknown field. Objects of one type
+   * usually have the same field order, so the successor from last time is tried first, at a tenth of the cost of a
+   * lookup.
    */
   fieldAfter(previous: FieldPlan | undefined, name: string): FieldPlan | undefined {
     const guess = previous === undefined ? this.#first : previous.next;
@@ -34,20 +35,20 @@ export class TypePlan {
 }
 
 export class FieldPlan {
-  /** What came after it in the last object. */
+  /** The field that followed this one in the last object. */
   next: FieldPlan | undefined = undefined;
   readonly shape: 'plain' | 'list' | 'map' | 'mapOfLists';
   /** The type of the value, of the list's items or of the map's values. */
   readonly type: ScalarType | 'object';
-  /** A plain value that any text is right for. */
+  /** The field is a plain string, for which any value is valid. */
   readonly isText: boolean;
   readonly dropZero: boolean;
-  /** Go's name of a single value's type. */
+  /** The Go type of a single value. */
   readonly goType: string;
-  /** Go's names of the field's type as a list and as a map. */
+  /** The Go types of the field as a list and as a map. */
   readonly goListType: string;
   readonly goMapType: string;
-  /** Checks a single value. Never called for an object. */
+  /** Checks a scalar value. Never called for an object. */
   readonly check: ScalarCheck;
   readonly #ref: string;
   readonly #zero: unknown;
@@ -71,13 +72,13 @@ export class FieldPlan {
     this.#zero = zeroValues[type];
   }
 
-  /** Planned at its first use, not with the type that mentions it: a type may contain itself. */
+  /** Compiled lazily, because types can be recursive. */
   get typePlan(): TypePlan {
     this.#typePlan ??= planOf(this.#ref);
     return this.#typePlan;
   }
 
-  /** What a null among items or values becomes. */
+  /** The value that replaces a null list item or map value. */
   zero(): unknown {
     return this.type === 'object' ? {} : this.#zero;
   }
@@ -85,7 +86,7 @@ export class FieldPlan {
 
 const plans = new Map<string, TypePlan>();
 
-/** Throws if the table has no such type. */
+/** Throws if the type is not in the table. */
 export function planOf(schema: string): TypePlan {
   const known = plans.get(schema);
   if (known) return known;

@@ -1,10 +1,10 @@
-/** How the values of built-in types merge and who can own them, from the type table. */
+/** The server-side apply schemas of built-in types, derived from the type table. */
 import type { Ownership, ValueSchema } from '../meta/value-schema.js';
 import { type FieldShape, type ScalarType, typeNamed } from './table.js';
 
 const types = new Map<string, ValueSchema>();
 
-/** `schema` is the full definition name. Throws for a type that isn't in the table. Repeatable, cached. */
+/** `schema` is a full definition name. Throws if the type is not in the table. Results are cached. */
 export function valueSchemaOf(schema: string): ValueSchema {
   let made = types.get(schema);
   if (!made) types.set(schema, (made = new ObjectValues(schema)));
@@ -20,7 +20,7 @@ class ObjectValues implements ValueSchema {
     const shape = typeNamed(schema);
     if (!shape) throw new Error(`no type ${schema} in the table`);
     this.ownership = shape.mapType ?? 'granular';
-    // Fields are made with their type, but the types that they are of at their first use: a type may contain itself.
+    // Fields are created eagerly, but their types lazily, because types can be recursive.
     for (const [name, field] of Object.entries(shape.fields)) this.#fields.set(name, new FieldValues(field));
   }
 
@@ -38,7 +38,7 @@ const scalars: Readonly<Partial<Record<ScalarType, ValueSchema['json']>>> = {
   double: 'number',
 };
 
-/** What lists and maps of scalars hold, and maps of lists of such. */
+/** An atomic value: a scalar in a list or map, or a list in a map. */
 const whole = (json: ValueSchema['json'], items?: ValueSchema): ValueSchema => ({
   ownership: 'atomic',
   fieldOf: () => undefined,

@@ -1,29 +1,34 @@
-/** Where a structural check is, and what it found. One walk at a time: the check is synchronous, so one place for it saves all allocation. */
+/**
+ * The position and findings of the current normalization. It is synchronous, so one shared state suffices and avoids
+ * all allocation.
+ */
 
-/** A wrong value; the message is Go's. Ends the walk. */
+/** A wrong type or value, with Go's message. Aborts the traversal. */
 export class StructureError extends Error {}
 
-/** A map's key on the way: part of an unknown field's path, but not of a type error's. */
+/** A map key in the path. It is shown in the paths of unknown fields, but not in those of type errors. */
 export class MapKey {
   constructor(readonly key: string) {}
 }
 
-const unknownMax = 100; // As Kubernetes' decoder: the rest is not reported.
+const unknownMax = 100; // The same limit as in Kubernetes' decoder.
 
-/** Written by the check itself, field by field: calls would cost more than all the rest. */
+/** The traversal writes these fields directly, because function calls would dominate its cost. */
 export const walk = {
-  /** The way to the value that is looked at; only the first `depth` steps count. */
+  /** The path to the current value. Only the first `depth` steps are valid. */
   path: [] as (string | number | MapKey)[],
   depth: 0,
-  /** Go's name of the struct whose field is looked at. */
+  /** The Go name of the struct that contains the current field. */
   struct: '',
-  /** Keys and texts seen: each of them takes two quotes in JSON. NaN once a number was seen that may have lost digits. */
+  /**
+   * The number of keys and strings seen, each of which has two quotes in JSON. NaN once a number may have lost digits.
+   */
   quoted: 0,
-  /** Paths of unknown fields; undefined where only their removal is wanted. */
+  /** The paths of unknown fields; undefined if they are only removed. */
   unknown: undefined as string[] | undefined,
 };
 
-/** `collect`: whether paths of unknown fields are wanted, or only their removal. */
+/** `collect` records the paths of unknown fields, in addition to removing them. */
 export function startWalk(collect: boolean): void {
   walk.depth = 0;
   walk.struct = '';
@@ -31,14 +36,14 @@ export function startWalk(collect: boolean): void {
   walk.unknown = collect ? [] : undefined;
 }
 
-/** A field of the struct that is looked at: the last step of the path is its own place. */
+/** Records an unknown field of the current struct. The field's name replaces the last step of the path. */
 export function foundUnknown(name: string): void {
   if (!walk.unknown || walk.unknown.length >= unknownMax) return;
   const before = pathText(walk.depth - 1);
   walk.unknown.push(before ? `${before}.${name}` : name);
 }
 
-/** As in `spec.containers[0].foo`. */
+/** For example `spec.containers[0].foo`. */
 function pathText(steps: number): string {
   let text = '';
   for (const step of walk.path.slice(0, steps)) {
@@ -48,7 +53,7 @@ function pathText(steps: number): string {
   return text;
 }
 
-/** Throws what Go's decoder says of `value` where a `goType` belongs. */
+/** Throws Go's error for decoding `value` into `goType`. */
 export function wrongType(value: unknown, goType: string): never {
   const { path, depth, struct } = walk;
   const fields = path
@@ -59,7 +64,7 @@ export function wrongType(value: unknown, goType: string): never {
   throw new StructureError(`json: cannot unmarshal ${describe(value, goType)} into Go ${where} of type ${goType}`);
 }
 
-/** Throws a message that Go's decoders give without saying where. */
+/** Throws an error that Go's decoders report without a path. */
 export function wrongValue(message: string): never {
   throw new StructureError(message);
 }

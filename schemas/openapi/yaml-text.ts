@@ -1,17 +1,18 @@
 /**
- * Writes objects as YAML that Go reads back unchanged. The package is heavy, so import this module dynamically where YAML is rare. The package itself can't be imported so:
- * in a bundle it has no named exports then.
+ * Serializes objects as YAML that Go reads back unchanged. The `yaml` package is large, so import this module
+ * dynamically where YAML is rare. Importing the package itself dynamically does not work: in the bundle, it then has no
+ * named exports.
  */
 import { Document, visit } from 'yaml';
 import { ExactNumber } from './exact-number.js';
 
-/** The package knows large numbers in this form only. */
+/** The package supports large integers only as bigints. */
 const withDigits = (_key: unknown, value: unknown): unknown =>
   value instanceof ExactNumber ? BigInt(value.digits) : value;
 
-/** What looks like a number to Go and not to the package. */
+/** Strings that Go would read as numbers, but that the package would not quote. */
 const NUMBER_OF_GO = /^[-+]?0[box]/i;
-/** Line breaks of YAML 1.1, which a text would lose. */
+/** YAML 1.1 line breaks, which an unescaped string would lose. */
 const BREAKS = /[\u0085\u2028\u2029]/g;
 
 export function yamlText(value: unknown): string {

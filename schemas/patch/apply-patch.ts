@@ -9,12 +9,12 @@ import { isJsonObject } from './json-value.js';
 import { applyMergePatch } from './merge-patch.js';
 import { applyStrategicMergePatch } from './strategic-merge.js';
 
-/** The patches without owners of fields: all but server-side apply. */
+/** All patch types except server-side apply. */
 export type PatchType = Exclude<Patch['patchType'], 'apply'>;
 
 const MANAGERS = '/metadata/managedFields';
 
-/** Could a patch read or change `metadata.managedFields`? Objects are patched without it, unless. */
+/** Whether a patch could read or change `metadata.managedFields`. If not, the object is patched without that field. */
 export function mentionsManagers({ patchType, patch }: Pick<Patch, 'patchType' | 'patch'>): boolean {
   if (!Array.isArray(patch)) return valueAt(valueAt(patch, 'metadata'), 'managedFields') !== undefined;
   const mentions = (path: unknown) =>
@@ -26,8 +26,8 @@ const valueAt = (value: unknown, name: string): unknown =>
   isJsonObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 
 /**
- * Pure: a new object that shares what didn't change, or `object` itself if nothing did. The result is neither checked, defaulted
- * nor pruned. Throws a StatusError in Kubernetes' words for a patch that is malformed or doesn't apply.
+ * Returns a new object that shares unchanged subtrees, or `object` itself if nothing changed. The result is not
+ * validated, defaulted or pruned. Throws Kubernetes' StatusError for a patch that is malformed or does not apply.
  */
 export function applyPatch(
   kind: Pick<KindDefinition, 'schema'>,

@@ -1,4 +1,4 @@
-/** JSON patch (RFC 6902). The operations see each other's results; the input is never changed. */
+/** JSON patch (RFC 6902). Each operation sees the results of earlier ones. The input is never mutated. */
 import { BadRequestError, RequestEntityTooLargeError } from '../errors.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import { api } from '../limits.js';
@@ -16,7 +16,10 @@ interface Operation {
 
 const ABSENT = Symbol('absent');
 
-/** What comes before the first slash is not looked at. Undefined where there is no slash: that names nothing inside the document. */
+/**
+ * Ignores anything before the first slash. Returns undefined if there is no slash, since that names nothing in the
+ * document.
+ */
 function pointer(path: string): string[] | undefined {
   const tokens = path.split('/').slice(1);
   return tokens.length === 0 ? undefined : tokens.map((token) => token.replaceAll('~1', '/').replaceAll('~0', '~'));
@@ -24,7 +27,7 @@ function pointer(path: string): string[] | undefined {
 
 function indexIn(list: readonly unknown[], token: string, max: number): number {
   const index = /^[+-]?\d{1,15}$/.test(token) ? Number(token) : Number.NaN;
-  const actual = index < 0 ? index + max + 1 : index; // Negative indices count from the end, as upstream's library does.
+  const actual = index < 0 ? index + max + 1 : index; // Negative indexes count from the end, as in Kubernetes' library.
   if (!(actual >= 0 && actual <= max)) {
     throw new UnprocessablePatchError(
       `Unable to access invalid index: ${token}: invalid index referenced (${list.length})`,
@@ -37,10 +40,10 @@ function childOf(parent: unknown, token: string): unknown {
   if (Array.isArray(parent)) return parent[indexIn(parent, token, parent.length - 1)];
   if (!isJsonObject(parent) || !Object.hasOwn(parent, token)) return ABSENT;
   const value = valueAt(parent, token);
-  return value === undefined ? ABSENT : value; // An object that was changed may have such fields.
+  return value === undefined ? ABSENT : value; // A modified object may have undefined properties.
 }
 
-/** Null for a field that its object doesn't have; ABSENT if there is no such object. Throws for a place that its list doesn't have. */
+/** Returns null for a missing field, and ABSENT if its parent is missing. Throws for a list index out of range. */
 function find(document: unknown, path: string): unknown {
   const tokens = pointer(path);
   const last = tokens?.pop();
@@ -62,9 +65,12 @@ function setIn(container: Container, token: string, value: unknown): void {
   else setOwn(container, token, value);
 }
 
-/** The document of one patch. Containers are copied at their first change only, so that many operations on a big one stay cheap. */
+/**
+ * The document being patched. Each container is copied only on its first change, so that many operations on a large one
+ * stay cheap.
+ */
 class PatchedDocument {
-  /** Made by this patch and referred to from one place: may be changed in place. */
+  /** Containers that this patch created and that have a single reference, so they can be mutated. */
   readonly #own = new WeakSet<object>();
   root: unknown;
 
@@ -112,7 +118,7 @@ function remove(document: PatchedDocument, operation: Pick<Operation, 'op' | 'pa
   });
 }
 
-/** Sets a field that isn't there, too. */
+/** Also sets a field that does not exist. */
 function replace(document: PatchedDocument, operation: Operation): void {
   if (operation.path !== '')
     return document.change(operation, (container, token) => setIn(container, token, operation.value));
@@ -134,7 +140,7 @@ function source(document: unknown, { op, from = '' }: Operation): unknown {
 function test(document: unknown, { path, value }: Operation): void {
   const actual = path === '' ? document : find(document, path);
   if (actual === ABSENT) throw new UnprocessablePatchError(`test operation does not apply: is missing path: ${path}`);
-  // An absent value and null are alike.
+  // An absent value equals null.
   if (deepEqual(actual, value ?? null)) return;
   throw new PatchTestError(`testing value ${path} failed: test failed`);
 }
@@ -198,7 +204,7 @@ class JsonPatcher {
     }
   }
 
-  /** A copy of its own, since containers of this patch are changed in place. */
+  /** Deep-copies the value, because this patch mutates its own containers. */
   #cloned(value: unknown): unknown {
     const json = JSON.stringify(value);
     this.#copied += json.length;
@@ -208,8 +214,8 @@ class JsonPatcher {
 }
 
 /**
- * A new object that shares what didn't change. Throws BadRequestError for a body that is no list of operations, RequestEntityTooLargeError,
- * and UnprocessablePatchError (422) for operations that don't apply.
+ * Returns a new object that shares unchanged subtrees. Throws BadRequestError if the body is not a list of operations,
+ * RequestEntityTooLargeError for too many, and UnprocessablePatchError (422) if one does not apply.
  */
 export function applyJsonPatch<T extends object>(object: T, patch: unknown): T {
   const patcher = new JsonPatcher(object);

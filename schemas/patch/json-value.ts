@@ -1,4 +1,7 @@
-/** JSON values that are never changed in place. Numbers that a double would round are objects of a class (ExactNumber), and must not be taken for the API's. */
+/**
+ * Helpers for immutable JSON values. A number that a double would round is an ExactNumber object, which must not be
+ * mistaken for a JSON object.
+ */
 
 export type JsonObject = Record<string, unknown>;
 
@@ -6,12 +9,12 @@ export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof Number);
 }
 
-/** Own properties only, so that `toString` and `__proto__` are keys like any other. */
+/** Reads own properties only, so that `toString` and `__proto__` are ordinary keys. */
 export function valueAt(object: JsonObject, key: string): unknown {
   return Object.hasOwn(object, key) ? object[key] : undefined;
 }
 
-/** Sets an own property, also where plain assignment would set the prototype. */
+/** Sets an own property, even for `__proto__`, where assignment would set the prototype. */
 export function setOwn(object: JsonObject, key: string, value: unknown): void {
   if (key === '__proto__') {
     Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
@@ -20,7 +23,7 @@ export function setOwn(object: JsonObject, key: string, value: unknown): void {
   }
 }
 
-/** Collects changes to one object and copies it only when there is one. */
+/** Collects changes to an object, copying it on the first one. */
 export class ObjectDraft {
   #copy: JsonObject | undefined;
   constructor(readonly original: JsonObject) {}
@@ -52,7 +55,7 @@ export class ObjectDraft {
   }
 }
 
-/** `next`, unless it has the very items of `previous`. */
+/** Returns `previous` if `next` has identical items, otherwise `next`. */
 export function sharedList(previous: readonly unknown[], next: readonly unknown[]): readonly unknown[] {
   return previous.length === next.length && next.every((item, index) => item === previous[index]) ? previous : next;
 }

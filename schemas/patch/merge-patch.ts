@@ -3,7 +3,7 @@ import { BadRequestError } from '../errors.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import { isJsonObject, type JsonObject, ObjectDraft, setOwn } from './json-value.js';
 
-/** Also inside lists, as Kubernetes' library does, though not of the lists' own items. */
+/** Removes null fields, including from objects in lists, as Kubernetes' library does. Null list items are kept. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withoutNulls);
   if (!isJsonObject(value)) return value;
@@ -31,7 +31,10 @@ export function goTypeOf(value: unknown): string {
   return typeof value === 'boolean' ? 'bool' : typeof value;
 }
 
-/** A new object that shares what didn't change; `object` itself if nothing did. Throws BadRequestError unless the patch is a JSON object. */
+/**
+ * Returns a new object that shares unchanged subtrees, or `object` itself if nothing changed. Throws BadRequestError
+ * unless the patch is a JSON object.
+ */
 export function applyMergePatch<T extends object>(object: T, patch: unknown): T {
   if (patch === null) return object;
   if (!isJsonObject(patch)) {

@@ -1,7 +1,10 @@
-/** What a patch that doesn't apply is answered with, as kube-apiserver does. */
+/** The errors for patches that do not apply, matching kube-apiserver's. */
 import { StatusError } from '../errors.js';
 
-/** A well-formed patch that doesn't fit the object: 422. Kubernetes hides the detail; it is kept as `cause` for logs. */
+/**
+ * A well-formed patch that does not apply to the object (422). Kubernetes hides the detail; it is kept in `cause` for
+ * logs.
+ */
 export class UnprocessablePatchError extends StatusError {
   constructor(detail: string) {
     super(422, 'Invalid', 'the server rejected our request due to an error in our request', {});
@@ -9,10 +12,10 @@ export class UnprocessablePatchError extends StatusError {
   }
 }
 
-/** A test in a JSON patch that found another value. */
+/** A `test` operation in a JSON patch failed. */
 export class PatchTestError extends UnprocessablePatchError {}
 
-/** A strategic merge patch that breaks its own rules in a way that Kubernetes answers with 500 and no reason. */
+/** An invalid strategic merge patch, for which Kubernetes returns 500 without a reason. */
 export class StrategicPatchError extends StatusError {
   constructor(message: string) {
     super(500, '', message);

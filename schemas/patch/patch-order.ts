@@ -1,4 +1,4 @@
-/** The order of a merged list: as the patch gives it, with the items that only the server has kept in their relative places. */
+/** Orders a merged list: items follow the patch's order, and server-only items keep their relative positions. */
 
 const identity = (item: unknown) => item;
 
@@ -11,15 +11,15 @@ function positions(list: readonly unknown[], keyOf: (item: unknown) => unknown):
   return result;
 }
 
-/** Stable; what isn't in `order` goes last. */
+/** A stable sort. Items that are not in `order` go last. */
 function sortedBy(items: unknown[], order: ReadonlyMap<unknown, number>, keyOf: (item: unknown) => unknown): unknown[] {
   const rank = (item: unknown) => order.get(keyOf(item)) ?? order.size;
   return items.sort((a, b) => rank(a) - rank(b));
 }
 
 /**
- * `items` with those that `patchOrder` names in its order, the others in the order of `serverOrder`, and both woven together:
- * an item that only the server has stays before a named one if it was before it on the server.
+ * Sorts the items in `patchOrder` by that order and the others by `serverOrder`, then interleaves them: a server-only
+ * item stays before a patched item if it preceded it on the server.
  */
 export function inServerOrder(
   items: readonly unknown[],

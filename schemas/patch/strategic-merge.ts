@@ -1,4 +1,7 @@
-/** Strategic merge patch: objects merge by field, lists by the merge key or strategy of their type, with Kubernetes' `$` directives. */
+/**
+ * Strategic merge patch: objects merge by field, lists by the merge key or strategy of their type, with Kubernetes' `$`
+ * directives.
+ */
 import { BadRequestError } from '../errors.js';
 import { deepEqual } from '../meta/deep-equal.js';
 import type { PatchField, PatchSchema } from '../openapi/patch-schema.js';
@@ -17,8 +20,8 @@ type Schema = PatchSchema | undefined;
 const merges = (field: PatchField | undefined) => field?.strategy === 'merge' || field?.strategy === 'merge,retainKeys';
 
 /**
- * The value of a field that wasn't there: without what is marked as a directive, and without nulls. Undefined: not to be kept. Other directives stay, as in Kubernetes,
- * where they are then reported as unknown fields.
+ * Cleans the value of a newly added field: drops nulls and objects with a `$patch` directive. Returns undefined if the
+ * value itself is dropped. Other directives stay, as in Kubernetes, and are later reported as unknown fields.
  */
 function withoutDirectives(value: unknown, keepsNulls = false): unknown {
   if (Array.isArray(value))
@@ -95,7 +98,7 @@ function mergeField(draft: ObjectDraft, key: string, value: unknown, schema: Sch
   if (isJsonObject(original) && isJsonObject(value)) {
     const field = schema?.fieldOf(key);
     const replaces = field?.strategy === 'replace' || field?.strategy === 'atomic';
-    // The strategy of an untyped map may be given as `replace`; only what has a schema of its own is replaced as a whole.
+    // An untyped map may also have the strategy `replace`, but only a value with its own schema is replaced as a whole.
     if (replaces && field?.schema) draft.set(key, deepEqual(original, value) ? original : value);
     else draft.set(key, mergeObject(original, value, field?.schema));
   } else if (Array.isArray(original) && Array.isArray(value)) {
@@ -134,7 +137,7 @@ interface Specials {
   readonly patch: readonly unknown[];
 }
 
-/** Carries out the list directives: items that delete others, and the one that replaces the list. */
+/** Applies a list's `$patch` directives: `delete` for single items, and `replace` for the whole list. */
 function applySpecials(original: readonly unknown[], patch: readonly unknown[], mergeKey: string): Specials {
   const rest: unknown[] = [];
   const deleted = new Set<string>();
@@ -155,7 +158,7 @@ function applySpecials(original: readonly unknown[], patch: readonly unknown[], 
 function mergeByKey(original: readonly unknown[], fullPatch: readonly unknown[], mergeKey: string, schema: Schema) {
   const { base, patch } = applySpecials(original, fullPatch, mergeKey);
   const items = [...base];
-  const indexes = new Map<string, number>(); // The place of the first item with each key, as in Kubernetes: ports may repeat theirs.
+  const indexes = new Map<string, number>(); // The first index for each key, as in Kubernetes. Ports can repeat a key.
   for (const [index, item] of items.entries()) {
     const key = keyIn(item, mergeKey);
     if (!indexes.has(key)) indexes.set(key, index);
@@ -170,7 +173,10 @@ function mergeByKey(original: readonly unknown[], fullPatch: readonly unknown[],
   return sharedList(original, ordered);
 }
 
-/** Fields with `$setElementOrder/`: merges their lists and puts the items in the given order. Returns the fields that are done. */
+/**
+ * Merges and orders the lists that have a `$setElementOrder/` directive. Returns the names of the fields that it
+ * handled.
+ */
 function mergeOrderedLists(draft: ObjectDraft, patch: JsonObject, schema: Schema): ReadonlySet<string> {
   const done = new Set<string>();
   for (const directive of Object.keys(patch)) {
@@ -186,7 +192,7 @@ function mergeOrderedLists(draft: ObjectDraft, patch: JsonObject, schema: Schema
   return done;
 }
 
-/** The given order must name all items of the patch in the same order, and may name more. */
+/** `order` must contain all items of the patch in the same order, and may contain more. */
 function checkInOrder(
   patchList: readonly unknown[],
   order: readonly unknown[],
@@ -206,7 +212,7 @@ const directiveOf = (item: unknown): unknown => (isJsonObject(item) ? valueAt(it
 
 type List = readonly unknown[] | undefined;
 
-/** Undefined for an absent one. Null is none. */
+/** Returns undefined for an absent list, and throws for any other non-list, including null. */
 function listIn(value: unknown): List {
   if (value === undefined || Array.isArray(value)) return value;
   const type = value === null ? '<nil>' : isJsonObject(value) ? 'map[string]interface {}' : goTypeOf(value);
@@ -227,7 +233,10 @@ function orderedList(original: List, patchList: List, order: readonly unknown[],
   return sharedList(original, inServerOrder(merged, order, placesAfter(original, patchList ?? [], keyOf), keyOf));
 }
 
-/** The server's order for what was merged: new items stand where deleted ones have left room, as Kubernetes' lists happen to do. */
+/**
+ * The server-side order after merging. New items take the slots of deleted ones, a side effect of Kubernetes'
+ * implementation.
+ */
 function placesAfter(
   original: readonly unknown[],
   patch: readonly unknown[],
@@ -242,8 +251,8 @@ function placesAfter(
 }
 
 /**
- * A new object that shares what didn't change; `object` itself if nothing did. `schema` is undefined for what has no merge keys.
- * Throws BadRequestError, UnprocessablePatchError or StrategicPatchError.
+ * Returns a new object that shares unchanged subtrees, or `object` itself if nothing changed. `schema` is undefined for
+ * types without merge keys. Throws BadRequestError, UnprocessablePatchError or StrategicPatchError.
  */
 export function applyStrategicMergePatch<T extends object>(object: T, patch: unknown, schema: Schema): T {
   if (!isJsonObject(patch)) {
