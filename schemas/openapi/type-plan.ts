@@ -91,7 +91,7 @@ export function planOf(schema: string): TypePlan {
   const known = plans.get(schema);
   if (known) return known;
   const shape = typeNamed(schema);
-  if (!shape) throw new Error(`no type ${schema} in the table`);
+  if (!shape) throw new Error(`type ${schema} is not in the OpenAPI type table`);
   const plan = new TypePlan(schema);
   for (const [name, field] of Object.entries(shape.fields)) plan.add(new FieldPlan(name, field));
   plans.set(schema, plan);

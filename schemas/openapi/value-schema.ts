@@ -18,7 +18,7 @@ class ObjectValues implements ValueSchema {
 
   constructor(schema: string) {
     const shape = typeNamed(schema);
-    if (!shape) throw new Error(`no type ${schema} in the table`);
+    if (!shape) throw new Error(`type ${schema} is not in the OpenAPI type table`);
     this.ownership = shape.mapType ?? 'granular';
     // Fields are created eagerly, but their types lazily, because types can be recursive.
     for (const [name, field] of Object.entries(shape.fields)) this.#fields.set(name, new FieldValues(field));
