@@ -18,7 +18,7 @@ function embedScripts(directory, extension) {
   writeFileSync(path.join(compiled, directory, 'sources.mjs'), `export const sources = ${JSON.stringify(sources)};\n`);
 }
 
-embedScripts('node-agent/edge/haproxy/lua', '.lua');
+embedScripts('node-agent/ingress-proxy/haproxy/lua', '.lua');
 embedScripts('node-agent/network/perl', '.pl');
 
 /** The packages with which dockerode builds images and reaches Docker over SSH. Troupe does neither. */
