@@ -165,7 +165,7 @@ export function assertWithinLimits(entries: readonly CommitEntry[], limits: Stor
     const writesObject = entry.write.kind === 'put' || entry.write.kind === 'delete';
     assert(
       !writesObject || (entry.key !== undefined && entry.expected !== undefined),
-      'a write names key and revision',
+      'a write must have a key and an expected revision',
     );
   }
   const most = entries.length === 1 ? limits.entryBytesMax : limits.batchBytesMax;

@@ -161,12 +161,12 @@ export class ChangeFeed {
   }
 
   #behindError(): ServiceUnavailableError {
-    return new ServiceUnavailableError(`what is known of ${this.cache.type} here is behind the store`);
+    return new ServiceUnavailableError(`this process's cache of ${this.cache.type} is behind the store`);
   }
 
   /** The error for a stale store server that does not know it has been replaced. */
   #staleStoreError(): ServiceUnavailableError {
-    return new ServiceUnavailableError(`the store answers for ${this.cache.type} from its past`);
+    return new ServiceUnavailableError(`the store returned stale data for ${this.cache.type}`);
   }
 
   #requestRaise(): RaiseDueError {
@@ -255,7 +255,7 @@ export class ChangeFeed {
   #retryLater(error: Error): void {
     const { clock, random, logger } = this.dependencies;
     if (this.#failures++ === 0)
-      logger.warn({ type: this.cache.type, error: error.message }, 'the change log can not be read');
+      logger.warn({ type: this.cache.type, error: error.message }, 'failed to read the change log');
     const delayMs = backOffMs(this.#failures - 1, limits.retryFirstMs, limits.retryMaxMs);
     this.#timer = clock.after(withJitter(delayMs, random), () => {
       this.#timer = undefined;

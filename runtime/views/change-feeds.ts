@@ -75,7 +75,7 @@ export class ChangeFeeds implements Freshness {
   }
 
   #fresh(type: string): Promise<void> {
-    return this.#feeds.get(type)?.fresh() ?? Promise.reject(new Error(`${type} is not followed`));
+    return this.#feeds.get(type)?.fresh() ?? Promise.reject(new Error(`${type} is not being watched`));
   }
 
   async #retryFresh(type: string, beganMs: number, failure: unknown): Promise<void> {

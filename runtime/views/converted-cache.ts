@@ -77,7 +77,7 @@ export class ConvertedCache {
   }
 
   /** Stops updating the cache and fails pending reads with `error`. May be called more than once. */
-  close(error: Error = new ServiceUnavailableError(`${this.cache.type} has just been defined anew`)): void {
+  close(error: Error = new ServiceUnavailableError(`the definition of ${this.cache.type} has just changed`)): void {
     this.#unsubscribe();
     this.#broken.reject(error);
     this.onBroken(this.cache);
@@ -93,7 +93,7 @@ export class ConvertedCache {
     }
     const reached = this.cache.reached(revision, limits.conversionMs, storeGeneration);
     if (!(await Promise.race([reached, this.#broken.promise])))
-      throw new ServiceUnavailableError(`${this.cache.type} takes too long to be converted`);
+      throw new ServiceUnavailableError(`timed out converting ${this.cache.type}`);
   }
 
   async #work(): Promise<void> {

@@ -26,7 +26,7 @@ export class LazyObjects implements LazyByteSource {
     }
     if (!entry.slab)
       throw new ServiceUnavailableError(
-        `${this.type}/${entry.key} can't be read now: it has just been changed, or this process ends`,
+        `failed to read ${this.type}/${entry.key}: it has just changed, or this process is shutting down`,
       );
   }
 }

@@ -72,7 +72,7 @@ export class NewestReader {
       settle();
       if (this.#inFlight < limits.newestReadsMax) this.#sendCollected();
     };
-    const fail = () => finish(() => reject(new ServiceUnavailableError('the store does not answer')));
+    const fail = () => finish(() => reject(new ServiceUnavailableError('the store is not responding')));
     const timer = this.clock.after(limits.storeAnswerMs, fail);
     this.store.newest(types).then((newest) => finish(() => resolve(newest)), fail);
   }

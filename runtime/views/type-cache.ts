@@ -222,7 +222,7 @@ export class TypeCache implements ResourceCache {
     if (read.kind === 'behind') return false;
     // Either the store is behind the cache, or the cache has not yet seen that the store lost commits.
     if (!read.upTo || read.upTo.storeGeneration > storeGeneration || !this.isOfHistory(read.upTo, storeGeneration))
-      throw new ServiceUnavailableError(`the store answers for ${type} from another time`);
+      throw new ServiceUnavailableError(`the store returned data for ${type} from a different store generation`);
     for (const state of read.states) past.add(state.key, this.#pastEntry(state));
     // Stop at the cache's revision, because later commits may still be lost.
     past.upTo = Math.max(past.upTo, Math.min(read.upTo.revision, this.revision));
@@ -289,7 +289,7 @@ export class TypeCache implements ResourceCache {
         if (entry.revision > upTo) break;
         if (entry.storeGeneration > storeGeneration) return 'overtaken';
         if (!this.isOfHistory(entry, storeGeneration))
-          throw new ServiceUnavailableError(`the store answers for ${this.type} from its past`);
+          throw new ServiceUnavailableError(`the store returned stale data for ${this.type}`);
         changes.push(this.#factory.toChangeEvent(entry));
       }
       from = read.entries.at(-1)!.revision;

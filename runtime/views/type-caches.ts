@@ -39,7 +39,8 @@ export class TypeCaches implements ResourceCaches {
     clock: Clock,
     private readonly options: CacheOptions,
   ) {
-    if (!options.soleWriter && !options.feeds) throw new Error('a process that is not the only writer needs feeds');
+    if (!options.soleWriter && !options.feeds)
+      throw new Error('a process that is not the only writer requires change feeds');
     this.#cacheDependencies = {
       store,
       clock,

@@ -28,7 +28,7 @@ export interface LoadedType {
  */
 export class RaiseDueError extends ServiceUnavailableError {
   constructor(type: string) {
-    super(`the store of ${type} has been restarted or restored and is not taken over yet`);
+    super(`the store was restarted or restored, and no host has recovered ${type} yet`);
   }
 }
 
@@ -53,7 +53,7 @@ export async function loadType(
     try {
       const loaded = await load.run();
       if (loaded && isBefore(loaded, minimum))
-        throw new ServiceUnavailableError(`the store answers for ${type} from its past`);
+        throw new ServiceUnavailableError(`the store returned stale data for ${type}`);
       if (loaded) return loaded;
       load.discard();
     } catch (error) {
@@ -150,7 +150,8 @@ class TypeLoad {
     this.#revision = revision;
     if (key === undefined || (this.#entries.get(key)?.revision ?? 0) >= revision) return;
     if (kind === 'put') {
-      if (!bytes) throw new StoreUnusableError(`the log of ${this.type} lacks the object of revision ${revision}`);
+      if (!bytes)
+        throw new StoreUnusableError(`the change log of ${this.type} is missing the object of revision ${revision}`);
       this.#set(key, this.factory.fromSnapshot({ key, bytes, storeGeneration, revision }));
     } else this.#set(key, undefined);
   }

@@ -41,7 +41,7 @@ export const postJsonOver =
     try {
       return parseJson(answer.body).value;
     } catch {
-      throw new Error('the answer is not JSON');
+      throw new Error('the response is not JSON');
     }
   };
 

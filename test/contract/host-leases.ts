@@ -54,9 +54,9 @@ export function hostLeasesContract(test: TestFn, name: string, open: () => Promi
 
   promise('an incarnation begins once, also after its lease has ended', async ({ leases, pass }, t) => {
     await leases.acquire('a~1', TTL_MS);
-    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has been used/ });
+    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has already been used/ });
     await pass(TTL_MS + 10_000);
-    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has been used/ });
+    await t.throwsAsync(leases.acquire('a~1', TTL_MS), { message: /a~1 has already been used/ });
     await leases.acquire('a~2', TTL_MS);
     t.deepEqual(await leases.listLive(), ['a~2']);
   });

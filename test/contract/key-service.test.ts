@@ -15,10 +15,10 @@ test('a key service is asked over its socket, and what it refuses is said', asyn
   t.deepEqual(sealed.annotations, { 'a.test': Buffer.from([0, 255]) });
   t.not(Buffer.from(sealed.ciphertext).toString(), clear.toString());
   t.deepEqual(Buffer.from(await service.decrypt(sealed)), clear);
-  const where = `the key service "cloud" at ${socket} fails: `;
+  const where = `KMS plugin "cloud" at ${socket} failed: `;
   await t.throwsAsync(service.decrypt({ ...sealed, keyId: 'other' }), { message: `${where}no such key` });
   const silent = new GrpcKeyService({ name: 'cloud', socket: await silentSocket(t), timeoutMs: 50 }, ports);
-  await t.throwsAsync(silent.currentKeyId(), { message: /it is silent$/ });
+  await t.throwsAsync(silent.currentKeyId(), { message: /the request timed out$/ });
   const nowhere = new GrpcKeyService({ name: 'cloud', socket: `${socket}.gone`, timeoutMs: 3_000 }, ports);
-  await t.throwsAsync(nowhere.currentKeyId(), { message: /^the key service "cloud" at .* fails: connect ENOENT/ });
+  await t.throwsAsync(nowhere.currentKeyId(), { message: /^KMS plugin "cloud" at .* failed: connect ENOENT/ });
 });

@@ -105,7 +105,7 @@ test('a call that fails fails the write in Kubernetes words, unless the policy o
     '/liar': /^received invalid webhook response: expected response.uid="[-0-9a-f]{36}", got "another"$/,
     '/stranger':
       'received invalid webhook response: expected webhook response of admission.k8s.io/v1, Kind=AdmissionReview, got admission.k8s.io/v1, Kind=TokenReview',
-    '/endless': `failed to call webhook: Post "${place}/endless?timeout=10s": the answer is longer than 8388608 bytes`,
+    '/endless': `failed to call webhook: Post "${place}/endless?timeout=10s": the response is larger than 8388608 bytes`,
     '/patching': 'received invalid webhook response: validating webhook may not return response.patch',
   };
   const selecting = (path: string, failurePolicy: string) => {

@@ -53,7 +53,7 @@ check(
     const servers = ['--bus', cluster.nats.url, '--store', cluster.redis.url, '--name', 'stranger'];
     const stranger = new RoleProcess('gateway', path.join(cluster.dataFolder, 'stranger'), servers);
     await stranger.prints(
-      /^troupe: .* can't be read without the key "key\d" of aesgcm.*: start with --encryption-config/m,
+      /^troupe: cannot decrypt .* without the key "key\d" of aesgcm.*: start with --encryption-config/m,
     );
     t.is(await stranger.ended(), 1);
     const doctor = ['doctor', '--data', cluster.gateway.dataFolder, ...servers.slice(0, 4)];

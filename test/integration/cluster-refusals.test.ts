@@ -118,7 +118,7 @@ real('servers that are not there are waited for, and each is named while it is',
   await host.prints(new RegExp(`^Waiting: .*127.0.0.1:${redisPort} .*refuses connections`, 'm'));
   const redis = await place.redis();
   const gateway = place.start('gateway', '--bus', nats.url, '--store', redis.url, '--api', '127.0.0.1:0');
-  await gateway.prints(/^Waiting: .* holds no cluster troupe yet: start a host, or check --cluster$/m);
+  await gateway.prints(/^Waiting: .* has no cluster named troupe yet: start a host, or check --cluster$/m);
   place.start('host', '--bus', nats.url, '--store', redis.url);
   await t.notThrowsAsync(gateway.prints(/kubeconfig +\S+/));
 });

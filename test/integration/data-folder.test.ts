@@ -162,7 +162,8 @@ check('a file in the place of the data folder is named in one line, and left as 
 check(
   'a data folder where no folders can be made is refused in one line, by every command that makes one',
   async (t) => {
-    const line = "troupe: /proc/x can't be the data folder: /proc takes no new folders. Choose another with --data\n";
+    const line =
+      "troupe: /proc/x can't be the data folder: cannot create directories in /proc. Choose another with --data\n";
     t.is(await refusal('/proc/x'), line);
     const host = ['host', '--bus', 'nats://127.0.0.1:1', '--store', 'redis://127.0.0.1:1', '--data', '/proc/x'];
     for (const command of [['up', '--detach', '--data', '/proc/x'], host])

@@ -57,7 +57,7 @@ check(
     t.is(refused.code, 1);
     t.regex(
       refused.output,
-      /^troupe: .*secrets?\/.* can't be read without the key "key2" of aesgcm: start with --encryption-config FILE/m,
+      /^troupe: cannot decrypt .*secrets?\/.* without the key "key2" of aesgcm: start with --encryption-config FILE/m,
     );
   },
 );

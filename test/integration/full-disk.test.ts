@@ -85,7 +85,7 @@ check('on a full disk everything acknowledged survives, and deletions go on and 
   await troupe.stop('SIGKILL');
   const again = await new TroupeProcess({ data }).ended();
   t.is(again.code, 1);
-  t.regex(again.output, /^troupe: the disk of \S+store has \d+ MB left, and a start needs \d+ MB there: [^\n]+\n$/);
+  t.regex(again.output, /^troupe: the disk of \S+store has \d+ MB free, but starting requires \d+ MB: [^\n]+\n$/);
 
   rmSync(filler);
   const restarted = await started({ data });

@@ -308,7 +308,7 @@ real(
     server.restore(empty);
     await server.start();
     await waitFor(() => store.connected);
-    const gone = { instanceOf: StoreAwayError, message: /holds no cluster test now: restore a backup/ };
+    const gone = { instanceOf: StoreAwayError, message: /now has no cluster named test: restore a backup/ };
     await t.throwsAsync(store.newest([TYPE]), gone);
     await t.throwsAsync(store.raise([TYPE], 0), gone);
     await t.throwsAsync(store.claim(TYPE, [0], 'a~2'), gone);

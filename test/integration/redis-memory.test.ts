@@ -43,7 +43,7 @@ real(
     t.is(said.length, 1);
     t.regex(
       JSON.stringify(said[0]),
-      /"pods".*creates and growing updates of pods are refused; delete objects, or raise maxmemory/,
+      /"pods".*creates and growing updates of pods are rejected; delete objects, or increase maxmemory/,
     );
 
     // Far above, where Redis itself refuses every command that could take memory.

@@ -36,20 +36,20 @@ async function refused(
   return error;
 }
 
-real('a server that may drop objects is refused', async (t) => {
+real('a server that may evict objects is refused', async (t) => {
   const { url } = await startRedis(t, { settings: { 'maxmemory-policy': 'allkeys-lru' } });
   await refused(
     t,
     url,
     {},
-    /maxmemory-policy allkeys-lru may drop objects silently: set `maxmemory-policy noeviction`/,
+    /maxmemory-policy allkeys-lru may evict objects silently: set `maxmemory-policy noeviction`/,
   );
 });
 
 real('a read-only replica is refused, and the master is asked for', async (t) => {
   const master = await startRedis(t);
   const replica = await startRedis(t, { replicaOf: master });
-  await refused(t, replica.url, {}, /read-only replica: name the master, or promote this one/);
+  await refused(t, replica.url, {}, /read-only replica: specify the primary, or promote this replica/);
 });
 
 real('a promoted replica is not taken before its data are on its own disk', async (t) => {
@@ -79,7 +79,7 @@ real('an emptied server whose hosts still run is told as such', async (t) => {
     t,
     server.url,
     {},
-    /has lost cluster test and knows only its hosts: restore a backup.* DEL \{test\/\}:hosts$/,
+    /has lost the data of cluster test except its list of hosts: restore a backup.* DEL \{test\/\}:hosts$/,
   );
 });
 
@@ -91,7 +91,7 @@ real('a wrong password, none, and an unknown user are refused as such', async (t
     bare,
     `redis://nobody:s3cret@127.0.0.1:${server.port}`,
   ]) {
-    const error = await refused(t, url, {}, /refuses the password or the user/);
+    const error = await refused(t, url, {}, /rejected the user or the password/);
     t.false(error.mayComeLater);
   }
   const store = await openRedisStore({ url: bare }, { password: 's3cret' });
@@ -99,9 +99,9 @@ real('a wrong password, none, and an unknown user are refused as such', async (t
 });
 
 test('an address that is none is refused without trying', async (t) => {
-  await refused(t, 'not a url', {}, /no URL: write it as redis:\/\/host:6379/);
-  await refused(t, 'http://user:s3cret@example.org', {}, /no Redis address: write it as redis:\/\/host:6379/);
-  await refused(t, 'redis://127.0.0.1', { cluster: 'Not A Name' }, /can't name a cluster/);
+  await refused(t, 'not a url', {}, /not a valid URL: use redis:\/\/host:6379/);
+  await refused(t, 'http://user:s3cret@example.org', {}, /not a Redis address: use redis:\/\/host:6379/);
+  await refused(t, 'redis://127.0.0.1', { cluster: 'Not A Name' }, /is not a valid cluster name/);
 });
 
 test('a server that dies while it is being asked may be usable later', async (t) => {
@@ -109,12 +109,12 @@ test('a server that dies while it is being asked may be usable later', async (t)
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   t.teardown(() => server.close());
   const { port } = server.address() as AddressInfo;
-  const error = await refused(t, `redis://127.0.0.1:${port}`, {}, /can't be reached at the moment: .*ECONNRESET/);
+  const error = await refused(t, `redis://127.0.0.1:${port}`, {}, /failed to connect to \S+: .*ECONNRESET/);
   t.true(error.mayComeLater);
 });
 
 test('a port where nobody listens is refused, and may be usable later', async (t) => {
-  const error = await refused(t, 'redis://:s3cret@127.0.0.1:1', {}, /refuses connections/);
+  const error = await refused(t, 'redis://:s3cret@127.0.0.1:1', {}, /refused the connection/);
   t.true(error.mayComeLater);
 });
 
@@ -132,20 +132,20 @@ for (const [what, answer] of [
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     t.teardown(() => server.close());
     const { port } = server.address() as AddressInfo;
-    await refused(t, `redis://127.0.0.1:${port}`, { connectMaxMs: 500, answerMaxMs: 500 }, /doesn't answer/);
+    await refused(t, `redis://127.0.0.1:${port}`, { connectMaxMs: 500, answerMaxMs: 500 }, /does not respond/);
   });
 }
 
 real('each durability refuses a server that does not keep it', async (t) => {
   const none = await startRedis(t, { appendFsync: 'none' });
-  await refused(t, none.url, {}, /durability fsync needs its append-only file: set `appendonly yes`/);
+  await refused(t, none.url, {}, /durability fsync requires the append-only file: set `appendonly yes`/);
   const everySecond = await startRedis(t, { appendFsync: 'everysec' });
-  await refused(t, everySecond.url, {}, /needs `appendfsync always`, and it is everysec/);
+  await refused(t, everySecond.url, {}, /requires `appendfsync always`, but it is everysec/);
   const careless = await startRedis(t, { settings: { 'no-appendfsync-on-rewrite': 'yes' } });
   const flushes = /does not flush .* while it rewrites its append-only file: set `no-appendfsync-on-rewrite no`/;
   t.false((await refused(t, careless.url, {}, flushes)).mayComeLater);
   const durability = { level: 'replicated', replicas: 2 } as const;
-  await refused(t, everySecond.url, { durability }, /needs min-replicas-to-write: set `min-replicas-to-write 2`/);
+  await refused(t, everySecond.url, { durability }, /requires min-replicas-to-write: set `min-replicas-to-write 2`/);
   const one = await startRedis(t, { settings: { 'min-replicas-to-write': '1' } });
   await refused(t, one.url, { durability }, /min-replicas-to-write is 1, fewer than the 2 configured replicas/);
   const store = await openRedisStore(none, { durability: { level: 'memory' } });
@@ -159,7 +159,7 @@ real('a master of a Redis Cluster is refused, also one that has all keys', async
     t,
     server.url,
     {},
-    /is in Cluster mode.*: name a single master with `cluster-enabled no`/,
+    /runs in Cluster mode.*: use a single primary with `cluster-enabled no`/,
   );
   t.false(error.mayComeLater);
   t.is(error.message.split('\n').length, 1);
@@ -173,7 +173,7 @@ real('a server that would drop its own append-only file at the next start is ref
     t,
     server.url,
     host,
-    /its next start would drop all .*`ACL SETUSER default off allkeys allchannels \+@all`/,
+    /its next start would discard the contents .*`ACL SETUSER default off allkeys allchannels \+@all`/,
   );
   const control = new Redis({ port: server.port, ...host, protocol: 2 });
   t.teardown(() => control.disconnect());
@@ -205,7 +205,7 @@ real('a host without the right to CONFIG opens the store, and says what it could
   const { control } = server;
   t.truthy(await control.exists('{test/}:cluster'));
   await t.throwsAsync(openRedisStore(server, { username: 'host', password: 's3cret', cluster: 'other' }), {
-    message: /lacks a right|NOPERM|refuses/,
+    message: /lacks a permission|NOPERM|rejected/,
   });
 });
 
@@ -216,7 +216,7 @@ real('a process that only reads needs no right to write, and waits for a cluster
   ];
   const server = await startRedis(t, { acl });
   const gateway = { readOnly: true, username: 'gateway', password: 's3cret' };
-  const early = await refused(t, server.url, gateway, /holds no cluster test yet: start a host/);
+  const early = await refused(t, server.url, gateway, /has no cluster named test yet: start a host/);
   t.true(early.mayComeLater);
   const host = await openRedisStore(server);
   t.teardown(() => host.close());
@@ -240,7 +240,7 @@ real('slots that differ from those recorded, a newer format and foreign data are
     t,
     server.url,
     { slots: { '*': 8, pods: 128 } },
-    /was founded with slots .*"pods":64.* configured with .*"pods":128/,
+    /was created with slots .*"pods":64.* configured with .*"pods":128/,
   );
   await server.control.hset('{newer/}:cluster', { format: '7', slots: '{}', birth: 'x' });
   await refused(
@@ -250,9 +250,14 @@ real('slots that differ from those recorded, a newer format and foreign data are
     /has storage format 7, but this version of Troupe supports formats up to 2/,
   );
   await server.control.set('{other/apps/things}', 'theirs');
-  await refused(t, server.url, { cluster: 'other' }, /holds \{other\/apps\/things\}, which Troupe didn't write/);
+  await refused(
+    t,
+    server.url,
+    { cluster: 'other' },
+    /contains the key \{other\/apps\/things\}, which Troupe did not write/,
+  );
   await server.control.set('{string/}:cluster', 'theirs');
-  await refused(t, server.url, { cluster: 'string' }, /which Troupe didn't write: choose another cluster name/);
+  await refused(t, server.url, { cluster: 'string' }, /which Troupe did not write: choose another cluster name/);
   t.is(await server.control.get('{other/apps/things}'), 'theirs');
   t.deepEqual(await server.control.keys('{other/*'), ['{other/apps/things}']);
 });

@@ -49,7 +49,7 @@ check(
     t.regex((await upgrade('finish')).stdout, /you must restore a backup/);
     t.is(await format(), String(release.format));
     await t.throwsAsync(upgrade('finish', '--cluster', 'other'), {
-      message: /holds no cluster other: check --cluster/,
+      message: /has no cluster named other: check --cluster/,
     });
     t.deepEqual(await server.control.keys('{other/*'), []);
   },

@@ -94,7 +94,7 @@ export class PodAutoscaler implements Controller {
     for (const [key, ms] of afterMs) context.enqueue(key, ms);
     if (untouched.length === 0) return;
     const fields = { controller: this.name, count: untouched.length, first: untouched.slice(0, 10) };
-    context.logger.info(fields, `${AUTOSCALERS} that were only stored until now begin to scale, one after the other`);
+    context.logger.info(fields, `existing ${AUTOSCALERS} were inactive until now and will start scaling one at a time`);
   }
 
   async reconcile(key: ObjectKey, client: ResourceClient): Promise<Outcome> {

@@ -149,7 +149,7 @@ function edgesAmong(nodes: readonly SeenNode[]): ReadonlySet<string> {
 }
 
 const whyNone = ({ wanted }: PooledService): string =>
-  `Error syncing load balancer: ${wanted ? `${wanted} is not free, or not among` : 'all are in use of'} the addresses of --load-balancer-pool`;
+  `Error syncing load balancer: ${wanted ? `${wanted} is in use or not in` : 'there is no free address in'} --load-balancer-pool`;
 
 /** Returns undefined for a Service of another load balancer, recognized by its class or its address. */
 function pooledService(pool: readonly PoolSpan[], key: ObjectKey, service: Service): PooledService | undefined {

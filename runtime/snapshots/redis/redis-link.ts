@@ -87,7 +87,7 @@ export class RedisLink {
   #lostMs: number | undefined;
   /** When the latest connection attempt started. */
   #triedMs = 0;
-  #lastError = 'it is not connected yet';
+  #lastError = 'not connected yet';
   readonly #failoverProbe: FailoverProbe;
 
   /**
@@ -176,7 +176,7 @@ export class RedisLink {
   callWithFailoverCheck(command: string, ...args: Argument[]): Promise<unknown> {
     const answer = this.call(command, ...args);
     if (this.#ready)
-      this.#failoverProbe.watchReply(answer, this.runId, () => this.drop('another server has its address now'));
+      this.#failoverProbe.watchReply(answer, this.runId, () => this.drop('another server has taken over its address'));
     return answer;
   }
 
@@ -232,7 +232,7 @@ export class RedisLink {
   async assertMaster(): Promise<void> {
     await this.call('WAIT', 0, 0).catch((error: Error) => {
       if (error.message.startsWith('ERR')) {
-        this.drop('it has become a read-only replica');
+        this.drop('the server has become a read-only replica');
         throw this.#unavailableError();
       }
       throw error;
@@ -257,7 +257,7 @@ export class RedisLink {
     this.#closed = true;
     const answered = this.#ready ? this.#redis.quit().catch(() => {}) : undefined;
     this.#ready = false;
-    this.#lastError = 'it is closed';
+    this.#lastError = 'the connection is closed';
     await answered;
     this.#redis.disconnect();
   }
@@ -266,7 +266,7 @@ export class RedisLink {
     const { clock, connectMaxMs = CONNECT_MAX_MS } = this.#options;
     await new Promise<void>((resolve, reject) => {
       const timer = clock.after(connectMaxMs + 1_000, () =>
-        fail(`it did not answer within ${connectMaxMs + 1_000} ms`),
+        fail(`the server did not respond within ${connectMaxMs + 1_000} ms`),
       );
       const stop = this.listen((event) => {
         if (event.kind === 'lost') fail(event.reason);
@@ -318,7 +318,7 @@ export class RedisLink {
   /** Applies the connect timeout to a reply, because a frozen server accepts connections but never responds. */
   #withTimeout<T>(answer: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const onTimeout = () => reject(new Error('it did not answer in time'));
+      const onTimeout = () => reject(new Error('the server did not respond in time'));
       const timer = this.#options.clock.after(this.#redis.options.connectTimeout!, onTimeout);
       answer.then(resolve, reject).finally(() => timer.cancel());
     });
@@ -338,7 +338,7 @@ export class RedisLink {
     this.#ready = false;
     if (this.#closed) return;
     if (was) {
-      this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'the connection to Redis is lost');
+      this.#options.logger.warn({ server: this.where, reason: this.#lastError }, 'lost the connection to Redis');
       void this.#restartStalledConnect();
     }
     this.#emit({ kind: 'lost', reason: this.#lastError });
@@ -382,7 +382,7 @@ export class RedisLink {
   }
 
   #unavailableError(): StoreAwayError {
-    return new StoreAwayError(`Redis at ${this.where} is away: ${this.#lastError}`);
+    return new StoreAwayError(`Redis at ${this.where} is unavailable: ${this.#lastError}`);
   }
 
   #translateError(error: Error): never {
@@ -391,18 +391,18 @@ export class RedisLink {
       // sent.
       if (error.message.startsWith("Stream isn't writeable")) throw this.#unavailableError();
       // The original message only names an ioredis option.
-      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection has ended' : error.message;
-      const message = `Redis at ${this.where} did not answer: ${why}`;
+      const why = error.message.includes('maxRetriesPerRequest') ? 'the connection was lost' : error.message;
+      const message = `Redis at ${this.where} did not respond: ${why}`;
       throw this.#options.readOnly ? new StoreAwayError(message) : new UnknownOutcomeError(message);
     }
     if (error.message.startsWith('READONLY')) {
-      this.drop('it has become a read-only replica');
+      this.drop('the server has become a read-only replica');
       throw this.#unavailableError();
     }
     // The caller handles out-of-memory errors and missing scripts.
     if (/^(OOM|NOSCRIPT)\b/.test(error.message)) throw error;
     if (NO_EFFECT_ERRORS.test(error.message)) {
-      throw new StoreAwayError(`Redis at ${this.where} refuses: ${error.message}`);
+      throw new StoreAwayError(`Redis at ${this.where} rejected the command: ${error.message}`);
     }
     throw error;
   }
@@ -414,12 +414,10 @@ function redactUrl(url: string): string {
   try {
     parsed = new URL(url);
   } catch {
-    throw new StoreUnusableError("the store's address is no URL: write it as redis://host:6379");
+    throw new StoreUnusableError('the store address is not a valid URL: use redis://host:6379');
   }
   if (parsed.protocol !== 'redis:' && parsed.protocol !== 'rediss:') {
-    throw new StoreUnusableError(
-      `${parsed.protocol}//${parsed.host} is no Redis address: write it as redis://host:6379`,
-    );
+    throw new StoreUnusableError(`${parsed.protocol}//${parsed.host} is not a Redis address: use redis://host:6379`);
   }
   return `${parsed.protocol}//${parsed.host}${parsed.pathname === '/' ? '' : parsed.pathname}`;
 }
@@ -428,35 +426,43 @@ function redactUrl(url: string): string {
 function toUnusableError(where: string, reason: string): StoreUnusableError {
   if (/WRONGPASS|NOAUTH|invalid password|AUTH/.test(reason)) {
     return new StoreUnusableError(
-      `${where} refuses the password or the user: give those of its ACL (${firstLine(reason)})`,
+      `${where} rejected the user or the password: use credentials from its ACL (${firstLine(reason)})`,
     );
   }
   if (/NOPERM/.test(reason)) {
-    return new StoreUnusableError(`${where}: the user lacks a right that the store needs (${firstLine(reason)})`);
+    return new StoreUnusableError(
+      `${where}: the Redis user lacks a permission that the store needs (${firstLine(reason)})`,
+    );
   }
   if (/certificate/.test(reason)) {
     return new StoreUnusableError(
-      `${where} shows a certificate that is not believed (${firstLine(reason)}): name its CA by --store-ca-file`,
+      `failed to verify the certificate of ${where} (${firstLine(reason)}): specify its CA with --store-ca-file`,
     );
   }
   if (/ENOTFOUND|EAI_AGAIN/.test(reason)) {
-    return new StoreUnusableError(`${where} can't be found: no such host name; check the address`, true);
+    return new StoreUnusableError(`failed to resolve the host name of ${where}: check the address`, true);
   }
   if (/ECONNREFUSED/.test(reason)) {
-    return new StoreUnusableError(`${where} refuses connections: is Redis running there, and is the port right?`, true);
+    return new StoreUnusableError(
+      `${where} refused the connection: check that Redis is running and that the port is correct`,
+      true,
+    );
   }
   if (/Protocol error|RESP type|not connected yet|closed/i.test(reason)) {
-    return new StoreUnusableError(`${where} doesn't answer as Redis does: check the address and the port`, true);
+    return new StoreUnusableError(
+      `${where} does not respond like a Redis server: check the address and the port`,
+      true,
+    );
   }
-  if (/ETIMEDOUT|timeout|did not answer/i.test(reason)) {
-    return new StoreUnusableError(`${where} doesn't answer: check the address, the port and the firewall`, true);
+  if (/ETIMEDOUT|timeout|did not respond/i.test(reason)) {
+    return new StoreUnusableError(`${where} does not respond: check the address, the port and the firewall`, true);
   }
   // System errors such as ECONNRESET, EPIPE or EHOSTUNREACH indicate a network problem, not a refusal by the server.
   if (/\bE[A-Z]{3,}\b/.test(reason)) {
-    return new StoreUnusableError(`${where} can't be reached at the moment: ${firstLine(reason)}`, true);
+    return new StoreUnusableError(`failed to connect to ${where}: ${firstLine(reason)}`, true);
   }
   return new StoreUnusableError(
-    `${where} can't be the store: ${firstLine(reason)}`,
+    `cannot use ${where} as the store: ${firstLine(reason)}`,
     /loading|still writing/.test(reason),
   );
 }

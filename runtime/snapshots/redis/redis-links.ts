@@ -42,7 +42,7 @@ export class RedisLinks {
   /** Returns the write connection. Throws StoreAwayError. */
   async writer(): Promise<RedisLink> {
     if (this.#closed) throw new StoreAwayError('the store is closed');
-    if (!this.writes) throw new StoreAwayError('this process only reads the store');
+    if (!this.writes) throw new StoreAwayError('this process has read-only access to the store');
     await this.#verify(this.writes);
     return this.writes;
   }
@@ -54,8 +54,8 @@ export class RedisLinks {
   async reader(): Promise<RedisLink> {
     const { reads, writes } = this;
     if (writes?.ready && reads.ready && reads.runId !== writes.runId) {
-      reads.drop('the server that is written to is another one now');
-      throw new StoreAwayError('Redis has changed, and the connection for reads follows');
+      reads.drop('the Redis primary has changed');
+      throw new StoreAwayError('the Redis primary has changed, and the read connection is reconnecting');
     }
     await this.#verify(reads);
     return reads;

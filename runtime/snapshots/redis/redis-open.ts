@@ -70,7 +70,7 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
   const { cluster, readOnly = false, logger, durability } = options;
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(cluster)) {
     throw new StoreUnusableError(
-      `${JSON.stringify(cluster)} can't name a cluster: use lower-case letters, digits and dashes`,
+      `${JSON.stringify(cluster)} is not a valid cluster name: use lowercase letters, digits and dashes`,
     );
   }
   const links: RedisLink[] = [];
@@ -90,7 +90,7 @@ export async function openRedis(options: RedisStoreOptions): Promise<OpenedRedis
     if (unreadable.length > 0) {
       logger.warn(
         { server: reads.where, settings: unreadable },
-        'the user may not see these settings of Redis: make sure of them',
+        'the Redis user cannot read these settings; verify them manually',
       );
     }
     const writes = readOnly ? undefined : await open(WRITE_SCRIPTS, 'writes');
@@ -119,6 +119,6 @@ async function readSettings(link: RedisLink, cluster: string): Promise<ServerSet
 /** Opening is idempotent, so an unknown outcome counts as retryable too. */
 const toUnusableError = (error: Error) =>
   new StoreUnusableError(
-    `the store can't be opened: ${error.message}`,
+    `failed to open the store: ${error.message}`,
     error instanceof StoreAwayError || error instanceof UnknownOutcomeError,
   );

@@ -47,7 +47,8 @@ export class Replicas {
       this.#turn.afterThisTurn(() => {
         this.#pendingWait = undefined;
         // The write was already sent, so its outcome is unknown even if the WAIT was never sent.
-        const unknown = (error: Error) => reject(new UnknownOutcomeError(`no replica confirmed: ${error.message}`));
+        const unknown = (error: Error) =>
+          reject(new UnknownOutcomeError(`no replica confirmed the write: ${error.message}`));
         this.link.call('WAIT', this.#count, this.#waitMs).then(resolve, unknown);
       });
     });
@@ -56,7 +57,10 @@ export class Replicas {
 
   /** Throws StoreAwayError while the replicas are behind. */
   assertWritable(): void {
-    if (this.#behind) throw new StoreAwayError(`not all of the ${this.#count} replicas of ${this.link.where} confirm`);
+    if (this.#behind)
+      throw new StoreAwayError(
+        `fewer than the required ${this.#count} replicas of ${this.link.where} are confirming writes`,
+      );
   }
 
   /** Throws UnknownOutcomeError if fewer replicas confirmed than are configured. */
@@ -66,11 +70,11 @@ export class Replicas {
       this.#behind = true;
       this.logger.error(
         { server: this.link.where, confirmed, configured: this.#count },
-        'replicas of Redis did not confirm a write in time: nothing is admitted until they do again',
+        'Redis replicas did not confirm a write in time; rejecting writes until they catch up',
       );
       this.#scheduleRecheck();
     }
-    throw new UnknownOutcomeError(`only ${String(confirmed)} of ${this.#count} replicas confirmed in time`);
+    throw new UnknownOutcomeError(`only ${String(confirmed)} of ${this.#count} replicas confirmed the write in time`);
   }
 
   /**
@@ -93,6 +97,6 @@ export class Replicas {
       // The server is unavailable, so check again later.
     }
     if (this.#behind) this.#scheduleRecheck();
-    else this.logger.info({ server: this.link.where }, 'all replicas of Redis confirm again');
+    else this.logger.info({ server: this.link.where }, 'all Redis replicas are confirming writes again');
   }
 }

@@ -56,11 +56,11 @@ export function parseServerInfo(info: string): ServerInfo {
  * failover.
  */
 export function checkPrimary({ role, loading, version, isClustered }: ServerInfo): string | undefined {
-  if (Number.parseInt(version, 10) < 7) return `it is Redis ${version}: version 7 or newer is needed`;
+  if (Number.parseInt(version, 10) < 7) return `it runs Redis ${version}, but version 7 or newer is required`;
   if (isClustered)
-    return 'it is in Cluster mode, which spreads keys over servers: name a single master with `cluster-enabled no`';
+    return 'it runs in Cluster mode, which spreads keys over servers: use a single primary with `cluster-enabled no`';
   if (loading) return 'it is still loading its data';
-  if (role !== 'master') return 'it is a read-only replica: name the master, or promote this one';
+  if (role !== 'master') return 'it is a read-only replica: specify the primary, or promote this replica';
   return undefined;
 }
 
@@ -70,7 +70,7 @@ export function checkPrimary({ role, loading, version, isClustered }: ServerInfo
  */
 export const checkInitialAof = ({ isAofPending }: ServerInfo): string | undefined =>
   isAofPending
-    ? 'it has been promoted, and is still writing its append-only file: see its log if that lasts'
+    ? 'it was promoted and is still writing its append-only file: check its log if this persists'
     : undefined;
 
 /** Settings by name. The value is undefined if this user may not read it; hosts have no permission for CONFIG. */
@@ -88,7 +88,7 @@ export const SETTINGS = [
  * A pseudo-setting that holds the result of `ACL DRYRUN` for a write by the user `default`. Redis replays its
  * append-only file as that user (redis/redis#14541, valkey-io/valkey#3983).
  */
-export const AOF_REPLAY_CHECK = 'the rights of the user default';
+export const AOF_REPLAY_CHECK = 'the permissions of the user default';
 
 /**
  * Throws a one-line StoreUnusableError if the server's settings are unsafe. Returns the settings that could not be
@@ -101,22 +101,22 @@ export function checkServer(
   durability: Durability,
 ): string[] {
   const refuse = (why: string): never => {
-    throw new StoreUnusableError(`${where} can't be the store: ${why}`);
+    throw new StoreUnusableError(`cannot use ${where} as the store: ${why}`);
   };
   const policy = settings.get('maxmemory-policy') ?? info.policy;
   if (policy !== 'noeviction') {
-    refuse(`its maxmemory-policy ${policy} may drop objects silently: set \`maxmemory-policy noeviction\``);
+    refuse(`its maxmemory-policy ${policy} may evict objects silently: set \`maxmemory-policy noeviction\``);
   }
   const replay = settings.get(AOF_REPLAY_CHECK);
   if (info.appendOnly && replay !== undefined && replay !== 'OK') {
     refuse(
-      'its user default may not write, so that its next start would drop all that is in its append-only file: `ACL SETUSER default off allkeys allchannels +@all`, then `ACL SAVE`',
+      'its `default` user may not write, so its next start would discard the contents of its append-only file: run `ACL SETUSER default off allkeys allchannels +@all`, then `ACL SAVE`',
     );
   }
   if (durability.level === 'memory') return [];
   if (!info.appendOnly) {
     refuse(
-      `durability ${durability.level} needs its append-only file: set \`appendonly yes\`, or ask for durability memory`,
+      `durability ${durability.level} requires the append-only file: set \`appendonly yes\`, or use durability memory`,
     );
   }
   const unreadable: string[] = replay === undefined ? [AOF_REPLAY_CHECK] : [];
@@ -136,7 +136,7 @@ function checkFsync(
   if (level !== 'fsync') return;
   if (fsync !== undefined && fsync !== 'always') {
     refuse(
-      `durability fsync needs \`appendfsync always\`, and it is ${fsync}: change it, or ask for another durability`,
+      `durability fsync requires \`appendfsync always\`, but it is ${fsync}: change it, or use another durability level`,
     );
   }
   const pauses = settings.get('no-appendfsync-on-rewrite');
@@ -157,7 +157,7 @@ function checkReplicas(
 ): void {
   const least = settings.get('min-replicas-to-write');
   const wanted = `set \`min-replicas-to-write ${replicas}\``;
-  if (info.goodReplicas === undefined) refuse(`durability replicated needs min-replicas-to-write: ${wanted}`);
+  if (info.goodReplicas === undefined) refuse(`durability replicated requires min-replicas-to-write: ${wanted}`);
   if (least === undefined) unreadable.push('min-replicas-to-write');
   else if (Number(least) < replicas) {
     refuse(`its min-replicas-to-write is ${least}, fewer than the ${replicas} configured replicas: ${wanted}`);

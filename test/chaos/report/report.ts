@@ -11,7 +11,9 @@ const violationsShown = 20;
 export function unexcusedLeases({ diary, scene }: RunResult): LogLine[] {
   const lines = scene.hostLog();
   return lines.filter(
-    ({ msg, time }) => /^the host lease (has ended|is given up)/.test(msg) && !diary.isExcused(time, aftermathMs),
+    ({ msg, time }) =>
+      /^(the host lease (expired|has ended|is given up)|releasing the host lease)/.test(msg) &&
+      !diary.isExcused(time, aftermathMs),
   );
 }
 

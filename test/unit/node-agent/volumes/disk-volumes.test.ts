@@ -333,7 +333,9 @@ test('a hostPath must be what its type says', async (t) => {
   });
   await t.throwsAsync(of(join(root, 'none'), 'Socket'), { message: /is not a socket file$/ });
   t.true((await stat(await of(join(root, 'made'), 'DirectoryOrCreate'))).isDirectory());
-  await t.throwsAsync(of('/proc/troupe', ''), { message: /hostPath type check failed: \/proc takes no new folders$/ });
+  await t.throwsAsync(of('/proc/troupe', ''), {
+    message: /hostPath type check failed: cannot create directories in \/proc$/,
+  });
 });
 
 test('a file of a pod keeps its inode when it is written again, and is read from its end', async (t) => {

@@ -110,7 +110,7 @@ test('one actor is told by its host, by whatever name a controller is called', a
   t.like(await shown('pods/default/web'), { kind: 'resource', waiting: 2, isLiving: true, state: 'absent' });
   for (const nothing of ['bidder/main', 'pods/', 'nothing', ''])
     t.is((await shown(nothing)).kind as string, 'elsewhere');
-  await t.throwsAsync(ask(adminHostSubject('h1'), 'actor'), { message: 'an address is missing' });
+  await t.throwsAsync(ask(adminHostSubject('h1'), 'actor'), { message: 'an actor address is required' });
   await t.throwsAsync(ask(adminHostSubject('h1'), 'kill'), { message: /no method kill/ });
   const ask2 = { id: '', address: 'hosts', method: 'report', message: {}, budgetMs: 1_000, from: 'system' } as const;
   t.is((await bus.gather(adminSubject, ask2, 1)).length, 1);
@@ -131,6 +131,6 @@ test('a killed actor and a killed controller are started anew, and a killed shar
   t.like(admin.reports.actor('job-controller'), { restarts: 1 });
   t.deepEqual(faults.killShard('pods', 3), { isDone: true, what: 'h1: pods#3 dropped at epoch 1' });
   t.is(host.shards.token('pods', 3), undefined);
-  t.deepEqual(faults.killShard('pods', 3), { isDone: false, what: "h1: pods#3 isn't here" });
+  t.deepEqual(faults.killShard('pods', 3), { isDone: false, what: 'h1: pods#3 is not on this host' });
   t.false((await faults.killActor('bidder/main')).isDone);
 });

@@ -121,7 +121,10 @@ test('an object that has grown beyond what is stored is refused as too large, an
   const stored = states.get('default/a');
   const error = await t.throwsAsync<StatusError>(ask('a', { message: 3 * 1_048_576 }) as Promise<never>);
   t.deepEqual([error?.code, error?.reason], [413, 'RequestEntityTooLarge']);
-  t.regex(error!.message, /^Request entity too large: as stored, the object has 31\d{5} bytes, the limit is 3141632$/);
+  t.regex(
+    error!.message,
+    /^Request entity too large: the stored object would have 31\d{5} bytes, and the limit is 3141632$/,
+  );
   t.is(host.failures.size, 0);
   t.is(states.get('default/a'), stored);
 });

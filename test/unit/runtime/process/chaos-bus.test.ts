@@ -131,10 +131,10 @@ test('faults end by themselves, and never touch what ends them', async (t) => {
 
 test('what has no bound is refused', (t) => {
   const { fault } = aStage();
-  t.throws(() => fault({ forMs: 3_600_000 }), { message: 'a fault lasts 10 minutes at most' });
+  t.throws(() => fault({ forMs: 3_600_000 }), { message: 'a fault can last at most 10 minutes' });
   t.throws(() => fault({ rate: 1.5 }), { message: 'a rate is a number from 0 to 1' });
-  t.throws(() => fault({ subject: 'a b' }), { message: '"a b" is no subject of the bus' });
-  t.throws(() => fault({ delayMs: Number.NaN }), { message: /is delayed by 60 s at most/ });
+  t.throws(() => fault({ subject: 'a b' }), { message: '"a b" is not a valid bus subject' });
+  t.throws(() => fault({ delayMs: Number.NaN }), { message: /can be delayed by at most 60 s/ });
   for (let i = 0; i < 32; i++) fault({});
-  t.throws(() => fault({}), { message: '32 faults are on already' });
+  t.throws(() => fault({}), { message: 'the maximum of 32 faults is already active' });
 });

@@ -18,6 +18,6 @@ test('a folder is made with those above it, once, and with the mode that was ask
 });
 
 test('a file system that takes no folders is an error, not an endless attempt', (t) => {
-  t.throws(() => makeFolder('/proc/troupe/data'), { message: '/proc takes no new folders' });
+  t.throws(() => makeFolder('/proc/troupe/data'), { message: 'cannot create directories in /proc' });
   t.false(existsSync('/proc/troupe'));
 });

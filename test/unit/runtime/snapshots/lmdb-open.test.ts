@@ -51,7 +51,7 @@ test('files of zeros, of text and of nothing are refused by name and left alone'
 
 test('a file cut in the middle is refused by name and left alone', async (t) => {
   const bytes = await dataFile(t);
-  await isRefused(t, bytes.subarray(0, bytes.length >> 1), /is damaged \(it is cut short\)|is damaged/);
+  await isRefused(t, bytes.subarray(0, bytes.length >> 1), /is damaged \(the file is truncated\)|is damaged/);
   await isRefused(t, bytes.subarray(0, PAGE), /is damaged/);
 });
 
@@ -92,7 +92,7 @@ test('a file of a newer format is refused and left alone', async (t) => {
   await isRefused(
     t,
     readFileSync(join(folder, 'data.mdb')),
-    /has format 999, and this version of Troupe knows formats up to 1/,
+    /has storage format 999, but this version of Troupe supports formats only up to 1/,
   );
 });
 
@@ -112,7 +112,7 @@ test('a folder that a store has open is refused, and free again once it is close
 test('a file where the folder should be is refused', async (t) => {
   const path = aFolder(t);
   writeFileSync(path, 'a file');
-  await t.throwsAsync(open(path), { instanceOf: StoreUnusableError, message: /can't be the data folder/ });
+  await t.throwsAsync(open(path), { instanceOf: StoreUnusableError, message: /cannot use .* as the data directory/ });
 });
 
 test('a clean end is told to the next life, a sudden one is not', async (t) => {
@@ -161,7 +161,7 @@ test('a backup that is restored within a minute of the last start gives no resou
 test('a start on a full disk says which folder needs how much, and leaves the folder alone', async (t) => {
   const folder = aFolder(t);
   const limits = { freeDiskForStartMin: Number.MAX_SAFE_INTEGER };
-  const message = new RegExp(`^the disk of ${folder} has \\d+ MB left, and a start needs \\d+ MB there: free some`);
+  const message = new RegExp(`^the disk of ${folder} has \\d+ MB free, but starting requires \\d+ MB: free some`);
   await t.throwsAsync(open(folder, 'one', { limits }), { instanceOf: StoreUnusableError, message });
   t.deepEqual(readdirSync(folder), []);
 });

@@ -117,7 +117,7 @@ test('when the service takes another key, everybody can read by it before anybod
   t.is(text((await other.get('secrets', 'c'))?.bytes), 'three');
 
   service.gone.push(1);
-  await t.throwsAsync(open(), { message: /secrets\/a.* can't be read without the key "cloud" of kms/ });
+  await t.throwsAsync(open(), { message: /cannot decrypt secrets\/a.* without the key "cloud" of kms/ });
   await revisionOf(store, put(token, 'a', revision, 'one'), 'secrets');
   const b = await store.get('secrets', 'b');
   await revisionOf(store, put(token, 'b', b!.revision, 'two'), 'secrets');

@@ -105,10 +105,10 @@ test('a start without a key, or with another of its name, names it and writes no
   const token = await owned(store, 'a', 0, 'secrets');
   for (const name of ['a', 'b', 'c', 'd', 'e']) await revisionOf(store, put(token, name, 0), 'secrets');
   const noted = text(await stage.raw.getRecord('encryption/keys'));
-  const message = /^secrets\/a, .* and 2 more can't be read without the key "key1" of aesgcm: start with --encryption/;
+  const message = /^cannot decrypt secrets\/a, .* and 2 more without the key "key1" of aesgcm: start with --encryption/;
   await t.throwsAsync(stage.start(), { instanceOf: StoreUnusableError, message });
   await t.throwsAsync(stage.start('key2 -'), {
-    message: /"key1" of aesgcm: add it, as it was, to the providers in FILE/,
+    message: /"key1" of aesgcm: add the original key back to the providers in FILE/,
   });
   t.is(text(await stage.raw.getRecord('encryption/keys')), noted);
 });
@@ -136,7 +136,7 @@ test('a file that breaks while we run changes nothing, and is complained of once
   stage.text = 'broken';
   await stage.later();
   await stage.later();
-  t.deepEqual(stage.warnings, ['the encryption configuration stays as it was']);
+  t.deepEqual(stage.warnings, ['failed to reload the encryption configuration; keeping the current one']);
   await revisionOf(store, put(token, 'a', 0), 'secrets');
   t.is(await stage.keyOf('a'), 'key1');
 });
